@@ -22,14 +22,14 @@ const caller: AuditedCaller = {
 };
 
 describe('a call for the leader', () => {
-  it('is executed by the leader in the name of its caller', async () => {
+  it('is executed by the leader on behalf of its caller', async () => {
     const { n1, n2 } = await nodes();
     await expect(write(n1)).resolves.toMatchObject({ revision: 7 });
     await expect(write(n2)).resolves.toMatchObject({ revision: 7 });
     expect([n1.executed, n2.executed]).toEqual([[], [caller, caller]]);
   });
 
-  it('ends with the error of the leader', async () => {
+  it("fails with the leader's error", async () => {
     const { n1, n2 } = await nodes();
     const hint = 'create it first';
     n2.fails = new MokvError('NOT_FOUND', 'no such key', { hint, metadata: { key: 'k' } });
@@ -41,7 +41,7 @@ describe('a call for the leader', () => {
     });
   });
 
-  it('is passed on once at most', async () => {
+  it('is forwarded at most one hop', async () => {
     const { n1, n2 } = await nodes();
     n2.leader = n1.self;
     await expect(write(n1, 100)).rejects.toMatchObject({ code: 'NOT_LEADER' });
@@ -49,7 +49,7 @@ describe('a call for the leader', () => {
     expect(n2.dialled).toBe(0);
   });
 
-  it('follows leadership that moves, and waits for a leader', async () => {
+  it('follows leader changes and waits for a leader', async () => {
     const { n1, n2 } = await nodes();
     n2.leader = n1.self;
     const written = write(n1);
@@ -60,7 +60,7 @@ describe('a call for the leader', () => {
     expect([n1.executed, n2.executed]).toEqual([[caller], []]);
   });
 
-  it('is not repeated when the connection to the leader breaks', async () => {
+  it('is not retried when the connection to the leader breaks', async () => {
     const { n1, n2 } = await nodes();
     n2.fails = 'never';
     const written = write(n1);
@@ -71,14 +71,14 @@ describe('a call for the leader', () => {
     expect(n2.executed).toHaveLength(1);
   });
 
-  it('is surely not executed when the leader closes the connection after the handshake', async () => {
+  it('is known not to have executed when the leader closes the connection after the handshake', async () => {
     const { n1, n2 } = await nodes();
     const written = write(n1, 100);
     n2.breakOff();
     await expect(written).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 
-  it('is not sent when its caller has left meanwhile', async () => {
+  it('is not sent if its caller has canceled', async () => {
     const { n1, n2 } = await nodes();
     const call = { identity: caller, cancelled: false };
     const written = callLeader(n1.forwarding, kvService.set, request, call);
@@ -87,7 +87,7 @@ describe('a call for the leader', () => {
     expect(n2.executed).toEqual([]);
   });
 
-  it('may take long, but ends when its connection has gone silent', async () => {
+  it('can run for a long time, but fails when its connection stops responding', async () => {
     vi.useFakeTimers({ toFake: ['setInterval'] });
     onTestFinished(() => void vi.useRealTimers());
     const { n1, n2 } = await nodes();
@@ -102,7 +102,7 @@ describe('a call for the leader', () => {
     expect(ended.mock.calls).toMatchObject([[{ code: 'OUTCOME_UNKNOWN' }]]);
   });
 
-  it('gets five seconds from a former leader, however briefly that has led', async () => {
+  it('waits five seconds for a former leader, however briefly it led', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const { n1, n2 } = await nodes();
@@ -121,13 +121,13 @@ describe('a call for the leader', () => {
     expect(ended.mock.calls).toMatchObject([[{ code: 'OUTCOME_UNKNOWN' }]]);
   });
 
-  it('brings back an answer that is larger than any request', async () => {
+  it('returns a response larger than the request size limit', async () => {
     const { n1, n2 } = await nodes();
     n2.previous = Buffer.alloc(6 * 1024 * 1024);
     expect((await write(n1)).previous?.value?.length).toBe(n2.previous.length);
   });
 
-  it('costs only its connection when it is malformed', async () => {
+  it('closes only its own connection when it is malformed', async () => {
     const { n1, n2 } = await nodes();
     await write(n1);
     const [near, far] = n2.sockets;
@@ -136,7 +136,7 @@ describe('a call for the leader', () => {
     await expect(write(n2)).resolves.toMatchObject({ revision: 7 });
   });
 
-  it('is refused by a leader whose program takes none, which is not asked again at once', async () => {
+  it('is rejected by a leader without forwarding support, which is not redialed immediately', async () => {
     const { n1, n2 } = await nodes();
     n2.takesCalls = false;
     await expect(write(n1)).rejects.toMatchObject({ code: 'NOT_LEADER' });
@@ -144,7 +144,7 @@ describe('a call for the leader', () => {
     expect(n1.dialled).toBe(1);
   });
 
-  it('is refused when it comes from a node that is no member', async () => {
+  it('is rejected when it comes from a non-member', async () => {
     const { n1, n2 } = await nodes();
     n2.members.delete('n1');
     await expect(write(n1)).rejects.toMatchObject({
@@ -154,7 +154,7 @@ describe('a call for the leader', () => {
     expect(n2.executed).toEqual([]);
   });
 
-  it('is refused when the leader belongs to another cluster', async () => {
+  it('is rejected when the leader belongs to another cluster', async () => {
     const { n1, n2 } = await nodes();
     [n1.clusterId, n2.clusterId] = ['0000000000000001', '0000000000000002'];
     await expect(write(n1)).rejects.toMatchObject({ metadata: { reason: 'other-cluster' } });
@@ -176,7 +176,7 @@ describe('a call whose leader is lost', () => {
     return { n1, n2, written };
   };
 
-  it('goes to the next leader if it has a request id, and only then', async () => {
+  it('goes to the next leader if it has a request ID, and only then', async () => {
     const { n1, n2, written } = await stalled('by id');
     const withoutId = writeWith(n1, 'never');
     await until('the call', () => n2.executed[1]);
@@ -207,7 +207,7 @@ describe('a call whose leader is lost', () => {
     await expect(written).rejects.toMatchObject({ code });
   });
 
-  it('goes to the next leader without a request id if it was never sent', async () => {
+  it('goes to the next leader without a request ID if it was never sent', async () => {
     const { n1, n2 } = await nodes();
     const written = writeWith(n1, 'never');
     n2.sockets[0]?.cork();
@@ -218,7 +218,7 @@ describe('a call whose leader is lost', () => {
   });
 });
 
-/** Two nodes, of which n2 leads. */
+/** Starts two nodes with n2 as the leader. */
 async function nodes(): Promise<{ readonly n1: TestNode; readonly n2: TestNode }> {
   const [n1, n2] = [new TestNode('n1'), new TestNode('n2')];
   for (const node of [n1, n2]) {
@@ -246,7 +246,7 @@ class TestNode {
   readonly members = new Set(['n1', 'n2']);
   takesCalls = true;
   fails: MokvError | 'never' | undefined;
-  /** The callers of what it executed. */
+  /** The callers of the calls that this node executed. */
   readonly executed: AuditedCaller[] = [];
   dialled = 0;
   previous = Buffer.alloc(0);

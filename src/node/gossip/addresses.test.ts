@@ -36,7 +36,7 @@ it('returns an address unchanged, and only the port for the address where the no
   expect(await toldBy('n1.lan', 'n1.lan')).toBe(9000);
 });
 
-it('returns an address of a name, of the family that the node listens to', async () => {
+it('resolves a name, preferring the address family that the node listens on', async () => {
   expect(await toldBy('0.0.0.0', 'n1')).toBe('10.0.0.7:9000');
   expect(await toldBy('fd00::1', 'n1')).toBe('[fd00::7]:9000');
 });
@@ -50,7 +50,7 @@ it('waits for a name that has no address yet', async () => {
   expect(await toldBy('0.0.0.0', 'n1', 2)).toBe('10.0.0.7:9000');
 });
 
-it('gives up on a name that gets none', async () => {
+it('gives up on a name that never resolves', async () => {
   const told = advertisedEndpoint(
     {
       bindAddress: { host: '0.0.0.0', port: 8401 },

@@ -140,7 +140,7 @@ describe('GossipNode', () => {
     );
   }, 60_000);
 
-  it('finds its pool again after a restart by its snapshot alone', async () => {
+  it('rejoins its pool after a restart using only its snapshot', async () => {
     const snapshotFile = join(directory, 'gossip.snapshot');
     const one = await start('one');
     const two = await start('two', { seeds: [one.node.address], snapshotFile });
@@ -178,7 +178,7 @@ describe('GossipNode', () => {
     );
   });
 
-  it('refuses key queries in a pool without keys', async () => {
+  it('rejects key queries in a pool without keys', async () => {
     const one = await start('one');
     const answers = await one.node.queryKeys('install', keyOne);
     expect(answers.get('one')).toMatchObject({

@@ -19,7 +19,7 @@ afterEach(() => rm(directory, { recursive: true }));
 const put = (text: string, mode = 0o600) => writeFile(path, text, { mode });
 
 describe('readKeyFile', () => {
-  it('reads the one key that mokv cert makes', async () => {
+  it('reads the single key that mokv cert generates', async () => {
     await put(`${one.toString('base64')}\n`);
     expect((await readKeyFile(path)).keys).toEqual([one]);
   });
@@ -29,7 +29,7 @@ describe('readKeyFile', () => {
     expect((await readKeyFile(path)).keys).toEqual([two, one]);
   });
 
-  it('gives back what was written, in a private file', async () => {
+  it('round-trips keys through a private file', async () => {
     await writeKeyFile(path, new Keyring([two, one]));
     expect((await stat(path)).mode & 0o777).toBe(0o600);
     expect(JSON.parse(await readFile(path, 'utf8'))).toEqual([
@@ -39,7 +39,7 @@ describe('readKeyFile', () => {
     expect((await readKeyFile(path)).keys).toEqual([two, one]);
   });
 
-  it('gives back whatever keys were written, and no others', async () => {
+  it('round-trips arbitrary keys', async () => {
     const key = fc
       .constantFrom(16, 24, 32)
       .chain((length) => fc.uint8Array({ minLength: length, maxLength: length }));
@@ -54,7 +54,7 @@ describe('readKeyFile', () => {
     );
   });
 
-  it('reads every text as keys of a right length or refuses it with CONFIG', async () => {
+  it('parses any text into valid keys or rejects it with CONFIG', async () => {
     const base64 = fc
       .uint8Array({ maxLength: 33 })
       .map((raw) => Buffer.from(raw).toString('base64'));
@@ -78,7 +78,7 @@ describe('readKeyFile', () => {
     );
   });
 
-  it.each([0o644, 0o604, 0o620])('refuses a file that others may use: %o', async (mode) => {
+  it.each([0o644, 0o604, 0o620])('rejects a file that others may use: %o', async (mode) => {
     await put(`${one.toString('base64')}\n`);
     const { chmod } = await import('node:fs/promises');
     await chmod(path, mode);
@@ -103,14 +103,14 @@ describe('readKeyFile', () => {
     ['broken JSON', `["${one.toString('base64')}"`, 'it is no JSON array of keys'],
     ['JSON of something else', '[1]', 'it is no JSON array of keys'],
     ['a long file', 'A'.repeat(70_000), 'is larger than'],
-  ])('refuses %s and does not quote it', async (_, text, reason) => {
+  ])('rejects %s and does not quote it', async (_, text, reason) => {
     await put(text);
     const refusal: unknown = await readKeyFile(path).catch((error: unknown) => error);
     expect(refusal).toMatchObject({ code: 'CONFIG', message: expect.stringContaining(reason) });
     if (text.length > 2) expect(String(refusal)).not.toContain(text);
   });
 
-  it('names a file that is not there', async () => {
+  it('reports the path of a missing file', async () => {
     await expect(readKeyFile(path)).rejects.toMatchObject({
       code: 'CONFIG',
       message: `cannot read ${path}: no such file or directory`,

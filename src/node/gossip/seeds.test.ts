@@ -40,7 +40,7 @@ it('warns once of a name without an address, and joins soon after it gets one', 
   expect(joined).toEqual(['10.0.0.2:8401']);
 });
 
-it('joins each address that a name gets later once, although the node is not alone', async () => {
+it('joins each newly resolved address once, even if the node already has peers', async () => {
   for (addresses of [['10.0.0.2'], ['10.0.0.2', '10.0.0.3'], ['10.0.0.9', '10.0.0.3']]) {
     await vi.advanceTimersByTimeAsync(60_000);
   }
@@ -53,7 +53,7 @@ it('does not join itself at the address that Debian gives the name of the machin
   expect(joined).toEqual(['10.0.0.2:8401']);
 });
 
-it('looks up nothing after its end', async () => {
+it('performs no lookups after it is stopped', async () => {
   end();
   addresses = ['10.0.0.2'];
   await vi.advanceTimersByTimeAsync(60_000);

@@ -91,12 +91,12 @@ describe('openSerfSnapshot', () => {
     expect((await open()).restored).toEqual({ ...nothing, incarnation: 3, clock: 3 });
   });
 
-  it('forgets a member that is not alive any more', async () => {
+  it('forgets a member that is not alive anymore', async () => {
     await write([alive('a', 1), alive('b', 2), { type: 'notAlive', name: 'a' }]);
     expect((await open()).restored.previous).toEqual([at('b', 2)]);
   });
 
-  it('passes over comments, old lines and damage', async () => {
+  it('skips comments, obsolete lines and corrupt lines', async () => {
     const lines = [
       '# a comment',
       'coordinate: {"Vec":[0]}',
@@ -130,7 +130,7 @@ describe('openSerfSnapshot', () => {
     expect(await readFile(path, 'utf8')).toBe('alive: c 10.0.0.3:7946\n');
   });
 
-  it('gives back whatever was alive', async () => {
+  it('restores any set of live members', async () => {
     const name = fc.string({ minLength: 1, maxLength: 20 }).filter((text) => !/[\r\n]/.test(text));
     const members = fc.uniqueArray(fc.tuple(name, endpoint), {
       maxLength: 5,
@@ -170,7 +170,7 @@ describe('openSerfSnapshot', () => {
     expect(failures).toMatchObject([{ code: 'CONFIG' }]);
   });
 
-  it('refuses a directory', async () => {
+  it('rejects a directory', async () => {
     await expect(open(directory)).rejects.toMatchObject({ code: 'CONFIG' });
   });
 });

@@ -4,7 +4,7 @@ import type { RaftMessage } from './messages.ts';
 import { Raft } from './raft.ts';
 import { defaultRaftSettings, withLogBytes } from './settings.ts';
 
-/** With its overhead an entry takes a hundredth of the log. */
+/** Including overhead, each entry uses 1% of the log's limit. */
 const command = Buffer.alloc(9650, 1);
 const logBytes = 1_000_000;
 const ids = ['a', 'b', 'c'] as const;
@@ -12,7 +12,7 @@ const ids = ['a', 'b', 'c'] as const;
 /** Three cores with instant disks. `a` leads, and only `c` can have a smaller log. */
 class Cluster {
   now = 0;
-  /** Messages that pass this test stay under way. */
+  /** Messages that match this predicate stay in flight. */
   holds = (_: RaftMessage) => false;
   /** This core's writes never finish. */
   hanging: Raft | undefined;
@@ -86,7 +86,7 @@ class Cluster {
   }
 }
 
-/** `c` was away, and its snapshot is under way. */
+/** Sets up a cluster in which `c` fell behind and its snapshot is in flight. */
 function catchingUp(): Cluster {
   const cluster = new Cluster();
   cluster.holds = ({ to }) => to === 'c';
@@ -157,7 +157,7 @@ describe('a peer that gets a snapshot under steady writes', () => {
   it.each([
     [2000, 'reserve', 1],
     [3500, 'ample', 2],
-  ])('holds up large commands for a while: after %i ms the room is %s', (ms, room, snapshots) => {
+  ])('delays large commands for a while: after %i ms the capacity is %s', (ms, room, snapshots) => {
     const cluster = catchingUp();
     cluster.write(40);
     cluster.snapshot(cluster.a);
@@ -168,7 +168,7 @@ describe('a peer that gets a snapshot under steady writes', () => {
     expect(cluster.a.logRoom).toBe('ample');
   });
 
-  it('is not waited for again after a wait in vain', () => {
+  it('is not waited for again after a wait times out', () => {
     const cluster = catchingUp();
     const crowd = () => {
       cluster.write(40);
@@ -185,7 +185,7 @@ describe('a peer that gets a snapshot under steady writes', () => {
     expect(crowd()).toBe('ample');
   });
 
-  it('never holds up small commands', () => {
+  it('never delays small commands', () => {
     const cluster = catchingUp();
     cluster.write(60);
     cluster.snapshot(cluster.a);
@@ -209,7 +209,7 @@ it('leaves small commands their reserve when the limit falls below the size of t
 });
 
 describe('a follower with less memory than its leader', () => {
-  it('takes no more entries than fit, until it has saved a snapshot', () => {
+  it('accepts only the entries that fit until it has saved a snapshot', () => {
     const cluster = new Cluster(logBytes / 10);
     for (let n = 0; n < 15; n += 1) cluster.write(1);
     expect(cluster.c.logRoom).toBe('none');
@@ -218,7 +218,7 @@ describe('a follower with less memory than its leader', () => {
     expect(snapshotsUntilCurrent(cluster)).toBe(0);
   });
 
-  it('takes them while no snapshot could make room', () => {
+  it('accepts entries if a snapshot would free no space', () => {
     const cluster = new Cluster(logBytes / 10);
     cluster.snapshot(cluster.c);
     cluster.holds = ({ to }) => to === 'a';

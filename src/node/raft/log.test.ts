@@ -19,7 +19,7 @@ const logOf = (...terms: number[]) =>
   );
 
 describe('Log', () => {
-  it('knows the terms of its entries, of what lies before them, and of nothing after', () => {
+  it('returns the terms of its entries and its base, but not beyond its end', () => {
     const log = logOf(1, 1, 3);
     expect([0, 1, 2, 3, 4].map((index) => log.termAt(index))).toEqual([0, 1, 1, 3, undefined]);
     expect([log.firstIndex, log.lastIndex, log.lastTerm, log.bytes]).toEqual([1, 3, 3, 3]);
@@ -60,7 +60,7 @@ describe('Log', () => {
     expect(log.batch(4, 3, { entriesMax: 9, bytesMax: 9 })).toEqual([]);
   });
 
-  it('refuses holes, decreasing terms and what it does not hold', () => {
+  it('rejects gaps, decreasing terms and out-of-range indexes', () => {
     const log = logOf(1, 2);
     expect(() => log.append([entry(4, 2)])).toThrow('hole');
     expect(() => log.append([entry(3, 1)])).toThrow('never decrease');

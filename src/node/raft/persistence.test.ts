@@ -32,13 +32,13 @@ function finish(persistence: Persistence): Write | undefined {
 }
 
 describe('Persistence', () => {
-  it('has nothing to write at the start and calls what the disk held durable', () => {
+  it('starts with nothing to write and treats the recovered state as durable', () => {
     const persistence = persistenceWith(entry(1, 1));
     expect(persistence.takeWrite(0)).toBeUndefined();
     expect([persistence.durableIndex, persistence.sequenceOf(1)]).toEqual([1, 0]);
   });
 
-  it('collects changes into the next write while one is under way', () => {
+  it('collects changes into the next write while one is in flight', () => {
     const persistence = persistenceWith();
     persistence.append([entry(1, 1)]);
     expect(persistence.takeWrite(0)).toEqual({ sequence: 1, entries: [entry(1, 1)] });
@@ -56,7 +56,7 @@ describe('Persistence', () => {
     expect([persistence.durableIndex, persistence.isDurable(2)]).toEqual([2, true]);
   });
 
-  it('does not take the end of an older write for the durability of a newer entry', () => {
+  it('does not treat a newer entry as durable when an older write completes', () => {
     const persistence = persistenceWith(entry(1, 1));
     persistence.append([entry(2, 1), entry(3, 1)]);
     persistence.takeWrite(0);
@@ -68,7 +68,7 @@ describe('Persistence', () => {
     expect(persistence.durableIndex).toBe(2);
   });
 
-  it('truncates on disk only what a write has carried', () => {
+  it('truncates on disk only entries that were included in a write', () => {
     const persistence = persistenceWith(entry(1, 1));
     persistence.append([entry(2, 1)]);
     persistence.truncateFrom(2);
@@ -79,7 +79,7 @@ describe('Persistence', () => {
     expect(finish(persistence)).toEqual({ sequence: 2, truncateFrom: 1, entries: [] });
   });
 
-  it('calls nothing durable between a reset and its write, whatever write ends first', () => {
+  it('treats nothing as durable between a reset and its write, whichever write completes first', () => {
     const persistence = persistenceWith(entry(1, 1));
     persistence.append([entry(2, 1)]);
     persistence.takeWrite(0);
@@ -95,13 +95,13 @@ describe('Persistence', () => {
     expect(persistence.durableIndex).toBe(11);
   });
 
-  it('tells the disk what was compacted', () => {
+  it('includes compaction in the next write', () => {
     const persistence = persistenceWith(entry(1, 1), entry(2, 1));
     persistence.compactThrough(1);
     expect(finish(persistence)).toEqual({ sequence: 1, compactTo: 1, entries: [] });
   });
 
-  it('refuses to go back, to vote twice, and to finish what is not under way', () => {
+  it('rejects a lower term, a second vote, and completing a write that is not in flight', () => {
     const persistence = persistenceWith(entry(1, 1));
     const vote = { term: 1, votedFor: 'a', votedForAddress: 'a:1' };
     persistence.setHardState(vote);

@@ -97,13 +97,13 @@ describe('bootstrapWrite', () => {
     });
   });
 
-  it('refuses a configuration that no cluster can have', () => {
+  it('rejects a configuration that no cluster can have', () => {
     expect(() => bootstrapWrite({ servers: [] })).toThrow('no voter');
   });
 });
 
 describe('Raft', () => {
-  it('refuses proposals when too many bytes wait for their commit, but always takes one', () => {
+  it('rejects proposals when too many bytes are uncommitted, but always accepts one', () => {
     const raft = leaderOf({ ...defaultRaftSettings, uncommittedBytesMax: 10 });
     expect(raft.propose([Buffer.alloc(20)], 10)).toEqual({ type: 'proposed', term: 2, index: 3 });
     expect(raft.propose([Buffer.alloc(1)], 10)).toEqual({ type: 'overloaded' });
@@ -111,7 +111,7 @@ describe('Raft', () => {
     expect(raft.propose([Buffer.alloc(1)], 10)).toEqual({ type: 'proposed', term: 2, index: 4 });
   });
 
-  it('refuses an empty command, which would kill a Go peer', () => {
+  it('rejects an empty command, which would kill a Go peer', () => {
     expect(() => leaderOf().propose([noBytes], 10)).toThrow('empty command');
   });
 
@@ -127,7 +127,7 @@ describe('Raft', () => {
     ['a heartbeat with entries', append({ heartbeat: true })],
     ['it carries the id of this node', append({ from: 'a' })],
     ['term 9000000 is too far ahead', append({ term: 9_000_000 })],
-  ])('answers a malformed request with a refusal: %s', (reason, request) => {
+  ])('rejects a malformed request: %s', (reason, request) => {
     const raft = raftOf(durableOf(voters('a', 'b', 'c')));
     raft.step(request, 10);
     expect(raft.takeWrite()).toBeUndefined();
@@ -136,7 +136,7 @@ describe('Raft', () => {
     expect(messages).toMatchObject([{ success: false, rpcId: 7, to: request.from, term: 1 }]);
   });
 
-  it('stops when a second leader shows itself in the term of the first', () => {
+  it('stops when a second leader appears in the same term', () => {
     const raft = raftOf(durableOf(voters('a', 'b', 'c')));
     raft.step(append(), 10);
     expect(() => raft.step(append({ from: 'c', fromAddress: 'c:1' }), 10)).toThrow(
@@ -144,7 +144,7 @@ describe('Raft', () => {
     );
   });
 
-  it('stops when a leader lacks what is committed', () => {
+  it('stops when a leader is missing committed entries', () => {
     const raft = raftOf(durableOf(voters('a', 'b', 'c')));
     raft.step(append({ leaderCommit: 2 }), 10);
     const other = append({ term: 3, entries: [command(2, 3, 'y')] });
@@ -158,7 +158,7 @@ describe('Raft', () => {
     expect(raft.status(10)).toMatchObject({ commitIndex: 1, lastIndex: 3 });
   });
 
-  it('keeps what a newer request brought when an older one comes late', () => {
+  it('keeps entries from a newer request when an older request arrives late', () => {
     const raft = raftOf(durableOf(voters('a', 'b', 'c')));
     raft.step(append({ entries: [command(2, 2, 'x'), command(3, 2, 'y')] }), 10);
     raft.step(append(), 10);
@@ -187,7 +187,7 @@ describe('Raft', () => {
       ]);
     });
 
-    it('refuses strangers without adopting their term, and non-voters while adopting it', () => {
+    it('rejects non-members without adopting their term, and non-voters while adopting it', () => {
       expect(granted([vote({ from: 'x' })])).toEqual([[1, false]]);
       const withNonvoter: Configuration = {
         servers: [...voters('a').servers, { id: 'b', address: 'b:1', suffrage: 'nonvoter' }],
@@ -195,22 +195,22 @@ describe('Raft', () => {
       expect(granted([vote()], withNonvoter)).toEqual([[2, false]]);
     });
 
-    it('grants to a non-voter that may be a voter by an entry that we lack', () => {
+    it('votes for a non-voter that may have been promoted by an entry we are missing', () => {
       const withNonvoter: Configuration = {
         servers: [...voters('a').servers, { id: 'b', address: 'b:1', suffrage: 'nonvoter' }],
       };
       expect(granted([vote({ lastLogIndex: 2 })], withNonvoter)).toEqual([[2, true]]);
     });
 
-    it('grants to a stranger that may be a voter by an entry that we lack', () => {
+    it('votes for a non-member that may have been added by an entry we are missing', () => {
       expect(granted([vote({ from: 'x', lastLogIndex: 2 })])).toEqual([[2, true]]);
     });
 
-    it('refuses a candidate whose log is shorter or older', () => {
+    it('rejects a candidate whose log is shorter or older', () => {
       expect(granted([vote({ lastLogIndex: 0, lastLogTerm: 0 })])).toEqual([[2, false]]);
     });
 
-    it('keeps to a leader that it hears, unless that one hands over', () => {
+    it('sticks with a reachable leader, except during a leadership transfer', () => {
       const raft = raftOf(durableOf(voters('a', 'b', 'c')));
       raft.step(append(), 10);
       const fromC = { from: 'c', fromAddress: 'c:1', term: 3, lastLogIndex: 2, lastLogTerm: 2 };
@@ -222,7 +222,7 @@ describe('Raft', () => {
       expect(messages).toMatchObject([{ to: 'c', granted: true, term: 3 }]);
     });
 
-    it('grants without a configuration of its own to anybody with a good log, when it is not blank', () => {
+    it('votes for any up-to-date candidate if it has no configuration and is not blank', () => {
       const hardState = { term: 1, votedFor: '', votedForAddress: '' };
       const raft = raftOf({ hardState, snapshot: undefined, entries: [] });
       raft.step(vote(), 10);
@@ -247,7 +247,7 @@ describe('Raft', () => {
     expect(messages.map(({ type, term }) => [type, term])).toEqual([['preVote', 2]]);
   });
 
-  describe('at its start', () => {
+  describe('at startup', () => {
     const snapshot = {
       index: 5,
       term: 2,
@@ -256,7 +256,7 @@ describe('Raft', () => {
     };
     const hardState = { term: 2, votedFor: '', votedForAddress: '' };
 
-    it('knows only the snapshot to be committed and takes its configuration', () => {
+    it('treats only the snapshot as committed and uses its configuration', () => {
       const entries = [command(4, 1, 'x'), command(5, 2, 'x'), command(6, 2, 'x')];
       const raft = raftOf({ hardState, snapshot, entries });
       expect(raft.status(0)).toMatchObject({
@@ -298,7 +298,7 @@ describe('Raft', () => {
       expect(raft.status(10).role).toBe('leader');
     });
 
-    it('refuses a log that starts after a gap, or with terms that it never saw', () => {
+    it('rejects a log that starts after a gap, or with terms that it never saw', () => {
       const gap = [command(7, 2, 'x')];
       expect(() => raftOf({ hardState, snapshot, entries: gap })).toThrow('nothing covers');
       const future = [command(1, 3, 'x')];
@@ -308,7 +308,7 @@ describe('Raft', () => {
     });
   });
 
-  it('notices a peer that has lost what it acknowledged, and counts it no more', () => {
+  it('detects a peer that lost acknowledged entries, and stops counting them', () => {
     const raft = raftOf(durableOf(voters('a', 'b')), { ...defaultRaftSettings, preVote: false });
     raft.tick(1000);
     raft.tick(1100);
@@ -352,7 +352,7 @@ describe('a follower whose leader disconnects', () => {
     expect(raft.status(220)).toMatchObject({ role: 'candidate', term: 2 });
   });
 
-  it('follows on when the leader shows itself again', () => {
+  it('keeps following when the leader reconnects', () => {
     const raft = follower();
     raft.peerDisconnected('b', 200);
     raft.step(append({ entries: [] }), 210);
@@ -372,7 +372,7 @@ describe('a follower whose leader disconnects', () => {
   });
 });
 
-it('gives a snapshot the configuration alone, not the index and term of the snapshot before', () => {
+it("gives a snapshot only the configuration, not the previous snapshot's index and term", () => {
   const { hardState } = durableOf(voters('a'));
   const snapshot = { index: 5, term: 1, configuration: voters('a'), configurationIndex: 1 };
   const raft = raftOf({ hardState, snapshot, entries: [] });

@@ -34,9 +34,8 @@ interface Place {
 }
 
 /**
- * What a follower of hashicorp/raft 1.7.3 does with its log and its snapshot (`appendEntries` and
- * `installSnapshot` in its raft.go, `compactLogsWithTrailing` in its snapshot.go). Its writes take
- * no time, and its term is the leader's.
+ * Models how a hashicorp/raft 1.7.3 follower handles its log and snapshot (`appendEntries` and `installSnapshot` in
+ * raft.go, `compactLogsWithTrailing` in snapshot.go). Writes are instant, and its term always matches the leader's.
  */
 class HashicorpFollower {
   refusals = 0;
@@ -99,8 +98,8 @@ function answerTo({ rpcId, from, fromAddress, to, toAddress, term }: RaftRequest
 }
 
 /**
- * A leader since entry 61. It still holds the last 8 entries that its snapshot covers. Peer b has
- * the whole log.
+ * A leader whose term starts at entry 61. It retains the last 8 entries covered by its snapshot. Peer b has the whole
+ * log.
  */
 class Leader {
   readonly raft: Raft;
@@ -127,7 +126,7 @@ class Leader {
     });
   }
 
-  /** Lets time pass in which no client writes. */
+  /** Advances time without any client writes. */
   idle(forMs: number): void {
     for (const until = this.now + forMs; this.now < until; this.now += 10) {
       this.raft.tick(this.now);
@@ -164,7 +163,7 @@ function granted(request: RaftRequest): RaftResponse {
   return { ...answerTo(request), type, granted: true };
 }
 
-describe('a node of hashicorp/raft that comes back with the log of a deposed leader', () => {
+describe('a hashicorp/raft node that comes back with the log of a deposed leader', () => {
   it.each([
     { has: 40, keeps: 8, snapshotIndex: 50, lastIndex: 61 },
     { has: 50, keeps: 8, snapshotIndex: 61, lastIndex: 61 },
@@ -186,7 +185,7 @@ describe('a node of hashicorp/raft that comes back with the log of a deposed lea
     expect(peer.lastIndex).toBe(lastIndex);
   });
 
-  it('is left alone until clients have written more than it has, when that is very much', () => {
+  it('waits for client writes to outgrow its log if that log is much longer', () => {
     const peer = new HashicorpFollower(entriesOf(1, 1, 20_000), 8);
     const leader = new Leader(peer);
     leader.idle(5000);

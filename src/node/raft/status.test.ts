@@ -27,11 +27,11 @@ it('a node that never heard from a leader has no contact', () => {
   expect(raft.status(100).leaderContactMs).toBeUndefined();
 });
 
-it('the contact of a follower is its last message of the leader, and stays so when it campaigns', () => {
+it("a follower's contact time is its last message from the leader, even after it campaigns", () => {
   const raft = raftIn(['a', 'b', 'c']);
   raft.step(heartbeat, 50);
   expect(raft.status(80).leaderContactMs).toBe(30);
-  // Time passes in small steps, because after a gap the node would wait for the leader.
+  // Advance in small steps, because a gap would start the post-pause grace period.
   const campaignMs = 50 + 2 * electionTimeoutMs;
   for (let now = 60; now <= campaignMs; now += 10) raft.tick(now);
   expect(raft.status(campaignMs)).toMatchObject({
@@ -41,14 +41,14 @@ it('the contact of a follower is its last message of the leader, and stays so wh
   });
 });
 
-it('the only voter always has contact with the leader that it is', () => {
+it('a sole voter always has leader contact', () => {
   const raft = raftIn(['a']);
   raft.tick(10);
   settle(raft, 10);
   expect(raft.status(20)).toMatchObject({ role: 'leader', leaderContactMs: 0 });
 });
 
-it('a leader has contact for its lease, then none since a quorum last answered, also when it leads no more', () => {
+it('a leader has contact during its lease, then counts from the last quorum response, even after stepping down', () => {
   const raft = raftIn(['a', 'b', 'c']);
   let now = 0;
   for (; raft.status(now).role !== 'leader'; now += 10) {
@@ -62,7 +62,7 @@ it('a leader has contact for its lease, then none since a quorum last answered, 
   expect(raft.status(now)).toMatchObject({ role: 'follower', leaderContactMs: now - electedAt });
 });
 
-it('a node that starts again knows what its disk says is committed, and hands it out without a leader', () => {
+it('a restarted node applies entries up to its stored commit index without a leader', () => {
   const raft = raftIn(['a', 'b', 'c'], 1);
   expect(raft.status(0).commitIndex).toBe(1);
   raft.tick(10);

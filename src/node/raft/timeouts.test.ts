@@ -10,10 +10,10 @@ const ids = ['a', 'b', 'c'];
 const servers = ids.map((id): Server => ({ id, address: `${id}:1`, suffrage: 'voter' }));
 const tickMs = 20;
 
-/** Three voters whose messages take half of a round trip. */
+/** Three voters with a one-way message delay of half the round-trip time. */
 class Sites {
   readonly nodes = new Map<string, Raft>();
-  /** These neither tell a timeout nor hear of one, as the releases without the setting. */
+  /** Nodes that neither send nor receive election timeouts, like releases that predate the setting. */
   readonly released = new Set<string>();
   readonly reads: string[] = [];
   readonly #disks = new Map(ids.map((id) => [id, new RaftDisk()]));
@@ -35,7 +35,7 @@ class Sites {
     this.nodes.set(id, new Raft({ ...own, durable, now: this.#now }));
   }
 
-  /** The leader and its term, if all that run follow it. */
+  /** The leader and its term, if all running nodes agree on them. */
   get leadership(): string | undefined {
     const views = [...this.nodes.values()].map(
       (one) => one.leader && `${one.leader.id}${one.term}`,
@@ -57,7 +57,7 @@ class Sites {
     return this;
   }
 
-  /** The machine of a node that does not run refuses the connection. */
+  /** Requests to a stopped node fail as if the connection were refused. */
   #deliver(message: RaftMessage): void {
     const { from, to, rpcId } = message;
     if (this.nodes.has(to)) this.nodes.get(to)?.step(message, this.#now);
@@ -87,7 +87,7 @@ it('a leader that stays although its voters are 600 ms away confirms reads', () 
 });
 
 describe('voters that are 1,100 ms apart', () => {
-  it('keep no leader with the default timeout', () => {
+  it('cannot keep a leader with the default timeout', () => {
     const sites = new Sites(1100, [1000, 1000, 1000]).pass(30_000);
     expect(sites.nodes.get('a')?.term).toBeGreaterThan(5);
   });
@@ -97,7 +97,7 @@ describe('voters that are 1,100 ms apart', () => {
     [1000, 6000, 6000],
     [1000, 1000, 6000],
     [3000, 1000, 6000],
-  ])('keep one, and run by the longest of %d, %d and %d ms', (...timeoutsMs) => {
+  ])('keep a leader and use the longest of %d, %d and %d ms', (...timeoutsMs) => {
     const sites = new Sites(1100, timeoutsMs).pass(30_000);
     const { leadership } = sites;
     expect(leadership).toBeDefined();
@@ -105,7 +105,7 @@ describe('voters that are 1,100 ms apart', () => {
     expect(sites.inForce).toEqual([6000, 6000, 6000]);
   });
 
-  it('keep the longest when the only one that has it fails, also under the next leader', () => {
+  it('keep the longest timeout when its only node fails, even under the next leader', () => {
     const sites = new Sites(1100, [1000, 1000, 6000]).pass(30_000);
     sites.nodes.delete('c');
     for (const node of sites.nodes.values()) node.stepDown('of the test', 30_000);
@@ -126,7 +126,7 @@ describe('the election timeout of a cluster', () => {
     expect(changedTo(1000)).toEqual([3000, 3000, 1000].map((ms) => new Set([ms])));
   });
 
-  it('leaves a follower of an older release enough heartbeats', () => {
+  it('still gives a follower on an older release enough heartbeats', () => {
     const sites = new Sites(40, [1000, 10_000, 10_000]);
     sites.released.add('a');
     sites.nodes.delete('a');

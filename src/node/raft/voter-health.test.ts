@@ -4,7 +4,7 @@ import { okToStop } from '../../shared/cluster/member-state.ts';
 import type { PeerStatus, RaftStatus } from './status.ts';
 import { voterStates } from './voter-health.ts';
 
-/** A leader n1 with these other voters. */
+/** Builds the status of leader n1 with these peers as the other voters. */
 function statusWith(peers: readonly Partial<PeerStatus>[]): RaftStatus {
   const ids = ['n1', ...peers.map((_, position) => `n${position + 2}`)];
   return {
@@ -81,7 +81,7 @@ describe('whether nodes may stop', () => {
       { ok: true, healthy: 2 },
     ],
     ['the only node', [], ['n1'], { ok: false, healthy: 0 }],
-  ] as const)('is judged by who is left: %s', (_, peers, stopping, verdict) => {
+  ] as const)('depends on the remaining voters: %s', (_, peers, stopping, verdict) => {
     const voters = peers.length + 1;
     const quorum = Math.floor(voters / 2) + 1;
     expect(okToStop(voterStates(statusWith(peers)), stopping)).toEqual({

@@ -34,7 +34,7 @@ beforeEach(() => {
   harness.tick();
 });
 
-/** The key of the snapshot has the index as its value. */
+/** Installs a snapshot whose only key has the index as its value. */
 function install(index: number): void {
   const store = new Store();
   store.advanceTo(1);
@@ -49,7 +49,7 @@ function install(index: number): void {
   harness.settle();
 }
 
-/** Like a local snapshot in progress, it cannot be cancelled. */
+/** Holds a view that cannot be canceled, like a local snapshot in progress. */
 function holdHugeView(): Disposable {
   const history = { ...harness.replica.store.state().history, bytesUpTo: () => node.memory.bytes };
   return node.views.hold({ trees: [], history });

@@ -7,15 +7,15 @@ import { Store } from '../kv/store.ts';
 import { noBytes } from '../raft/entry.ts';
 import { BatchClock, ElapsedTime, Expiry, waitsForExpiry } from './expiry.ts';
 
-describe('the time of batches', () => {
-  it('is that of the wall clock while the state machine is not ahead of it', () => {
+describe('the batch timestamp', () => {
+  it("follows the wall clock unless the state machine's clock is ahead", () => {
     const clock = new BatchClock();
     expect(clock.timeMs({ storeMs: 0, wallMs: 5000, now: 7.5 })).toBe(5000);
     expect(clock.timeMs({ storeMs: 5000, wallMs: 5000, now: 8 })).toBe(5000);
     expect(clock.timeMs({ storeMs: 5000, wallMs: 9000, now: 9 })).toBe(9000);
   });
 
-  it('goes on from that of the state machine when the wall clock is behind', () => {
+  it("advances from the state machine's clock when the wall clock is behind", () => {
     const clock = new BatchClock();
     expect(clock.timeMs({ storeMs: 90_000, wallMs: 5000, now: 100.25 })).toBe(90_000);
     expect(clock.timeMs({ storeMs: 90_000, wallMs: 5030, now: 130.5 })).toBe(90_030);
@@ -32,7 +32,7 @@ describe('the time of batches', () => {
 });
 
 describe('many expired keys', () => {
-  it('go in small commands, which grow while writers replace the keys', () => {
+  it('are deleted in small commands, which grow while writers replace the keys', () => {
     const harness = new ReplicaHarness(['n1']);
     const write = (prefix: string, count: number, ttlMs: number) => {
       for (let at = 0; at < count; at += 1) {
@@ -57,7 +57,7 @@ describe('many expired keys', () => {
 });
 
 describe('a command that deletes expired keys', () => {
-  it('is proposed once in a term, and anew in a later one while the fate of the first is open', () => {
+  it('is proposed once per term, even while one from an earlier term is pending', () => {
     const store = new Store();
     const set = { type: 'set', key: byteStringOfText('a'), value: noBytes, ttlMs: 1 } as const;
     store.apply({ index: 1, data: encodeBatch(1000, [set]) });
@@ -73,7 +73,7 @@ describe('the time of a read barrier', () => {
   const leader = { from: 'n2', fromAddress: 'host:2', to: 'n1', toAddress: 'host:1' };
   const three = ['n1', 'n2', 'n3'];
 
-  it('is the clock of the leader, which tells it to a follower', () => {
+  it("is the leader's clock, which is sent to followers", () => {
     const harness = new ReplicaHarness(three);
     harness.lead();
     const { replica } = harness;
@@ -91,7 +91,7 @@ describe('the time of a read barrier', () => {
   it.each([
     ['what its leader tells', 5000, 5000],
     ['that of the log under a leader that does not tell', undefined, 0],
-  ])('is on a follower %s, whatever its own clock says', (_, timeMs, expected) => {
+  ])('on a follower is %s, regardless of the local clock', (_, timeMs, expected) => {
     const harness = new ReplicaHarness(three);
     const { replica } = harness;
     const log = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, heartbeat: true };
@@ -106,7 +106,7 @@ describe('the time of a read barrier', () => {
   });
 });
 
-it('goes on with expiry soon after a slow write, without a tick', () => {
+it('resumes expiry soon after a slow write, without a tick', () => {
   const harness = new ReplicaHarness(['n1']);
   const { replica } = harness;
   harness.lead();
@@ -197,7 +197,7 @@ describe('a write of a range', () => {
 });
 
 describe('a lease', () => {
-  it.each([3_600_000, -900_000])('lasts its time although the clock jumps by %d ms', (jumpMs) => {
+  it.each([3_600_000, -900_000])('lasts its TTL even if the clock jumps by %d ms', (jumpMs) => {
     const harness = new ReplicaHarness(['n1'], { clusterVersion: clusterVersions.current });
     const { replica } = harness;
     const pass = (ms: number) => {
@@ -211,7 +211,7 @@ describe('a lease', () => {
     harness.settle();
     harness.wallOriginMs += jumpMs;
     pass(4980);
-    // The next leader would go on from here.
+    // The next leader would resume from this remaining TTL.
     expect(replica.store.firstLeaseLeftMs).toBe(1000);
     pass(20);
     expect(replica.store.lease(1)).toBeUndefined();
@@ -221,7 +221,7 @@ describe('a lease', () => {
     expect(replica.store.appliedIndex).toBe(appliedIndex);
   });
 
-  it('is not charged for the time of another leader, and for every part of a millisecond once', () => {
+  it("is not charged for another leader's time, and is charged for fractional milliseconds exactly once", () => {
     const elapsed = new ElapsedTime();
     expect([elapsed.at(100, 1), elapsed.at(101.5, 1)]).toEqual([0, 1]);
     elapsed.logged(1);

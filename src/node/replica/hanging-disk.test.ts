@@ -3,7 +3,7 @@ import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 
-it('a former leader whose disk hangs lets no writer wait for it', () => {
+it('a former leader with a hung disk does not block writers', () => {
   const harness = new ReplicaHarness(['n1', 'n2', 'n3']);
   const { replica } = harness;
   const codes: (string | undefined)[] = [];
@@ -35,6 +35,6 @@ it('a former leader whose disk hangs lets no writer wait for it', () => {
   harness.turn();
   expect(harness.sent.at(-1)).toMatchObject({ success: true, writingMs: 1 });
   harness.tick();
-  // The second command was never proposed. The first is in its log, and may be in that of n2.
+  // The second command was never proposed. The first is in this node's log, and may be in n2's.
   expect(codes).toEqual(['NOT_LEADER', 'OUTCOME_UNKNOWN']);
 });

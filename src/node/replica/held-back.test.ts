@@ -18,7 +18,7 @@ it.each<[string, Command, Command, boolean]>([
   ['a delete of its range', set('k'), range('k', 'l'), false],
   ['a delete of another range', set('k'), range('a', 'k'), true],
   ['a set in a held range', range('a', 'z'), set('k'), false],
-])('decides whether %s passes', (_, held, command, passes) => {
+])('decides whether %s may overtake', (_, held, command, passes) => {
   const heldBack = new HeldBack();
   heldBack.add({ command: held, sequence: undefined });
   expect(heldBack.letsPass({ command, sequence: undefined })).toBe(passes);

@@ -4,7 +4,7 @@ import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 
 const large = 1024 * 1024;
 let harness: ReplicaHarness;
-/** The keys in the order of their answers, with `!` after one that was refused. */
+/** The keys in response order, with `!` after each rejected key. */
 let answered: string;
 
 beforeEach(() => {
@@ -28,14 +28,14 @@ function set(keys: string, bytes = 0): void {
   harness.turn();
 }
 
-/** A write that is under way takes this time. */
+/** Advances time by `ms`, which becomes the duration of any in-flight write. */
 function pass(ms: number): string {
   harness.tick(ms);
   harness.settle();
   return answered;
 }
 
-it('pause twice as long as one has taken while others write, who pass all but their own key', () => {
+it('pause for twice their duration while others write, and are overtaken except on the same key', () => {
   set('x');
   pass(1);
   set('abc', large);
@@ -51,14 +51,14 @@ it('pause while others read, but not for long', () => {
   expect([pass(90), pass(29), pass(1)]).toEqual(['a', 'a', 'ab']);
 });
 
-it('do not pause when nobody has called lately', () => {
+it('do not pause when there are no recent calls', () => {
   set('x');
   pass(200);
   set('abcd', large);
   expect(pass(10)).toBe('xabcd');
 });
 
-it('are refused after their pause when the node does not lead any more', () => {
+it('are rejected after their pause when the node does not lead anymore', () => {
   set('x');
   pass(1);
   set('ab', large);

@@ -24,7 +24,7 @@ it('lets small commands overtake large ones, but none of their own sequence or k
   expect(proposals.hasWaiting).toBe(false);
 });
 
-it('takes the renewal of a lease when values have used up the room to wait', () => {
+it('accepts a lease renewal when queued values have reached the byte limit', () => {
   const proposals = new Proposals(1000);
   const set = { type: 'set', key: byteStringOfText('k'), value: Buffer.alloc(1000) } as const;
   const refused: string[] = [];

@@ -7,7 +7,7 @@ import { Store } from '../kv/store.ts';
 import { type Entry, entryTypes, noBytes } from '../raft/entry.ts';
 import type { Done } from './ports.ts';
 
-/** The result of each call, in the order of the answers. */
+/** The result of each call, in completion order. */
 type Answers = [name: string, answer: unknown][];
 
 describe('a replica that is the only voter', () => {
@@ -43,7 +43,7 @@ describe('a replica that is the only voter', () => {
     expect(harness.replica.store.get(bytes('a'))?.value).toBe('1');
   });
 
-  it('applies a log of many bytes step by step, in order, and hears others in between', () => {
+  it('applies a large log in ordered slices and handles input in between', () => {
     const large = 'v'.repeat(400 * 1024);
     for (const key of ['a', 'b', 'c', 'd', 'e', 'f', 'g']) set(key, large);
     harness.turn();
@@ -72,14 +72,14 @@ describe('a replica that is the only voter', () => {
     expect(answers.map(([name]) => name)).toEqual(['a', 'b', 'c', 'd', 'e']);
   });
 
-  it('refuses all commands behind one that it refuses', () => {
+  it('rejects all commands queued behind a rejected one', () => {
     harness.replica.stepDown('a test');
     for (const key of ['a', 'b', 'c']) set(key, 'v'.repeat(1024 * 1024));
     harness.turn();
     expect(answers).toEqual(['a', 'b', 'c'].map((key) => [key, expect.stringContaining('leader')]));
   });
 
-  it('refuses a command while too many bytes wait, and takes commands again afterwards', () => {
+  it('rejects commands while too many bytes are queued, then accepts them again', () => {
     const command = { type: 'set', key: bytes('a'), value: Buffer.alloc(1024 * 1024) } as const;
     for (let count = 0; count <= 256; count += 1) harness.replica.propose(command, answer('a'));
     expect(answers).toEqual([['a', '256 commands already wait on this node']]);
@@ -112,7 +112,7 @@ describe('a replica that is the only voter', () => {
     expect(answers).toHaveLength(3);
   });
 
-  it('shares one read index among the reads of a turn, and waits for what is acknowledged', () => {
+  it('shares one read index per loop iteration, and waits for acknowledged writes', () => {
     set('a', '1');
     harness.settle();
     for (const name of ['r1', 'r2']) harness.replica.readBarrier(answer(name));
@@ -123,7 +123,7 @@ describe('a replica that is the only voter', () => {
     ]);
   });
 
-  it('ends keys in their time though its wall clock went back', () => {
+  it('expires keys on time even if its wall clock went back', () => {
     const value = Buffer.from('1');
     const write = { type: 'set', key: bytes('a'), value, ttlMs: 1000 } as const;
     harness.replica.propose(write, answer('a'));
@@ -138,7 +138,7 @@ describe('a replica that is the only voter', () => {
     expect(harness.replica.store.keys).toBe(0);
   });
 
-  it('frees what an unfinished restore has staged when it begins to lead', () => {
+  it('frees keys staged by an unfinished restore when it becomes leader', () => {
     const keys = [{ key: bytes('a'), value: Buffer.from('1'), expiresAtMs: 0 }];
     const stage = { type: 'stageRestore', restoreId: bytes('r'), keys } as const;
     harness.replica.propose(stage, answer('stage'));
@@ -154,7 +154,7 @@ describe('a replica that is the only voter', () => {
     expect(harness.replica.store.stagedBytes).toBe(0);
   });
 
-  it('stops for good at the first failed write and acknowledges nothing of it', () => {
+  it('stops permanently at the first failed write and acknowledges none of it', () => {
     set('a');
     harness.turn();
     harness.failWrite();
@@ -171,7 +171,7 @@ describe('a replica that is the only voter', () => {
     ]);
   });
 
-  it('answers everybody when it stops', () => {
+  it('completes all pending calls when it stops', () => {
     set('pending');
     harness.turn();
     set('waiting');
@@ -229,10 +229,10 @@ describe('a replica among three', () => {
     harness.settle();
   }
 
-  it('lets time go on from a batch of its leader that is ahead of its wall clock', () => {
+  it("advances time from a leader's batch that is ahead of its wall clock", () => {
     const aheadMs = harness.replica.timeMs + 3_600_000;
     const entry = { term: 2, type: entryTypes.command, extensions: noBytes, appendedAt: noBytes };
-    // By the second batch the clock of the leader has run more slowly.
+    // The second batch shows that the leader's clock is running slower.
     for (const index of [2, 3]) {
       append(index - 1, [{ ...entry, index, data: encodeBatch(aheadMs + index, []) }], index);
       harness.tick(10);
@@ -244,7 +244,7 @@ describe('a replica among three', () => {
   it.each([
     ['its leader after a new batch', 1, 0],
     ['its own after a batch that may be old', 2, 3_600_000],
-  ])('with a wall clock that is ahead counts by the time of %s', (_, commit, aheadMs) => {
+  ])('with a wall clock that is ahead uses the time of %s', (_, commit, aheadMs) => {
     const leaderMs = harness.replica.timeMs;
     harness.wallOriginMs += 3_600_000;
     const entry = { term: 2, type: entryTypes.command, extensions: noBytes, appendedAt: noBytes };
@@ -260,7 +260,7 @@ describe('a replica among three', () => {
   it.each([
     ['', { ttlMs: 0 }],
     [' that not all members may read, as far as it knows', { ttlMs: 1000 }],
-  ])('refuses a write%s and names the leader it follows', (_, { ttlMs }) => {
+  ])('rejects a write%s and names the leader it follows', (_, { ttlMs }) => {
     append(1, [], 1);
     harness.peersReadBatches = false;
     const answers: unknown[] = [];
@@ -275,7 +275,7 @@ describe('a replica among three', () => {
   it.each([
     ['as one entry where every member reads batches', true, [2]],
     ['as an entry each while a member does not', false, [0, 1]],
-  ])('writes two commands of one turn %s', (_, peersReadBatches, formats) => {
+  ])('writes two commands from one loop iteration %s', (_, peersReadBatches, formats) => {
     harness.peersReadBatches = peersReadBatches;
     harness.lead();
     const before = harness.disk.entries.length;
@@ -286,7 +286,7 @@ describe('a replica among three', () => {
     expect(harness.disk.entries.slice(before).map(({ data }) => data[0])).toEqual(formats);
   });
 
-  it('goes on with batches where they were written before, though it has not reached all members yet', () => {
+  it('keeps using batches if the log has them, even before it has reached all members', () => {
     const value = Buffer.from('1');
     const batch = encodeBatch(1, [{ type: 'set', key: bytes('a'), value }]);
     append(1, [{ ...setEntry(2, 'a', '1'), data: batch }], 2);
@@ -355,7 +355,7 @@ describe('a replica among three', () => {
     expect(harness.restored.at(-1)).toBe(6);
   });
 
-  it('answers the reads that waited for what a snapshot brought, though nothing comes behind it', () => {
+  it('completes reads covered by a snapshot even if no entries follow', () => {
     append(1, [], 1);
     const answers: unknown[] = [];
     harness.replica.readBarrier((error) => answers.push(error?.message ?? 'read'));
@@ -375,7 +375,7 @@ describe('a replica among three', () => {
     expect(answers).toEqual(['read']);
   });
 
-  it('replaces its store by a received snapshot and goes on behind it', () => {
+  it('replaces its store with a received snapshot and continues from there', () => {
     const store = new Store();
     store.advanceTo(1);
     store.apply(setEntry(2, 'old', '1'));
@@ -405,11 +405,11 @@ describe('a command that needs a later cluster version', () => {
     return answers;
   }
 
-  it('keeps its place while a leader that is alone raises the version', () => {
+  it('stays queued while a single-node leader raises the version', () => {
     expect(answersOf(['n1'])).toEqual([2 ** 20 + 1, 1]);
   });
 
-  it('is refused until every member has said that it can follow', () => {
+  it('is rejected until every member has reported support for the version', () => {
     expect(answersOf(['n1', 'n2'])).toEqual([
       'not every member of the cluster can take a value of 1048577 bytes, above 1048576',
     ]);

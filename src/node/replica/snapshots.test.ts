@@ -14,7 +14,7 @@ beforeEach(() => {
   harness.settle();
 });
 
-/** Goes to the revision after this one, or to the next, and returns the index of the last snapshot. */
+/** Advances to the revision after `revision` (at least by one), and returns the last snapshot's index. */
 function restoreAt(revision: number): number | undefined {
   const restoreId = byteStringOfText('restore');
   harness.replica.propose({ type: 'stageRestore', restoreId, keys: [] }, () => {});
@@ -30,7 +30,7 @@ it('saves a snapshot after 200,000 revisions, however short their entries are', 
   expect(restoreAt(0)).toBe(index);
 });
 
-it('saves one after a quarter of them when the writes calm down', () => {
+it('saves a snapshot at a quarter of that threshold after a write burst', () => {
   for (const revision of [40_000, 50_000, 60_000]) {
     restoreAt(revision);
     harness.tick(1000);
@@ -56,7 +56,7 @@ it('counts staged keys as a part of the store, whose snapshot would have them', 
   expect(harness.disk.snapshot?.index).toBe(harness.replica.store.appliedIndex);
 });
 
-it('lets large commands, then all, wait while the log is full and its snapshot is not saved', () => {
+it('blocks large commands, then all commands, while the log is full and the snapshot is unsaved', () => {
   const settings = withLogBytes(defaultRaftSettings, 1_000_000);
   const harness = new ReplicaHarness(['n1'], { settings });
   const saving: (() => void)[] = [];
@@ -80,7 +80,7 @@ it('lets large commands, then all, wait while the log is full and its snapshot i
   expect(harness.replica.store.keys).toBe(12 + 1 + 200);
 });
 
-it('takes no time from leases while a full log lets their renewals wait', () => {
+it('pauses the lease clock while a full log blocks renewals', () => {
   const harness = new ReplicaHarness(['n1'], {
     settings: withLogBytes(defaultRaftSettings, 1e6),
     clusterVersion: clusterVersions.current,

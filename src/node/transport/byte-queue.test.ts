@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ByteQueue } from './byte-queue.ts';
 
 describe('ByteQueue', () => {
-  it('gives the bytes in the order in which they came, for any pushes and takes', () => {
+  it('returns bytes in FIFO order for any sequence of pushes and takes', () => {
     const step = fc.oneof(
       fc.record({ push: fc.uint8Array({ maxLength: 10_000 }) }),
       fc.record({ take: fc.double({ min: 0, max: 1, noNaN: true }) }),
@@ -28,7 +28,7 @@ describe('ByteQueue', () => {
     );
   });
 
-  it('gives bytes that later pushes leave alone, in memory of their own', () => {
+  it('returns separate buffers that later pushes do not modify', () => {
     const queue = new ByteQueue();
     queue.push(Buffer.from('first,'));
     const taken = queue.take(5);
@@ -38,7 +38,7 @@ describe('ByteQueue', () => {
     expect(queue.take(6).toString()).toBe(',other');
   });
 
-  it('gives a chunk that is taken as it came without copying it', () => {
+  it('returns a whole chunk without copying it', () => {
     const queue = new ByteQueue();
     const chunk = Buffer.from('whole');
     queue.push(chunk);

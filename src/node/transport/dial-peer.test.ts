@@ -20,8 +20,8 @@ afterEach(async () => {
   await peers.close();
 });
 
-describe('the identity of a dialled server', () => {
-  it('must be that of the peer', async () => {
+describe('the identity of a dialed server', () => {
+  it('must match the peer', async () => {
     const one = await peers.start('n1');
     const two = await peers.start('n2');
     one.transport.send(heartbeat(one, { id: 'n3', address: two.address }, 1));
@@ -49,7 +49,7 @@ describe('the identity of a dialled server', () => {
     expect(stranger.messages).toEqual([]);
   });
 
-  it('shows within the time of a request, or the request fails', async () => {
+  it('must be established within the request timeout', async () => {
     const silent = createServer(() => {});
     silent.listen(0, '127.0.0.1');
     await once(silent, 'listening');
@@ -63,7 +63,7 @@ describe('the identity of a dialled server', () => {
   });
 });
 
-it('speaks TLS as this node was told, whoever dials', async () => {
+it('uses the configured TLS settings in both directions', async () => {
   const modern = peersOnly({ ...(await peers.pki.peer('n1')), minVersion: 'TLSv1.3' });
   const dated = peersOnly({ ...(await peers.pki.peer('n2')), maxVersion: 'TLSv1.2' });
   const one = await peers.startWith('n1', modern);

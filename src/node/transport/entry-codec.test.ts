@@ -17,7 +17,7 @@ describe('normalizeAppendedAt', () => {
     ['seconds since 1970', '66605b70', '010000000eddf2527000000000ffff'],
     ['seconds and nanoseconds', 'bc1d7de466605b70', '010000000eddf252702f075f79ffff'],
     ['a time before 1970', '00000005ffffffffed300880', '010000000e64c1ff8000000005ffff'],
-  ])('brings %s into the 15 bytes of Go', (_, given, expected) => {
+  ])("converts %s to Go's 15-byte format", (_, given, expected) => {
     expect(normalized(given)).toBe(expected);
   });
 
@@ -32,7 +32,7 @@ describe('normalizeAppendedAt', () => {
     expect(() => normalized(given)).toThrow('Raft peer sent a time');
   });
 
-  it('gives 15 bytes of version 1, none, or a refusal for any bytes', () => {
+  it('returns a 15-byte version 1 time, an empty time or an error for any input', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20 }), (bytes) => {
         try {

@@ -31,7 +31,7 @@ interface Served {
 
 function serve(willRefuse = false): Served {
   const [own, peer] = duplexPair();
-  peer.on('error', () => {}); // its end shows in 'close'
+  peer.on('error', () => {}); // handled through 'close'
   peer.resume();
   const requests: RaftRequest[] = [];
   const received: Uint8Array[] = [];
@@ -95,7 +95,7 @@ describe('an inbound connection', () => {
     expect(requests).toEqual([]);
   });
 
-  it('gives each request its own time', async () => {
+  it('times each request separately', async () => {
     const { peer, requests, ended } = serve();
     for (let turn = 0; turn < 5; turn += 1) {
       peer.write(readIndex.subarray(0, 10));
@@ -130,7 +130,7 @@ describe('an inbound connection', () => {
     expect(ended()).toBe('the peer stopped in the middle of a request');
   });
 
-  it('closes when the core leaves a request without an answer', async () => {
+  it('closes when the core leaves a request without a response', async () => {
     const { peer, connection, requests, ended } = serve();
     peer.write(readIndex);
     await vi.advanceTimersByTimeAsync(2 * limits.answerMs - 1);
@@ -143,14 +143,14 @@ describe('an inbound connection', () => {
     expect(ended()).toBe('requests stayed without an answer');
   });
 
-  it('ends well when the peer closes it', async () => {
+  it('closes cleanly when the peer disconnects', async () => {
     const { peer, ended } = serve();
     peer.end();
     await vi.advanceTimersByTimeAsync(1);
     expect(ended()).toBe('');
   });
 
-  it('does not end well when the peer closes it in the middle of a snapshot', async () => {
+  it('fails when the peer disconnects in the middle of a snapshot', async () => {
     const { peer, requests, ended } = serve();
     peer.write(encodeRequest(install, 1000));
     peer.end(Buffer.alloc(999));
@@ -159,7 +159,7 @@ describe('an inbound connection', () => {
     expect(requests).toEqual([]);
   });
 
-  it('takes no more requests than may wait for their answers, and goes on when they are answered', async () => {
+  it('pauses at the pending request limit, and resumes once responses are sent', async () => {
     const { peer, connection, requests, ended } = serve();
     const count = 2 * limits.unansweredMax + 3;
     peer.write(Buffer.concat(Array.from({ length: count }, () => readIndex)));
@@ -174,7 +174,7 @@ describe('an inbound connection', () => {
     expect(ended()).toBeUndefined();
   });
 
-  it('breaks on what is no request, in the middle of others', async () => {
+  it('fails on invalid data between requests', async () => {
     const { peer, requests, ended } = serve();
     peer.write(Buffer.concat([readIndex, Buffer.of(99)]));
     await vi.advanceTimersByTimeAsync(1);
@@ -182,7 +182,7 @@ describe('an inbound connection', () => {
     expect(ended()).toContain('a request of type 99');
   });
 
-  it('stores nothing of a snapshot that is going to be refused', async () => {
+  it('stores nothing of a snapshot that is going to be rejected', async () => {
     const { peer, requests, received } = serve(true);
     peer.write(Buffer.concat([encodeRequest(install, 10), Buffer.from('0123456789'), readIndex]));
     await vi.advanceTimersByTimeAsync(1);
@@ -204,7 +204,7 @@ describe('an inbound connection', () => {
 });
 
 describe('ResponseQueue', () => {
-  it('lets answers out in the order of their requests, whatever the order in which they come', () => {
+  it('releases responses in request order, regardless of completion order', () => {
     const order = fc.uniqueArray(fc.nat(50), { minLength: 1 }).chain((rpcIds) =>
       fc.record({
         rpcIds: fc.constant(rpcIds),
@@ -222,7 +222,7 @@ describe('ResponseQueue', () => {
     );
   });
 
-  it('knows whose answers have not left', () => {
+  it('tracks the requests with unsent responses', () => {
     const queue = new ResponseQueue();
     for (const rpcId of [4, 5, 6]) queue.open(rpcId);
     queue.settle(5, Buffer.of(5));
@@ -230,7 +230,7 @@ describe('ResponseQueue', () => {
     expect(queue.rpcIds).toEqual([6]);
   });
 
-  it('takes one answer for each request', () => {
+  it('accepts one response per request', () => {
     const queue = new ResponseQueue();
     queue.open(1);
     queue.open(2);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ReconnectBackoff } from './peer-connection.ts';
 
-/** How long the peer is not dialled after each of `count` failures in a row. */
+/** Returns the backoff after each of `count` consecutive failures. */
 function delaysMs(delay: ReconnectBackoff, count: number): number[] {
   let now = 0;
   return Array.from({ length: count }, () => {
@@ -18,11 +18,11 @@ describe('ReconnectBackoff', () => {
     expect(delaysMs(backoff, 9)).toEqual([10, 20, 40, 80, 160, 320, 640, 1000, 1000]);
   });
 
-  it('halves itself at most, at random', () => {
+  it('is reduced by at most half through jitter', () => {
     expect(delaysMs(new ReconnectBackoff(() => 0), 3)).toEqual([5, 10, 20]);
   });
 
-  it('starts anew after a success', () => {
+  it('resets after a success', () => {
     const backoff = new ReconnectBackoff(() => 0.999_999);
     backoff.extend(0);
     backoff.extend(0);

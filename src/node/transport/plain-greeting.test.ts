@@ -25,7 +25,7 @@ afterEach(async () => {
 });
 
 describe('without TLS', () => {
-  it('mokv nodes know each other, both ways, before anything is sent', async () => {
+  it('mokv nodes recognize each other before any request is sent', async () => {
     const [one, two] = [await start('n1'), await start('n2')];
     expect(one.transport.speaksMokv('n2')).toBe(false);
     one.transport.send(heartbeat(one, two, 1));
@@ -44,7 +44,7 @@ describe('without TLS', () => {
     await until('the answer', () => some(one.responses));
   });
 
-  it('a server that is another node than the one that was dialled gets nothing', async () => {
+  it('nothing is sent to a server with an unexpected node ID', async () => {
     const [one, two] = [await start('n1'), await start('n2')];
     one.transport.send(heartbeat(one, { id: 'n3', address: two.address }, 1));
     await until('the failure', () => some(one.failed));
@@ -54,7 +54,7 @@ describe('without TLS', () => {
     expect(two.messages).toEqual([]);
   });
 
-  it('a node of mökv, which closes the connection on the greeting, is dialled again without', async () => {
+  it('a mökv node, which closes the connection on the greeting, is redialed without it', async () => {
     const go = await GoNode.start();
     const one = await start('n1');
     one.transport.send(heartbeat(one, { id: 'go', address: go.address }, 1));
@@ -69,7 +69,7 @@ describe('without TLS', () => {
     await go.close();
   });
 
-  it('a request without a greeting comes from a node of mökv', async () => {
+  it('a request without a greeting comes from a mökv node', async () => {
     const two = await start('n2');
     const socket = connect(two.port, '127.0.0.1');
     socket.write(Buffer.concat([Buffer.of(1), encodeRequest(heartbeat(two, two, 1))]));
@@ -81,7 +81,7 @@ describe('without TLS', () => {
   it.each([
     ['in pieces', [Buffer.of(1), Buffer.from('mo'), Buffer.from('kv-raft')]],
     ['at once', [Buffer.from('\x01mokv-raft')]],
-  ])('a greeting that comes %s is answered with the id', async (_, pieces) => {
+  ])('a greeting that comes %s is answered with the ID', async (_, pieces) => {
     const two = await start('n2');
     const socket = connect(two.port, '127.0.0.1');
     await once(socket, 'connect');
@@ -91,7 +91,7 @@ describe('without TLS', () => {
     socket.destroy();
   });
 
-  it('what is no greeting after all is closed', async () => {
+  it('an invalid greeting closes the connection', async () => {
     const two = await start('n2');
     const socket = connect(two.port, '127.0.0.1');
     socket.resume();
@@ -106,7 +106,7 @@ describe('without TLS', () => {
     ]);
   });
 
-  it('nobody is taken for a mokv node who does not say the greeting, whatever else comes', async () => {
+  it('a peer is never treated as a mokv node without the greeting', async () => {
     const two = await start('n2');
     const greeting = [...Buffer.from('mokv-raft')];
     const nearly = fc
@@ -117,7 +117,7 @@ describe('without TLS', () => {
       fc.asyncProperty(bytes, async (said) => {
         fc.pre(!Buffer.from(said).subarray(0, greeting.length).equals(Buffer.from(greeting)));
         const socket = connect(two.port, '127.0.0.1');
-        socket.on('error', () => {}); // being reset is one way to be closed
+        socket.on('error', () => {}); // a reset counts as a close
         const heard: Buffer[] = [];
         socket.on('data', (chunk) => heard.push(chunk));
         socket.write(Buffer.of(1));
@@ -145,7 +145,7 @@ describe('without TLS', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('a peer that says nothing is closed after 5 seconds', async () => {
+  it('an idle peer is disconnected after 5 seconds', async () => {
     const two = await start('n2');
     const socket = connect(two.port, '127.0.0.1');
     socket.resume();
@@ -159,7 +159,7 @@ describe('without TLS', () => {
 });
 
 describe('a node with TLS and one without', () => {
-  it('tell that the other one has it, or has not', async () => {
+  it('both report the TLS mismatch', async () => {
     const secure = await peers.start('n1');
     const plain = await start('n2');
     plain.transport.send(heartbeat(plain, secure, 1));
@@ -192,7 +192,7 @@ function start(id: string): Promise<TestTransport> {
   return peers.startWith(id, undefined);
 }
 
-/** Does what hashicorp/raft does after an unknown request type: it closes the connection. */
+/** Mimics hashicorp/raft, which closes the connection on an unknown request type. */
 class GoNode {
   readonly received: Buffer[] = [];
   readonly #server: Server;
@@ -224,7 +224,7 @@ class GoNode {
   #serve(socket: Socket): void {
     const index = this.#sockets.push(socket) - 1;
     this.received.push(Buffer.alloc(0));
-    socket.on('error', () => {}); // its end is all that matters
+    socket.on('error', () => {}); // only the close matters
     socket.on('data', (chunk) => {
       const all = Buffer.concat([this.received[index] ?? Buffer.alloc(0), chunk]);
       this.received[index] = all;

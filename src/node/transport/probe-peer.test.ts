@@ -30,7 +30,7 @@ describe('a probe', () => {
       { clusterId: '0123456789abcdef', clusterVersion: 2 },
     ],
     ['nothing of that, as the first release does', {}, { clusterId: undefined, clusterVersion: 1 }],
-  ])('takes a node that says %s', async (_, said, found) => {
+  ])('accepts a node that reports %s', async (_, said, found) => {
     const probed = leader.transport.probe(asked, 7);
     const [question] = await until('the question', () => some(asked.requests));
     if (question === undefined) throw new Error('there is no question');
@@ -52,7 +52,7 @@ describe('a probe', () => {
     await until('the end of the connection', () => asked.sockets.size === 0 || undefined);
   });
 
-  it('fails when the node is another one, or ends', async () => {
+  it('fails if it reaches the wrong node or the node stops', async () => {
     const other = { id: 'n3', address: asked.address };
     await expect(leader.transport.probe(other, 7)).rejects.toThrowError(
       'the server is "n2", not "n3"',

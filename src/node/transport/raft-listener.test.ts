@@ -56,7 +56,7 @@ describe('admission', () => {
     ]);
   });
 
-  it('logs a flood of refusals once', async () => {
+  it('logs a flood of rejections once', async () => {
     const two = await peers.start('n2');
     const client = await peers.pki.issue({ type: 'client', user: 'root' });
     for (let attempt = 0; attempt < 5; attempt += 1) {
@@ -67,7 +67,7 @@ describe('admission', () => {
     expect(two.events).toHaveLength(1);
   });
 
-  it('refuses certificates of another CA, and none at all', async () => {
+  it('rejects certificates of another CA, and none at all', async () => {
     const two = await peers.start('n2');
     const strangers = [await (await testPki()).peer('n1'), {}];
     for (const stranger of strangers) {
@@ -80,7 +80,7 @@ describe('admission', () => {
     expect(two.messages).toEqual([]);
   });
 
-  it('lets no node speak for another', async () => {
+  it('does not let a node impersonate another', async () => {
     const two = await peers.start('n2');
     const socket = await dialRaw(two.port, await peers.pki.peer('n1'));
     socket.on('data', () => {});
@@ -91,7 +91,7 @@ describe('admission', () => {
     expect(two.requests).toHaveLength(1);
   });
 
-  it('closes a connection with no answer on what is no request', async () => {
+  it('closes the connection without a response on an invalid request', async () => {
     const two = await peers.start('n2');
     const socket = await dialRaw(two.port, await peers.pki.peer('n1'));
     const answered: unknown[] = [];
@@ -107,7 +107,7 @@ describe('admission', () => {
     );
   });
 
-  it('counts new certificates from the next connection on', async () => {
+  it('uses reloaded certificates from the next connection on', async () => {
     const other = await TestPeers.create();
     const first = peersOnly(await peers.pki.peer('n2'));
     const second = await other.pki.peer('n2');
@@ -122,12 +122,12 @@ describe('admission', () => {
     socket.destroy();
   });
 
-  it('ends the oldest of too many connections that never finish their handshake', async () => {
+  it('closes the oldest connection when too many handshakes stall', async () => {
     const two = await peers.start('n2');
     const idle: Socket[] = [];
     for (let count = 0; count <= limits.handshakesMax; count += 1) {
       const socket = connect(two.port, '127.0.0.1');
-      socket.on('error', () => {}); // its end shows in 'close'
+      socket.on('error', () => {}); // handled through 'close'
       socket.resume();
       await once(socket, 'connect');
       socket.write(Buffer.of(1));
@@ -157,7 +157,7 @@ describe('admission', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('answers each of many requests written ahead in their order', async () => {
+  it('responds to many pipelined requests in order', async () => {
     const two = await peers.start('n2', { onMessage: () => {} });
     const socket = await dialRaw(two.port, await peers.pki.peer('n1'));
     const chunks: Buffer[] = [];

@@ -27,7 +27,7 @@ afterEach(async () => {
 });
 
 describe('two transports', () => {
-  it('tell who has the name of a node at an address', async () => {
+  it("detect which process is using a node's name at an address", async () => {
     const one = await peers.start('n1');
     const copy = await peers.start('n1', {
       random: () => 0.5,
@@ -42,7 +42,7 @@ describe('two transports', () => {
     expect(await one.transport.ownerOf(other.address)).toBe('nobody');
   });
 
-  it('find an original that answers after the request timeout of its copy', async () => {
+  it("detect an original node that responds after its clone's request timeout", async () => {
     const copy = await peers.start('n1', { settings: { rpcTimeoutMs: 200 } });
     const original = await peers.start('n1', {
       random: () => 0.5,
@@ -108,7 +108,7 @@ describe('two transports', () => {
     expect(one.failed).toEqual([]);
   });
 
-  it('receive entries that keep no more memory than the request that brought them', async () => {
+  it('receive entries that retain no more memory than their request', async () => {
     const one = await peers.start('n1');
     const two = await peers.start('n2');
     for (let rpcId = 1; rpcId <= 10; rpcId += 1) one.transport.send(appendAt(one, two, rpcId));
@@ -122,7 +122,7 @@ describe('two transports', () => {
     expect(Math.max(...sizes)).toBeLessThan(512);
   });
 
-  it('get the answers of a pipeline in order, though the core gives them in another', async () => {
+  it('receive pipelined responses in order even if the core responds out of order', async () => {
     const one = await peers.start('n1');
     const two = await peers.start('n2');
     for (let rpcId = 1; rpcId <= 10; rpcId += 1) one.transport.send(appendAt(one, two, rpcId));
@@ -160,7 +160,7 @@ describe('two transports', () => {
     expect(one.failed).toEqual([1]);
 
     one.transport.send(heartbeat(one, first, 2));
-    expect(one.failed).toEqual([1]); // never from inside send
+    expect(one.failed).toEqual([1]); // the failure is never reported synchronously from send
     await until('a request to nobody to fail', () => some(one.failed, 2));
     const second = await peers.start('n2', { port: first.port });
     let rpcId = 3;
@@ -170,7 +170,7 @@ describe('two transports', () => {
     });
   });
 
-  it('know a mokv node when they have dialled it, and tell when it is gone', async () => {
+  it('recognize a dialed mokv node, and report when it disconnects', async () => {
     const gone: string[] = [];
     const one = await peers.start('n1');
     const two = await peers.start('n2', { onDisconnected: (id) => gone.push(id) });
@@ -184,7 +184,7 @@ describe('two transports', () => {
     expect(gone).toEqual(['n1']);
   });
 
-  it('do not take a peer for gone that closes one of its connections', async () => {
+  it('do not report a disconnect when a peer closes only one of its connections', async () => {
     const gone: string[] = [];
     const two = await peers.start('n2', { onDisconnected: (id) => gone.push(id) });
     const one = await peers.start('n1');
@@ -202,7 +202,7 @@ describe('two transports', () => {
     expect(gone).toEqual(['n1']);
   });
 
-  it('ask no node of mökv for a read index', async () => {
+  it('never request a read index from a mökv node', async () => {
     const one = await peers.start('n1');
     const two = await peers.start('n2');
     const readIndex = (rpcId: number) => ({ ...two.to(one, rpcId), type: 'readIndex' }) as const;
@@ -210,7 +210,7 @@ describe('two transports', () => {
     ofGo.write(encodeRequest(heartbeat(one, two, 1)));
     await until('its heartbeat', () => some(two.requests));
     two.transport.send(readIndex(2));
-    expect(two.failed).toEqual([]); // never from inside send
+    expect(two.failed).toEqual([]); // the failure is never reported synchronously from send
     await until('the failure', () => some(two.failed));
     expect(two.failed).toEqual([2]);
     one.transport.send(heartbeat(one, two, 3));
@@ -236,7 +236,7 @@ describe('two transports', () => {
     expect(one.failed).toEqual([1, 2, 3]);
   });
 
-  it('give a request up after its time', async () => {
+  it('abandon a request after its timeout', async () => {
     const one = await peers.start('n1', { settings: { rpcTimeoutMs: 50 } });
     const two = await peers.start('n2');
     one.transport.send(heartbeat(one, two, 1));
@@ -246,7 +246,7 @@ describe('two transports', () => {
     );
   });
 
-  it('let entries wait for as long as heartbeats say that the disk is writing', async () => {
+  it('extend append timeouts while heartbeats report a disk write in progress', async () => {
     const one = await peers.start('n1', { settings: { rpcTimeoutMs: 1000 } });
     const two = await peers.start('n2');
     one.transport.send(appendAt(one, two, 1));
@@ -263,7 +263,7 @@ describe('two transports', () => {
     expect(one.failed).toEqual([]);
   });
 
-  it('tell the sender of a heartbeat that a part of a request has arrived, once', async () => {
+  it('report a partially received request in exactly one heartbeat response', async () => {
     const one = await peers.start('n1');
     const two = await peers.start('n2');
     const isReceiving = async (): Promise<boolean> => {
@@ -293,7 +293,7 @@ describe('two transports', () => {
     await until('the rest to arrive', () => some(two.requests, pendingMax));
   });
 
-  it('exchange messages in plaintext when both were started so', async () => {
+  it('exchange plaintext messages when both run without TLS', async () => {
     const one = await peers.startWith('n1', undefined);
     const two = await peers.startWith('n2', undefined);
     one.transport.send(heartbeat(one, two, 1));

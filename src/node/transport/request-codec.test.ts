@@ -43,8 +43,8 @@ function append(overrides: Partial<AppendEntries> = {}): AppendEntries {
   };
 }
 
-describe('the codec of requests', () => {
-  it('gives back any request, with the receiver in place of what the wire does not carry', () => {
+describe('the request codec', () => {
+  it('round-trips any request, filling in fields absent from the wire from the receiver', () => {
     fc.assert(
       fc.property(raftRequest, fc.nat(2 ** 33), (request, bodyBytes) => {
         const body = request.type === 'installSnapshot' ? bodyBytes : 0;
@@ -58,7 +58,7 @@ describe('the codec of requests', () => {
     );
   });
 
-  it('gives back any response to any request', () => {
+  it('round-trips any response to any request', () => {
     const pair = raftRequest.chain((request) =>
       fc.tuple(fc.constant(request), raftResponseTo(request)),
     );
@@ -124,11 +124,11 @@ describe('decodeRequest', () => {
     ['Index', '0b', 'c0', 'entry 0 after entry 10'],
     ['Term', '05', '06', 'entry 11 of term 6 after term 4 in term 5'],
     ['Term', '05', 'ff', 'a negative number'],
-  ])('refuses an entry whose %s of %s became %s', (name, from, to, reason) => {
+  ])('rejects an entry whose %s of %s became %s', (name, from, to, reason) => {
     expect(() => decodeRequest(withField(one, name, from, to), receiver)).toThrow(reason);
   });
 
-  it('answers other protocol versions with the error text of Go', () => {
+  it("responds to unsupported protocol versions with Go's error message", () => {
     const frame = withField(one, 'ProtocolVersion', '03', '04');
     expect(decodeRequest(frame, receiver)).toEqual({
       type: 'refused',
@@ -141,7 +141,7 @@ describe('decodeRequest', () => {
     });
   });
 
-  it('wants a snapshot of another version drained and answered', () => {
+  it('drains and rejects a snapshot with an unsupported version', () => {
     const frame = encodeRequest(
       {
         ...envelope,

@@ -63,7 +63,7 @@ describe('the parsers', () => {
     );
   });
 
-  it('take a megabyte byte by byte in time that grows with its length only', () => {
+  it('parse a megabyte byte by byte in linear time', () => {
     const frame = encodeRequest({
       ...envelope,
       type: 'appendEntries',
@@ -152,7 +152,7 @@ describe('hostile requests', () => {
       'a snapshot without a configuration',
       `02${map(sender, term, `${field('SnapshotVersion')}01`)}`,
     ],
-  ])('%s is refused within milliseconds', (_, digits) => {
+  ])('%s is rejected within milliseconds', (_, digits) => {
     const bytes = Buffer.from(digits, 'hex');
     const attempt = () => {
       const parser = new RequestParser();
@@ -172,7 +172,7 @@ describe('hostile requests', () => {
     expect(reserved).toBeLessThan(durations.length * (16 * bytes.length + 2 ** 20));
   });
 
-  it('a request that never ends is refused at its limit and reserves nothing before', () => {
+  it('an endless request is rejected at the size limit without preallocating memory', () => {
     const parser = new RequestParser();
     const length = limits.requestBytesMax - 100;
     const header = Buffer.alloc(4);
@@ -187,7 +187,7 @@ describe('hostile requests', () => {
     expect(() => longer.next()).toThrow('a value longer than');
   });
 
-  it('random bytes give a coded refusal and nothing else', () => {
+  it('random bytes produce only coded errors', () => {
     const type = fc.constantFrom(0, 1, 2, 3, 4, 0x40);
     const noise = fc.uint8Array({ maxLength: 100 });
     fc.assert(
@@ -205,7 +205,7 @@ describe('hostile requests', () => {
     );
   });
 
-  it('mutated requests give a coded refusal or a message, and nothing else', () => {
+  it('mutated requests produce only coded errors or messages', () => {
     const mutation = fc.record({ at: fc.nat(), byte: fc.nat(255) });
     fc.assert(
       fc.property(

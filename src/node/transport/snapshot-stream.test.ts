@@ -22,7 +22,7 @@ afterEach(async () => {
 });
 
 describe('snapshots', () => {
-  // The timeout is reckoned from the size, so that is no round number.
+  // Deliberately not a round number, because the timeout is computed from the size.
   const chunkBytes = 64 * 1024 + 1;
   const sizeBytes = 320 * chunkBytes;
 
@@ -65,7 +65,7 @@ describe('snapshots', () => {
     await until('the response', () => some(one.responses));
   });
 
-  it('that are refused half way are drained, and the connection goes on', async () => {
+  it('that are rejected half way are drained, and the connection continues', async () => {
     const two = await peers.start('n2', {
       receiveSnapshot: async (_, __, chunks) => {
         for await (const _chunk of chunks) throw new Error('/var/lib/mokv: disk full');
@@ -90,7 +90,7 @@ describe('snapshots', () => {
     socket.destroy();
   });
 
-  it('fail on both sides when the file is shorter than it said', async () => {
+  it('fail on both sides when the file is shorter than its declared size', async () => {
     const one = await peers.start('n1', {
       openSnapshot: async () => ({ sizeBytes: 100, chunks: repeated(Buffer.alloc(10), 3) }),
     });
@@ -111,7 +111,7 @@ describe('snapshots', () => {
     expect(two.requests).toEqual([]);
   });
 
-  it('go one at a time to one peer', async () => {
+  it('are sent to a peer one at a time', async () => {
     const one = await peers.start('n1', {
       openSnapshot: async () => ({ sizeBytes: 4, chunks: repeated(Buffer.from('snap'), 1) }),
     });

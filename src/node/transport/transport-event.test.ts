@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { EventLimiter } from './transport-event.ts';
 
 describe('EventLimiter', () => {
-  it('lets one of a kind through in ten seconds and counts the others', () => {
+  it('admits one event per key every ten seconds and counts the rest', () => {
     const limiter = new EventLimiter();
     expect(limiter.admit('a', 0)).toBe(0);
     expect(limiter.admit('a', 1)).toBeUndefined();
@@ -12,7 +12,7 @@ describe('EventLimiter', () => {
     expect(limiter.admit('a', 20_000)).toBe(0);
   });
 
-  it('forgets the oldest kind rather than grow', () => {
+  it('evicts the oldest key instead of growing', () => {
     const limiter = new EventLimiter();
     for (let kind = 0; kind <= 256; kind += 1) limiter.admit(`${kind}`, 0);
     expect(limiter.admit('256', 1)).toBeUndefined();

@@ -6,22 +6,22 @@ import {
   suspect,
 } from '../../../../test/support/gossip/gossip-core.ts';
 
-/** Ticks until a ping is out. */
+/** Ticks until a ping is sent. */
 function probing(): GossipCore {
   const core = new GossipCore().receive(alive(2), alive(3), alive(4), alive(5));
   while (core.sentOf('ping').length === 0) core.advance(50);
   return core.forget();
 }
 
-/** The process stands still, then runs its timers. */
+/** Simulates a process stall, then runs the timers. */
 function stall(core: GossipCore, ms: number): GossipCore {
   core.now += ms;
   core.call((now) => core.gossip.tick(now));
   return core;
 }
 
-describe('after the process stood still', () => {
-  it('a probe goes on as if 300 ms had not passed', () => {
+describe('after a process stall', () => {
+  it('a probe continues as if 300 ms had not passed', () => {
     const core = stall(probing(), 300).advance(450);
     expect(core.sentOf('indirectPing')).toEqual([]);
     expect(core.advance(50).sentOf('indirectPing').length).toBe(3);
@@ -35,7 +35,7 @@ describe('after the process stood still', () => {
     expect(core.gossip.status().healthScore).toBe(1);
   });
 
-  it('suspicions go on as if the time had not passed', () => {
+  it('suspicions continue as if the time had not passed', () => {
     const core = new GossipCore().receive(alive(2), alive(3), suspect('n2', 'n3')).advance(1000);
     stall(core, 60_000);
     expect(core.statusOf('n2')).toBe('alive');
@@ -50,12 +50,12 @@ describe('after the process stood still', () => {
     expect(core.advance(400).sentOf('indirectPing').length).toBe(3);
   });
 
-  it('periodic rules run once and do not make up for missed turns', () => {
+  it('periodic tasks run once and skip missed intervals', () => {
     const core = stall(probing(), 60_000);
     expect(core.sentOf('ping').length).toBe(1);
   });
 
-  it('an older time counts as the newest one', () => {
+  it('an older timestamp is treated as the latest', () => {
     const core = probing();
     core.now -= 5000;
     core.receive(suspect(selfName, 'n2')).advance(5000);

@@ -51,7 +51,7 @@ describe('a gossip core', () => {
     );
   });
 
-  it('refuses more tags than fit, and keeps the old ones', () => {
+  it('rejects more tags than fit, and keeps the old ones', () => {
     const { gossip } = new GossipCore();
     expect(() => gossip.setTags(new Map([['t', 'x'.repeat(600)]]), 0)).toThrow('512 are allowed');
     expect(gossip.members()[0]?.tags).toEqual(new Map());
@@ -73,7 +73,7 @@ describe('a gossip core', () => {
     ]);
   });
 
-  it('reports what it cannot read and goes on', () => {
+  it('reports what it cannot read and continues', () => {
     const core = new GossipCore().forget();
     for (const bytes of [[], [4], [0x63, 1], [8], [8, 0x63], [0, 0xc1]]) {
       core.receiveBytes(Buffer.from(bytes));

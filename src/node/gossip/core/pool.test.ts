@@ -27,7 +27,7 @@ function poolOf(size: number, options: Partial<PoolOptions> = {}) {
   return { pool, node, first };
 }
 
-/** The names of the members that such an event was about, each once. */
+/** Returns the distinct names of the members in events of this type. */
 function membersOf(pool: GossipPool, type: GossipEvent['type']): string[] {
   const names = pool.events.flatMap(({ event }) =>
     event.type === type && 'member' in event ? [event.member.name] : [],
@@ -36,7 +36,7 @@ function membersOf(pool: GossipPool, type: GossipEvent['type']): string[] {
 }
 
 describe('a pool', () => {
-  it('of 100 members that loses every tenth packet knows a new one within 30 gossip rounds', () => {
+  it('of 100 members with one packet in ten lost discovers a new member within 30 gossip rounds', () => {
     const { pool, node } = poolOf(100, { loss: 0.1 });
     pool.join(pool.start('late'), node(7));
     const tookMs = pool.runUntil(() => pool.isConverged(), 60_000) ?? Number.POSITIVE_INFINITY;
@@ -45,7 +45,7 @@ describe('a pool', () => {
     expect(membersOf(pool, 'memberFailed')).toEqual([]);
   }, 60_000);
 
-  it('sees a member leave, and nobody fail', () => {
+  it('sees a member leave without any failures', () => {
     const { pool, node } = poolOf(8);
     const leaver = node(3);
     pool.input(leaver, () => leaver.gossip.leave(pool.now));
@@ -69,7 +69,7 @@ describe('a pool', () => {
   });
 
   it.each(['failed', 'left'] as const)(
-    'takes a member back that had %s and restarts at incarnation 1',
+    'readmits a member that had %s and restarts at incarnation 1',
     (how) => {
       const { pool, node, first } = poolOf(5);
       const old = node(2);
@@ -88,7 +88,7 @@ describe('a pool', () => {
     },
   );
 
-  it('sees a member alive again within seconds after it stood still for longer than its suspicion', () => {
+  it('sees a member alive again within seconds after a stall longer than the suspicion timeout', () => {
     const { pool, node } = poolOf(4);
     pool.stall(node(1), 45_000);
     const others = () => pool.running().filter(({ name }) => name !== 'n1');
@@ -104,7 +104,7 @@ describe('a pool', () => {
     expect(accused).toEqual([]);
   });
 
-  it('that was split for minutes becomes one again', () => {
+  it('merges again after a partition of several minutes', () => {
     const { pool } = poolOf(9);
     const side = (name: string) => Number(name.slice(1)) < 4;
     pool.partition((from, to) => side(from) === side(to));
@@ -133,8 +133,8 @@ describe('a pool', () => {
     expect(impostor.gossip.status().members.alive).toBe(4);
   });
 
-  it('takes a member back that is killed and starts elsewhere, however much later', () => {
-    // Before it is suspected, while it is, and after it has failed.
+  it('readmits a killed member that restarts at a new address after any delay', () => {
+    // Restart the member before it is suspected, while it is suspected, and after it has failed.
     for (let awayMs = 0; awayMs <= 8000; awayMs += 1000) {
       const { pool, node, first } = poolOf(3);
       pool.kill(node(2));
@@ -163,7 +163,7 @@ describe('a pool', () => {
     pool.run(12_000);
     const [one, two, three] = [3, 4, 5].map((index) => pool.start(`n${index}`));
     if (one === undefined || two === undefined || three === undefined) throw new Error('no nodes');
-    // Only one of them asks a member that knows them; the others learn it from nobody but gossip.
+    // Only one restarted node contacts a member that remembers them. The others rely on gossip.
     pool.join(one, node(0));
     pool.run(1000);
     pool.join(two, one);
@@ -215,7 +215,7 @@ describe('a pool', () => {
     expect(finished?.event).toMatchObject({ acks: 30, responses: 0 });
   });
 
-  it('stays bounded and whole in a storm of events', () => {
+  it('stays bounded and connected during an event storm', () => {
     const { pool, node } = poolOf(5);
     const stormer = node(1);
     for (let count = 0; count < 3000; count += 1) {

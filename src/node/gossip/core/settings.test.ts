@@ -52,7 +52,7 @@ describe('settings that depend on the size of the pool', () => {
   it.each([
     [3, 3200],
     [100, 9600],
-  ])('wait for answers to a query of %i nodes for %i ms', (nodes, expected) => {
+  ])('wait for responses to a query of %i nodes for %i ms', (nodes, expected) => {
     const settings = { ...lanProfile, packetOverheadBytes: 0 };
     expect(defaultQueryTimeout(settings, nodes)).toBe(expected);
   });

@@ -13,7 +13,7 @@ function decompress(input: Uint8Array, outputMax = mebibyte): Buffer {
   }
 }
 
-/** Pseudo-random bytes of few values, so that the table fills and starts again. */
+/** Generates pseudo-random bytes from a small alphabet, so that the table fills and resets. */
 function repetitive(length: number): Buffer {
   let x = 12345;
   return Buffer.from(
@@ -25,7 +25,7 @@ function repetitive(length: number): Buffer {
 }
 
 describe('LZW', () => {
-  it('gives back whatever was compressed', () => {
+  it('round-trips arbitrary input', () => {
     const few = fc.array(fc.nat(2), { maxLength: 5000 }).map((bytes) => Uint8Array.from(bytes));
     fc.assert(
       fc.property(fc.oneof(few, fc.uint8Array({ maxLength: 5000 })), (bytes) => {
@@ -34,7 +34,7 @@ describe('LZW', () => {
     );
   });
 
-  it('starts its table again exactly where Go does', () => {
+  it('resets its table exactly where Go does', () => {
     const compressed = compressLzw(repetitive(60_000));
     expect(compressed).toHaveLength(31_682);
     expect(createHash('sha256').update(compressed).digest('hex')).toBe(
@@ -100,7 +100,7 @@ describe('LZW', () => {
     expect(steps).toBeGreaterThanOrEqual(4);
   });
 
-  it('answers random bytes with CORRUPT or with bytes', () => {
+  it('decodes random bytes or throws CORRUPT', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (noise) => {
         try {

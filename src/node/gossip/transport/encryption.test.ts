@@ -7,7 +7,7 @@ const header = Buffer.from('header');
 const plain = Buffer.from('the message');
 
 describe('encrypt and decrypt', () => {
-  it.each(keys)('give a message back with each length of key: %#', (key) => {
+  it.each(keys)('round-trip a message with each key length: %#', (key) => {
     const frame = encrypt(key, plain, header);
     expect(frame).toHaveLength(plain.length + encryptionOverheadBytes);
     expect(frame[0]).toBe(1);
@@ -20,7 +20,7 @@ describe('encrypt and decrypt', () => {
     expect(new Set(frames.map((frame) => frame.slice(2, 26))).size).toBe(1000);
   });
 
-  it('refuse another key, another header and every changed byte', () => {
+  it('reject a wrong key, a wrong header and any modified byte', () => {
     const [key = Buffer.alloc(16)] = keys;
     const frame = encrypt(key, plain, header);
     expect(decrypt([Buffer.alloc(16, 99)], frame, header)).toBeUndefined();
@@ -32,7 +32,7 @@ describe('encrypt and decrypt', () => {
     }
   });
 
-  it('refuse random bytes', () => {
+  it('reject random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(2), (noise, version) => {
         expect(decrypt(keys, Buffer.concat([Buffer.of(version), noise]), header)).toBeUndefined();

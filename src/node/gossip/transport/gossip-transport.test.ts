@@ -46,7 +46,7 @@ const state = (name: string): PushPull => ({
 interface Peer {
   readonly transport: GossipTransport;
   readonly at: Endpoint;
-  /** In hexadecimal digits. */
+  /** Hex-encoded. */
   readonly messages: string[];
   readonly requests: PushPull[];
   readonly events: GossipTransportEvent[];
@@ -121,7 +121,7 @@ async function dial(peer: Peer): Promise<Socket> {
   return socket;
 }
 
-/** Everything that the peer answers until it ends. */
+/** Sends a request and returns everything that the peer sends before closing. */
 async function answerTo(peer: Peer, request: Uint8Array): Promise<Buffer> {
   const socket = await dial(peer);
   socket.end(request);
@@ -176,11 +176,11 @@ describe('GossipTransport', () => {
     await dropped(member, 'streamBroken');
     expect(member.messages).toEqual([]);
     expect(member.requests).toEqual([]);
-    // Of equal events only the first is reported.
+    // Only the first event of each type is reported.
     expect(member.events.map(({ type }) => type)).toEqual([reason, 'streamBroken']);
   });
 
-  it('answers a plain node with the reason that the pool is encrypted', async () => {
+  it('responds to a plaintext node with an encryption error', async () => {
     const [stranger, member] = [await start(encrypted(keyOne)), await start(plain)];
     await expect(syncWith(member, stranger)).rejects.toMatchObject({
       message: 'Remote state is encrypted and encryption is not configured',
@@ -230,7 +230,7 @@ describe('GossipTransport', () => {
     expect(one.messages).toEqual([Buffer.from('\x08hello').toString('hex')]);
   });
 
-  it('does not throw when nobody is there or a packet is too long', async () => {
+  it('does not throw if the peer is unreachable or a packet is too large', async () => {
     const one = await start(plain);
     const gone = await start(plain);
     await gone.transport.close();
@@ -266,7 +266,7 @@ describe('GossipTransport', () => {
     server.close();
   });
 
-  it('ends exchanges under way when it closes', async () => {
+  it('aborts in-flight exchanges when it closes', async () => {
     const [one, two] = [await start(plain), await start(plain)];
     const pending = syncWith(one, two).catch((error: unknown) => error);
     await one.transport.close();
@@ -293,7 +293,7 @@ describe('GossipTransport under attack', () => {
     await until('no open stream', () => one.transport.stats().streamsOpen === 0 || undefined);
   });
 
-  it('ends a stream that trickles', async () => {
+  it('closes a stream that sends too slowly', async () => {
     const one = await start(plain, 150);
     const socket = await dial(one);
     const trickle = setInterval(() => socket.write(Buffer.of(6)), 10);
@@ -314,7 +314,7 @@ describe('GossipTransport under attack', () => {
     expect(await syncWith(one, one)).toEqual(state('server'));
   });
 
-  it('drops packets of any size and content, counts them and goes on', async () => {
+  it('drops packets of any size and content, counts them and continues', async () => {
     const one = await start(plain);
     const socket = createSocket('udp4');
     const sizes = [1, 2, 5, 100, 1400, 9000, 65_507];
@@ -333,7 +333,7 @@ describe('GossipTransport under attack', () => {
     expect(one.transport.stats().packetsReceived).toBe(packets.length + 1);
   });
 
-  it('takes a flood only in part', async () => {
+  it('rate-limits a packet flood', async () => {
     const one = await start(plain);
     const socket = createSocket('udp4');
     for (let sent = 0; sent < 3000; sent += 1) socket.send(nack(sent), one.at.port, '127.0.0.1');

@@ -18,7 +18,7 @@ describe('ipOf', () => {
     expect(ipOf(hex(digits))).toBe(text);
   });
 
-  it('is undone by bytesOfIp for every IPv6 address', () => {
+  it('round-trips every IPv6 address', () => {
     const bytes = fc.uint8Array({ minLength: 16, maxLength: 16 });
     const sparse = fc
       .array(fc.constantFrom(0, 0, 0, 1, 255), { minLength: 16, maxLength: 16 })

@@ -4,7 +4,7 @@ import { Keyring } from './keyring.ts';
 const key = (fill: number, length = 16) => Buffer.alloc(length, fill);
 
 describe('Keyring', () => {
-  it('keeps the primary first and takes all three lengths of AES keys', () => {
+  it('keeps the primary first and accepts all three AES key lengths', () => {
     const keyring = new Keyring([key(1)]);
     keyring.install(key(2, 24));
     keyring.install(key(3, 32));
@@ -13,7 +13,7 @@ describe('Keyring', () => {
     expect(keyring.keys).toEqual([key(3, 32), key(1), key(2, 24)]);
   });
 
-  it('takes a key that is there already, and the removal of one that is not', () => {
+  it('treats install and remove as idempotent', () => {
     const keyring = new Keyring([key(1)]);
     keyring.install(key(1));
     keyring.remove(key(9));
@@ -33,7 +33,7 @@ describe('Keyring', () => {
     expect(keyring.keys).toEqual([key(2)]);
   });
 
-  it.each([0, 15, 17, 31, 33])('refuses a key of %i bytes', (length) => {
+  it.each([0, 15, 17, 31, 33])('rejects a key of %i bytes', (length) => {
     const keyring = new Keyring([key(1)]);
     expect(() => keyring.install(key(2, length))).toThrow('key size must be 16, 24 or 32 bytes');
     expect(() => new Keyring([key(2, length)])).toThrow('key size must be 16, 24 or 32 bytes');

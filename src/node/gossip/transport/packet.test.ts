@@ -36,7 +36,7 @@ describe('a packet', () => {
   it.each([
     ['plain', plain],
     ['encrypted', encrypted],
-  ])('comes back when it is %s', (_, keyring) => {
+  ])('round-trips when it is %s', (_, keyring) => {
     const parts = fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 }), {
       minLength: 1,
       maxLength: 40,
@@ -51,7 +51,7 @@ describe('a packet', () => {
     );
   });
 
-  it('is as much longer as packetOverheadBytes says', () => {
+  it('grows by exactly packetOverheadBytes', () => {
     const noise = Buffer.from([8, 200, 1, 77, 3, 99]);
     for (const keyring of [plain, encrypted]) {
       const packet = encodePacket([noise], keyring);
@@ -117,7 +117,7 @@ describe('a packet', () => {
     });
   });
 
-  it('has nothing decompressed after a bomb, however many follow', () => {
+  it('stops decompressing after the first decompression bomb', () => {
     const bomb = compressed(Buffer.alloc(200_000));
     const small = compressed(message);
     expect(decodePacket(encodeCompound([small, small]), plain).messages).toHaveLength(2);
@@ -148,7 +148,7 @@ describe('a packet', () => {
 });
 
 describe('encodeCompound', () => {
-  it('refuses more parts than the count byte can hold, and empty parts', () => {
+  it('rejects more parts than the count byte can hold, and empty parts', () => {
     const parts = Array.from({ length: 256 }, () => message);
     expect(() => encodeCompound(parts)).toThrow('a compound of 256 messages');
     expect(() => encodeCompound([none])).toThrow('the length of a part');

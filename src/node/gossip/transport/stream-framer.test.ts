@@ -16,7 +16,7 @@ const hex = (digits: string) => Buffer.from(digits, 'hex');
 const framerOf = (keyring: Keyring | undefined) =>
   new StreamFramer({ isEncrypted: keyring !== undefined });
 
-/** What the framer finds when the bytes come in pieces of these sizes, again and again. */
+/** Feeds the bytes to a framer in chunks, cycling through `sizes`, and returns the frame. */
 function framed(
   bytes: Buffer,
   keyring: Keyring | undefined,
@@ -98,7 +98,7 @@ describe('StreamFramer', () => {
     ['an HTTP request', Buffer.from('GET / HTTP/1.1').toString('hex'), plain, 'type 71'],
     ['a TLS hello', '1603010200', plain, 'type 22'],
     ['the reserved byte of msgpack', '06c1', plain, 'malformed msgpack'],
-  ])('refuses %s before it reserves memory', (_, digits, keyring, reason) => {
+  ])('rejects %s before it reserves memory', (_, digits, keyring, reason) => {
     expect(() => framed(hex(digits), keyring, [1])).toThrow(
       expect.objectContaining({ code: 'CORRUPT', message: expect.stringContaining(reason) }),
     );
@@ -124,7 +124,7 @@ describe('StreamFramer', () => {
 });
 
 describe('decodeStream', () => {
-  it('refuses a frame with another key', async () => {
+  it('rejects a frame with another key', async () => {
     const frame = encodeStream({ type: 'errResp', error: 'x' }, encrypted);
     const other = new Keyring([Buffer.alloc(16, 2)]);
     await expect(decodeStream(frame, other)).rejects.toMatchObject({

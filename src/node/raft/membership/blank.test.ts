@@ -8,7 +8,7 @@ import { encodeConfiguration, type Server } from './configuration.ts';
 
 const fromB = { rpcId: 7, from: 'b', fromAddress: 'b:1', to: 'a', toAddress: 'a:1', term: 2 };
 
-describe('a blank node', () => {
+describe('a node that started with an empty disk', () => {
   it('starts with nothing, and grants neither votes nor pre-votes', () => {
     const node = new Node();
     expect(node.isBlank).toBe(true);
@@ -19,7 +19,7 @@ describe('a blank node', () => {
     expect(node.take(preVote)).toMatchObject([{ type: 'preVoteResponse', granted: false }]);
   });
 
-  it('is none when its disk was written to by an older mokv, or when it has founded a cluster', () => {
+  it('is not blank if an older mokv wrote to its disk or it bootstrapped a cluster', () => {
     expect(new Node({ hardState: { term: 1, votedFor: '', votedForAddress: '' } }).isBlank).toBe(
       false,
     );
@@ -33,7 +33,7 @@ describe('a blank node', () => {
     expect(node.raft.status(200_000).role).toBe('follower');
   });
 
-  it('does not campaign when the leader hands over to it', () => {
+  it('does not campaign when leadership is transferred to it', () => {
     const node = new Node();
     node.take(append([configuration(1, 'voter')], 1));
     expect(node.take({ ...fromB, type: 'timeoutNow' })).toMatchObject([
@@ -42,7 +42,7 @@ describe('a blank node', () => {
     expect(node.raft.status(10).role).toBe('follower');
   });
 
-  it('says no to heartbeats, and to what is not committed yet; but it takes that in', () => {
+  it('rejects heartbeats and uncommitted entries, but stores the entries', () => {
     const node = new Node();
     const known = [configuration(1, 'voter'), command(2)];
     const heartbeat = { ...append([], 0), heartbeat: true };
@@ -73,7 +73,7 @@ describe('a blank node', () => {
     expect(new Node({ snapshot }).isBlank).toBe(true);
   });
 
-  it('takes nothing from a late request, whose configuration its snapshot has made forgotten', () => {
+  it('ignores a delayed request whose configuration was replaced by a snapshot', () => {
     const node = new Node();
     const known = [noop(1), configuration(2, 'voter'), command(3), command(4)];
     node.take(append(known, 4));
@@ -83,7 +83,7 @@ describe('a blank node', () => {
   });
 });
 
-describe('a blank node is blank no more', () => {
+describe('a node clears its blank flag', () => {
   it.each<[what: string, requests: readonly AppendEntries[], isOver: boolean]>([
     [
       'when it is no voter in the configuration at the leader’s commit index',
@@ -159,7 +159,7 @@ describe('a blank node is blank no more', () => {
     expect(node.disk.hardState.blank).toBe(isOver ? undefined : true);
   });
 
-  it('and says yes only when that is on disk', () => {
+  it('and acknowledges only once that change is durable', () => {
     const node = new Node();
     node.raft.step(append([noop(1), configuration(2, 'voter')], 1), 10);
     expect(node.raft.takeOutput().messages).toEqual([]);
@@ -173,7 +173,7 @@ describe('a blank node is blank no more', () => {
   });
 });
 
-/** A node whose disk finishes every write at once. */
+/** A node whose disk completes every write immediately. */
 class Node {
   disk: DurableState;
   raft: Raft;
@@ -217,7 +217,7 @@ function append(entries: readonly Entry[], leaderCommit: number, prevLogIndex = 
   return { ...fromB, ...place, type: 'appendEntries', heartbeat: false };
 }
 
-/** Requests of two committed entries each, to a voter. */
+/** Builds requests to a voter, each with two committed entries. */
 function steadyWrites(requests: number, entriesMax?: number): AppendEntries[] {
   return Array.from({ length: requests }, (_, count) => {
     const before = 2 * count;

@@ -4,7 +4,7 @@ import { raftConfiguration } from '../../../../test/support/transport/arbitrary-
 import type { Configuration } from './configuration.ts';
 import { decodeConfiguration, encodeConfiguration, faultOfConfiguration } from './configuration.ts';
 
-// EncodeConfiguration of hashicorp/raft 1.7.3 for these four servers.
+// The output of hashicorp/raft 1.7.3's EncodeConfiguration for these four servers.
 const goBytes =
   '81a7536572766572739483a741646472657373ad31302e302e302e313a38333030a24944a66e6f64652d31a853756666726167650083a741646472657373ad31302e302e302e323a38333030a24944a66e6f64652d32a853756666726167650083a741646472657373ad31302e302e302e333a38333030a24944a66e6f64652d33a853756666726167650183a741646472657373ad31302e302e302e343a38333030a24944a66e6f64652d34a8537566667261676502';
 const goBytesWithLongId =
@@ -13,7 +13,7 @@ const goBytesWithLongId =
 const hex = (digits: string) => Buffer.from(digits, 'hex');
 
 describe('the configuration codec', () => {
-  it('reads what Go wrote and takes a staging server for a non-voter', () => {
+  it("decodes Go's output and treats a staging server as a non-voter", () => {
     expect(decodeConfiguration(hex(goBytes))).toEqual({
       servers: [
         { id: 'node-1', address: '10.0.0.1:8300', suffrage: 'voter' },
@@ -48,7 +48,7 @@ describe('the configuration codec', () => {
     fc.assert(property, { seed: 1 });
   });
 
-  it('refuses damaged bytes with CORRUPT, or finds a valid configuration in them', () => {
+  it('rejects corrupt bytes with CORRUPT, or finds a valid configuration in them', () => {
     const damage = fc.record({ at: fc.nat(), byte: fc.nat(255) });
     const property = fc.property(raftConfiguration, damage, (configuration, { at, byte }) => {
       const bytes = encodeConfiguration(configuration);

@@ -59,7 +59,7 @@ describe('configurationAfter', () => {
     ['two servers have one address', { type: 'addVoter', id: 'x', address: 'a:1' }],
     ['server x has no address', { type: 'addVoter', id: 'x', address: '' }],
     ['a server has no id', { type: 'addNonvoter', id: '', address: 'x:1' }],
-  ])('refuses because %s', (reason, change) => {
+  ])('rejects because %s', (reason, change) => {
     expect(configurationAfter(current, change)).toEqual({ type: 'invalidChange', reason });
   });
 

@@ -9,7 +9,7 @@ const others = [serverAt('b', 'b:1'), serverAt('c', 'c:1')];
 const envelope = { rpcId: 7, from: 'b', fromAddress: 'b:1', to: 'a', toAddress: 'new:1' };
 const patienceMs = 2 * settings.electionTimeoutMs;
 
-describe('a node that the configuration has elsewhere', () => {
+describe('a node that the configuration lists at another address', () => {
   it('neither votes nor campaigns, and acknowledges only what is committed without it', () => {
     const node = nodeWith([configuration(1, 'old:1')]);
     expect(node.status(0).addressToProbe).toBe('old:1');
@@ -22,7 +22,7 @@ describe('a node that the configuration has elsewhere', () => {
     expect(take(node, append(entries, 3))).toMatchObject([{ success: true }]);
   });
 
-  it('counts again when the change of its address is committed, not when it has that', () => {
+  it('counts again once its address change is committed, not merely appended', () => {
     const node = nodeWith([configuration(1, 'old:1')]);
     const move = configuration(2, 'new:1');
     expect(take(node, append([move], 1))).toMatchObject([{ success: false }]);
@@ -31,7 +31,7 @@ describe('a node that the configuration has elsewhere', () => {
     expect(node.status(0).addressToProbe).toBeUndefined();
   });
 
-  it('takes its place when for a while nobody has answered there, and no leader', () => {
+  it('takes over the old address after a period with no response there and no leader', () => {
     const node = nodeWith([configuration(1, 'old:1')]);
     node.addressProbed('old:1', 'nobody', 10_000);
     node.addressProbed('old:1', 'nobody', 10_000 + patienceMs - 1);
@@ -41,7 +41,7 @@ describe('a node that the configuration has elsewhere', () => {
     expect(take(node, vote({ toAddress: 'old:1' }), 20_000)).toMatchObject([{ granted: true }]);
   });
 
-  it('leaves it to a leader to take note, unless that cannot', () => {
+  it('waits for the leader to commit the new address, unless the leader cannot', () => {
     const node = nodeWith([configuration(1, 'old:1')]);
     const heartbeat = { ...append([], 0), prevLogIndex: 0, prevLogTerm: 0, heartbeat: true };
     let now = 0;
@@ -53,7 +53,7 @@ describe('a node that the configuration has elsewhere', () => {
     expect(now).toBeLessThan(4 * patienceMs);
   });
 
-  it('goes on at once when that is another name of its own place, or when it is the only voter', () => {
+  it('continues immediately if the address is its own alias or it is the only voter', () => {
     const node = nodeWith([configuration(1, 'alias:1')]);
     node.addressProbed('alias:1', 'itself', 0);
     expect(node.status(0).addressToProbe).toBeUndefined();
@@ -63,7 +63,7 @@ describe('a node that the configuration has elsewhere', () => {
   });
 });
 
-it('a node does not vote for who knows that another one has taken its place', () => {
+it('a node does not vote for a candidate whose newer log lists it at another address', () => {
   const node = nodeWith([configuration(1, 'new:1')]);
   const newer = vote({ toAddress: 'newer:1' });
   expect(take(node, newer)).toMatchObject([{ granted: false }]);
@@ -103,7 +103,7 @@ function vote(changes: Partial<RequestVote>): RequestVote {
   };
 }
 
-/** A request of the leader of term 2, with entries after the first one. */
+/** Builds a request from the term 2 leader with entries that follow index 1. */
 function append(entries: readonly Entry[], leaderCommit: number): AppendEntries {
   const log = { prevLogIndex: 1, prevLogTerm: 1, entries, leaderCommit };
   return { ...envelope, ...log, type: 'appendEntries', term: 2, heartbeat: false };

@@ -23,7 +23,7 @@ describe('a member that was removed', () => {
     expect(node.status(0)).toMatchObject({ term: 1, leader: undefined });
   });
 
-  it('is heeded before its removal is committed, and when it was added again', () => {
+  it('is accepted before its removal is committed, and after it is re-added', () => {
     const uncommitted = nodeAfter(
       [
         ['a', 'b', 'x'],
@@ -41,7 +41,7 @@ describe('a member that was removed', () => {
     }
   });
 
-  it('is not taken for one that is not known yet', () => {
+  it('is distinguished from a member that is not known yet', () => {
     const node = nodeAfter([
       ['a', 'b', 'x'],
       ['a', 'b'],
@@ -49,7 +49,7 @@ describe('a member that was removed', () => {
     expect(take(node, append('y'))).toMatchObject([{ success: true }]);
   });
 
-  it('is heeded where no member has been heard for long, but never by the only voter', () => {
+  it('is accepted after a long time without member contact, but never by a sole voter', () => {
     const lonely = nodeAfter([
       ['a', 'b', 'x'],
       ['a', 'b'],
@@ -60,7 +60,7 @@ describe('a member that was removed', () => {
     expect(take(alone, append('x'), 10 * silentMs)).toMatchObject([{ isRemovalNotice: true }]);
   });
 
-  it('is refused for as many of the longest election timeouts, whichever this node has', () => {
+  it("is rejected for a period based on the cluster's longest election timeout, not the local one", () => {
     const node = nodeAfter([
       ['a', 'b', 'x'],
       ['a', 'b'],
@@ -71,7 +71,7 @@ describe('a member that was removed', () => {
     expect(take(node, append('x'), 4 * silentMs)[0]).not.toHaveProperty('isRemovalNotice');
   });
 
-  it('is not heeded by a leader, to whom the members only answer', () => {
+  it('is rejected by a leader, which receives only responses from members', () => {
     const node = nodeAfter([
       ['a', 'b', 'x'],
       ['a', 'b'],
@@ -88,7 +88,7 @@ describe('a member that was removed', () => {
     expect(node.status(untilMs).role).toBe('leader');
   });
 
-  it('is told from one that may join again by itself, in a snapshot, too', () => {
+  it('is distinguished from one that may rejoin automatically, including in snapshots', () => {
     const node = nodeAfter(
       [
         ['a', 'b', 'x', 'y'],
@@ -102,7 +102,7 @@ describe('a member that was removed', () => {
     expect(node.configurationAt(3)).not.toHaveProperty('expelled');
   });
 
-  it('stays known when its removal has left the log', () => {
+  it('is remembered after its removal entry is compacted', () => {
     const first = nodeAfter([
       ['a', 'b', 'x'],
       ['a', 'b'],

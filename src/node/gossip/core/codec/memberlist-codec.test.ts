@@ -7,7 +7,7 @@ const hex = (digits: string) => Buffer.from(digits, 'hex');
 const text = (value: string) => Buffer.from(value).toString('hex');
 const localhost = Buffer.of(127, 0, 0, 1);
 
-/** `a` plus the length, then the text: a string of fewer than 32 bytes. */
+/** Encodes a msgpack fixstr (under 32 bytes) as hex: 0xa0 plus the length, then the text. */
 const raw = (value: string) => (0xa0 + value.length).toString(16) + text(value);
 const alive = (fields: Record<string, string>) => {
   const all: Record<string, string> = {
@@ -24,7 +24,7 @@ const alive = (fields: Record<string, string>) => {
 };
 
 describe('encodeMessage', () => {
-  it('is undone by decodeMessage', () => {
+  it('round-trips through decodeMessage', () => {
     fc.assert(
       fc.property(memberlistMessage, (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
@@ -32,7 +32,7 @@ describe('encodeMessage', () => {
     );
   });
 
-  it('leaves out an empty source and writes nil for an empty payload', () => {
+  it('omits an empty source and writes nil for an empty payload', () => {
     const ping = { type: 'ping', seqNo: 9, node: 'bravo', source: undefined } as const;
     expect(encodeMessage(ping).toString('hex')).toBe(
       `0082${raw('Node')}${raw('bravo')}${raw('SeqNo')}09`,

@@ -30,7 +30,7 @@ function decode(bytes: Uint8Array): { readonly message: PushPull; readonly steps
 }
 
 describe('PushPullDecoder', () => {
-  it('gives back what was encoded', () => {
+  it('round-trips', () => {
     fc.assert(
       fc.property(pushPull, (original) => {
         expect(decode(encodePushPull(original)).message).toEqual(original);
@@ -52,12 +52,12 @@ describe('PushPullDecoder', () => {
     ['at nowhere', { address: hex('00000000') }],
     ['without an address', { address: hex('') }],
     ['without a port', { port: 0 }],
-  ])('leaves out a node %s and keeps the others', (_, fault) => {
+  ])('omits a node %s and keeps the others', (_, fault) => {
     const bytes = encodePushPull(message([node, { ...node, ...fault }, node]));
     expect(decode(bytes).message.nodes).toEqual([node, node]);
   });
 
-  it('leaves out a node whose name is not UTF-8 or whose state is unknown', () => {
+  it('omits a node whose name is not UTF-8 or whose state is unknown', () => {
     const name = encodePushPull(message([node, { ...node, name: 'x' }]));
     name[name.lastIndexOf(0x78)] = 0xff;
     expect(decode(name).message.nodes).toEqual([node]);

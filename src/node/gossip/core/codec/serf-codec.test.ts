@@ -8,7 +8,7 @@ const raw = (value: string) =>
   (0xa0 + value.length).toString(16) + Buffer.from(value).toString('hex');
 
 describe('encodeSerfMessage', () => {
-  it('is undone by decodeSerfMessage', () => {
+  it('round-trips through decodeSerfMessage', () => {
     fc.assert(
       fc.property(serfMessage, (message) => {
         expect(decodeSerfMessage(encodeSerfMessage(message))).toEqual(message);
@@ -16,7 +16,7 @@ describe('encodeSerfMessage', () => {
     );
   });
 
-  it('answers a question about an unknown name with nil', () => {
+  it('encodes a conflict response for an unknown name as nil', () => {
     const response = { type: 'conflictResponse', member: undefined } as const;
     expect(encodeSerfMessage(response).toString('hex')).toBe('06c0');
   });
@@ -32,12 +32,12 @@ describe('decodeSerfMessage', () => {
     });
   });
 
-  it('takes the signed integers of new agents', () => {
+  it('accepts signed integers from newer agents', () => {
     const bytes = hex(`0182${raw('LTime')}d10100${raw('Node')}${raw('n')}`);
     expect(decodeSerfMessage(bytes)).toMatchObject({ ltime: 256 });
   });
 
-  it('passes over empty event slots and names that are not UTF-8', () => {
+  it('skips empty event slots and names that are not UTF-8', () => {
     const slot = `82${raw('Events')}91`.concat(
       `82${raw('Name')}${raw('deploy')}${raw('Payload')}c0${raw('LTime')}07`,
     );
@@ -60,7 +60,7 @@ describe('decodeSerfMessage', () => {
     });
   });
 
-  it('keeps a filter that it does not understand, which matches nobody', () => {
+  it('preserves an unknown filter, which matches no node', () => {
     const malformed = [hex(''), hex('00'), hex('0081a161'), hex('01c1'), hex('02c0')];
     const filters = malformed.map((bytes) => ({ type: 'unknown', bytes }) as const);
     const query = {

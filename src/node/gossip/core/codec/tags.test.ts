@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeTags, encodeTags } from './tags.ts';
 
 describe('tags', () => {
-  it('come back in their order', () => {
+  it('round-trip in order', () => {
     const pairs = fc.array(fc.tuple(fc.string({ maxLength: 20 }), fc.string({ maxLength: 20 })), {
       maxLength: 5,
     });
@@ -19,7 +19,7 @@ describe('tags', () => {
     expect(encodeTags(new Map()).toString('hex')).toBe('ff80');
   });
 
-  it('may need 512 bytes and no more', () => {
+  it('are limited to 512 bytes', () => {
     const overhead = 'ff81a16bda01f9'.length / 2;
     const value = 'v'.repeat(512 - overhead);
     expect(encodeTags(new Map([['k', value]]))).toHaveLength(512);

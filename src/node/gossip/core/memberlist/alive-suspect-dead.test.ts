@@ -13,7 +13,7 @@ import { encodeTags } from '../codec/tags.ts';
 const web = encodeTags(new Map([['role', 'web']]));
 
 describe('an alive message', () => {
-  it('makes a member of an unknown node, and is passed on', () => {
+  it('adds an unknown node as a member, and is rebroadcast', () => {
     const core = new GossipCore().forget().receive(alive(2, 7, { meta: web }));
     const member = {
       name: 'n2',
@@ -42,14 +42,14 @@ describe('an alive message', () => {
     ]);
   });
 
-  it('frees a suspect at a newer incarnation only', () => {
+  it('clears a suspicion only at a newer incarnation', () => {
     const core = new GossipCore().receive(alive(2), suspect('n2', 'n3'), alive(2, 1));
     expect(core.nodeOf('n2')?.state).toBe('suspect');
     core.receive(alive(2, 2));
     expect(core.nodeOf('n2')?.state).toBe('alive');
   });
 
-  it('raises the dead at a newer incarnation', () => {
+  it('revives a dead node at a newer incarnation', () => {
     const core = new GossipCore()
       .receive(alive(2, 3), dead('n2', 'n3', 3))
       .forget()
@@ -66,7 +66,7 @@ describe('an alive message', () => {
     expect(core.nodeOf('n2')?.state).toBe('alive');
   });
 
-  it('of a restarted node that counts as dead is answered with the message that it must refute', () => {
+  it('from a restarted node considered dead triggers a dead message for it to refute', () => {
     const core = new GossipCore().receive(alive(2, 100), dead('n2', 'n3', 100)).advance(2000);
     core.forget().receive(alive(2, 1), alive(2, 1));
     expect(core.sent).toEqual([{ to: 2, messages: [dead('n2', selfName, 100)] }]);
@@ -77,7 +77,7 @@ describe('an alive message', () => {
     ['three bytes of versions', { vsn: Buffer.of(1, 5, 2) }],
     ['versions of zero', { vsn: Buffer.alloc(6) }],
     ['incarnation 0', { incarnation: 0 }],
-  ])('with %s is passed over', (_, overrides) => {
+  ])('with %s is ignored', (_, overrides) => {
     const core = new GossipCore().forget().receive(alive(2, 1, overrides));
     expect([core.events, core.nodeOf('n2')]).toEqual([[], undefined]);
   });
@@ -137,7 +137,7 @@ describe('an alive message', () => {
       expect([address, incarnation, state]).toEqual([moved.address, 1, 'alive']);
     });
 
-    it('compares raw bytes: the mapped form of an address is another one', () => {
+    it('compares raw bytes, so an IPv4-mapped address counts as different', () => {
       const mapped = Buffer.concat([Buffer.alloc(10), Buffer.of(0xff, 0xff, 10, 0, 0, 2)]);
       const core = new GossipCore()
         .receive(alive(2))
@@ -148,7 +148,7 @@ describe('an alive message', () => {
   });
 });
 
-/** A pool in which nobody answers: probes are out of the way while they last no longer than a second. */
+/** A pool whose peers never respond. Probes do not interfere within the first second. */
 function poolOf(peers: number): GossipCore {
   const core = new GossipCore();
   for (let number = 2; number < 2 + peers; number += 1) core.receive(alive(number));
@@ -156,7 +156,7 @@ function poolOf(peers: number): GossipCore {
 }
 
 describe('a suspicion', () => {
-  it('is passed on, and the node is dead when it does not refute it', () => {
+  it('is rebroadcast, and the node is dead when it does not refute it', () => {
     const core = poolOf(2).receive(suspect('n2', 'n3'));
     expect(core.events).toEqual([{ type: 'memberSuspected', name: 'n2', from: 'n3' }]);
     core.advance(3950);
@@ -173,7 +173,7 @@ describe('a suspicion', () => {
     expect(core.statusOf('n2')).toBe('failed');
   });
 
-  it('is passed on only when it is a new confirmation', () => {
+  it('is rebroadcast only when it is a new confirmation', () => {
     const core = poolOf(5).receive(suspect('n2', 'n3'), suspect('n2', 'n3'), suspect('n2', 'n4'));
     core.advance(400);
     const passedOn = new Set(core.sentOf('suspect').map(({ message }) => message.from));
@@ -184,12 +184,12 @@ describe('a suspicion', () => {
     ['of its past', suspect('n2', 'n3', 4)],
     ['of an unknown node', suspect('n9', 'n3', 5)],
     ['absurdly far ahead', suspect('n2', 'n3', 0xffff_ffff)],
-  ])('%s is passed over', (_, message) => {
+  ])('%s is ignored', (_, message) => {
     const core = new GossipCore().receive(alive(2, 5)).forget().receive(message);
     expect([core.events, core.nodeOf('n2')?.state]).toEqual([[], 'alive']);
   });
 
-  it('about this node is refuted at once, and lowers its awareness of being healthy', () => {
+  it('about this node is refuted immediately and worsens its health score', () => {
     const core = poolOf(2)
       .receive(suspect(selfName, 'n2', 1))
       .advance(200);
@@ -217,13 +217,13 @@ describe('a suspicion', () => {
 });
 
 describe('a dead message', () => {
-  it('of another node makes a failed member', () => {
+  it('from another node marks the member failed', () => {
     const core = poolOf(2).receive(dead('n2', 'n3'));
     expect(core.events.map(({ type }) => type)).toEqual(['memberFailed']);
     expect(core.records).toEqual([{ type: 'notAlive', name: 'n2' }]);
   });
 
-  it('of the node itself, which announced to leave, makes a left member', () => {
+  it('from the node itself, after a leave intent, marks the member left', () => {
     const core = poolOf(2);
     core.receiveSerf({ type: 'leaveIntent', ltime: 5, node: 'n2', prune: false });
     expect(core.statusOf('n2')).toBe('leaving');
@@ -237,7 +237,7 @@ describe('a dead message', () => {
     expect(core.gossip.status().incarnation).toBe(8);
   });
 
-  it('is passed on once', () => {
+  it('is rebroadcast once', () => {
     const core = poolOf(2).receive(dead('n2', 'n3'), dead('n2', 'n4')).advance(200);
     const from = new Set(core.sentOf('dead').map(({ message }) => message.from));
     expect([...from]).toEqual(['n3']);

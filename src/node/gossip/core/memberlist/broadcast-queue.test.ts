@@ -4,7 +4,7 @@ import { BroadcastQueue } from './broadcast-queue.ts';
 
 const fill = { budget: 1000, overhead: 2, transmitsMax: 3, countMax: 100 };
 
-/** Each message is its length in bytes, each byte its number. */
+/** Creates a message of `length` bytes, each set to `number`. */
 function message(number: number, length: number): Uint8Array {
   return new Uint8Array(length).fill(number);
 }
@@ -24,7 +24,7 @@ describe('a broadcast queue', () => {
     expect(numbers(queue.take(fill))).toEqual([5, 4, 3, 2, 1]);
   });
 
-  it('sends each message as often as it may and then forgets it', () => {
+  it('drops each message after its transmit limit', () => {
     const queue = new BroadcastQueue();
     const id = queue.push(message(1, 10));
     const course = [1, 2, 3, 4].map(() => [queue.take(fill).length, queue.has(id)]);
@@ -36,7 +36,7 @@ describe('a broadcast queue', () => {
     ]);
   });
 
-  it('keeps no more memory than its messages have', () => {
+  it('retains no more memory than its messages need', () => {
     const queue = new BroadcastQueue();
     queue.push(Buffer.from('a packet').subarray(2));
     expect(queue.take(fill).map(({ buffer }) => buffer.byteLength)).toEqual([6]);
@@ -51,7 +51,7 @@ describe('a broadcast queue', () => {
     expect([queue.has(old), numbers(queue.take(fill)), queue.length]).toEqual([false, [3, 2], 2]);
   });
 
-  it('leaves out what does not fit and takes what does', () => {
+  it('selects only the messages that fit', () => {
     const queue = new BroadcastQueue();
     for (const [number, length] of [
       [1, 50],

@@ -23,7 +23,7 @@ describe('a gossip round', () => {
     expect(core.sent.map(({ to }) => to).toSorted()).toEqual([2, 3, 4]);
   });
 
-  it('goes to the dead for some time, so that they can refute it', () => {
+  it('includes recently dead nodes so that they can refute', () => {
     const core = new GossipCore().receive(alive(2), dead('n2', 'n3')).forget().advance(200);
     expect(core.sent.map(({ to }) => to)).toEqual([2]);
     core.advance(30_000).forget().receiveSerf(intent(1)).advance(1000);
@@ -41,7 +41,7 @@ describe('a gossip round', () => {
     expect(packets).toEqual([]);
   });
 
-  it('rides on pings and acks', () => {
+  it('piggybacks on pings and acks', () => {
     const core = new GossipCore().receive(alive(2)).forget().receiveSerf(intent(1));
     core.receive({ type: 'ping', seqNo: 5, node: '', source: { ...peerEndpoint(9), node: 'n9' } });
     expect(core.sent[0]?.messages.map(({ type }) => type)).toEqual([
@@ -51,8 +51,8 @@ describe('a gossip round', () => {
     ]);
   });
 
-  it('passes a Serf message on exactly as it came', () => {
-    // With a field that only a later version knows.
+  it('rebroadcasts a Serf message unchanged', () => {
+    // Add a field from a hypothetical later version.
     const known = encodeSerfMessage(intent(3));
     const extended = Buffer.concat([known, Buffer.from('a14e01', 'hex')]);
     const count = extended[1] ?? 0;

@@ -27,7 +27,7 @@ function setGone(nodes: NodeTable, name: string, at: number): void {
 }
 
 describe('the node table', () => {
-  it('lets each node be probed once a round, in another order each time', () => {
+  it('probes each node once per round, in a different order each time', () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     const nodes = table(...names);
     const rounds = Array.from({ length: 4 }, () => names.map(() => nodes.nextToProbe(0)?.name));

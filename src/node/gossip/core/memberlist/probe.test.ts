@@ -19,7 +19,7 @@ interface Probed {
   readonly ping: Ping;
 }
 
-/** Advances to the moment at which a ping goes out. */
+/** Advances the clock until a ping is sent. */
 function probed(core: GossipCore): Probed {
   core.forget();
   for (let waited = 0; waited < 3000; waited += 50) {
@@ -65,7 +65,7 @@ describe('a probe', () => {
     );
   });
 
-  it('without an answer sends indirect pings and tries TCP', () => {
+  it('without a response sends indirect pings and tries TCP', () => {
     const { core, ping, target } = probed(poolOf(2, 3, 4));
     core.forget().advance(500);
     const helpers = core.sentOf('indirectPing');
@@ -83,7 +83,7 @@ describe('a probe', () => {
     ]);
   });
 
-  it('wants no nack from a node whose protocol version has none', () => {
+  it('requests no nack from a node whose protocol version does not support nacks', () => {
     const core = poolOf(2);
     core.receive(alive(3, 1, { vsn: Buffer.of(1, 3, 2, 2, 5, 5) }));
     let found = probed(core);
@@ -101,7 +101,7 @@ describe('a probe', () => {
     expect(core.eventsOf('memberSuspected')).toEqual([]);
   });
 
-  it('that only TCP gets through is a warning', () => {
+  it('that succeeds only over TCP produces a warning', () => {
     const { core, ping, target } = probed(poolOf(2, 3));
     core
       .advance(500)
@@ -123,7 +123,7 @@ describe('a probe', () => {
     expect(core.events).toEqual([{ type: 'memberSuspected', name: `n${target}`, from: selfName }]);
   });
 
-  it('costs health for each helper that is silent too, and none when all of them send nacks', () => {
+  it('worsens the health score for each missing nack, and not at all if every nack arrives', () => {
     const silent = probed(poolOf(2, 3, 4)).core.advance(1000);
     expect(silent.gossip.status().healthScore).toBe(2);
     const { core, ping } = probed(poolOf(2, 3, 4));
@@ -148,7 +148,7 @@ describe('a probe', () => {
     expect(packet?.messages[1]).toEqual(suspect(`n${target}`, selfName));
   });
 
-  it('passes over the dead', () => {
+  it('skips the dead', () => {
     const core = poolOf(2, 3).receive(dead('n2', 'n3'));
     const targets = [1, 2, 3].map(() => {
       const found = probed(core);
@@ -158,7 +158,7 @@ describe('a probe', () => {
     expect(targets).toEqual([3, 3, 3]);
   });
 
-  it('learns from the ack where the other node is', () => {
+  it("learns the peer's coordinate from the ack", () => {
     const { core, ping, target } = probed(poolOf(2));
     core.now += 30;
     const payload = encodeCoordinate(originCoordinate);
@@ -171,7 +171,7 @@ describe('a probe', () => {
 describe('a ping', () => {
   const ping: Ping = { type: 'ping', seqNo: 5, node: selfName, source: undefined };
 
-  it('is answered at the address in it, with the own coordinate', () => {
+  it('is acked to its source address with the local coordinate', () => {
     const core = new GossipCore().forget();
     core.receive({ ...ping, source: { ...peerEndpoint(8), node: 'n8' } }, ping);
     const ack = { type: 'ackResp', seqNo: 5, payload: encodeCoordinate(originCoordinate) };
@@ -217,14 +217,14 @@ function asked(overrides: Partial<IndirectPing> = {}) {
 }
 
 describe('an indirect ping', () => {
-  it('pings the target under a number of its own', () => {
+  it('pings the target with a new sequence number', () => {
     const { core, seqNo } = asked();
     const source = { ...peerEndpoint(1), node: selfName };
     expect(core.sent).toEqual([{ to: 5, messages: [{ type: 'ping', seqNo, node: 'n5', source }] }]);
     expect(seqNo).not.toBe(77);
   });
 
-  it('passes the ack on and sends no nack then', () => {
+  it('forwards the ack and sends no nack', () => {
     const { core, seqNo } = asked();
     core
       .forget()
@@ -243,14 +243,14 @@ describe('an indirect ping', () => {
     expect(core.sent).toEqual([{ to: 8, messages: [{ type: 'nackResp', seqNo: 77 }] }]);
   });
 
-  it('sends no nack when none is wanted, and answers the packet when no source is named', () => {
+  it("sends no nack unless requested, and responds to the packet's sender if no source is given", () => {
     const { core } = asked({ nack: false });
     expect(core.forget().advance(600).sent).toEqual([]);
     const unnamed = asked({ source: undefined }).core.forget().advance(500);
     expect(unnamed.sent.map(({ to }) => to)).toEqual([2]);
   });
 
-  it('is refused when too many are under way', () => {
+  it('is rejected when too many are in flight', () => {
     const core = new GossipCore().forget();
     for (let seqNo = 0; seqNo < 1100; seqNo += 1) core.receive({ ...request, seqNo });
     expect(core.sentOf('ping').length).toBe(1024);

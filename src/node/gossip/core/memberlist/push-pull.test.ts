@@ -14,7 +14,7 @@ function served(core: GossipCore, request: PushPull): PushPull {
 }
 
 describe('a push/pull', () => {
-  it('answers with what was known before, then takes in the rest', () => {
+  it('responds with the pre-merge state, then merges', () => {
     const core = new GossipCore().receive(alive(2));
     const { nodes, isJoin } = served(core, { ...pushPull([listed(3, 'alive')]), isJoin: true });
     expect(nodes.map(({ name, state }) => [name, state])).toEqual([
@@ -48,7 +48,7 @@ describe('a push/pull', () => {
     });
   });
 
-  it('believes that nodes are alive or left, and only suspects the dead', () => {
+  it('accepts alive and left states, but treats dead as suspect', () => {
     const core = new GossipCore().receive(alive(2), alive(3), alive(4)).forget();
     served(core, pushPull([listed(2, 'left'), listed(3, 'dead'), listed(4, 'suspect')]));
     expect(['n2', 'n3', 'n4'].map((name) => core.nodeOf(name)?.state)).toEqual([
@@ -59,7 +59,7 @@ describe('a push/pull', () => {
     expect(core.eventsOf('memberSuspected').map(({ from }) => from)).toEqual([selfName, selfName]);
   });
 
-  it('learns of no node that is dead or left', () => {
+  it('does not add unknown nodes that are dead or left', () => {
     const core = new GossipCore();
     served(core, pushPull([listed(2, 'left'), listed(3, 'dead')]));
     expect(core.knownNodes().map(({ name }) => name)).toEqual([selfName]);
@@ -71,7 +71,7 @@ describe('a push/pull', () => {
     expect(core.gossip.status().incarnation).toBe(5);
   });
 
-  it('takes in nothing when one node speaks other versions', () => {
+  it('merges nothing if one node has incompatible versions', () => {
     const core = new GossipCore().forget();
     const incompatible = listed(3, 'dead', { vsn: Buffer.of(1, 9, 9, 2, 5, 5) });
     served(core, pushPull([listed(2, 'alive'), incompatible]));
@@ -81,7 +81,7 @@ describe('a push/pull', () => {
     expect(core.statusOf('n2')).toBe(undefined);
   });
 
-  it('passes over a node with broken versions and takes in the others', () => {
+  it('skips a node with invalid versions and merges the others', () => {
     const core = new GossipCore();
     served(core, pushPull([listed(2, 'alive'), listed(3, 'alive', { vsn: Buffer.alloc(6) })]));
     expect(core.knownNodes().map(({ name }) => name)).toEqual([selfName, 'n2']);
@@ -94,7 +94,7 @@ describe('a push/pull', () => {
     expect([clock, eventClock, queryClock]).toEqual([10, 20, 30]);
   });
 
-  it('takes in who left, first and one Lamport time later, and passes none of it on', () => {
+  it('merges left members first, one Lamport time later, without rebroadcasting', () => {
     const core = new GossipCore().receive(alive(2), alive(3), dead('n2', 'n3'));
     const statusLTimes = new Map([
       ['n2', 4],

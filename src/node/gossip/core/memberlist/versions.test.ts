@@ -11,26 +11,26 @@ const agent = [1, 5, 2, 2, 5, 5];
 
 describe('versions', () => {
   it.each([[[]], [[1, 5, 2]], [[0, 5, 2, 2, 5, 5]], [[1, 0, 2, 2, 5, 5]], [[3, 2, 2, 2, 5, 5]]])(
-    'are not taken from %j',
+    'are invalid in %j',
     (vsn) => {
       expect(versionsOf(Uint8Array.from(vsn))).toBe(undefined);
     },
   );
 
-  it('agree when all speak what all alive ones understand', () => {
+  it('are compatible when every live node supports them', () => {
     const local = [speaker('self', agent)];
     expect(firstIncompatible([speaker('a', agent), speaker('b', [1, 5, 5, 2, 5, 4])], local)).toBe(
       undefined,
     );
   });
 
-  it('name the remote node that others alive do not understand', () => {
+  it('identify the remote node that live nodes do not support', () => {
     const old = speaker('old', [1, 5, 2, 2, 4, 4]);
     expect(firstIncompatible([old, speaker('a', agent)], [])).toBe('a');
     expect(firstIncompatible([speaker('a', agent)], [old])).toBe('a');
   });
 
-  it('count the dead as speakers but not as listeners', () => {
+  it('of dead nodes are checked but do not narrow the supported range', () => {
     const deadOld = speaker('old', [1, 5, 2, 2, 4, 4], false);
     expect(firstIncompatible([speaker('a', agent), deadOld], [])).toBe(undefined);
     const deadNew = speaker('new', [1, 5, 2, 2, 6, 6], false);

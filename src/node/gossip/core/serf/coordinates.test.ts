@@ -18,7 +18,7 @@ function at(x: number, overrides: { height?: number; adjustment?: number } = {})
 }
 
 describe('coordinates', () => {
-  it('are apart by their distance, their heights and their adjustments', () => {
+  it('combine vector distance, heights and adjustments', () => {
     expect(distanceBetween(at(1), at(4))).toBe(3);
     expect(distanceBetween(at(1, { height: 0.5 }), at(4, { height: 0.25 }))).toBe(3.75);
     expect(distanceBetween(at(1, { adjustment: -1 }), at(4))).toBe(2);
@@ -26,7 +26,7 @@ describe('coordinates', () => {
     expect(estimatedRttMs(at(0), at(0.1))).toBeCloseTo(100);
   });
 
-  it('are pushed away from one another, and lifted', () => {
+  it('move apart and gain height under a force', () => {
     const pushed = applyForce(at(1, { height: 0.5 }), 2, { from: at(0, { height: 0.5 }), random });
     expect(pushed.vec[0]).toBe(3);
     expect(pushed.height).toBe(2.5);
@@ -69,7 +69,7 @@ describe('coordinates', () => {
 const fresh = { vec: [0, 0, 0, 0, 0, 0, 0, 0], error: 1.5, adjustment: 0, height: 1e-5 };
 
 describe('decodeCoordinate', () => {
-  it('gives back what was encoded', () => {
+  it('round-trips', () => {
     const moved = { ...fresh, vec: [1, -2, 0.5, 1e-9, 3, 4, 5, 6], adjustment: -0.25 };
     expect(decodeCoordinate(encodeCoordinate(moved))).toEqual(moved);
   });

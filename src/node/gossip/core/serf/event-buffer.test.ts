@@ -6,7 +6,7 @@ function buffer(): EventBuffer<string> {
 }
 
 describe('an event buffer', () => {
-  it('recognizes an item that comes again with the same time', () => {
+  it('detects a duplicate item at the same Lamport time', () => {
     const events = buffer();
     const outcomes = (['a', 'b', 'a'] as const).map((item) =>
       events.add(item, { ltime: 5, clock: 6, bytes: 1 }),
@@ -15,20 +15,20 @@ describe('an event buffer', () => {
     expect(events.add('a', { ltime: 6, clock: 7, bytes: 1 })).toBe('added');
   });
 
-  it('passes over what is 512 times older than the clock', () => {
+  it('ignores items more than 512 Lamport times behind the clock', () => {
     const events = buffer();
     expect(events.add('a', { ltime: 487, clock: 1000, bytes: 1 })).toBe('tooOld');
     expect(events.add('a', { ltime: 488, clock: 1000, bytes: 1 })).toBe('added');
   });
 
-  it('passes over what is older than `ignoreBefore`', () => {
+  it('ignores items older than `ignoreBefore`', () => {
     const events = buffer();
     events.ignoreBefore(10);
     expect(events.add('a', { ltime: 9, clock: 11, bytes: 1 })).toBe('tooOld');
     expect(events.add('a', { ltime: 10, clock: 11, bytes: 1 })).toBe('added');
   });
 
-  it('takes 64 items at one time and no more', () => {
+  it('accepts at most 64 items per Lamport time', () => {
     const events = buffer();
     const outcomes = Array.from({ length: 65 }, (_, index) =>
       events.add(String(index), { ltime: 1, clock: 2, bytes: 1 }),
@@ -37,7 +37,7 @@ describe('an event buffer', () => {
     expect(outcomes.at(-1)).toBe('full');
   });
 
-  it('forgets the oldest items when it holds too many bytes, and does not take them again', () => {
+  it('evicts the oldest items at its byte limit, and does not accept them again', () => {
     const events = buffer();
     const bytes = 900 * 1024;
     for (const ltime of [1, 2, 3]) events.add(`e${ltime}`, { ltime, clock: 4, bytes });

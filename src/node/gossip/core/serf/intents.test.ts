@@ -26,7 +26,7 @@ function passedOn(core: GossipCore): number {
 }
 
 describe('an intent', () => {
-  it('about a member counts when it is newer, and is passed on once', () => {
+  it('about a member counts when it is newer, and is rebroadcast once', () => {
     const core = new GossipCore().receive(alive(2)).receiveSerf(leaves('n2', 5), leaves('n2', 5));
     expect([core.statusOf('n2'), passedOn(core)]).toEqual(['leaving', 1]);
     core.receiveSerf(joins('n2', 5), joins('n2', 4));
@@ -40,14 +40,14 @@ describe('an intent', () => {
     expect(core.gossip.status().clock).toBe(42);
   });
 
-  it('to leave makes a failed member left', () => {
+  it('to leave marks a failed member as left', () => {
     const core = new GossipCore().receive(alive(2), dead('n2', 'n3')).forget();
     core.receiveSerf(leaves('n2', 5));
     expect(core.events.map(({ type }) => type)).toEqual(['memberLeave']);
     expect(core.statusOf('n2')).toBe('left');
   });
 
-  it('that comes before its node is kept for it', () => {
+  it('that arrives before its node is buffered', () => {
     const core = new GossipCore()
       .receiveSerf(leaves('n2', 5), joins('n3', 7))
       .receive(alive(2), alive(3));
@@ -60,7 +60,7 @@ describe('an intent', () => {
     ]);
   });
 
-  it('about an unknown node is passed on only when it is new', () => {
+  it('about an unknown node is rebroadcast only when it is new', () => {
     const core = new GossipCore().receiveSerf(leaves('n2', 5), joins('n2', 5), joins('n2', 4));
     expect(passedOn(core)).toBe(1);
   });
@@ -95,7 +95,7 @@ describe('an intent', () => {
 });
 
 describe('forceLeave', () => {
-  it('makes a failed member left everywhere', () => {
+  it('marks a failed member as left on every node', () => {
     const core = new GossipCore().receive(alive(2), alive(3), dead('n2', 'n3')).forget();
     core.call((now) => core.gossip.forceLeave('n2', { prune: false }, now));
     core.advance(200);
@@ -124,7 +124,7 @@ describe('intents about unknown nodes', () => {
     expect([...state.recentIntents.keys()]).toEqual(['b']);
   });
 
-  it('are bounded, whatever names somebody invents', () => {
+  it('are bounded regardless of how many names are forged', () => {
     const state = emptyState();
     const isNew = Array.from({ length: 5000 }, (_, index) =>
       onJoinIntent(state, joins(`n${index}`, 1)),

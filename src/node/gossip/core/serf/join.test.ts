@@ -24,7 +24,7 @@ function answered(core: GossipCore, id: number, reply: PushPull): GossipCore {
 const reply = pushPull([listed(2, 'alive'), listed(3, 'alive')], { ltime: 12, eventLTime: 5 });
 
 describe('joining', () => {
-  it('starts a push/pull with each address but the own one', () => {
+  it('starts a push/pull with every address except its own', () => {
     const core = joining(2, 1, 3);
     const asked = core.exchanges.map(({ to, request, timeoutMs }) => {
       return [to.address[3], request.type === 'pushPull' && request.isJoin, timeoutMs];
@@ -35,7 +35,7 @@ describe('joining', () => {
     ]);
   });
 
-  it('merges the answer and announces itself once, with the clock of the pool', () => {
+  it('merges the response and announces itself once, with the clock of the pool', () => {
     const core = joining(2, 3);
     answered(answered(core, 1, reply), 2, reply).advance(250);
     expect(core.eventsOf('joined')).toEqual([
@@ -54,7 +54,7 @@ describe('joining', () => {
     expect(core.sentOf('joinIntent')[0]?.message.ltime).toBe(41);
   });
 
-  it('ignores the events from before it', () => {
+  it('ignores events from before the join', () => {
     const events = [{ ltime: 4, events: [{ name: 'old', payload: Buffer.of() }] }];
     const core = joining(2);
     answered(core, 1, pushPull([], { eventLTime: 5, events }));
@@ -86,7 +86,7 @@ describe('joining', () => {
     expect(core.forget().advance(9000).exchanges).toEqual([]);
   });
 
-  it('tries an address that is no member less and less often: it may start late, or the pool was split', () => {
+  it('retries a non-member seed with backoff, in case it starts late or the pool was partitioned', () => {
     const core = answered(joining(9), 1, reply);
     const triedAt: number[] = [];
     for (let second = 1; second <= 40 * 60; second += 1) {
@@ -129,7 +129,7 @@ describe('starting with a snapshot file', () => {
     expect(core.exchanges).toEqual([]);
   });
 
-  it('tries them again and again while it is alone, and does not wait for a silent one', () => {
+  it('keeps retrying them while it has no peers, without waiting for an unresponsive one', () => {
     const core = new GossipCore({ restored }).advance(1000);
     expect(core.exchanges.map(({ to }) => to.address[3]).toSorted()).toEqual([2, 3]);
     for (const { id } of core.exchanges) {
@@ -184,7 +184,7 @@ describe('reconnecting', () => {
     expect(tries).toBeLessThan(40);
   });
 
-  it('tries an address that the owner names once, and joins through it when it is alone', () => {
+  it('tries an address supplied by the owner once, and joins through it if it has no peers', () => {
     const core = new GossipCore().forget();
     core.call((now) => core.gossip.reconnect([2, 2, 1].map(peerEndpoint), now));
     expect(core.exchanges.map(({ to }) => to)).toEqual([peerEndpoint(2)]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { LamportClock } from './lamport-clock.ts';
 
 describe('a Lamport clock', () => {
-  it('starts at 1 and goes on after every time that it witnesses', () => {
+  it('starts at 1 and advances past every witnessed time', () => {
     const clock = new LamportClock();
     const times = [0, 1, 1, 7, 3].map((time) => {
       clock.witness(time);
@@ -11,7 +11,7 @@ describe('a Lamport clock', () => {
     expect(times).toEqual([1, 2, 2, 8, 8]);
   });
 
-  it('gives each message of its own another time', () => {
+  it('assigns a distinct time to each local message', () => {
     const clock = new LamportClock();
     expect([clock.claim(), clock.claim(), clock.time]).toEqual([1, 2, 3]);
   });

@@ -16,7 +16,7 @@ function leaving(): GossipCore {
   return core;
 }
 
-/** When each kind of message about our leave goes out first. */
+/** Records when each kind of leave message is first sent. */
 function timeline(core: GossipCore, ms: number): (string | number)[][] {
   const course: (string | number)[][] = [];
   const begin = core.now;
@@ -46,7 +46,7 @@ describe('leaving', () => {
     expect(core.statusOf(selfName)).toBe('left');
   });
 
-  it('says so in its own name', () => {
+  it('announces the leave as coming from itself', () => {
     const core = leaving().advance(3000);
     expect(core.sentOf('leaveIntent')[0]?.message).toEqual(intent);
     const own = core.sentOf('dead').find(({ message }) => message.node === selfName);
@@ -63,13 +63,13 @@ describe('leaving', () => {
     expect([core.events, core.statusOf(selfName)]).toEqual([[], 'left']);
   });
 
-  it('goes on answering pings', () => {
+  it('continues answering pings', () => {
     const core = leaving().advance(3000).forget();
     core.receive({ type: 'ping', seqNo: 3, node: selfName, source: undefined });
     expect(core.sentOf('ackResp').length).toBe(1);
   });
 
-  it('ends at once when there are no other members', () => {
+  it('ends immediately when there are no other members', () => {
     const core = new GossipCore().forget();
     core.call((now) => core.gossip.leave(now));
     core.advance(150);

@@ -5,7 +5,7 @@ import { lanSettings } from '../../../../../test/support/gossip/gossip-pool.ts';
 const settings = { ...lanSettings, reconnectTimeoutMs: 60_000, tombstoneTimeoutMs: 120_000 };
 
 describe('members that are gone', () => {
-  it('are forgotten, the failed and the left ones each after their time', () => {
+  it('are reaped after separate timeouts for failed and left', () => {
     const core = new GossipCore({ settings }).receive(alive(2), alive(3));
     core.receiveSerf({ type: 'leaveIntent', node: 'n3', ltime: 5, prune: false });
     core.receive(dead('n2', 'n9'), dead('n3', 'n3')).forget();

@@ -34,7 +34,7 @@ function contested() {
   return { core, query, vote };
 }
 
-/** The vote is over, and this node pings the other address. */
+/** Advances past the vote and returns this node's ping to the conflicting address. */
 function pingOfRival(core: GossipCore): Ping {
   core.forget().advance(4000);
   const pings = core.sentOf('ping').filter(({ message }) => message.node === selfName);
@@ -44,7 +44,7 @@ function pingOfRival(core: GossipCore): Ping {
   return ping;
 }
 
-describe('the own name, claimed by another address', () => {
+describe("this node's name, claimed by another address", () => {
   it('starts a vote', () => {
     const { core, query } = contested();
     expect(core.eventsOf('nameConflict')).toEqual([
@@ -65,7 +65,7 @@ describe('the own name, claimed by another address', () => {
     expect(core.forget().advance(5000).eventsOf('nameLost')).toEqual([]);
   });
 
-  it('is claimed again and again while nobody answers there: this node has moved', () => {
+  it('is reclaimed repeatedly while that address is unresponsive, since this node has moved', () => {
     const { core, vote } = contested();
     vote('n2', 9);
     vote('n3', 9);
@@ -76,7 +76,7 @@ describe('the own name, claimed by another address', () => {
     expect(core.eventsOf('nameLost')).toEqual([]);
   });
 
-  it('is kept with the majority, and also when nobody votes', () => {
+  it('is kept if the majority agrees or no member votes', () => {
     const { core, vote } = contested();
     vote('n2', 1);
     vote('n3', 1);

@@ -31,8 +31,8 @@ function sentQuery(core: GossipCore): Query | undefined {
   return core.advance(200).sentOf('query')[0]?.message;
 }
 
-describe('a query of this node', () => {
-  it('goes to everybody, and to this node itself', () => {
+describe('an outgoing query', () => {
+  it('reaches all members, including this node', () => {
     const { core, id } = asking();
     expect(core.eventsOf('query').map(({ name, sourceNode }) => [name, sourceNode])).toEqual([
       ['uptime', selfName],
@@ -40,7 +40,7 @@ describe('a query of this node', () => {
     expect(sentQuery(core)).toMatchObject({ id, ltime: 1, sourceNode: selfName, timeoutMs: 3200 });
   });
 
-  it('reports each answer once, its own included, and then that no more come', () => {
+  it('reports each response once, including its own, and then finishes', () => {
     const { core, id, answer } = asking({ wantsAck: true });
     answer('n2', 'two');
     answer('n2', 'two again');
@@ -60,7 +60,7 @@ describe('a query of this node', () => {
     ]);
   });
 
-  it('is refused when it is too long, or when too many are under way', () => {
+  it('is rejected when it is too long, or when too many are in flight', () => {
     const { core } = asking();
     const long = () => core.gossip.query({ name: 'q', payload: Buffer.alloc(1024) }, core.now);
     expect(long).toThrow('at most 1024 are allowed');
@@ -79,8 +79,8 @@ describe('a query of this node', () => {
   });
 });
 
-describe('a key query of this node', () => {
-  it('reports the answers of the members', () => {
+describe('an outgoing key query', () => {
+  it('reports the responses of the members', () => {
     const core = new GossipCore().receive(alive(2)).forget();
     const key = Buffer.alloc(16, 1);
     const id = core.call((now) => core.gossip.queryKeys('install', key, now));
@@ -143,8 +143,8 @@ function core(): GossipCore {
   return new GossipCore({ tags: new Map([['role', 'web-1']]) }).forget();
 }
 
-describe('a query of another member', () => {
-  it('is reported once, and passed on once', () => {
+describe('an incoming query', () => {
+  it('is reported once, and rebroadcast once', () => {
     const node = core().receiveSerf(query(), query());
     expect(node.events).toEqual([
       {
@@ -167,7 +167,7 @@ describe('a query of another member', () => {
     expect(node.sent).toEqual([{ to: 8, messages: [response(Buffer.from('5 days'))] }]);
   });
 
-  it('cannot be answered too late or with a too long answer', () => {
+  it('rejects a response that is too late or too large', () => {
     const late = core().receiveSerf(query()).advance(3000);
     expect(late.call((now) => late.gossip.respond(1, nothing, now))).toBe('tooLate');
     const long = core().receiveSerf(query());
@@ -175,14 +175,14 @@ describe('a query of another member', () => {
     expect(long.sent).toEqual([]);
   });
 
-  it('is acknowledged in a packet of its own if it wants that', () => {
+  it('is acknowledged in a separate packet if requested', () => {
     const node = core()
       .receive(alive(2))
       .receiveSerf(query({ wantsAck: true }));
     expect(node.sent).toEqual([{ to: 8, messages: [response(nothing, { isAck: true })] }]);
   });
 
-  it('that must not be passed on is not', () => {
+  it('is not rebroadcast if noBroadcast is set', () => {
     const node = core().receiveSerf(query({ noBroadcast: true }));
     expect([node.events.length, node.gossip.status().queued.queries]).toEqual([1, 0]);
   });
@@ -201,7 +201,7 @@ describe('a query of another member', () => {
       ],
     ],
   ] as const)(
-    'is for us: %s, with the filters %j, and passed on in any case',
+    'targets this node (%s) with filters %j, and is always rebroadcast',
     (isForUs, filters) => {
       const node = core().receiveSerf(query({ filters, wantsAck: true }));
       expect([node.events.length, node.sent.length]).toEqual(isForUs ? [1, 1] : [0, 0]);
@@ -209,7 +209,7 @@ describe('a query of another member', () => {
     },
   );
 
-  it('is answered by way of other members, too, if it wants that', () => {
+  it('also has its response relayed through other members if requested', () => {
     const node = core().receive(alive(2), alive(3, 1, { vsn: Buffer.of(1, 4, 2, 2, 5, 5) }));
     node.receiveSerf(query({ relayFactor: 1 })).forget();
     node.call((now) => node.gossip.respond(1, nothing, now));
@@ -253,7 +253,7 @@ describe('an internal query', () => {
     expect([node.events, node.sent.length]).toEqual([[], 1]);
   });
 
-  it('about a name is answered with the known member, unless it is the own name', () => {
+  it("about a name returns the known member, unless it is this node's name", () => {
     const node = core().receive(alive(2)).forget();
     for (const [id, name] of ['n2', 'n9', selfName].entries()) {
       node.receiveSerf(query({ id, name: '_serf_conflict', payload: Buffer.from(name) }));
@@ -270,7 +270,7 @@ describe('an internal query', () => {
     ['_serf_install-key', 'install'],
     ['_serf_use-key', 'use'],
     ['_serf_remove-key', 'remove'],
-  ] as const)('%s is a matter of the keyring', (name, operation) => {
+  ] as const)('%s is delegated to the keyring', (name, operation) => {
     const key = Buffer.alloc(16, 7);
     const payload = encodeSerfMessage({ type: 'keyRequest', key });
     const node = core().receiveSerf(query({ name, payload }));

@@ -32,7 +32,7 @@ describe('hasMatch', () => {
     },
   );
 
-  it('answers at once where a backtracking engine would not return', () => {
+  it('answers immediately where a backtracking engine would not return', () => {
     expect(hasMatch('^(a+)+$', `${'a'.repeat(500)}!`)).toBe(false);
     expect(hasMatch('((((x{0}){99}){99}){99}){99}', 'a')).toBe(false);
     expect(hasMatch('(((((){99}){99}){99}){99}){99}', 'a')).toBe(false);

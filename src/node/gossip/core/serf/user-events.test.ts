@@ -8,14 +8,14 @@ function event(overrides: Partial<UserEvent> = {}): UserEvent {
 }
 
 describe('a user event', () => {
-  it('is reported and passed on once, whoever repeats it', () => {
+  it('is reported and rebroadcast once, whoever repeats it', () => {
     const core = new GossipCore().forget().receiveSerf(event(), event());
     expect(core.events).toEqual([event()]);
     const { queued, eventClock } = core.gossip.status();
     expect([queued.events, eventClock]).toEqual([1, 5]);
   });
 
-  it('is another one with another payload, or at another time', () => {
+  it('is distinct if its payload or time differs', () => {
     const core = new GossipCore().forget();
     core.receiveSerf(event(), event({ payload: Buffer.from('v3') }), event({ ltime: 5 }));
     expect(core.events.length).toBe(3);
