@@ -6,13 +6,14 @@ import {
   type WireEvent,
 } from './cluster-event.ts';
 import { decodeEvent } from './event-codec.ts';
+import { formatCause } from './format-cause.ts';
 
 /** Formats an event for display. Unrecognized events from newer versions keep their wire text. */
 export function formatEvent(wire: WireEvent): string {
   const event = decodeEvent(wire);
   const sentence = event?.code === 'admin' ? formatAction(event) : event && reword(event);
   if (sentence && event && 'actor' in event) return sentence;
-  return withDetails(sentence ?? wire.text, [wire.cause]);
+  return withDetails(sentence ?? wire.text, [wire.cause && formatCause(wire.cause)]);
 }
 
 export function withDetails(text: string, details: readonly (string | undefined)[]): string {
