@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 
 const isRegistered = Symbol.for('mokv compares buffers');
 
-// A worker runs this before each of its files, and keeps the testers between them.
+// Register only once: a worker runs this setup before every test file, and equality testers persist across files.
 if (!(isRegistered in globalThis)) {
   Object.assign(globalThis, { [isRegistered]: true });
   expect.addEqualityTesters([

@@ -10,7 +10,7 @@ import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
 
 const made: string[] = [];
 
-/** A path in a new directory of its own, where nothing exists yet. */
+/** Returns a path that does not exist yet, inside a new temporary directory. */
 export async function newDataDirectory(): Promise<string> {
   const parent = await mkdtemp(join(tmpdir(), 'mokv-storage-'));
   made.push(parent);
@@ -37,20 +37,20 @@ export function openNode(dir: string, nodeId = 'n1'): Promise<OpenedStorage> {
   });
 }
 
-/** Gives a directory, which may be new, the format in which entries go to segments. */
+/** Upgrades a data directory to the format that stores entries in segments, creating it if necessary. */
 export async function allowSegments(dir: string): Promise<void> {
   await durableIn(dir);
   await (await DirectoryFormat.of(nodeFileIn(dir))).raise(clusterVersions.segments);
 }
 
-/** Opens the storage, reads what it holds, and closes it. */
+/** Opens the storage, reads its durable state, and closes it. */
 export async function durableIn(dir: string): Promise<OpenedStorage['durable']> {
   const { storage, durable } = await openNode(dir);
   await storage.close();
   return durable;
 }
 
-/** Changes the file in place, as a disk would. */
+/** Flips a bit in place to simulate disk corruption. */
 export async function flipBit(path: string, place: number): Promise<void> {
   await using file = await open(path, 'r+');
   const { buffer } = await file.read(Buffer.alloc(1), 0, 1, place);
@@ -76,7 +76,7 @@ export function snapshotMeta(index: number, term: number): SnapshotMeta {
   return { index, term, configuration: { servers }, configurationIndex: 1 };
 }
 
-/** Gives the writes the sequence numbers that the core would give them. */
+/** Assigns sequence numbers to writes, as the Raft core does. */
 export class Writer {
   readonly storage: Storage;
   #sequence = 0;

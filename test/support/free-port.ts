@@ -2,18 +2,18 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** As many again follow for the claims. All are below the ports that Linux gives to outgoing connections. */
+/** A second range of the same size follows, for reservations. Both are below Linux's ephemeral port range. */
 const range = { first: 15_000, count: 8500 } as const;
 
 /**
- * Ports of 127.0.0.1 that are free for TCP and UDP, all different, and that stay free while their owner is
- * down: neither the system nor another test gives them away.
+ * Returns distinct ports on 127.0.0.1 that are free for both TCP and UDP. Neither the OS nor another test will allocate
+ * them, so they stay free while a node is down.
  */
 export function freePorts(count: number): Promise<number[]> {
   return Promise.all(Array.from({ length: count }, () => freePortRange(1)));
 }
 
-/** The first of so many such ports in a row. */
+/** Reserves `count` consecutive free ports and returns the first. */
 export async function freePortRange(count: number): Promise<number> {
   for (;;) {
     const first = range.first + Math.floor(Math.random() * (range.count - count));
@@ -23,7 +23,7 @@ export async function freePortRange(count: number): Promise<number> {
   }
 }
 
-/** Binds the twin of a port until this process ends, so that every other claim of it fails. */
+/** Reserves a port against other tests by binding `port + range.count` until this process exits. */
 async function claim(port: number): Promise<boolean> {
   const socket = createSocket('udp4').unref();
   try {

@@ -11,12 +11,12 @@ export interface Issued {
 
 interface Profile {
   readonly isCa?: boolean;
-  /** From now until its end. It began ten days ago. */
+  /** Days until expiry. The validity period starts ten days in the past. */
   readonly days?: number;
   readonly purpose?: 'serverAuth' | 'clientAuth';
-  /** Only for a certificate that signs none. */
+  /** Use an RSA key. Supported only for leaf certificates. */
   readonly isRsa?: boolean;
-  /** Those of the certificate that it renews. */
+  /** An existing key pair to reuse when renewing a certificate. */
   readonly keys?: webcrypto.CryptoKeyPair;
 }
 
@@ -29,7 +29,7 @@ const rsa = {
   publicExponent: Uint8Array.of(1, 0, 1),
 };
 
-/** A certificate as a company's CAs make them, at any depth. Without an issuer it is a root. */
+/** Issues a certificate at any depth of a corporate-style CA chain. Without an issuer, creates a root CA. */
 export async function issued(
   name: string,
   issuer?: Issued,

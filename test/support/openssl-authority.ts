@@ -7,21 +7,21 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** A certificate that `openssl ca` has revoked, with a reason as OpenSSL names it. */
+/** A revoked certificate in the `openssl ca` database. `reason` uses OpenSSL's names. */
 export interface IndexEntry {
   readonly serial: string;
   readonly reason?: string;
 }
 
 interface CrlOptions {
-  /** A line of an OpenSSL configuration. */
+  /** A CRL extension, as a line of OpenSSL config. */
   readonly extension?: string;
   readonly days?: number;
-  /** Further arguments of `openssl ca`. */
+  /** Extra arguments for `openssl ca`. */
   readonly signing?: readonly string[];
 }
 
-/** A CA that makes revocation lists with openssl, in a directory of its own. */
+/** A CA in a temporary directory that generates CRLs with openssl. */
 export class OpensslAuthority {
   readonly directory: string;
 
@@ -29,7 +29,7 @@ export class OpensslAuthority {
     this.directory = directory;
   }
 
-  /** @param key as `openssl req -newkey` takes it. */
+  /** @param key Arguments for `openssl req -newkey`. */
   static async create(...key: readonly string[]): Promise<OpensslAuthority> {
     const authority = new OpensslAuthority(await mkdtemp(join(tmpdir(), 'mokv-openssl-')));
     await authority.#openssl(
@@ -43,7 +43,7 @@ export class OpensslAuthority {
     return new X509Certificate(await readFile(join(this.directory, `${name}.pem`)));
   }
 
-  /** Makes NAME.pem and NAME-key.pem, signed by the certificate of another name. */
+  /** Creates NAME.pem and NAME-key.pem, signed by the certificate named `issuer`. */
   async issue(name: string, issuer: string, extension: string): Promise<X509Certificate> {
     await this.#write('extension', `${extension}\n`);
     await this.#openssl(
@@ -57,7 +57,7 @@ export class OpensslAuthority {
     return this.certificate(name);
   }
 
-  /** What `openssl ca -gencrl` writes: PEM. */
+  /** Generates a PEM-encoded CRL with `openssl ca -gencrl`. */
   async crl(
     revoked: readonly IndexEntry[],
     { extension = 'authorityKeyIdentifier = keyid', days = 30, signing = [] }: CrlOptions = {},

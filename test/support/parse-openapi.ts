@@ -1,6 +1,6 @@
 import { parse } from 'yaml';
 
-/** Parses an OpenAPI file, and inlines its shared parameters and responses. References to schemas stay. */
+/** Parses an OpenAPI file and inlines shared parameters and responses. Schema references are left unresolved. */
 export function parseOpenApi(text: string) {
   const { components } = parse(text);
   return parse(text, (_name, value) => {

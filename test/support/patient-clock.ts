@@ -3,9 +3,9 @@ import { beforeAll, vi } from 'vitest';
 const tickMs = 5;
 
 /**
- * Gives the tests of a file a clock that stands still while the process is held up. It gains one tick at most in each
- * turn of the event loop, so a server in this process answers within a short deadline however busy the machine is.
- * `AbortSignal.timeout` and the timers of `node:timers/promises` stay real.
+ * Installs a clock for the test file that stops while the process is stalled. It advances at most one tick per event
+ * loop iteration, so an in-process server meets short deadlines even on a busy machine. `AbortSignal.timeout` and
+ * `node:timers/promises` still use real time.
  */
 export function patientClockForFile(): void {
   beforeAll(() => {
@@ -14,7 +14,7 @@ export function patientClockForFile(): void {
       shouldAdvanceTime: true,
       advanceTimeDelta: tickMs,
     });
-    // Vitest would replace all of `performance`, and begin at 0.
+    // Mock only `performance.now`: Vitest's fake would replace the whole object and restart at 0.
     const originMs = Date.now() - performance.now();
     const now = vi.spyOn(performance, 'now').mockImplementation(() => Date.now() - originMs);
     return () => {

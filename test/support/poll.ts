@@ -3,8 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 const pauseMs = { min: 20, max: 1000 } as const;
 
 /**
- * Waits until `probe` gives something, and gives it back. The pause between two looks costs nothing but
- * time; what is waited for is the condition. Throws after `deadlineMs`, naming what never came.
+ * Polls `probe` until it returns a value other than undefined, and returns that value. After `deadlineMs`, throws an
+ * error that includes `what`.
  */
 export async function until<Found>(
   what: string,
@@ -23,8 +23,8 @@ export async function until<Found>(
 }
 
 /**
- * A probe that starts a program would keep a processor from what is waited for. So it gets a fifth of the time, unless
- * that prolongs the wait by more than half.
+ * Returns the delay before the next poll. A probe that spawns a process competes for CPU with the work being awaited,
+ * so probing is limited to a fifth of the time, unless that would extend the wait by more than half.
  */
 export function pauseAfter(probeMs: number, waitedMs: number): number {
   return Math.max(Math.min(4 * probeMs, waitedMs / 2, pauseMs.max), pauseMs.min);

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 
 /**
- * Reports that the tests described by `what` lack a prerequisite. Throws unless MOKV_TEST_WITHOUT excuses `name`, so
- * that a green run cannot hide tests that never ran. The caller skips the tests.
+ * Reports a missing prerequisite for the tests described by `what`. Throws unless MOKV_TEST_WITHOUT lists `name`, so
+ * that a green run cannot hide tests that never ran. Otherwise, the caller skips the tests.
  */
 export function missing(name: string, what: string, cause: string): false {
   const excused = (process.env.MOKV_TEST_WITHOUT ?? '').split(/[\s,]+/);
@@ -15,7 +15,7 @@ export function missing(name: string, what: string, cause: string): false {
   return false;
 }
 
-/** Whether the command succeeds. If it fails, the prerequisite `name` is missing. */
+/** Returns whether the command succeeds. On failure, reports the prerequisite `name` as missing. */
 export function canRun(name: string, what: string, words: readonly string[]): boolean {
   const [command = '', ...args] = words;
   const { status, error, stderr } = spawnSync(command, args, { encoding: 'utf8' });

@@ -1,4 +1,4 @@
-/** The processor time that `work` takes, in milliseconds: other programs on the machine do not add to it. */
+/** Returns the CPU time used by `work`, in milliseconds. Unlike wall time, it excludes other processes. */
 export function processorMs(work: () => void): number {
   const start = process.cpuUsage();
   work();

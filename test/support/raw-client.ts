@@ -8,7 +8,7 @@ import { kvService, type Method } from '../../src/api/services.ts';
 export class RawClient {
   readonly channel: Client;
 
-  /** Without `home` it speaks plain text. */
+  /** Connects without TLS if `home` is undefined. */
   constructor(endpoint: string, home: string | undefined, user = 'root') {
     if (home === undefined) {
       this.channel = new Client(endpoint, credentials.createInsecure());
@@ -48,7 +48,7 @@ export class RawClient {
     });
   }
 
-  /** All items of List, with their values as text. */
+  /** Calls List and returns all items, with values decoded as text. */
   async list(request: api.IListRequest = {}): Promise<Map<string, string>> {
     const stream = this.channel.makeServerStreamRequest(
       kvService.list.path,

@@ -1,4 +1,4 @@
-/** Ends the process with one line when the arguments are wrong. */
+/** Runs `parse`, and exits with a one-line error if the arguments are invalid. */
 export function orUsageError<Settings>(parse: () => Settings): Settings {
   try {
     return parse();

@@ -8,18 +8,18 @@ import { type CommandResult, type CommandRun, runCommand } from './command-run.t
 export interface CommandCluster {
   readonly store: FakeStore;
   readonly server: FakeServer;
-  /** Leads a command to the server. */
+  /** The environment that points a command at the server. */
   readonly environment: { readonly home: string; readonly endpoints: string };
   /** The methods that were called, in order. */
   readonly calls: readonly string[];
   /** Runs `act` whenever a call reaches the server. */
   beforeEachCall(act: () => void): void;
-  /** Runs a command against it; the words of a line are separated by blanks. */
+  /** Runs a command against the server. A string is split on spaces. */
   run(line: string | readonly string[], options?: CommandRun): Promise<CommandResult>;
   setKeys(values: Readonly<Record<string, string>>): void;
 }
 
-/** A FakeCluster of one server for each test of the file, and commands that ask it, by a patient clock. */
+/** Starts a single-server FakeCluster for each test in the file, to run commands against. Uses a stall-proof clock. */
 export function commandsForEachTest(): CommandCluster {
   let home: string;
   let cluster: FakeCluster;

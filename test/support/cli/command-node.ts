@@ -4,7 +4,7 @@ import { type EmbeddedNode, startNode } from '../../../src/node/embed.ts';
 import { formatHostPort } from '../../../src/shared/net/host-port.ts';
 import { type CommandRun, runCommand } from './command-run.ts';
 
-/** A real node for each test of the file, with a client and commands that ask it. */
+/** Starts a real node for each test in the file, with a client and a command runner. */
 export function nodeForEachTest() {
   let node: EmbeddedNode;
   let kv: KvClient;
@@ -24,7 +24,7 @@ export function nodeForEachTest() {
       return runAgainst(node, line, options);
     },
     permitReading: (prefixes: readonly string[]) => permitReading(node, prefixes),
-    /** Runs a command while its user may write every key, but read only these prefixes. */
+    /** Runs a command as a user who can write every key but read only `prefixes`. */
     async runReading(
       prefixes: readonly string[],
       line: string | readonly string[],
@@ -35,7 +35,7 @@ export function nodeForEachTest() {
       await permitReading(node, ['']);
       return result;
     },
-    /** Empties the history, and leaves the kept versions. */
+    /** Clears the change history without affecting retained versions. */
     async forgetHistory(): Promise<void> {
       // A leased key retains no versions, so the purge affects no rule.
       await kv.set('~', '', { leaseId: (await kv.grantLease(3_600_000)).id });
@@ -56,7 +56,7 @@ async function permitReading(node: EmbeddedNode, prefixes: readonly string[]): P
   expect(await runAgainst(node, 'acl policy set -', { stdin })).toMatchObject({ exit: 0 });
 }
 
-/** The words of a line are separated by blanks. */
+/** Runs a command against `node`. A string is split on spaces. */
 export function runAgainst(
   node: EmbeddedNode,
   line: string | readonly string[],

@@ -20,7 +20,7 @@ export interface CommandRun {
   /** The width of the terminal, 80 by default. */
   readonly columns?: number;
   readonly signal?: AbortSignal;
-  /** Gets the output that is still to come, for a command that goes on. */
+  /** Called at startup with the live output, for long-running commands. */
   readonly started?: (output: { readonly stderr: { readonly text: string } }) => void;
 }
 
@@ -30,7 +30,7 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-/** Runs one command line in this process. The output is given one character per byte. */
+/** Runs a command line in this process. Output is decoded as Latin-1, one character per byte. */
 export async function runCommand(
   argv: readonly string[],
   options: CommandRun = {},
@@ -42,7 +42,7 @@ export async function runCommand(
   return { exit, stdout: stdout.text, stderr: stderr.text };
 }
 
-/** The context of one command line, which collects its output. */
+/** Creates a command context that captures output. */
 export function commandContext(argv: readonly string[] = [], options: CommandRun = {}) {
   return {
     argv,
@@ -60,7 +60,7 @@ const emptyEnvironment = {
   ...Object.fromEntries(Object.keys(variableNames).map((key) => [key, undefined])),
 } as Environment;
 
-/** JSON on stdout is a contract: each document must be what `mokv schema` says, with no field more. */
+/** JSON on stdout is a contract: each document must match `mokv schema`, with no extra fields. */
 async function checkAgainstSchema(
   context: Pick<CommandContext, 'argv' | 'commands' | 'environment'>,
   stdout: string,
@@ -102,7 +102,7 @@ class Collector extends Writable implements OutputStream {
   }
 }
 
-/** A terminal stays open after its input. */
+/** Creates a fake TTY that delivers `typed` and then stays open. */
 function terminalWith(typed: string): CommandContext['stdin'] {
   const terminal = Object.assign(new PassThrough(), { isTTY: true });
   terminal.write(typed);

@@ -5,19 +5,19 @@ import { FakeServer, makeIdentities } from '../server/fake-server.ts';
 import { type CommandResult, type CommandRun, runCommand } from './command-run.ts';
 
 export interface FourServers {
-  /** The server of n1, which is the leader. The other three cannot be reached. */
+  /** The leader, n1. The other three servers are unreachable. */
   readonly server: FakeServer;
-  /** Sets how long ago a voter has answered the leader. */
+  /** Sets the time since a voter last responded to the leader. */
   contact(id: string, lastContactMs: number): void;
-  /** Runs a command against it; the words of `line` are separated by blanks. */
+  /** Runs a command against the leader. `line` is split on spaces. */
   run(line: string, options?: CommandRun): Promise<CommandResult>;
-  /** One more server; the caller stops it. */
+  /** Starts an additional server, which the caller must stop. */
   another(): Promise<FakeServer>;
 }
 
 /**
- * Starts four servers for each test of the file: three voters, of which n3 has been silent for 9.4 s, and a non-
- * voter.
+ * Fakes a four-member cluster for each test in the file: three voters and one non-voter. Voter n3 has not responded for
+ * 9.4 s.
  */
 export function fourServersForEachTest(): FourServers {
   let home: string;

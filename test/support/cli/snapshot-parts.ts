@@ -3,7 +3,7 @@ import { mokv } from '../../../src/api/gen/messages.js';
 
 const { SnapshotPart, SnapshotRecord } = mokv.v1;
 
-/** The messages in which a node sends a snapshot of these keys. `announced` is the number of keys in its header. */
+/** Builds the messages a node streams for a snapshot of `items`. `announced` is the key count in the header. */
 export function snapshotParts(
   items: Readonly<Record<string, string>>,
   { announced = Object.keys(items).length, subjects = [] as mokv.v1.IStoredSubject[] } = {},

@@ -9,16 +9,16 @@ import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-ser
 
 export interface ClientCluster {
   readonly cluster: FakeCluster;
-  /** The directory with the certificates, made by makeIdentities(). */
+  /** The certificate directory created by makeIdentities(). */
   readonly home: string;
   server(index: number): FakeServer;
-  /** A client of these servers, by default of the first one. It is closed after the test. */
+  /** Creates a client for the given servers (default: the first). It is closed after the test. */
   client(seeds?: readonly number[], options?: ClientOptions): KvClient;
-  /** The same for an address that leads to them. */
+  /** Like `client`, but connects through the given address. */
   clientAt(address: string): KvClient;
 }
 
-/** A FakeCluster for each test of the file, and clients of it, by a patient clock. */
+/** Starts a FakeCluster for each test in the file and provides clients for it. Uses a stall-proof clock. */
 export function clusterForEachTest(count: number): ClientCluster {
   let home: string;
   let credentials: Credentials;

@@ -1,4 +1,4 @@
-// Makes every kind of call with a client and closes it. `node closing-program.ts ENDPOINT HOME` must end by itself.
+// Makes every kind of call, then closes the client. `node closing-program.ts ENDPOINT HOME` must exit on its own.
 import { join } from 'node:path';
 import { connect } from '../../../src/client/connect.ts';
 

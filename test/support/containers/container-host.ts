@@ -6,9 +6,9 @@ import { type Podman, runFlags } from './podman.ts';
 
 const addressFormat = '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}';
 
-/** The machine of a reader of docs/running/containers.md: an empty home directory, `mokv` and `podman`. */
+/** The host that docs/running/containers.md assumes: an empty home directory, with `mokv` and `podman` installed. */
 export class ContainerHost {
-  /** The home directory, in which the blocks run. */
+  /** The home directory, where the code samples run. */
   readonly directory: string;
   readonly shell: PageShell;
   readonly #podman: Podman;
@@ -26,13 +26,16 @@ export class ContainerHost {
     return new ContainerHost(podman, directory, join((await packagedRelease()).directory, 'bin'));
   }
 
-  /** Where the node in a container listens for clients. */
+  /** Returns the client address of the node in a container. */
   async addressOf(container: string): Promise<{ host: string; port: number }> {
     const host = await this.#podman.call('container', 'inspect', '-f', addressFormat, container);
     return { host: host.trim(), port: 8400 };
   }
 
-  /** Frees the names of the page for the next test. The store holds only the containers of this test file. */
+  /**
+   * Removes containers, volumes and the network so that the next test can reuse their names. `--all` is safe because
+   * this test file has its own podman store.
+   */
   async close(): Promise<void> {
     await this.#podman.call('rm', '--all', '--force', '--time=0');
     await this.#podman.call('volume', 'rm', '--all');
@@ -41,16 +44,16 @@ export class ContainerHost {
 }
 
 /**
- * A function `podman` that passes a command on, with these changes:
- * - Networks and ports are shared by the whole machine. So a network gets a name of its own and leads nowhere else,
- *   and no port is published.
- * - A hosts file stands in for the DNS of the network, which needs a further program.
- * - Containers get no capabilities, to show that they need none.
- * - Commands in a container get the long MOKV_TIMEOUT of the shell, because the machine may be busy.
- * - podman refuses `unshare` to root, who does not need it.
+ * Returns a `podman` shell function that wraps the real command, with these changes:
+ * - Networks and ports are shared machine-wide, so networks are internal and uniquely named, and no ports are
+ *   published.
+ * - A hosts file replaces the network's DNS, which would need an extra program.
+ * - Containers drop all capabilities, to prove that they need none.
+ * - Commands in a container inherit the shell's long MOKV_TIMEOUT, because the machine may be busy.
+ * - `unshare` runs its command directly: podman rejects it for root, which does not need it.
  */
 function standIn({ command, network, gateway }: Podman): string {
-  // A subnet beside that of `Podman`. Without a gateway, this machine would have no route into it.
+  // Use a separate subnet from `Podman`. The host needs the gateway to have a route into it.
   const prefix = gateway.replace(/^10\.213\.(\d+)\.1$/, '10.214.$1');
   const closed = `--internal --disable-dns --subnet=${prefix}.0/24 --gateway=${prefix}.1`;
   const confined = [...runFlags, '--cap-drop=all', '--security-opt=no-new-privileges'].join(' ');

@@ -16,17 +16,17 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const program = 'podman';
 
 const limits = {
-  /** A container of a test that was killed ends by itself after this time. */
+  /** Maximum container lifetime, so that a killed test leaves nothing running. */
   lifeSeconds: 1200,
 } as const;
 
-/** What every container of a test needs. podman's own limits are above those that some machines allow. */
+/** Flags for every test container. podman's default ulimits are higher than some machines allow. */
 export const runFlags = [
   ...['--pull=never', `--timeout=${limits.lifeSeconds}`, '--read-only-tmpfs=false'],
   ...['--ulimit=nofile=4096:4096', '--ulimit=nproc=1024:1024'],
 ];
 
-/** What the Containerfile takes from Debian's image. The tests pull nothing, and take it from this machine. */
+/** Files that the Containerfile copies from the Debian image. Tests copy them from the host to avoid a pull. */
 const libraries = [
   ...['srv', 'lib64/ld-linux-x86-64.so.2', 'usr/lib/x86_64-linux-gnu/libstdc++.so.6'],
   ...['c.so.6', 'dl.so.2', 'gcc_s.so.1', 'm.so.6', 'pthread.so.0'].map(
@@ -47,12 +47,12 @@ export function runsContainers(what: string): boolean {
   );
 }
 
-/** podman with the image of the Containerfile in a temporary store, and a network that leads nowhere else. */
+/** Runs podman with a temporary store, an image built from the Containerfile, and an isolated network. */
 export class Podman {
   static readonly image = 'localhost/mokv';
-  /** For files that the containers mount. It is removed with them. */
+  /** Holds files that containers mount. Removed on close. */
   readonly directory: string;
-  /** The address of this machine in the network. */
+  /** The host's address on the container network. */
   readonly gateway: string;
   readonly #prefix = `10.213.${randomInt(256)}`;
   readonly network = `mokv-test-${this.#prefix}`;
@@ -63,7 +63,7 @@ export class Podman {
     this.gateway = `${this.#prefix}.1`;
   }
 
-  /** Builds the image with the command of docs/running/containers.md, which it takes from `samples`. */
+  /** Builds the image with the command documented in docs/running/containers.md, read from `samples`. */
   static async start(samples = new MarkedSamples('podman')): Promise<Podman> {
     await packagedRelease();
     const podman = new Podman(await mkdtemp(join(tmpdir(), 'mokv-podman-')));
@@ -85,7 +85,7 @@ export class Podman {
     }
   }
 
-  /** The beginning of a shell command that calls this podman. */
+  /** The shell command prefix that invokes podman with this store. */
   get command(): string {
     return ['command', program, ...this.#flags()].join(' ');
   }
@@ -95,19 +95,19 @@ export class Podman {
     return (await execute(program, [...this.#flags(), ...words], { cwd: root })).stdout;
   }
 
-  /** What a container has written to stdout and stderr. */
+  /** Returns a container's stdout and stderr. */
   async logOf(container: string): Promise<string> {
     const { stdout, stderr } = await execute(program, [...this.#flags(), 'logs', container]);
     return stdout + stderr;
   }
 
-  /** An address that no container has had. */
+  /** Allocates an unused container address. */
   nextAddress(): string {
     this.#lastHost += 1;
     return `${this.#prefix}.${this.#lastHost}`;
   }
 
-  /** `words` are those of `podman run`, with the image. */
+  /** Starts a container. `words` are the `podman run` arguments, including the image. */
   run(words: readonly string[], address = this.nextAddress()): Container {
     const name = `mokv-${address}`;
     const child = spawn(program, [
@@ -136,7 +136,7 @@ export class Podman {
   async close(): Promise<void> {
     await this.call('rm', '--all', '--force', '--time=0');
     await this.call('network', 'rm', '--force', this.network);
-    // The store stays mounted after the last container, and podman may still be cleaning up in it.
+    // Unmount and retry: the store stays mounted after the last container exits, and podman may still be cleaning up.
     const store = join(this.directory, 'store/overlay');
     await until('the store of podman to be removed', async () => {
       await execute('umount', ['--lazy', store]).catch(() => undefined);
@@ -168,15 +168,15 @@ export class Podman {
 export interface Container {
   readonly name: string;
   readonly address: string;
-  /** What it has written to stdout and stderr. */
+  /** Combined stdout and stderr so far. */
   log: string;
-  /** Undefined while it runs. */
+  /** Undefined while the container is running. */
   exitCode: number | undefined;
   readonly ended: Promise<number>;
   signal(signal: NodeJS.Signals): Promise<void>;
 }
 
-/** Whether a GET is answered with success. */
+/** Whether a GET request to `url` succeeds. */
 export async function answers(url: string, timeoutMs = 2000): Promise<boolean> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });

@@ -11,11 +11,11 @@ import type {
 } from '../../../src/node/gossip/core/messages.ts';
 import { saneVsn, selfName } from './gossip-core.ts';
 
-/** The values from which messages are made. */
+/** Generators for message fields. */
 interface Values {
-  /** Any text, where a message has a name. */
+  /** For name fields that accept any string. */
   readonly name: fc.Arbitrary<string>;
-  /** Where a name must not be empty. */
+  /** For name fields that must not be empty. */
   readonly nodeName: fc.Arbitrary<string>;
   readonly queryName: fc.Arbitrary<string>;
   readonly queryId: fc.Arbitrary<number>;
@@ -48,7 +48,7 @@ export const endpoint: fc.Arbitrary<Endpoint> = fc.record({
   port: fc.integer({ min: 1, max: 0xffff }),
 });
 
-/** All messages that the codecs can write. */
+/** Generators for every message the codecs can encode. */
 export const { memberlistMessage, serfMessage, pushPull } = messagesOf({
   name: anyName,
   nodeName: fc.string({ minLength: 1, maxLength: 60 }),
@@ -64,7 +64,7 @@ export const { memberlistMessage, serfMessage, pushPull } = messagesOf({
 
 const nodeName = fc.constantFrom('n1', 'n2', 'n3', 'n4', selfName, '__proto__');
 
-/** Messages of few names, addresses and numbers, so that they concern one another. */
+/** Messages drawn from a small set of names, addresses and numbers, so that they interact. */
 const related = messagesOf({
   name: fc.oneof(nodeName, fc.constant('')),
   nodeName,
@@ -96,10 +96,10 @@ const related = messagesOf({
   vsn: fc.oneof({ arbitrary: fc.constant(saneVsn), weight: 5 }, { arbitrary: bytes(7), weight: 1 }),
 });
 
-/** A push/pull that concerns the messages of `receivedMessage`. */
+/** A push/pull that refers to the same nodes as `receivedMessage`. */
 export const receivedPushPull: fc.Arbitrary<PushPull> = related.pushPull;
 
-/** The bytes of a message that a core may receive. Most messages are correct, and some are damaged. */
+/** An encoded incoming message for a gossip core, either valid or with one corrupted byte. */
 export const receivedMessage: fc.Arbitrary<Uint8Array> = fc
   .tuple(
     fc.oneof(
@@ -203,7 +203,7 @@ function queryOf(values: Values): fc.Arbitrary<SerfMessage> {
   return typed('query', at(values.endpoint, fields));
 }
 
-/** Answers to queries, and the messages that occur only in queries and answers. */
+/** Generates query responses and the messages that appear only inside queries and responses. */
 function queryPayloadsOf(values: Values): fc.Arbitrary<SerfMessage>[] {
   const { name, nodeName: node, ltime, payload, vsn } = values;
   const tags = fc.array(fc.tuple(name, name), { maxLength: 3 }).map((pairs) => new Map(pairs));
@@ -234,7 +234,7 @@ function queryPayloadsOf(values: Values): fc.Arbitrary<SerfMessage>[] {
   ];
 }
 
-/** A record of a fixed type: `fc.record` alone would widen the type to a string. */
+/** Adds a literal `type` field, which `fc.record` alone would widen to `string`. */
 function typed<const Type extends string, Fields>(
   type: Type,
   fields: fc.Arbitrary<Fields>,

@@ -40,16 +40,16 @@ export function peerEndpoint(number: number): Endpoint {
   return { address: Buffer.of(10, 0, 0, number), port: 7946 };
 }
 
-/** A Serf message stands here without the `user` message around it, if it can be read. */
+/** A sent message. Serf messages that decode successfully are unwrapped from their `user` envelope. */
 export type SentMessage = MemberlistMessage | SerfMessage;
 
 export interface Sent {
-  /** The number of the peer. */
+  /** The recipient's peer number. */
   readonly to: number;
   readonly messages: readonly SentMessage[];
 }
 
-/** One core whose peers are played by the test. */
+/** A single gossip core, with the test acting as its peers. */
 export class GossipCore {
   readonly gossip: Gossip;
   now = 0;
@@ -71,7 +71,7 @@ export class GossipCore {
     this.#drain();
   }
 
-  /** Forgets what was sent and reported so far. */
+  /** Clears all output recorded so far. */
   forget(): this {
     for (const list of [this.sent, this.exchanges, this.events, this.records]) list.length = 0;
     return this;
@@ -109,7 +109,7 @@ export class GossipCore {
     return this;
   }
 
-  /** The messages of this type that were sent, with their receivers. */
+  /** Returns the sent messages of this type, with their recipients. */
   sentOf<T extends SentMessage['type']>(type: T): { to: number; message: MessageOf<T> }[] {
     return this.sent.flatMap(({ to, messages }) =>
       messages
@@ -160,7 +160,7 @@ function decoded(part: Uint8Array): SentMessage {
   try {
     return decodeSerfMessage(message.payload);
   } catch {
-    // A relayed message, which only its receiver has to understand.
+    // A relayed message only has to be decodable by its final recipient.
     return message;
   }
 }

@@ -18,7 +18,7 @@ import { type Random, seededRandom } from '../../../src/shared/random.ts';
 
 const limits = {
   tickMs: 50,
-  /** What a socket's buffer holds while its process stands still. */
+  /** Maximum number of packets a socket buffers while its process is stalled. */
   socketBufferMax: 2000,
 } as const;
 
@@ -27,7 +27,7 @@ export const lanSettings: GossipSettings = { ...lanProfile, packetOverheadBytes:
 export interface PoolOptions {
   readonly seed: number;
   readonly settings?: GossipSettings;
-  /** Share of the UDP packets that get lost. */
+  /** Fraction of UDP packets that are dropped. */
   readonly loss?: number;
   readonly latencyMeanMs?: number;
 }
@@ -35,7 +35,7 @@ export interface PoolOptions {
 export interface NodeOptions {
   readonly tags?: ReadonlyMap<string, string>;
   readonly restored?: RestoredGossip;
-  /** By default an address of its own, the same in each of its lives. */
+  /** Defaults to a unique address that is stable across restarts. */
   readonly endpoint?: Endpoint;
 }
 
@@ -44,7 +44,7 @@ export interface PoolNode {
   readonly endpoint: Endpoint;
   readonly gossip: Gossip;
   isRunning: boolean;
-  /** While it stands still: what its sockets hold. */
+  /** The node is stalled until this time. Meanwhile, deliveries queue up in `socket`. */
   stalledUntil: number;
   readonly socket: (() => void)[];
   readonly records: SnapshotRecord[];
@@ -56,7 +56,7 @@ export interface PoolEvent {
   readonly event: GossipEvent;
 }
 
-/** Gossip cores on a simulated network, from a seed: messages go through the real codec. */
+/** Runs gossip cores on a seeded, simulated network. Messages go through the real codec. */
 export class GossipPool {
   readonly events: PoolEvent[] = [];
   now = 0;
@@ -100,17 +100,17 @@ export class GossipPool {
     return node;
   }
 
-  /** As by kill -9. */
+  /** Simulates `kill -9`. */
   kill(node: PoolNode): void {
     node.isRunning = false;
     if (this.#nodes.get(keyOf(node.endpoint)) === node) this.#nodes.delete(keyOf(node.endpoint));
   }
 
-  /** As by SIGSTOP, or a garbage collection. */
+  /** Simulates SIGSTOP or a GC pause. */
   stall(node: PoolNode, ms: number): void {
     if (node.stalledUntil > this.now) return;
     node.stalledUntil = this.now + ms;
-    // Node runs timers before it reads sockets.
+    // Tick first, because Node.js runs timers before it reads sockets.
     this.after(ms, () => {
       this.input(node, () => node.gossip.tick(this.now));
       for (const deliver of node.socket.splice(0)) deliver();
@@ -136,7 +136,7 @@ export class GossipPool {
     this.input(node, () => node.gossip.join(endpoints, this.now));
   }
 
-  /** Calls the core and carries out its output. */
+  /** Calls into the node's gossip core and processes the output. */
   input(node: PoolNode, call: () => void): void {
     if (!node.isRunning) return;
     call();
@@ -157,7 +157,7 @@ export class GossipPool {
     this.now = until;
   }
 
-  /** How long it took; undefined when it did not happen in time. */
+  /** Runs until `isDone` is true. Returns the elapsed time in ms, or undefined on timeout. */
   runUntil(isDone: () => boolean, msMax: number): number | undefined {
     const begin = this.now;
     while (this.now - begin < msMax) {
@@ -171,12 +171,12 @@ export class GossipPool {
     return [...this.#nodes.values()].filter(({ isRunning }) => isRunning);
   }
 
-  /** Whether all running nodes hold this member to be so. */
+  /** Whether every running node sees the member with this status. */
   allSee(name: string, status: MemberStatus | undefined): boolean {
     return this.running().every((node) => statusAt(node, name) === status);
   }
 
-  /** Whether all running nodes see all running nodes alive. */
+  /** Whether all running nodes see each other as alive. */
   isConverged(): boolean {
     const names = this.running().map(({ name }) => name);
     return this.running().every((node) => {
@@ -286,7 +286,7 @@ interface ScheduledEvent {
   readonly run: () => void;
 }
 
-/** What happens when, the earliest first; of those at one time the first scheduled. */
+/** A min-heap of events by time. Ties are broken by insertion order. */
 class EventHeap {
   readonly #items: ScheduledEvent[] = [];
   #order = 0;

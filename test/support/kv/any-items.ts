@@ -15,7 +15,7 @@ export function itemsOf(entries: Iterable<ItemEntry>): Items {
   return items;
 }
 
-/** The longest do not fit into a page. */
+/** Byte strings of varying length, some too large for a page. */
 const bytes = fc
   .tuple(fc.uint8Array({ minLength: 1, maxLength: 8 }), fc.constantFrom(1, 1, 10, 30, 500))
   .map(([some, times]) => byteStringOf(some).repeat(times) as ByteString);
@@ -42,7 +42,7 @@ const item = fc
   )
   .map(([fields, lease]) => ({ ...fields, leaseId: 0, ...lease }));
 
-/** A few items of every form that a tree stores. Some were restored. */
+/** Generates a few items in every representation the tree stores, including restored items. */
 export const anyItems: fc.Arbitrary<Items> = fc
   .array(fc.tuple(key, item))
   .map((entries) => itemsOf(entries).restoredAt(300));

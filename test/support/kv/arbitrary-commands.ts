@@ -9,7 +9,7 @@ import type { Compare, Condition } from '../../../src/node/kv/commands/condition
 import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { setUser } from './subjects.ts';
 
-/** Keys that meet often enough to be overwritten and deleted, and those that break careless code. */
+/** Edge-case keys. The set is small so that keys are often overwritten and deleted. */
 const awkwardKeys = [
   '__proto__',
   'constructor',
@@ -30,7 +30,7 @@ export const arbitraryKeyText: fc.Arbitrary<string> = fc.oneof(
 
 const key = arbitraryKeyText.map(byteStringOfText);
 
-/** What mökv knows, too. */
+/** The commands that mökv also supports. */
 export type PlainCommand =
   | { readonly type: 'set'; readonly key: ByteString; readonly value: Uint8Array }
   | { readonly type: 'delete'; readonly key: ByteString };
@@ -185,7 +185,7 @@ export const arbitrarySetSubject = fc
     ...(removes && { subject: undefined }),
   }));
 
-/** Every kind of command, of few keys, leases and clients, so that they meet. */
+/** Generates every kind of command, using few keys, leases and clients so that commands interact. */
 export const arbitraryAnyCommand: fc.Arbitrary<Command> = fc.oneof(
   { weight: 12, arbitrary: requested },
   arbitrarySetSubject,

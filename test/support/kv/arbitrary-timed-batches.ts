@@ -3,7 +3,7 @@ import type { Command, TransactionOperation } from '../../../src/node/kv/command
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { arbitraryAnyCommand } from './arbitrary-commands.ts';
 
-/** What one entry of the log carries. */
+/** The payload of one log entry. */
 export interface TimedBatch {
   readonly timeMs: number;
   readonly commands: readonly Command[];
@@ -41,7 +41,7 @@ const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
   fc.record({ type: fc.constant('touch' as const), key: fewKeys, ttlMs: fc.nat(60_000) }),
 );
 
-/** Of so few keys that one operation meets what another did. */
+/** A transaction over very few keys, so that its operations see each other's effects. */
 const closeTransaction = fc
   .array(operation, { maxLength: 8 })
   .map((success): Command[] => [{ type: 'txn', compares: [], success, failure: [] }]);
@@ -92,7 +92,7 @@ const commands = fc
   )
   .map((groups) => groups.flat());
 
-/** Of every kind of command. Time may stand still and go back. */
+/** Generates batches with every kind of command. Timestamps may repeat or go backward. */
 export const arbitraryTimedBatches: fc.Arbitrary<TimedBatch[]> = fc
   .array(fc.record({ stepMs: fc.integer({ min: -5000, max: 60_000 }), commands }), {
     maxLength: 10,

@@ -2,18 +2,18 @@ import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/command
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 
-/** What one command of an entry did. */
+/** The effects of one command in a log entry. */
 export interface CommandChanges {
   readonly command: LoggedCommand;
   readonly outcome: CommandOutcome;
-  /** Overdue keys that were deleted since the change before, by this command or by one that changed nothing else. */
+  /** Expired keys deleted since the previous change, by this command or by an earlier one that changed nothing else. */
   readonly expiries: readonly RevisionChange[];
   readonly change: RevisionChange | undefined;
 }
 
 /**
- * Matches the changes of an entry with its commands. A command that changes nothing, or is answered again, has the
- * revision of an earlier change. Expiries that no later revision follows go to the last command.
+ * Attributes an entry's changes to its commands. A no-op or deduplicated command reports the revision of an earlier
+ * change. Trailing expiries are attributed to the last command.
  */
 export function changesByCommand(
   commands: readonly LoggedCommand[],

@@ -23,14 +23,17 @@ type Moment = Pick<Store, 'timeMs' | 'wallMs' | 'clusterVersion'>;
 
 const allKeys = rangeOfName({});
 
-/** Remembers every change in plain lists, and so knows what a store must keep. Its checks throw an AssertionError. */
+/**
+ * Reference model for retention. Records every change in plain lists to determine which versions a store must retain.
+ * Failed checks throw an AssertionError.
+ */
 export class PastModel {
   readonly #changes = new Map<ByteString, { revision: number; item: Item | undefined }[]>();
   readonly #rules = new Map<ByteString, LoggedOf<'setRetention'>>();
-  /** The revisions of the earlier versions that each key must have, until they may age out. */
+  /** For each key, the revisions that must be retained and the time at which they may age out. */
   readonly #owed = new Map<ByteString, { revisions: number[]; untilMs: number }>();
 
-  /** Checks the authors and the counters of an entry. Its users and notes must be ASCII. */
+  /** Records an applied entry and checks its author metadata and counters. User names and notes must be ASCII. */
   applied(commands: readonly LoggedCommand[], entry: AppliedEntry, at: Moment) {
     for (const { command, outcome, expiries, change } of changesByCommand(commands, entry)) {
       for (const expiry of expiries) this.#changed({ type: 'expire', keysMax: 0 }, expiry, at);
@@ -40,7 +43,7 @@ export class PastModel {
     }
   }
 
-  /** The keys of a range that had no lease at a revision. */
+  /** Returns the unleased items in `range` as of `revision`. */
   at(range: KeyRange, revision: number): (readonly [ByteString, Item])[] {
     const keys = [...this.#changes.keys()].filter((key) => contains(range, key)).sort();
     return keys.flatMap((key) => {
@@ -49,7 +52,7 @@ export class PastModel {
     });
   }
 
-  /** Every kept version is what its key had, for as long as it says. The view may be an earlier one. */
+  /** Checks each retained version's contents and end revision against the model. Also works on older views. */
   checkTrue({ retention }: StoreView) {
     for (const version of retention.kept.in(allKeys)) {
       const { key, item, endRevision, end } = version;
@@ -59,7 +62,7 @@ export class PastModel {
     }
   }
 
-  /** The present store keeps all that the rules ask for, and nothing without a rule. */
+  /** Checks that the current store retains everything the rules require, and nothing for keys without a rule. */
   checkComplete({ retention }: StoreView) {
     const kept = Map.groupBy(retention.kept.in(allKeys), ({ key }) => key);
     for (const key of kept.keys()) assert(this.#ruleOf(key), `${key} has no rule`);
@@ -72,7 +75,7 @@ export class PastModel {
     }
   }
 
-  /** A read of the past is right, or refused. Returns whether it was answered. */
+  /** Checks that a historical read is either correct or rejected. Returns whether it was served. */
   checkRead(present: StoreView, range: KeyRange, revision: number): boolean {
     const view = resultOf(keptViewAt(present, range, revision));
     if ('forgotten' in view) return false;
@@ -161,7 +164,7 @@ export function restoreOf(view: StoreView): readonly [stage: Command, finish: Co
   ];
 }
 
-/** A restored backup has the values, authors, rules and kept versions of its store. */
+/** Checks that backup and restore preserve values, authors, retention rules and retained versions. */
 export function checkBackup(view: StoreView): StoreView {
   const store = newStore();
   store.apply({ index: 1, data: encodeBatch(1, restoreOf(view)) });

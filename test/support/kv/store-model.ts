@@ -28,14 +28,14 @@ type Written = Exclude<TransactionResult, { type: 'get' | 'range' }>;
 type Ttl = Pick<Item, 'expiresAtMs' | 'leaseId'>;
 
 /**
- * The state machine in its most obvious form: what the real one is compared with. It forgets nothing,
- * whatever the limits of the real one are.
+ * A naive reference implementation of the state machine, for comparison with the real store. It ignores the real
+ * store's limits and never discards history.
  */
 export class StoreModel {
   items = new Map<ByteString, Item>();
   revision = 0;
   timeMs = 0;
-  /** Since the last restore. */
+  /** All changes since the last restore. */
   changes: ReturnType<typeof listed>[] = [];
   /** The items at every revision since the last restore. */
   past = new Map([[0, new Map<ByteString, Item>()]]);
@@ -45,7 +45,7 @@ export class StoreModel {
   readonly #firstOpen = new Map<ByteString, number>();
   #staged = new Map<ByteString, Item>();
   #restoreId = '';
-  /** Keys that the command at work changed, in order. */
+  /** Keys changed by the current command, in order. */
   #touched: ByteString[] = [];
 
   applyBatch(timeMs: number, commands: readonly Command[]): readonly CommandOutcome[] {
@@ -71,7 +71,7 @@ export class StoreModel {
     return outcome;
   }
 
-  /** In the byte order of the keys, computed from bytes. */
+  /** Returns the entries sorted by raw key bytes. */
   entries(items: ReadonlyMap<ByteString, Item> = this.items): [ByteString, Item][] {
     return [...items].sort(([a], [b]) => Buffer.compare(bytesOf(a), bytesOf(b)));
   }
@@ -162,7 +162,7 @@ export class StoreModel {
       case 'purge':
         throw new Error('the model of retention is in test/support/kv/past-model.ts');
       case 'setSubject':
-        // The model follows the first cluster version.
+        // The model implements cluster version 1, which has no users or roles.
         return { type: 'rejected', reason: 'users and roles' };
       case 'setLimits':
         return { type: 'done', revision: this.revision };
@@ -282,7 +282,7 @@ export class StoreModel {
     return keys.length;
   }
 
-  /** Everything that ends some time, first things first: keys in byte order, then leases. */
+  /** Returns all pending expirations, earliest first. On ties, keys (in byte order) come before leases. */
   #endings(): { timeMs: number; keys: ByteString[]; leaseId: number }[] {
     const ofKeys = this.entries()
       .filter(([, { expiresAtMs }]) => expiresAtMs > 0)
@@ -342,7 +342,7 @@ export class StoreModel {
   }
 }
 
-/** Everything that a view says, to compare with another. */
+/** Extracts a view's contents for equality checks. */
 export function contentOf(view: StoreView): unknown {
   const { appliedIndex, revision, keys, appliedHash } = view;
   return { appliedIndex, revision, keys, appliedHash, entries: [...view.entries()] };
@@ -385,14 +385,14 @@ export function raiseVersion(store: Store, version: number = clusterVersions.cur
   return store;
 }
 
-/** The store that a node has after a restart from a snapshot of this one. */
+/** Simulates a restart by round-tripping the store through a snapshot. */
 export function restartOf(store: Store): Store {
   const reader = new SnapshotReader(store.appliedIndex);
   for (const chunk of encodeSnapshot(store.state())) reader.push(chunk);
   return reader.finish();
 }
 
-/** A change with its events as a list, so that two can be compared. */
+/** Converts a change's events to an array for equality checks. */
 export function listed({ revision, events }: RevisionChange) {
   return { revision, events: [...events] };
 }

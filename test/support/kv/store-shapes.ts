@@ -12,10 +12,10 @@ import { seededRandom } from '../../../src/shared/random.ts';
 import { until } from '../poll.ts';
 import { raiseVersion } from './store-model.ts';
 
-/** The commands for each key or lease. */
+/** A data set, defined by the commands to run for each key or lease. */
 interface Shape {
   fill(at: number): Command[];
-  /** Follows when the store is full. */
+  /** An optional second pass that runs once the store is full. */
   change?(at: number): Command[];
 }
 
@@ -25,7 +25,7 @@ const user = byteStringOfText('root');
 const random = seededRandom(1);
 const between = (least: number, most: number) => Math.floor(least + random() * (most - least));
 
-/** Keys come in no order. */
+/** Hashes the index so that keys are inserted in pseudorandom order. */
 function keyAt(at: number, bytes = 20) {
   const mixed = Math.imul(at, 0x85ebca6b);
   return byteStringOfText(
@@ -95,7 +95,7 @@ export const shapes: Readonly<Record<string, Shape>> = {
   'leased keys of 4 KiB': { fill: leased(4096) },
 };
 
-/** Measures in a process of its own, whose heap holds nothing else. */
+/** Runs `measure` in a separate process with a clean heap. */
 export async function measureApart(name: string, mebibytes: number): ReturnType<typeof measure> {
   const program = `
     import { measure, shapes } from '${import.meta.url}';
@@ -105,7 +105,10 @@ export async function measureApart(name: string, mebibytes: number): ReturnType<
   return JSON.parse((await promisify(execFile)(process.execPath, words)).stdout);
 }
 
-/** What a store frees when it is emptied. The resident bytes include the garbage of a node with 512 MiB. */
+/**
+ * Fills a store and measures the memory freed by dropping it. The resident size includes the garbage that a node with
+ * 512 MiB would accumulate.
+ */
 export async function measure({ fill, change }: Shape, footprintBytes: number) {
   keepHeapSteady(budgetOf({ bytes: 512 * mebibyte, heapBytes: 4096 * mebibyte }));
   const { rss } = collected();
@@ -128,14 +131,14 @@ export async function measure({ fill, change }: Shape, footprintBytes: number) {
     batch.push(...change(at));
     if (isFull()) await apply();
   }
-  // The second batch drops the history of the first.
+  // Apply twice, so that the second batch compacts the first batch's history.
   await apply();
   await apply();
   const { footprint, keys } = store;
   const full = collected();
   const previous = new WeakRef(store);
   store = new Store();
-  // V8's background compiler may still hold the store. `deref` keeps it alive until the next turn.
+  // V8's background compiler may still reference the store. `deref` keeps it alive until the next event loop tick.
   await until('the full store to be collected', async () => {
     await apply();
     collected();
@@ -151,7 +154,10 @@ export async function measure({ fill, change }: Shape, footprintBytes: number) {
   };
 }
 
-/** Compiled code may hold on to objects for one collection, and buffers are freed only after one. */
+/**
+ * Returns memory usage after several GC cycles: compiled code can retain objects for one cycle, and buffers are freed
+ * only after a cycle.
+ */
 function collected(): NodeJS.MemoryUsage {
   for (let count = 0; count < 4; count += 1) globalThis.gc?.();
   return process.memoryUsage();

@@ -1,7 +1,7 @@
 import type { Command } from '../../../src/node/kv/commands/command.ts';
 import type { Subject } from '../../../src/node/kv/subjects.ts';
 
-/** A user with a value in every field. Its hashes are those of no secret. */
+/** Returns a user with every field set. The hashes are placeholders that match no secret. */
 export function someUser(name: string): Subject {
   return {
     name,

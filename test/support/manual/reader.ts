@@ -1,21 +1,21 @@
-// Follows samples as a reader does: types them into one shell, and compares what it sees with what the page shows.
+// Runs documentation samples in a single shell, as a reader would, and compares their output with the docs.
 import type { CommandResult } from '../processes/mokv-process.ts';
 import type { Sample } from './samples.ts';
 
 interface Step {
   readonly place: string;
   readonly command: string;
-  /** What the page shows as its output; undefined if it shows none. */
+  /** The documented output, or undefined if the page shows none. */
   readonly shown?: string;
   readonly mayFail?: boolean;
-  /** Whether numbers, times and ids differ from run to run. */
+  /** Whether numbers, times and IDs vary between runs. */
   readonly varies?: boolean;
 }
 
-/** Ends the output of a step, and is followed by its exit code. */
+/** Marks the end of a step's output. The exit code follows it. */
 const separator = '\x1e';
 
-/** Returns what went otherwise than the pages say. `bash` runs a script. */
+/** Runs the samples and returns any mismatches with the docs. `bash` executes a script. */
 export async function follow(
   samples: readonly Sample[],
   bash: (script: string) => Promise<CommandResult>,
@@ -34,7 +34,7 @@ export async function follow(
   return flaws;
 }
 
-/** A step whose output is not shown stops the script at its first failure. `$?` lasts from step to step. */
+/** Steps without documented output abort the script on their first failure. `$?` is preserved between steps. */
 function scriptOf(steps: readonly Step[]): string {
   const lines = steps.map(({ command, shown }) =>
     shown === undefined ? `set -e\n${command}\nended` : `${command}\nended`,
@@ -58,7 +58,7 @@ function input(text: string): string {
   return `<< 'END-OF-SAMPLE'\n${text}END-OF-SAMPLE`;
 }
 
-/** As in a second terminal. The reader goes on when the program says that it is ready. */
+/** Runs `code` in the background, as if in a second terminal, and waits for it to report that it is ready. */
 export function inBackground(code: string): string {
   return `log=$(mktemp -p ~)
 ( ${code.trim()}
@@ -73,7 +73,7 @@ function inTerminal(_line: string, command: string): string {
   TERM=xterm script -qfec 'stty cols 80 rows 24; ${command}' "$log" > /dev/null`;
 }
 
-/** A command begins with `$ `, and goes on after a backslash or to the end of its here-document. */
+/** Splits a transcript into steps. Commands start with `$ ` and may have backslash continuations or a heredoc. */
 function transcriptSteps({ place, marks, code }: Sample): Step[] {
   const entries = code.split(/^\$ /m).slice(1);
   return entries.map((entry, index) => {
@@ -85,7 +85,7 @@ function transcriptSteps({ place, marks, code }: Sample): Step[] {
   });
 }
 
-/** Ends the command when it has printed as many lines as the page shows. */
+/** Kills the command once it has printed as many lines as the docs show. */
 function untilShown(step: Step, shown: string): Step {
   const script = `log=$(mktemp -p ~)
 ${step.command} > "$log" 2>&1 &
@@ -94,7 +94,7 @@ cat "$log"; kill $!`;
   return { ...step, command: script, shown };
 }
 
-/** The lines behind the prompts of `mokv repl`. */
+/** Builds a step that feeds `mokv repl` the input shown after each prompt. */
 function shellStep({ place, code }: Sample): Step {
   const prompted = /^n1\*(?: \S+)?> (.*\n)/gm;
   const typed = [...code.matchAll(prompted)].map(([, line]) => line).join('');
@@ -103,7 +103,7 @@ function shellStep({ place, code }: Sample): Step {
   return { place, command, shown, mayFail: /^hint: /m.test(shown) };
 }
 
-/** The comment behind a `console.log` is what it prints. */
+/** Builds a step for a TypeScript sample. The comment after each `console.log` is its expected output. */
 function programStep(sample: Sample): Step {
   const printed = [...sample.code.matchAll(/console\.log\(.*; \/\/ (.*)$/gm)];
   return {
@@ -113,13 +113,13 @@ function programStep(sample: Sample): Step {
   };
 }
 
-/** A sample that uses `kv` without declaring it has the client that its page begins with. */
+/** Returns a sample as a runnable program, adding a client if it uses `kv` without declaring it. */
 export function programOf({ code }: Sample): string {
   if (!/\bkv\b/.test(code) || /\bkv = /.test(code)) return code;
   return `await using kv = await (await import('mokv')).connect();\n${code}\nexport {};\n`;
 }
 
-/** `…` stands for any text, and runs of blanks are equal. */
+/** Compares output with the docs. `…` matches any text, and runs of spaces and tabs are collapsed. */
 function looksAsShown(output: string, { shown, varies }: Step): boolean {
   if (shown === undefined) return true;
   const plain = (text: string): string => {

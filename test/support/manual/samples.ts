@@ -1,8 +1,8 @@
-// The fenced blocks of the documentation. docs/internals/testing.md explains the words behind a block's language.
+// Extracts fenced code blocks from the docs. See docs/internals/testing.md for the markers after a block's language.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
-/** Every Markdown file of the repository. */
+/** Every Markdown file in the repository. */
 export const pages = execFileSync(
   'git',
   ['ls-files', '--cached', '--others', '--exclude-standard', '*.md'],
@@ -14,12 +14,12 @@ export const pages = execFileSync(
 
 export interface Sample {
   readonly page: string;
-  /** The nearest heading above it, of any level. */
+  /** The nearest preceding heading, at any level. */
   readonly heading: string;
   /** `page:line`, for messages. */
   readonly place: string;
   readonly language: string;
-  /** The words behind the language: `test=debian` is `{ test: 'debian' }`, and `background` is `{ background: '' }`. */
+  /** Markers after the language: `test=debian` is `{ test: 'debian' }`, and `background` is `{ background: '' }`. */
   readonly marks: Readonly<Record<string, string>>;
   readonly code: string;
 }
@@ -47,7 +47,7 @@ export function samplesOf(page: string): Sample[] {
   return samples;
 }
 
-/** The samples that are marked `test=NAME`. That test takes them, and shows at its end that it has left none. */
+/** The samples marked `test=NAME`. Tracks which are used, so the test can assert that it ran all of them. */
 export class MarkedSamples {
   readonly #all: readonly Sample[];
   readonly #taken = new Set<Sample>();
@@ -56,7 +56,7 @@ export class MarkedSamples {
     this.#all = pages.flatMap(samplesOf).filter(({ marks }) => marks.test === test);
   }
 
-  /** The samples under a heading, or those of the whole page, in order. */
+  /** Returns the samples under a heading, or on the whole page, in order. */
   under(page: string, heading?: string): Sample[] {
     const samples = this.#all.filter(
       (one) => one.page === page && (heading === undefined || one.heading === heading),

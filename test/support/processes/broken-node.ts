@@ -37,7 +37,7 @@ export async function newestIn(directory: string, ending: string): Promise<strin
   );
 }
 
-/** Leaves the snapshot that a node would write after a bit has flipped in its memory: its checksum is right. */
+/** Corrupts a value in a snapshot and recomputes the checksum, simulating a bit flip in the node's memory. */
 export async function damageValue(path: string): Promise<void> {
   const file = await readFile(path);
   file.write('the rigit value', file.indexOf('the right value'));

@@ -3,11 +3,11 @@ import { fileURLToPath } from 'node:url';
 
 const isBuilt = Symbol.for('mokv is built');
 
-/** Builds dist/ before the tests that run it as a user does. */
+/** Builds dist/ before the end-to-end tests. */
 export function setup(): void {
-  // Each project calls this, and has the module anew.
+  // The flag is global because each Vitest project loads its own copy of this module.
   if (isBuilt in globalThis) return;
-  // .ci/run has built it already.
+  // .ci/run has already built dist/.
   if (process.env.MOKV_TEST_IS_BUILT === 'true') return;
   Object.assign(globalThis, { [isBuilt]: true });
   const root = fileURLToPath(new URL('../../..', import.meta.url));

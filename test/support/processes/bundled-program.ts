@@ -5,8 +5,8 @@ import { rolldown } from 'rolldown';
 import { compileCache } from './mokv-process.ts';
 
 /**
- * Makes one file of a program that tests start many times, and returns its path. From its hundreds of source files it
- * takes several times as long to start.
+ * Bundles a frequently started program into one file and returns its path. The bundle starts several times faster than
+ * its hundreds of source files.
  */
 export async function bundledProgram(source: URL): Promise<string> {
   const input = fileURLToPath(source);
@@ -18,7 +18,7 @@ export async function bundledProgram(source: URL): Promise<string> {
   });
   const { output } = await bundle.generate({ codeSplitting: false });
   const path = join(compileCache, `${basename(input, '.ts')}.mjs`);
-  // Another test may be starting it.
+  // Replace the file atomically, since another test may be loading it.
   const unfinished = `${path}.${process.pid}`;
   mkdirSync(compileCache, { recursive: true });
   writeFileSync(unfinished, output[0].code);

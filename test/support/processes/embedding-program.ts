@@ -1,5 +1,5 @@
-// Runs nodes inside its own process, as tests of other programs do. `node embedding-program.ts` must end by itself.
-// With a directory as its argument, it runs a node there and deletes the directory, so that the node fails.
+// Runs embedded nodes, as an application's tests would. `node embedding-program.ts` must exit on its own. Given a
+// directory argument, it starts a node there and then deletes the directory to make the node fail.
 import { rm } from 'node:fs/promises';
 import { startNode } from '../../../src/node/embed.ts';
 
@@ -17,7 +17,7 @@ if (directory === undefined) {
   for (;;) await kv.set('a', Buffer.alloc(1_000_000)).catch(() => undefined);
 }
 
-/** Leaves its client open, and a watch. */
+/** Starts and stops a node, deliberately leaving a client and a watch open. */
 async function runNode(): Promise<void> {
   await using node = await startNode();
   const kv = await node.connect();

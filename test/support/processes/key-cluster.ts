@@ -10,7 +10,7 @@ import { RawClient } from '../raw-client.ts';
 import type { NodeProcess } from './mokv-process.ts';
 import { startThreeNodes } from './node-clusters.ts';
 
-/** The hashes of a node's state. All nodes must have the same ones at one index. */
+/** A node's state hashes, which must match across nodes at the same index. */
 export interface NodeState {
   readonly node: string;
   readonly appliedHash: string;
@@ -23,7 +23,7 @@ export class KeyCluster {
   readonly nodes: readonly NodeProcess[];
   readonly #credentials: Credentials;
   readonly #clients: KvClient[] = [];
-  /** The client that the cluster itself uses. */
+  /** The client used by this class's own methods. */
   readonly #own: KvClient;
 
   private constructor(home: string, nodes: readonly NodeProcess[], credentials: Credentials) {
@@ -33,7 +33,7 @@ export class KeyCluster {
     this.#own = this.client();
   }
 
-  /** Starts three nodes that run this mokv.js. */
+  /** Starts three nodes. `program` is the path to mokv.js. */
   static async start(program?: string, flags?: readonly string[]): Promise<KeyCluster> {
     const home = await mkdtemp(join(tmpdir(), 'mokv-keys-'));
     const nodes = await startThreeNodes(home, program, flags);
@@ -46,7 +46,7 @@ export class KeyCluster {
     return new KeyCluster(home, nodes, credentials);
   }
 
-  /** A client of all nodes. It is closed with the cluster. */
+  /** Creates a client for all nodes. It is closed with the cluster. */
   client(options: ClientOptions = {}): KvClient {
     const endpoints = this.nodes.map(({ endpoint }) => parseEndpoint(endpoint));
     const client = new KvClient(endpoints, this.#credentials, options);
@@ -77,7 +77,7 @@ export class KeyCluster {
     return `n${this.nodes.indexOf(node) + 1}`;
   }
 
-  /** Kills the leader and waits until another node leads. */
+  /** Kills the leader and waits for a new one to be elected. */
   async killLeader(): Promise<NodeProcess> {
     const killed = await this.leader();
     await killed.end('SIGKILL');
@@ -105,7 +105,7 @@ export class KeyCluster {
     });
   }
 
-  /** The keys in the store of this node, which may be stale. */
+  /** Lists keys from the node's local store, using a stale read. */
   async keysAt(node: NodeProcess, prefix: string): Promise<readonly string[]> {
     const client = new RawClient(node.endpoint, this.home);
     try {
@@ -116,7 +116,7 @@ export class KeyCluster {
     }
   }
 
-  /** Makes the node write a Raft snapshot. Tries again until it is ready and writes no other one. */
+  /** Triggers a Raft snapshot on the node, retrying while it is not ready or another snapshot is in progress. */
   compact(node: NodeProcess): Promise<number> {
     const at = parseEndpoint(node.endpoint);
     return until(`${node.endpoint} to write a snapshot`, () =>
@@ -135,7 +135,7 @@ export class KeyCluster {
     return newest === undefined ? 0 : (await stat(join(dir, newest))).size;
   }
 
-  /** The states of all nodes, at one index that all of them have applied. */
+  /** Returns every node's state hashes at the same applied index. */
   async states(): Promise<readonly NodeState[]> {
     const leader = await this.leader();
     return until('all nodes to be at one index', async () => {
@@ -153,7 +153,7 @@ export class KeyCluster {
   async end(): Promise<void> {
     for (const client of this.#clients) client.close();
     for (const { pid } of this.nodes) {
-      // A process that a test has paused (SIGSTOP) could not end.
+      // Resume any process that a test paused with SIGSTOP, so that it can exit.
       if (pid !== undefined) await this.resume(pid);
     }
     await Promise.all(this.nodes.map((node) => node.end('SIGKILL')));

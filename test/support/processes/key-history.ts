@@ -3,22 +3,22 @@ import type { WatchEvent } from '../../../src/client/kv-api.ts';
 /** An operation on one key. No value is written twice. */
 export interface Attempt {
   readonly key: string;
-  /** Undefined: a delete. */
+  /** Undefined for a delete. */
   readonly value: string | undefined;
-  /** The revision that the key must have; 0: it must be absent. */
+  /** The key's expected revision, or 0 if it must not exist. */
   readonly expected: number | undefined;
   readonly outcome: Outcome;
 }
 
 /**
- * The write was acknowledged at a revision, had no effect, or has an unknown outcome. Deleting an absent key
- * makes no revision.
+ * A write was acknowledged at a revision, had no effect, or has an unknown outcome. Deleting a missing key does not
+ * create a revision.
  */
 export type Outcome =
   | { readonly type: 'applied'; readonly revision: number }
   | { readonly type: 'refused' | 'unknown' };
 
-/** The result of a read: the revisions of the store and of the key. The latter is 0 if the key was absent. */
+/** A read result, with the store revision and the key's revision (0 if the key did not exist). */
 export interface Sighting {
   readonly key: string;
   readonly revision: number;
@@ -33,8 +33,8 @@ interface Change {
 }
 
 /**
- * What clients did and saw, against every change as a watch told it: acknowledged writes are there once and
- * as their conditions had it, refused ones are not, and reads saw what was.
+ * Checks client operations against the changes reported by a watch. Acknowledged writes must appear exactly once with
+ * their conditions satisfied, rejected writes must not appear, and reads must match the state at their revision.
  */
 export class KeyHistory {
   readonly wrong: string[] = [];
@@ -50,7 +50,7 @@ export class KeyHistory {
     return this.#acknowledgedRevision;
   }
 
-  /** The store cannot be older than what was acknowledged before the call. */
+  /** Checks that a response's revision is no older than any revision acknowledged before the call. */
   answered(what: string, floor: number, revision: number): void {
     if (revision < floor)
       this.wrong.push(`${what}: at ${revision}, ${floor} was acknowledged before`);
@@ -65,7 +65,7 @@ export class KeyHistory {
     this.#sightings.push(sighting);
   }
 
-  /** Adds the changes of the next revision that has any. */
+  /** Records the watch events for the next revision that changed keys. */
   changed(revision: number, events: readonly WatchEvent[]): void {
     if (revision <= this.#lastRevision) {
       this.wrong.push(`the watch told ${revision} behind ${this.#lastRevision}`);
@@ -128,7 +128,7 @@ export class KeyHistory {
     }
   }
 
-  /** A read returns the last change up to the revision of the store. */
+  /** Checks that a read returned the key's latest change as of the response's revision. */
   #checkSighting({ key, revision, modRevision, value }: Sighting): void {
     const changes = this.#changes.get(key) ?? [];
     const last = changes.findLast((change) => change.revision <= revision);

@@ -19,9 +19,9 @@ const settings = {
 export interface KeyLoadOptions {
   readonly random: Random;
   readonly callersPerClient: number;
-  /** The time limit of each call. */
+  /** Timeout per call. */
   readonly timeoutMs: number;
-  /** The pause between two operations of a caller; none by default. */
+  /** Delay between a caller's operations. Defaults to none. */
   readonly pauseMs?: number;
 }
 
@@ -30,13 +30,13 @@ export interface KeyLoadReport {
   readonly reads: number;
   readonly changes: number;
   readonly counters: readonly string[];
-  /** Violations of what the store promises. */
+  /** Violations of the store's guarantees. */
   readonly wrong: readonly string[];
 }
 
 /**
- * Clients that read, set, delete, compare and count under request ids, with keys that end and a lease that is
- * kept. Each caller has one call at a time.
+ * A mixed workload of reads, sets, deletes, compare-and-sets and counter increments with request IDs, including
+ * expiring keys and a lease that is kept alive. Each caller has one call in flight.
  */
 export class KeyLoad {
   readonly #cluster: KeyCluster;
@@ -45,7 +45,7 @@ export class KeyLoad {
   readonly #history = new KeyHistory();
   readonly #outcomes: Record<string, number> = {};
   readonly #end = new AbortController();
-  /** The acknowledged increments of each counter, and those with an unknown outcome. */
+  /** Per counter, the number of increments that were acknowledged and the number with an unknown outcome. */
   readonly #counted = new Map<string, { acknowledged: number; unknown: number }>();
   #running: Promise<void>[] = [];
   #failure: unknown;
@@ -67,11 +67,11 @@ export class KeyLoad {
     const lease = await own.grantLease(settings.leaseMs);
     this.#leaseId = lease.id;
     this.#keeping = own.keepLeaseAlive(lease.id, this.#end.signal);
-    // Its result is checked when the load has finished.
+    // Avoid an unhandled rejection; `finish` awaits this promise.
     this.#keeping.catch(() => {});
     void this.#watch(own, lease.revision + 1);
     for (let index = 0; index < settings.clients; index += 1) {
-      // Half of the callers use pipelines, the others a call for each operation.
+      // Half of the clients use pipelining; the rest make one call per operation.
       const { callersPerClient, timeoutMs } = this.#options;
       const client = this.#cluster.client({ timeoutMs, pipeline: index % 2 === 0 });
       for (let caller = 0; caller < callersPerClient; caller += 1) {
@@ -165,7 +165,7 @@ export class KeyLoad {
   async #work(client: KvClient): Promise<void> {
     const { pauseMs } = this.#options;
     while (!this.#end.signal.aborted) {
-      // This sets the rate of the load. It does not wait for anything.
+      // This delay only throttles the load; it is not used for synchronization.
       if (pauseMs !== undefined) await delay(pauseMs);
       await this.#operate(client);
     }
@@ -235,7 +235,7 @@ export class KeyLoad {
     if (outcome.type === 'unknown') counted.unknown += 1;
   }
 
-  /** Sends the request with one id until there is a response, so that the outcome is known. */
+  /** Increments a counter in a transaction, retrying with the same request ID until the outcome is known. */
   async #countByTransaction(client: KvClient, key: string): Promise<void> {
     const { modRevision, value } = await this.#read(client, key);
     const next = this.#nextValue(numberIn(value) + 1);
@@ -280,7 +280,7 @@ export class KeyLoad {
     return outcome;
   }
 
-  /** Undefined if there was nothing to change. */
+  /** Runs a write and classifies its outcome. Returns undefined for a no-op. */
   async #outcomeOf(
     what: string,
     call: () => Promise<{ readonly revision: number } | undefined>,
@@ -322,7 +322,7 @@ export class KeyLoad {
     return counted;
   }
 
-  /** A new value. That of a counter begins with the number. */
+  /** Returns a unique value that starts with `number`, which counters use as their count. */
   #nextValue(number = 0): string {
     this.#values += 1;
     return `${number} ${this.#values}`;
@@ -332,12 +332,12 @@ export class KeyLoad {
 const absent = { modRevision: 0, value: '0' };
 
 interface Read {
-  /** The revision of the store. */
+  /** The store revision. */
   readonly revision: number;
   readonly item: Item | undefined;
 }
 
-/** Undefined if the key is absent: the response does not contain the revision then. */
+/** Returns undefined if the key does not exist, because that response carries no revision. */
 async function readKey(client: KvClient, key: string): Promise<Read | undefined> {
   try {
     const item = await client.get(key);

@@ -9,7 +9,7 @@ import { until } from '../poll.ts';
 /** The mokv.js that this checkout builds. */
 export const presentProgram = fileURLToPath(new URL('../../../dist/mokv.js', import.meta.url));
 
-/** Each test has a new home, in which every start would compile the program anew. */
+/** A shared compile cache. Each test has a fresh home directory, so the default cache would always be cold. */
 export const compileCache = fileURLToPath(
   new URL('../../../node_modules/.cache/mokv', import.meta.url),
 );
@@ -24,20 +24,20 @@ export interface CommandOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly stdin?: string | Uint8Array;
   readonly cwd?: string;
-  /** The mokv.js that runs it. */
+  /** Path to the mokv.js to run. */
   readonly program?: string;
-  /** A command that runs the rest of the command line, for example in a network namespace. */
+  /** A wrapper command, for example to run in a network namespace. */
   readonly prefix?: readonly string[];
 }
 
-/** Runs the built binary as a user would, without the environment of whoever runs the test. */
+/** Runs the built binary as a user would, with a clean environment. */
 export async function mokv(
   args: readonly string[],
   { env = {}, stdin = '', cwd, program = presentProgram, prefix = [] }: CommandOptions = {},
 ): Promise<CommandResult> {
   const [command = '', ...words] = [...prefix, process.execPath, program, ...args];
   const child = spawn(command, words, { env: baseEnv(env), cwd });
-  child.stdin.on('error', () => {}); // the command may end before it has read everything
+  child.stdin.on('error', () => {}); // the command may exit before reading all its input
   child.stdin.end(stdin);
   const [stdout, stderr, [code]] = await Promise.all([
     collect(child.stdout),
@@ -47,10 +47,10 @@ export async function mokv(
   return { code, stdout, stderr };
 }
 
-/** A `mokv` command that runs until it is ended. */
+/** A long-running `mokv` command. */
 export class CommandProcess {
   readonly child: ChildProcessWithoutNullStreams;
-  /** The command may end before anybody waits for that. */
+  /** Created at spawn time, since the process may exit before `end` is called. */
   readonly #closed: Promise<number | null>;
   #stdout = '';
   #stderr = '';
@@ -63,7 +63,7 @@ export class CommandProcess {
     const [command = '', ...words] = [...prefix, process.execPath, program, ...args];
     this.child = spawn(command, words, { env: baseEnv(env) });
     this.#closed = once(this.child, 'close').then(([code]) => code);
-    this.child.stdin.on('error', () => {}); // it may end before it has read everything
+    this.child.stdin.on('error', () => {}); // the command may exit before reading all its input
     this.child.stdout.on('data', (chunk: Buffer) => {
       this.#stdout += chunk.toString('latin1');
     });
@@ -86,7 +86,7 @@ export class CommandProcess {
     });
   }
 
-  /** Sends the signal, if there is one, and waits until the command has ended. */
+  /** Sends the signal, if given, and waits for the command to exit. */
   async end(signal?: NodeJS.Signals): Promise<CommandResult> {
     if (signal !== undefined) this.child.kill(signal);
     const code = await this.#closed;
@@ -104,9 +104,9 @@ export interface NodePorts {
 export class NodeProcess {
   readonly home: string;
   readonly ports: NodePorts;
-  /** The mokv.js that its next start runs. */
+  /** Path to the mokv.js to run on the next start. */
   program = presentProgram;
-  /** As that of a command. */
+  /** A wrapper command; see `CommandOptions.prefix`. */
   prefix: readonly string[] = [];
   readonly #flags: readonly string[];
   #child: ChildProcess | undefined;
@@ -118,7 +118,7 @@ export class NodeProcess {
     this.#flags = flags;
   }
 
-  /** A node that is not started yet; without flags it is a single one on embedded defaults. */
+  /** Creates a node without starting it. With no flags, it is a single-node cluster with the built-in defaults. */
   static async create(
     home: string,
     flags: readonly string[] = [],
@@ -143,12 +143,12 @@ export class NodeProcess {
     return this.#child?.pid;
   }
 
-  /** Everything that the node wrote to its standard streams so far. */
+  /** The node's stdout and stderr so far. */
   get log(): string {
     return this.#log;
   }
 
-  /** Waits until the log contains this text. A node writes its log a little later than it acts. */
+  /** Waits until the log contains `text`. Log output lags slightly behind the node's actions. */
   async logged(text: string | RegExp): Promise<void> {
     await until(`the log of ${this.endpoint} to say ${text}`, () => {
       const says = text instanceof RegExp ? text.test(this.#log) : this.#log.includes(text);
@@ -171,7 +171,7 @@ export class NodeProcess {
     return child;
   }
 
-  /** Starts it and waits until it answers clients. */
+  /** Starts the node and waits until it is ready to serve clients. */
   async start(): Promise<void> {
     const child = this.spawn();
     await until(`${this.endpoint} to be ready`, async () => {
@@ -190,11 +190,11 @@ export class NodeProcess {
       await answer.text();
       return answer.ok;
     } catch {
-      return false; // nobody listens yet
+      return false; // not listening yet
     }
   }
 
-  /** Ends the process and gives its exit code, null after a signal that killed it. */
+  /** Sends the signal and returns the exit code, or null if a signal killed the process. */
   async end(signal: NodeJS.Signals): Promise<number | null> {
     const child = this.#child;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return null;
@@ -223,7 +223,7 @@ export class NodeProcess {
   }
 }
 
-/** A flag that is given twice is refused: here the last one counts. */
+/** Keeps only the last occurrence of each flag, since mokv rejects duplicates. */
 function lastOfEach(flags: readonly string[]): string[] {
   const given = new Map<string, string[]>();
   let name = '';

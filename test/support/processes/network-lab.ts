@@ -7,8 +7,8 @@ import { missing } from '../prerequisites.ts';
 const execute = promisify(execFile);
 
 /**
- * Machines in separate network namespaces, joined by a bridge without other links. An address that no machine
- * has does not refuse connections, it never answers. Each namespace exists as long as a process in it, which ends with the test.
+ * Simulates machines with network namespaces joined by an isolated bridge. Connections to an unassigned address hang
+ * instead of being refused. Each namespace is kept alive by a process that exits with the test.
  */
 export class NetworkLab {
   readonly #holder: ChildProcess;
@@ -48,7 +48,7 @@ export class NetworkLab {
     return machine;
   }
 
-  /** The machine's port at the bridge drops larger packets without a word, as one with a wrong MTU does. */
+  /** Makes the machine's bridge port silently drop packets larger than `bytes`, simulating a misconfigured MTU. */
   async limitPackets(machine: LabMachine, bytes: number): Promise<void> {
     await this.#ip(`link set port${this.#machines.indexOf(machine)} mtu ${bytes}`);
   }
@@ -79,12 +79,12 @@ export class LabMachine {
     return this.#address;
   }
 
-  /** A command that runs the rest of the command line on this machine. */
+  /** A command prefix that runs a command on this machine. */
   get prefix(): readonly string[] {
     return enter(this.holder);
   }
 
-  /** Replaces the address of the machine. */
+  /** Replaces the machine's IP address. */
   async setAddress(address: string): Promise<void> {
     await this.ip('addr flush dev eth0');
     await this.ip(`addr add ${address}/24 dev eth0`);
@@ -97,7 +97,7 @@ export class LabMachine {
   }
 }
 
-/** `exec` keeps the process id, which identifies the namespace. */
+/** Spawns a process that keeps a namespace alive. Its PID survives `exec`, and so identifies the namespace. */
 async function holderOf([command = '', ...args]: readonly string[]): Promise<ChildProcess> {
   const holder = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
   let complaint = '';

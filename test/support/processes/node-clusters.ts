@@ -9,8 +9,8 @@ import { RawClient } from '../raw-client.ts';
 import { mokv, NodeProcess, presentProgram } from './mokv-process.ts';
 
 /**
- * Three `mokv serve` processes that share one home, and so one CA, and form one cluster: n1 founds it, n2
- * and n3 are added. A released program has also made their certificates.
+ * Starts a cluster of three `mokv serve` processes that share a home directory and CA. n1 bootstraps the cluster, then
+ * n2 and n3 are added. If `program` is a released build, it also issues the certificates.
  */
 export async function startThreeNodes(
   home: string,
@@ -47,7 +47,7 @@ export async function formCluster(home: string, [first, ...others]: ThreeNodes):
   await first.start();
   const client = new RawClient(first.endpoint, home);
   for (const [position, node] of others.entries()) {
-    await node.logged('"msg":"serving"'); // it has to be there when it is added
+    await node.logged('"msg":"serving"'); // a node must be listening before it is added
     const member = { id: `n${position + 2}`, addr: node.endpoint };
     await client.unary(clusterService.addMember, member, 30_000);
   }
@@ -57,7 +57,7 @@ export async function formCluster(home: string, [first, ...others]: ThreeNodes):
   }
 }
 
-/** Creates one more node with a certificate of its own. It is neither started nor a member yet. */
+/** Creates an additional node with its own certificate, without starting it or adding it to the cluster. */
 export async function createFurtherNode(
   home: string,
   name: string,
@@ -67,12 +67,12 @@ export async function createFurtherNode(
   return createNode(home, name, program);
 }
 
-/** Names and roles of the members, as `mokv member list` has them. */
+/** Member roles by name, as reported by `mokv member list`. */
 export type Roles = Readonly<Record<string, string>>;
 
 /**
- * Three `mokv serve` processes that share one home, and so one CA and one gossip key, not started yet.
- * n1 founds the cluster; n2 and n3 find it by gossip.
+ * Creates three nodes that share a home directory, CA and gossip key, without starting them. n1 will bootstrap the
+ * cluster, and n2 and n3 will join through gossip.
  */
 export async function createGossipCluster(
   home: string,
@@ -88,7 +88,7 @@ export async function createGossipCluster(
   ];
 }
 
-/** One more node of the same home, with a certificate of its own, that joins through `seeds`. */
+/** Creates an additional node in `home`, with its own certificate, that will join through `seeds`. */
 export async function createJoiner(
   home: string,
   name: string,
@@ -99,7 +99,7 @@ export async function createJoiner(
   return NodeProcess.create(home, [...joinerFlags(home, name, seeds), ...flags]);
 }
 
-/** The flags of createJoiner, for a node that has its certificate. */
+/** The flags that `createJoiner` uses, for a node that already has a certificate. */
 export function joinerFlags(
   home: string,
   name: string,
@@ -120,7 +120,7 @@ export async function rolesOf(node: NodeProcess): Promise<Roles> {
   return Object.fromEntries(members.flatMap(({ id, raft }) => (isRole(raft) ? [[id, raft]] : [])));
 }
 
-/** Members of the gossip pool alone have no role in Raft. */
+/** Members that are only in the gossip pool have no Raft role. */
 function isRole(raft: string | null): raft is string {
   return raft !== null && ['leader', 'voter', 'non-voter'].includes(raft);
 }
@@ -158,7 +158,7 @@ async function createNode(home: string, name: string, program: string): Promise<
   return node;
 }
 
-/** What the present program would do is done in this process: the commands for one cluster take a second. */
+/** For the current build, certificates are issued in-process, since running the CLI costs a second per cluster. */
 async function initCertificates(home: string, program: string): Promise<void> {
   if (program !== presentProgram)
     return mustRun(home, ['cert', 'init', '--node-name', 'n1'], program);

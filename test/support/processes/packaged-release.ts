@@ -8,19 +8,19 @@ import { missing } from '../prerequisites.ts';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 export interface PackagedRelease {
-  /** Has bin/mokv, lib/ and share/. */
+  /** Contains bin/mokv, lib/ and share/. */
   readonly directory: string;
   readonly archive: string;
   readonly deb: string;
 }
 
-/** Whether what `npm run package` makes runs on this machine. */
+/** Whether the packages built by `npm run package` can run on this machine. */
 export function runsPackages(what: string): boolean {
   const runs = process.platform === 'linux' && process.arch === 'x64';
   return runs || missing('linux-x64', what, 'the packages are built for Linux on x64');
 }
 
-/** Packs dist/ as `npm run package` does, once for all test files that ask after a build. */
+/** Packages dist/ as `npm run package` does. Runs once per build; all test files share the result. */
 export async function packagedRelease(): Promise<PackagedRelease> {
   const script = '[ release/SHA256SUMS -nt dist/mokv.js ] || "$0" scripts/package.ts';
   await promisify(execFile)('flock', ['build.lock', 'sh', '-c', script, process.execPath], {

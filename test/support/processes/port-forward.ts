@@ -5,7 +5,7 @@ import { listenOn } from '../../../src/shared/net/listen.ts';
 /** Forwards connections from a port of this machine to another address, as a router or a container host does. */
 export class PortForward {
   readonly endpoint: string;
-  /** Where the next connections go. Several targets take turns, as behind a load balancer. */
+  /** The target for new connections. Multiple targets are used round-robin, as by a load balancer. */
   target: HostPort | readonly HostPort[];
   connections = 0;
   readonly #server: Server;
@@ -30,7 +30,7 @@ export class PortForward {
     return new PortForward(server, target);
   }
 
-  /** Lets the open connections, or the oldest `count`, pass nothing more, as a link that drops all packets. */
+  /** Stops forwarding on all open connections, or the oldest `count`, simulating a link that drops every packet. */
   freeze(count = this.#sockets.size): void {
     for (const socket of [...this.#sockets].slice(0, 2 * count)) socket.unpipe();
   }

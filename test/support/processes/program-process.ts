@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { compileCache } from './mokv-process.ts';
 
 const limits = {
-  /** How much of the newest output is kept, for searches and for the messages of failed tests. */
+  /** How much recent output to keep for searches and test failure messages. */
   logChars: 1_000_000,
 } as const;
 
@@ -12,7 +12,7 @@ export interface Program {
   readonly args: readonly string[];
 }
 
-/** A program in a process of its own that a test starts, kills, pauses and starts again. */
+/** A child process that a test can start, kill, pause and restart. */
 export class ProgramProcess {
   readonly #program: Program;
   #child: ChildProcess | undefined;
@@ -23,25 +23,25 @@ export class ProgramProcess {
     this.#program = program;
   }
 
-  /** Whether it runs and is not paused. */
+  /** Whether the process is running and not paused. */
   get isRunning(): boolean {
     return this.#child !== undefined && !this.#isPaused;
   }
 
-  /** What the process wrote to stderr, and to stdout where nobody else reads that, since its start. */
+  /** Output since the process started: stderr, plus stdout unless it is consumed elsewhere. */
   get log(): string {
     return this.#log;
   }
 
   spawn(flags: readonly string[]): ChildProcess {
     const { command, args } = this.#program;
-    // Without it a program in TypeScript takes more than twice as long to start.
+    // Without the compile cache, a TypeScript program takes more than twice as long to start.
     const env = { ...process.env, NODE_COMPILE_CACHE: compileCache };
     const child = spawn(command, [...args, ...flags], { stdio: 'pipe', env });
     this.#child = child;
     this.#log = '';
     child.stderr.on('data', (chunk: Buffer) => this.keep(chunk));
-    child.stdin.on('error', () => {}); // its end shows in 'close'
+    child.stdin.on('error', () => {}); // the 'close' handler deals with process exit
     child.once('close', () => {
       if (this.#child === child) this.#child = undefined;
     });
@@ -59,7 +59,7 @@ export class ProgramProcess {
     this.#child?.kill('SIGCONT');
   }
 
-  /** kill -9. */
+  /** Sends SIGKILL and waits for the process to exit. */
   async kill(): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;

@@ -17,18 +17,18 @@ import { canRun } from '../prerequisites.ts';
 
 const execute = promisify(execFile);
 
-/** A folder for each released commit, with what it has stored. */
+/** Contains one directory per released commit, with sample data written by that release. */
 export const releasedSamples = fileURLToPath(new URL('../../released', import.meta.url));
 
 export const releasedCommits: readonly string[] = readdirSync(releasedSamples, {
   withFileTypes: true,
 }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
 
-/** What the samples of a release do not say themselves. */
+/** Metadata about a release's sample data that cannot be read from the data itself. */
 export interface SampleFacts {
-  /** With which the key `once` was set. */
+  /** The request ID used to set the key `once`. */
   readonly requestId: string;
-  /** A backup has no leases. Their keys expire at this time in it. */
+  /** When leased keys expire in the backup, which stores expiry times instead of leases. */
   readonly leaseEndsAtMs?: number;
 }
 
@@ -38,7 +38,7 @@ export function sampleFacts(commit: string): SampleFacts {
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** Whether git has this commit here, which a shallow clone and an unpacked archive lack. */
+/** Whether the commit is available locally. It is missing from shallow clones and source archives. */
 export function hasReleased(commit: string, what: string): boolean {
   return canRun('git-history', what, ['git', '-C', root, 'cat-file', '-e', `${commit}^{commit}`]);
 }
@@ -55,7 +55,7 @@ interface BuildOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Builds the mokv.js of any commit with its own script, and with the versions of its own lock file. */
+/** Builds mokv.js at any commit, using that commit's build script and lock file. */
 export async function buildReleased(
   commit: string,
   { parent = tmpdir(), signal }: BuildOptions = {},
@@ -80,10 +80,10 @@ export async function buildCheckout(checkout: string, signal?: AbortSignal): Pro
   return join(checkout, 'dist/mokv.js');
 }
 
-/** 321f01d loads it only with --reflection, and does not bundle it. */
+/** Dependencies to skip. 321f01d does not bundle @grpc/reflection and loads it only with --reflection. */
 const unneeded = ['@grpc/reflection'];
 
-/** Lends the modules of this checkout that are those of the release, which halves the time of a build. */
+/** Symlinks this checkout's modules where their versions match the release, which halves the build time. */
 async function provideModules(home: string, signal?: AbortSignal): Promise<void> {
   const { packages } = JSON.parse(readFileSync(join(home, 'package-lock.json'), 'utf8'));
   const { dependencies, optionalDependencies, devDependencies } = packages[''];
@@ -96,7 +96,7 @@ async function provideModules(home: string, signal?: AbortSignal): Promise<void>
     ([name]) => installedVersion(name) !== packages[`node_modules/${name}`].version,
   );
   if (differing.length > 0) await installOnly(Object.fromEntries(differing), home, signal);
-  // 321f01d loads classic-level, which it names only through level.
+  // 321f01d imports classic-level, but depends on it only transitively through level.
   for (const name of [...needed.map(([name]) => name), 'classic-level']) {
     const path = join(home, 'node_modules', name);
     mkdirSync(dirname(path), { recursive: true });
@@ -104,7 +104,7 @@ async function provideModules(home: string, signal?: AbortSignal): Promise<void>
   }
 }
 
-/** Of a lock file, npm installs what the manifest needs. */
+/** Installs a subset of the lock file by temporarily replacing package.json with just `dependencies`. */
 async function installOnly(
   dependencies: object,
   home: string,
@@ -113,7 +113,7 @@ async function installOnly(
   const path = join(home, 'package.json');
   const manifest = readFileSync(path);
   writeFileSync(path, JSON.stringify({ dependencies }));
-  // esbuild and classic-level bring their binaries in packages, so no script has to run.
+  // No install scripts are needed: esbuild and classic-level ship prebuilt binaries.
   const flags = [
     '--ignore-scripts',
     '--include=dev',

@@ -8,13 +8,13 @@ export function canSlowDisks(): boolean {
 }
 
 /**
- * Holds up each sync and each synced append of a running process, as a slow disk would. The function that it returns
- * ends that, and so does the end of the process.
+ * Simulates a slow disk by delaying every fsync and synchronous append of a running process, until the returned
+ * function is called or the process exits.
  */
 export async function slowDisk(pid: number | undefined, ms: number): Promise<() => Promise<void>> {
   const strace = spawn('strace', [...delayBy(ms), `-p${pid}`]);
   const ended = once(strace, 'close');
-  await once(strace.stderr, 'data'); // it has attached
+  await once(strace.stderr, 'data'); // strace has attached
   return async () => {
     strace.kill();
     await ended;

@@ -11,7 +11,7 @@ interface ProgramOptions {
   readonly stdin?: string;
 }
 
-/** Runs a program of this checkout that imports the built package by its name. */
+/** Starts a program from this checkout that imports the built package by name. */
 export function startProgram(
   path: string,
   args: readonly string[],

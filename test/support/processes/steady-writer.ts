@@ -3,11 +3,11 @@ import { kvService } from '../../../src/api/services.ts';
 import { until } from '../poll.ts';
 import type { RawClient } from '../raw-client.ts';
 
-/** Writes one key after the other, and keeps what was acknowledged and what failed. */
+/** Writes keys sequentially and records which writes were acknowledged and which failed. */
 export class SteadyWriter {
   readonly acknowledged: string[] = [];
   readonly failures: unknown[] = [];
-  /** The longest time from the start of a write to its acknowledgement. */
+  /** The highest write latency seen. */
   longestMs = 0;
   readonly #name: string;
   readonly #write: (key: string) => Promise<unknown>;
@@ -15,7 +15,7 @@ export class SteadyWriter {
   readonly #done: Promise<void>;
   #isEnding = false;
 
-  /** `write` resolves when its key is acknowledged. `pauseMs` passes before the next write. */
+  /** `write` must resolve once the key is acknowledged. `pauseMs` is the delay between writes. */
   constructor(name: string, write: (key: string) => Promise<unknown>, pauseMs = 0) {
     this.#name = name;
     this.#write = write;
@@ -23,7 +23,7 @@ export class SteadyWriter {
     this.#done = this.#run();
   }
 
-  /** Waits for this number of further acknowledgements. */
+  /** Waits until `count` more writes are acknowledged. */
   async goOn(count: number): Promise<void> {
     const target = this.acknowledged.length + count;
     await until(
@@ -32,7 +32,7 @@ export class SteadyWriter {
     );
   }
 
-  /** Ends the writes and waits for the response to the last one. */
+  /** Stops writing and waits for the write in flight. */
   end(): Promise<void> {
     this.#isEnding = true;
     return this.#done;
@@ -49,14 +49,14 @@ export class SteadyWriter {
         this.failures.push(error);
       }
       this.longestMs = Math.max(this.longestMs, performance.now() - begun);
-      // A closed client fails at once. Without this pause the loop would block the process after a failed test.
+      // A closed client fails immediately, so without this delay a failed test would starve the event loop.
       if (this.acknowledged.at(-1) !== key) await delay(5);
       else if (this.#pauseMs > 0) await delay(this.#pauseMs);
     }
   }
 }
 
-/** Writes as a program without the client library would: it tries the next server when one refuses. */
+/** Writes a key without the client library, moving on to the next server after each error. */
 export async function writePlainly(clients: readonly RawClient[], key: string): Promise<void> {
   for (;;) {
     for (const client of clients) {
@@ -64,7 +64,7 @@ export async function writePlainly(clients: readonly RawClient[], key: string): 
         await client.unary(kvService.set, { key, value: Buffer.from(key) });
         return;
       } catch {
-        // Either nothing was written, or the same key is written again.
+        // Retrying is safe: at worst, the same value is written twice.
       }
     }
     await delay(5);

@@ -11,11 +11,11 @@ export interface TerminalOptions {
   readonly columns: number;
   readonly rows: number;
   readonly env: Readonly<Record<string, string>>;
-  /** Lines that are left out of the screen, because they come only on a slow machine. */
+  /** Lines to omit from screen captures because they appear only on slow machines. */
   readonly ignored?: RegExp | undefined;
 }
 
-/** A program at a real terminal (tmux), with its screen and its keyboard. */
+/** Runs a program in a real terminal (tmux), with access to the screen and keyboard. */
 export class Terminal {
   readonly #socket = `mokv-test-${randomBytes(6).toString('hex')}`;
   readonly #ignored: RegExp | undefined;
@@ -24,7 +24,7 @@ export class Terminal {
     this.#ignored = ignored;
   }
 
-  /** Runs a shell command; the terminal stays when it has ended. */
+  /** Runs a shell command. The terminal stays open after the command exits. */
   static async start(command: string, options: TerminalOptions): Promise<Terminal> {
     const { columns, rows, env, ignored } = options;
     const terminal = new Terminal(ignored);
@@ -39,7 +39,7 @@ export class Terminal {
     return terminal;
   }
 
-  /** Presses keys, which are named as in tmux. */
+  /** Presses keys, using tmux key names. */
   async keys(...names: readonly string[]): Promise<void> {
     await this.#tmux('send-keys', ...names);
   }
@@ -48,7 +48,7 @@ export class Terminal {
     await this.#tmux('send-keys', '-l', '--', text);
   }
 
-  /** Pastes text as a terminal does: in brackets if the program has enabled bracketed paste. */
+  /** Pastes text, using bracketed paste if the program has enabled it. */
   async paste(text: string): Promise<void> {
     execFileSync('tmux', ['-L', this.#socket, 'load-buffer', '-'], { input: text });
     await this.#tmux('paste-buffer', '-p');
@@ -58,30 +58,30 @@ export class Terminal {
     await this.#tmux('resize-window', '-x', `${columns}`, '-y', `${rows}`);
   }
 
-  /** Writes to the screen behind the back of the program. */
+  /** Writes directly to the TTY, bypassing the program. */
   async overwrite(text: string): Promise<void> {
     const { stdout } = await this.#tmux('display', '-p', '#{pane_tty}');
     await writeFile(stdout.trim(), text, { flag: constants.O_WRONLY | constants.O_NOCTTY });
   }
 
-  /** The lines on the screen, without the blanks at their ends and the empty lines behind them. */
+  /** Returns the screen contents without trailing spaces or trailing empty lines. */
   async screen(): Promise<string> {
     const { stdout } = await this.#tmux('capture-pane', '-p');
     const lines = stdout.split(/ *\n/).filter((line) => !this.#ignored?.test(line));
     return lines.join('\n').trimEnd();
   }
 
-  /** Waits until the screen ends with this, the blanks at its end aside, and gives the whole screen. */
+  /** Waits until the screen ends with `text`, ignoring trailing whitespace, and returns the whole screen. */
   ends(text: string): Promise<string> {
     return this.#shows(new RegExp(`${escaped(text.trimEnd())}$`));
   }
 
-  /** Waits until the screen has this somewhere, and gives the whole screen. */
+  /** Waits until the screen contains `text`, and returns the whole screen. */
   shows(text: string | RegExp): Promise<string> {
     return this.#shows(typeof text === 'string' ? new RegExp(escaped(text)) : text);
   }
 
-  /** "1 0": the alternate screen is on and the cursor is hidden. */
+  /** Returns the alternate screen and cursor flags. "1 0" means alternate screen on, cursor hidden. */
   async flags(): Promise<string> {
     const { stdout } = await this.#tmux('display', '-p', '#{alternate_on} #{cursor_flag}');
     return stdout.trim();
@@ -92,12 +92,12 @@ export class Terminal {
     return stdout.includes('1');
   }
 
-  /** Also writes the output of the program to this file from now on. */
+  /** Starts copying the program's output to a file. */
   async record(path: string): Promise<void> {
     await this.#tmux('pipe-pane', `cat > '${path}'`);
   }
 
-  /** The process id of the program while it runs. */
+  /** Returns the running program's PID. */
   async pid(): Promise<number> {
     const { stdout: shell } = await this.#tmux('list-panes', '-F', '#{pane_pid}');
     const { stdout } = await run('ps', ['-o', 'pid=', '--ppid', shell.trim()]);
@@ -123,7 +123,7 @@ export class Terminal {
   }
 }
 
-/** The text as a part of a regular expression. */
+/** Escapes text for use in a regular expression. */
 function escaped(text: string): string {
   return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
 }

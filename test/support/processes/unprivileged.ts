@@ -4,12 +4,12 @@ import { join } from 'node:path';
 const isRoot = process.getuid?.() === 0;
 const nobody = 65_534;
 
-/** A prefix for a command, to which the modes of files apply even if root runs the tests. */
+/** A command prefix that enforces file permissions even when the tests run as root. */
 export const withoutPrivileges: readonly string[] = isRoot
   ? ['setpriv', '--bounding-set=-all', '--inh-caps=-all']
   : [];
 
-/** The same within this process: runs `work` as an ordinary user who owns `directory`. */
+/** Runs `work` in this process as an unprivileged user who owns `directory`. */
 export async function asOwnerOf<Result>(
   directory: string,
   work: () => Promise<Result>,

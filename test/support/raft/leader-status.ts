@@ -3,7 +3,7 @@ import type { PeerStatus, RaftStatus } from '../../../src/node/raft/status.ts';
 
 export const clusterId = '0123456789abcdef';
 
-/** The part of a node's status that says that it is current, and that nothing waits. */
+/** Status fields for a healthy node that is up to date and has no pending work. */
 export const nodeInOrder = {
   ...{
     lagMs: 0,
@@ -17,10 +17,10 @@ export const nodeInOrder = {
   disk: { writingMs: 0, lastWriteMs: 1, isSlow: false },
 } as const;
 
-/** The same of a peer. */
+/** Status fields for a healthy, up-to-date peer. */
 export const peerInOrder = { lagMs: 10, isCurrent: true, writingMs: 0, unreachedMs: 0 } as const;
 
-/** What a leader knows of its voters. All are healthy unless `peers` says otherwise. */
+/** Builds a leader's Raft status. All voters are healthy unless overridden in `peers`. */
 export function leaderStatus(
   leader: string,
   voters: readonly string[],
@@ -42,7 +42,7 @@ export function leaderStatus(
   };
 }
 
-/** A member of the gossip pool with these tags beside its address. */
+/** Builds a gossip member with `tags` in addition to `rpc_addr`. */
 export function poolMember(
   name: string,
   tags: Readonly<Record<string, string>>,

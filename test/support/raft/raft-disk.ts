@@ -4,14 +4,14 @@ import type { Configuration } from '../../../src/node/raft/membership/configurat
 import type { DurableState, HardState, Write } from '../../../src/node/raft/persistence.ts';
 import { invariant } from '../../../src/shared/invariant.ts';
 
-/** A disk in memory. Snapshot files become durable by themselves. */
+/** An in-memory Raft disk. Snapshots are persisted separately from log writes. */
 export class RaftDisk implements DurableState {
   hardState: HardState = { term: 0, votedFor: '', votedForAddress: '' };
   snapshot: SnapshotMeta | undefined;
   entries: Entry[] = [];
   commitIndex: number | undefined;
 
-  /** Writes to the disk, and checks that the write fits its contents. */
+  /** Applies a write, asserting that it is consistent with the disk's contents. */
   apply(write: Write): void {
     if (write.hardState !== undefined) this.hardState = write.hardState;
     this.commitIndex = write.commitIndex ?? this.commitIndex;
@@ -46,7 +46,7 @@ export class RaftDisk implements DurableState {
     return this.entries[index - first]?.term === term;
   }
 
-  /** Whether the log goes on behind this entry, and nothing in it contradicts the entry. */
+  /** Whether the log contains this entry, or starts after it and the snapshot covers it. */
   logHolds(index: number, term: number): boolean {
     const first = this.entries[0];
     if (first === undefined || first.index > index) return index <= (this.snapshot?.index ?? 0);
@@ -63,7 +63,7 @@ export class RaftDisk implements DurableState {
   }
 }
 
-/** The first write of a server of a new cluster, for tests that begin after the bootstrap. */
+/** A server's bootstrap write, for tests that start from an already bootstrapped cluster. */
 export function bootstrapWrite(configuration: Configuration): Write {
   return {
     sequence: 1,

@@ -18,7 +18,7 @@ import { bootstrapWrite, RaftDisk } from './raft-disk.ts';
 
 const manyEntries = Number.MAX_SAFE_INTEGER;
 
-/** A replica whose clock, event loop and disk move only when the test says so. */
+/** A replica whose clock, event loop and disk are advanced manually by the test. */
 export class ReplicaHarness {
   readonly disk = new RaftDisk();
   readonly snapshots = new Map<number, readonly Uint8Array[]>();
@@ -31,11 +31,11 @@ export class ReplicaHarness {
   /** The wall-clock time at the start. */
   wallOriginMs = 1_000_000;
   peersReadBatches = true;
-  /** Ends the saving of a snapshot. */
+  /** Hook that controls when a snapshot save completes. */
   onSaving = (end: () => void): unknown => this.#deferred.push(end);
-  /** Ends the loading of a snapshot. */
+  /** Hook that controls when a snapshot load completes. */
   onLoading = (end: () => void): unknown => end();
-  /** What a loaded snapshot claims to need, instead of its real size. */
+  /** Overrides the memory footprint reported for a loaded snapshot. */
   snapshotFootprint: Footprint | undefined;
   #deferred: (() => void)[] = [];
   #timers: { readonly dueAt: number; readonly work: () => void }[] = [];
@@ -83,7 +83,7 @@ export class ReplicaHarness {
     return this.#writing?.write;
   }
 
-  /** Runs one turn of the event loop: everything that was deferred until now. */
+  /** Runs one event loop iteration, executing all work deferred so far. */
   turn(): void {
     const deferred = this.#deferred;
     this.#deferred = [];
@@ -114,7 +114,7 @@ export class ReplicaHarness {
     this.#writing?.done(new MokvError('DISK', 'the disk is full'), undefined);
   }
 
-  /** Runs turns and finishes writes until nothing is left to do. */
+  /** Runs the event loop and completes writes until the replica is idle. */
   settle(): void {
     for (let rounds = 0; this.#deferred.length > 0 || this.#writing !== undefined; rounds += 1) {
       if (rounds > 1000) throw new Error('the loop does not come to rest');

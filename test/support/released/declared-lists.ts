@@ -8,7 +8,7 @@ import protobuf from 'protobufjs';
 import { parseOpenApi } from '../parse-openapi.ts';
 import type { Fact } from './list.ts';
 
-/** The tables of a checkout. The program does not print all that they hold, such as hidden flags. */
+/** Modules imported directly from a checkout, because the CLI does not print everything (hidden flags, for example). */
 interface Modules {
   'cli/command-table': typeof import('../../../src/cli/command-table.ts');
   'cli/environment': typeof import('../../../src/cli/environment.ts');
@@ -26,7 +26,7 @@ export function load<Name extends keyof Modules>(
   return import(pathToFileURL(join(checkout, 'src', `${name}.ts`)).href);
 }
 
-/** What a checkout declares, by the name of each list. */
+/** Returns the public interface declared in a checkout's source, keyed by list name. */
 export async function declaredLists(checkout: string): Promise<Record<string, Fact[]>> {
   return {
     commands: await commands(checkout),
@@ -38,7 +38,7 @@ export async function declaredLists(checkout: string): Promise<Record<string, Fa
   };
 }
 
-/** The command line of a checkout, in this process: a process for each schema would take a minute. */
+/** Loads a checkout's CLI in-process. Spawning a process per schema would take a minute. */
 async function programOf(checkout: string, stdout: Writable, only?: string): Promise<Command> {
   const { commandTable } = await load(checkout, 'cli/command-table');
   const { readEnvironment } = await load(checkout, 'cli/environment');
@@ -50,7 +50,7 @@ async function programOf(checkout: string, stdout: Writable, only?: string): Pro
   return loadProgram({ ...context, environment: readEnvironment() }, entries);
 }
 
-/** Each command with its aliases, the numbers of arguments that it takes, its flags and their choices. */
+/** Lists each command's aliases, accepted argument counts, flags and flag choices. */
 async function commands(checkout: string): Promise<Fact[]> {
   const { commandTable } = await load(checkout, 'cli/command-table');
   const program = await programOf(checkout, new PassThrough());
@@ -79,7 +79,7 @@ function factsOfCommand(command: Command, path: string): Fact[] {
   ];
 }
 
-/** The ways to write a flag: alone, with any value, or with one of its choices. */
+/** Lists a flag's accepted forms: bare, with any value, or with one of its choices. */
 function formsOf({ short, long, required, optional, argChoices = [''] }: Option): string[] {
   return [
     ...(short && long ? [`${short}(${long})`] : []),
@@ -100,7 +100,7 @@ async function exitCodes(checkout: string): Promise<Fact[]> {
   ];
 }
 
-/** The keys of a node with their variables and forms, and the variables of the other commands. */
+/** Lists node settings with their environment variables and value formats, plus the CLI's environment variables. */
 async function configuration(checkout: string): Promise<Fact[]> {
   const { configFileKey, configKeyNames, configKeys, environmentNameOf } = await load(
     checkout,
@@ -131,7 +131,7 @@ interface JsonSchema {
   readonly required?: readonly string[];
 }
 
-/** What `mokv schema` prints, with one subject for each object in a document. */
+/** Lists the `mokv schema` output, with one subject per JSON object. */
 async function schemas(checkout: string): Promise<Fact[]> {
   const print = async (...words: string[]): Promise<string> => {
     const stdout = new PassThrough();
@@ -171,7 +171,7 @@ function typeOf({ type = 'any', anyOf, oneOf = anyOf, items }: JsonSchema): stri
   return [...new Set(oneOf?.map(typeOf) ?? [type].flat())].sort().join('|');
 }
 
-/** The values that a script may compare a field with. */
+/** Returns a field's enumerated values, which scripts may compare against. */
 function wordsOf(schema: JsonSchema): string[] {
   const own = schema.enum ?? ('const' in schema ? [schema.const] : []);
   const words = own.map((word) => encodeURI(String(word)));
@@ -194,7 +194,7 @@ interface OpenApiDocument {
   readonly components?: { readonly schemas: Readonly<Record<string, JsonSchema>> };
 }
 
-/** Empty before 0.3.0, which added the HTTP API. */
+/** Returns an empty document for checkouts older than 0.3.0, which added the HTTP API. */
 function readOpenApi(checkout: string): OpenApiDocument {
   const file = join(checkout, 'proto/openapi.yaml');
   return existsSync(file) ? parseOpenApi(readFileSync(file, 'utf8')) : {};
@@ -237,7 +237,7 @@ function describeOperation({ operationId, parameters = [], responses }: HttpOper
   ];
 }
 
-/** The files in `proto/`, with the methods of their services, the fields of their messages, and their enumerations. */
+/** Lists the files in `proto/` with their service methods, message fields and enums. */
 export function protobufs(checkout: string): Fact[] {
   const files = globSync('**/*.proto', { cwd: join(checkout, 'proto') });
   const root = new protobuf.Root();

@@ -1,10 +1,10 @@
-/** One thing that programs may rely on, such as `['set', '--ttl=']`. An item has no spaces. */
+/** One element of the public interface, such as `['set', '--ttl=']`. The item must not contain spaces. */
 export type Fact = readonly [subject: string, item: string];
 
-/** An item of more subjects than this, such as `--timeout=`, is written once for all of them. */
+/** An item shared by more than this many subjects, such as `--timeout=`, is listed once for all of them. */
 const ownLinesMax = 10;
 
-/** Sorted lines of the form `subject, subject: item item`. Each subject of a line has each of its items. */
+/** Formats facts as sorted `subject, subject: item item` lines. Every item on a line applies to every subject on it. */
 export function formatList(facts: readonly Fact[]): string {
   const shared = grouped(facts.map(([subject, item]) => [item, subject])).flatMap(
     ([item, subjects]) =>
@@ -25,7 +25,7 @@ function grouped(pairs: readonly (readonly [string, string])[]): [string, string
   ]);
 }
 
-/** The facts of a frozen list that are no longer true. A field that was optional may be there always. */
+/** Returns the facts in a frozen list that no longer hold. An optional field is allowed to become required. */
 export function brokenFacts(frozen: string, present: readonly Fact[]): string[] {
   const kept = new Set(present.map(([subject, item]) => `${subject}: ${item}`));
   return frozen

@@ -1,15 +1,15 @@
 import type { EventEmitter } from 'node:events';
 
-/** 321f01d took a condition for these calls and ignored it, which gave a wrong result. */
+/** Intentional removals: 321f01d accepted a condition for these calls but ignored it, producing wrong results. */
 export type Corrected =
   `KvClient.${'deleteRange' | 'txn' | 'grantLease' | 'revokeLease'}(1).condition`;
 
-/** The compiler names the paths in its error. */
+/** Asserts that `Paths` is empty. Otherwise, the compiler error lists the paths. */
 export type Nothing<Paths extends never> = Paths;
 
 /**
- * The paths at which `New` has less than `Old`: a field, a member of a union, or a way to call a method. To be
- * assignable is not enough, because a type that has lost an optional field still is.
+ * The paths at which `New` is missing a field, union member or call signature that `Old` had. Checking assignability is
+ * not enough, because a type stays assignable after losing an optional field.
  */
 export type Lost<Old, New, Path extends string, Depth extends 0[] = []> = Depth['length'] extends 6
   ? never
@@ -26,8 +26,8 @@ export type Lost<Old, New, Path extends string, Depth extends 0[] = []> = Depth[
           }[FieldsOf<Old>];
 
 /**
- * A method must take the arguments that it took, and its result must do for the old one. An optional function is a
- * callback of the program, and there it is the other way round.
+ * A method must still accept its old arguments and return a compatible result. An optional function is a user-supplied
+ * callback, so the check is reversed.
  */
 type LostOfFunction<Given extends unknown[], Result, New, Path extends string, Depth extends 0[]> =
   | (undefined extends New
@@ -50,7 +50,7 @@ type Unless<From, To, Path> = [From] extends [To] ? never : Path;
 type ItemOf<Type> = Type extends Holder<infer Item> ? Item : never;
 type KeysOf<Type> = Type extends object ? keyof Type : never;
 type ValueOf<Type, Key> = Type extends object ? Type[Key & keyof Type] : never;
-/** Without the methods of Node, which return their own object. */
+/** A type's fields, excluding the EventEmitter methods, which return `this`. */
 type FieldsOf<Type> = Exclude<
   keyof Type & string,
   Type extends EventEmitter ? keyof EventEmitter : never

@@ -12,7 +12,7 @@ import { RawClient } from '../raw-client.ts';
 import { httpOperations, load, protobufs } from './declared-lists.ts';
 import type { Fact } from './list.ts';
 
-/** No table has the pages, so each of these is tried on both ports. */
+/** These endpoints are not in any route table, so each is probed on both ports. */
 const pages = [
   ...['/health', '/livez', '/metrics', '/readyz', '/version', '/livez/serializable_read'],
   ...['data_corruption', 'linearizable_read', 'non_learner', 'serializable_read'].map(
@@ -20,10 +20,10 @@ const pages = [
   ),
 ];
 
-/** The statuses by which a server says that it has no such route. One that speaks only gRPC says 415. */
+/** HTTP statuses that mean the route does not exist. A gRPC-only server returns 415. */
 const noRoute = [404, 405, 415, 501];
 
-/** What a leader of this checkout serves when it has a peer, and everything is turned on that has metrics or RPCs. */
+/** Lists the metrics and routes that a checkout serves, using a leader with one peer and all relevant features on. */
 export async function servedLists(checkout: string): Promise<Record<string, Fact[]>> {
   const program = join(checkout, 'dist/mokv.js');
   const home = await mkdtemp(join(tmpdir(), 'mokv-lists-'));
@@ -47,7 +47,7 @@ export async function servedLists(checkout: string): Promise<Record<string, Fact
   }
 }
 
-/** The flags of those features that the checkout has. */
+/** Returns flags that enable the optional features the checkout supports. */
 async function featureFlags(checkout: string, node: NodeProcess): Promise<string[]> {
   const { configKeys } = await load(checkout, 'node/config/config-keys');
   if ('tls-crl-file' in configKeys) await node.run(['cert', 'revoke'], { program: node.program });
@@ -62,7 +62,10 @@ async function featureFlags(checkout: string, node: NodeProcess): Promise<string
     .map(([key, value]) => `--${key}=${value}`);
 }
 
-/** The type of each metric, and the labels of ours. Those of the process come and go with its garbage and handles. */
+/**
+ * Lists each metric's type, and the labels of `mokv_` metrics. Process metric labels vary with GC activity and open
+ * handles.
+ */
 async function metrics({ ports }: NodeProcess): Promise<Fact[]> {
   const page = await (await fetch(`http://127.0.0.1:${ports.metrics}/metrics`)).text();
   return page
@@ -75,7 +78,7 @@ async function metrics({ ports }: NodeProcess): Promise<Fact[]> {
     });
 }
 
-/** The RPCs and routes that the node knows. The user `nobody` asks, so that none of them changes anything. */
+/** Lists the RPCs and routes that the node serves. Calls are made as the user `nobody`, so they change nothing. */
 async function routes(checkout: string, node: NodeProcess): Promise<Fact[]> {
   const pem = (name: string): Buffer => readFileSync(join(node.home, '.mokv', `${name}.pem`));
   const identity = { ca: pem('ca'), cert: pem('nobody-client'), key: pem('nobody-client-key') };
@@ -123,7 +126,7 @@ async function etcdPaths(checkout: string): Promise<string[]> {
     .flatMap((path) => [`/v3/${path}`, `/v3beta/${path}`]);
 }
 
-/** Sends an empty request, and reads only the head of the answer. `method` is an HTTP method or `gRPC`. */
+/** Sends an empty request and returns the response headers. `method` is an HTTP method or `gRPC`. */
 async function ask(
   session: ClientHttp2Session,
   method: string,

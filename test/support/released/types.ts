@@ -6,12 +6,12 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** The entries that export something, by the names of their files. */
+/** The package entry points that have exports, by file name. */
 export const typedEntries = ['client', 'node', 'grpc-js'] as const;
 
 /**
- * The declarations of an entry of a build, without comments. A class with private members is assignable to no other, so
- * they go too, and a function that takes a client takes one of the present build.
+ * Returns an entry point's type declarations without comments or private members, which would make classes incompatible
+ * across builds. For the same reason, `KvClient` parameters refer to the current build.
  */
 export function frozenTypes(checkout: string, entry: string): string {
   return readFileSync(join(checkout, 'dist', `${entry}.d.ts`), 'utf8')
@@ -19,7 +19,7 @@ export function frozenTypes(checkout: string, entry: string): string {
     .replaceAll('client: KvClient', "client: import('mokv').KvClient");
 }
 
-/** A program that compiles if everything that one file of declarations exports fits its namesake in another. */
+/** Generates a program that compiles only if every export of `oldFile` has a compatible export in `newFile`. */
 export function comparison(oldFile: string, newFile: string): string {
   const declarations = readFileSync(oldFile, 'utf8');
   const named = (kinds: string): string[] =>
@@ -38,7 +38,7 @@ export function comparison(oldFile: string, newFile: string): string {
   ].join('\n');
 }
 
-/** Types that 0.2.0 extended with required fields, which its own programs rely on, or that contain a MokvError. */
+/** Exempt types: they contain a MokvError, or 0.2.0 added required fields that its users now depend on. */
 const extendedAfterFirstRelease = [
   'AttemptTrace',
   'EmbeddedNode',
@@ -47,11 +47,11 @@ const extendedAfterFirstRelease = [
   'TxnResult',
 ];
 
-/** A program that compiles if no exported type has gained a required field, which hand-written values would lack. */
+/** Generates a program that fails to compile if an exported type gained a required field, breaking object literals. */
 export function handWrittenValues(oldFile: string, newFile: string): string {
   const declarations = readFileSync(oldFile, 'utf8');
   const names = listedTypes(declarations)
-    // It holds generated messages, which grow with the protocol.
+    // MembersView contains generated messages, which gain fields as the protocol evolves.
     .filter((name) => name !== 'MembersView')
     .filter(
       (name) =>
@@ -78,8 +78,8 @@ function imported(file: string): string {
 }
 
 /**
- * The errors that a user with the strictest settings gets for these files and for these texts. `mokv` is the build of
- * this checkout.
+ * Type-checks the files and source texts with the strictest settings and returns the errors. `mokv` resolves to this
+ * checkout's build.
  */
 export function typeErrors(files: readonly string[], texts: readonly string[]): string {
   const directory = mkdtempSync(join(tmpdir(), 'mokv-types-'));

@@ -78,7 +78,7 @@ export async function createUserState(
   };
 }
 
-/** Only at the leader, because hashing a password is slow by design. */
+/** Checks password login on the leader only, because password hashing is slow by design. */
 async function expectLogin(cluster: KeyCluster, name: string): Promise<void> {
   const client = new RawClient((await cluster.leader()).endpoint, cluster.home);
   try {

@@ -5,7 +5,7 @@ import { encodeHeaderBlock } from '../../../src/node/http2/hpack-encoder.ts';
 import { flag, frameType } from '../../../src/node/http2/protocol.ts';
 import { data, frame, greeting, number } from '../transport/http2-frames.ts';
 
-// Random bytes fail at the first check. These requests are nearly right, so they reach the readers behind it.
+// Generates almost-valid requests, which exercise the deeper parsers. Random bytes would fail the first check.
 
 const word = fc.oneof(
   fc.constantFrom(
@@ -152,7 +152,7 @@ export function badHttp2(token: string): fc.Arbitrary<Buffer[]> {
   return damaged(frames).map((pieces) => [greeting, ...pieces]);
 }
 
-/** Changes a byte in a few of the pieces, or cuts them short. */
+/** Corrupts a few of the pieces by changing a byte or truncating them. */
 function damaged(whole: fc.Arbitrary<Buffer[]>): fc.Arbitrary<Buffer[]> {
   const faults = fc.array(fc.tuple(fc.nat(), fc.nat(), fc.option(fc.nat(255))), { maxLength: 3 });
   return fc.tuple(whole, faults).map(([pieces, all]) =>

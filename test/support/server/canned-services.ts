@@ -26,16 +26,16 @@ export abstract class CannedServices {
   servers: api.IServer[] = [];
   /** The response to Members. */
   pool: mokv.v1.IMembersResponse = {};
-  /** The response to a change of the gossip keys. */
+  /** The response to a gossip keyring operation. */
   keyAnswers: mokv.v1.IKeyAnswer[] = [];
-  /** The events of the gossip pool. Their stream ends after the last one. */
+  /** Gossip events to stream. The stream ends after the last one. */
   events: mokv.v1.IPoolEvent[] = [];
   queryAnswers: mokv.v1.IQueryAnswer[] = [];
   joinResults: mokv.v1.IJoinResult[] = [];
-  /** Responses of administrative methods by the name of the method. Other methods return an empty message. */
+  /** Admin RPC responses, keyed by method name. Methods not listed return an empty message. */
   answers: Record<string, (request: never) => object> = {};
   clusterEvents: mokv.v1.IClusterEvent[] = [];
-  /** The parts of the snapshot that it sends. */
+  /** The snapshot parts that SaveSnapshot streams. */
   snapshot: mokv.v1.ISnapshotPart[] = [];
 
   protected cannedRpcs(): Rpc[] {

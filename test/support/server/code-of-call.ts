@@ -16,7 +16,7 @@ const endless = new Set([
   lockMethods.observe.path,
 ]);
 
-/** Calls a method of any kind. One without an end of its own reaches a short deadline. */
+/** Calls any kind of method and returns its status code. Long-lived streams are given a short deadline. */
 export async function codeOf(
   client: Client,
   method: Method<object, unknown, unknown, unknown>,

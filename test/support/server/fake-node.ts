@@ -26,7 +26,7 @@ import { memoryPool, poolWithPinnedLimit } from './memory-pool.ts';
 import { fixedQuota } from './quota.ts';
 import { noSpools } from './spools.ts';
 
-/** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
+/** A single-node cluster for service tests. Applies each proposal immediately, without Raft or a disk. */
 export class FakeNode implements LocalNode {
   readonly id = 'n1';
   readonly pacer = new Pacer();
@@ -37,13 +37,13 @@ export class FakeNode implements LocalNode {
   term = 3;
   electionTimeoutMs = 1000;
   clusterId: string | undefined;
-  /** Where clients reach servers, by name, when not where the configuration has them. */
+  /** Client addresses by server ID, where they differ from the Raft configuration. */
   readonly clientAddresses = new Map<string, string>();
   readonly commands: Command[] = [];
-  /** How often a linearizable read asked the leader. */
+  /** The number of read barriers requested by linearizable reads. */
   barriers = 0;
   isHeldUp = false;
-  /** Above three seconds it is behind. */
+  /** Replication lag. Above three seconds, the node counts as behind. */
   lagMs = 0;
   hasLeader = true;
   isOutvoted = false;
@@ -52,9 +52,9 @@ export class FakeNode implements LocalNode {
   /** The leader's clock, Unix milliseconds. */
   timeMs = 1_800_000_000_000;
   aheadMs = 0;
-  /** What the next batch adds to the lease clock. */
+  /** How far the next batch advances the lease clock. */
   elapsedMs = 0;
-  /** Replaces what a proposal does. */
+  /** Override this to change how proposals are handled. */
   proposal: (command: Command) => Promise<CommandOutcome> = async (command) => this.apply(command);
   readonly listeners = new Set<ChangeListener>();
   #store = new Store();
@@ -68,7 +68,7 @@ export class FakeNode implements LocalNode {
     return new PinnedViews({ pool, store: () => this.#store, ports, wake: () => undefined });
   }
 
-  /** Views may pin this much. */
+  /** Limits the memory that views can pin. */
   limitPinned(bytes: number): void {
     this.memory = poolWithPinnedLimit(bytes);
     this.views = this.#viewsIn(this.memory);
@@ -78,7 +78,7 @@ export class FakeNode implements LocalNode {
     this.putAll([[key, value]]);
   }
 
-  /** All in one batch. */
+  /** Sets all the items in one batch. */
   putAll(items: Iterable<readonly [key: string, value: string | Uint8Array]>): void {
     const sets = Array.from(items, ([key, value]): Command => {
       return { type: 'set', key: byteStringOfText(key), value: Buffer.from(value) };
@@ -87,7 +87,7 @@ export class FakeNode implements LocalNode {
   }
 
   apply(command: Command): CommandOutcome {
-    // A node that is alone raises the version for a command that needs it.
+    // Like a real single-node cluster, raise the cluster version when a command requires it.
     if (unknownIn(this.clusterVersion, command)) raiseVersion(this.#store);
     const [outcome] = this.applyBatch([command]);
     if (outcome === undefined) throw new Error('a command without an outcome');
@@ -108,7 +108,7 @@ export class FakeNode implements LocalNode {
     return outcomes;
   }
 
-  /** As a snapshot of a leader that is far ahead. */
+  /** Replaces the store, as if a snapshot from the leader had been installed. */
   restore(store: Store): void {
     this.#store = store;
     for (const listener of this.listeners) listener.restored();

@@ -17,7 +17,7 @@ import type { AuditedAct, AuditRecorder } from '../../../src/node/server/audit.t
 import { KeyScope } from '../../../src/node/server/audit.ts';
 import type { StopVerdict } from '../../../src/shared/cluster/member-state.ts';
 
-/** Does as it is told and remembers it. */
+/** Accepts and records every admin operation. */
 export class FakeAdministration implements NodeAdministration {
   readonly done: string[] = [];
   isDrained = false;
@@ -49,7 +49,7 @@ export class FakeAdministration implements NodeAdministration {
   }
 }
 
-/** Remembers what the services have recorded. */
+/** Collects audit records in memory. */
 export class FakeAudit implements AuditRecorder {
   readonly writes: KeyScope | undefined;
   readonly reads: KeyScope | undefined;
@@ -64,7 +64,7 @@ export class FakeAudit implements AuditRecorder {
     this.acts.push(act);
   }
 
-  /** One line for each: who did what to what, and how it ended. */
+  /** One line per record, with the user, kind, method, object and outcome. */
   get lines(): readonly string[] {
     return this.acts.map(({ caller, kind, method, operation, object, outcome }) => {
       const name = `${method.slice(method.lastIndexOf('/') + 1)}${operation ? `:${operation}` : ''}`;
@@ -73,7 +73,7 @@ export class FakeAudit implements AuditRecorder {
   }
 }
 
-/** A pool with one member, which records all calls. */
+/** A single-member gossip pool that records all calls. */
 export class FakeGossip implements GossipOperations {
   readonly id = 'n1';
   readonly changes: string[] = [];
@@ -134,7 +134,7 @@ export class FakeGossip implements GossipOperations {
   }
 }
 
-/** Knows one index and one entry. */
+/** A fake log with a single entry at index 1. */
 export class FakeInspection implements LogInspection {
   hashAt(index: number): number | undefined {
     return index === 1 ? 0xabc : undefined;
@@ -148,7 +148,7 @@ export class FakeInspection implements LogInspection {
   }
 }
 
-/** Takes every change and remembers it. */
+/** Accepts and records every membership change. */
 export class FakeMembership implements ClusterMembership {
   readonly changes: string[] = [];
 

@@ -45,7 +45,7 @@ import { emulateMoekv, stripItem } from './moekv-emulation.ts';
 import { withOwn } from './with-own.ts';
 
 /**
- * How a call ends: with an error, not at all, or with a response.
+ * How the server treats a call: fail it, never respond (`silence`), or respond normally (`answer`).
  * `die`: the call takes effect, but the server stops before it responds.
  * `stayOpen`: a server stream sends its messages, then stays open until the client cancels it.
  */
@@ -54,7 +54,7 @@ type Fate = MokvError | 'silence' | 'answer' | 'die' | 'stayOpen';
 interface FakeServerOptions {
   /** A directory from makeIdentities(). Without it, the server runs without TLS. */
   readonly home?: string;
-  /** Trust only clients of this directory's CA. Defaults to `home`. */
+  /** Accept only client certificates issued by this directory's CA. Defaults to `home`. */
   readonly clientHome?: string;
   readonly port?: number;
   readonly cluster?: FakeCluster;
@@ -70,7 +70,7 @@ const limits = {
 
 const authorization = await allowAll();
 
-/** A directory as `mokv cert init` makes it: ca.pem, server.pem, root-client.pem and so on. */
+/** Creates a home directory with the files from `mokv cert init`: ca.pem, server.pem, root-client.pem and so on. */
 export async function makeIdentities(): Promise<string> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-test-'));
   const directory = join(home, '.mokv');
@@ -79,15 +79,15 @@ export async function makeIdentities(): Promise<string> {
   return home;
 }
 
-/** Servers with the real services that share one store, and one of which leads: a cluster without Raft and disk. */
+/** A cluster without Raft or disks: servers run the real services on a shared store, and one acts as leader. */
 export class FakeCluster {
   readonly store = new FakeStore();
   readonly servers: FakeServer[] = [];
   leader: FakeServer | undefined;
-  /** The server that leads when the leader stops. */
+  /** The server that takes over when the leader stops. */
   successor: FakeServer | undefined;
 
-  /** `home` is a directory of makeIdentities(). */
+  /** `home` is a directory created by makeIdentities(). */
   static async start(home: string, count: number): Promise<FakeCluster> {
     const cluster = new FakeCluster();
     for (let index = 0; index < count; index += 1) {
@@ -119,17 +119,17 @@ export class FakeServer extends CannedServices {
   /** The methods that were called, in order. */
   readonly calls: string[] = [];
   fate: (method: string) => Fate = () => 'answer';
-  /** What a linearizable read waits for. */
+  /** Awaited by every linearizable read. */
   readBarrier: () => Promise<void> = async () => undefined;
-  /** A stream ends with UNAVAILABLE after so many messages. */
+  /** Streams fail with UNAVAILABLE after this many messages. */
   streamMessagesMax = Number.POSITIVE_INFINITY;
-  /** It says that it has not been current for long, although it has all changes. */
+  /** Makes the server report itself as stale, although it has all changes. */
   isBehind = false;
-  /** Like mökv, it has no mokv.v1.KV service, ignores write options and returns no revisions. */
+  /** Emulates mökv: no mokv.v1.KV service, write options are ignored, and responses have no revisions. */
   isMoekv = false;
   /** With `isMoekv`, whether List includes keys. mökv itself lists only values. */
   listsKeys = true;
-  /** It behaves as the first release: it ignores what a range searches for. */
+  /** Emulates the first release, which ignores search filters in range requests. */
   isReleased = false;
   readonly #cluster: FakeCluster | undefined;
   readonly #credentials: TlsCredentials | undefined;
@@ -138,7 +138,7 @@ export class FakeServer extends CannedServices {
   #server: PlainGrpcServer | undefined;
   #listener: RpcListener | undefined;
   #stopped: Promise<void> | undefined;
-  /** The fate of the last message of a pipeline. */
+  /** How to treat the most recent pipeline message. */
   #messageFate: Fate = 'answer';
 
   constructor({ home, clientHome, port = 0, cluster }: FakeServerOptions = {}) {
@@ -209,12 +209,12 @@ export class FakeServer extends CannedServices {
     return this;
   }
 
-  /** Ends all connections at once. The successor leads then. */
+  /** Closes all connections immediately. If this server was the leader, the successor takes over. */
   stop(): void {
     if (this.#cluster?.leader === this) this.#cluster.leader = this.#cluster.successor;
     for (const socket of this.#sockets) socket.destroy();
     this.#sockets.clear();
-    // Every operation of a pipeline may ask for the stop.
+    // Already stopped: every operation in a pipeline message may call `stop`.
     if (this.#server === undefined) return;
     const closed = [this.#listener?.close(), this.#server.close({ idleMs: 0 })];
     this.#server = undefined;
@@ -247,7 +247,7 @@ export class FakeServer extends CannedServices {
     });
   }
 
-  /** The same for pipelines, where the fate of a message is that of each operation in it. */
+  /** The node used for pipelines. A fault injected for a message applies to every operation in it. */
   #pipelineNode(): LocalNode {
     return this.#node(async (run) => {
       const fate = this.#messageFate;
@@ -338,7 +338,7 @@ export class FakeServer extends CannedServices {
     const admit = (call: Pick<UnaryCall, 'sendStatus'>): boolean => {
       const isKnown = !(this.isMoekv && path.startsWith('/mokv.v1.KV/'));
       if (isKnown) this.calls.push(method);
-      // As grpc-go responds, without mokv's error details.
+      // Respond as grpc-go does, without mokv's error details.
       else call.sendStatus({ code: status.UNIMPLEMENTED, details: 'unknown' });
       return isKnown;
     };
@@ -371,7 +371,7 @@ export class FakeServer extends CannedServices {
               call.once('cancelled', () => this.calls.push(`${method} cancelled`));
               return handler.handle(withOwn(call, { end: () => undefined }), request);
             }
-            // The first message of a watch has no items.
+            // `die` allows two messages because a watch's first message has no items.
             const messagesMax = fate === 'die' ? 2 : this.streamMessagesMax;
             if (fate !== 'answer' && fate !== 'die') return;
             await handler.handle(cutOff(call, messagesMax), request);
@@ -399,7 +399,7 @@ function readCredentials(home: string, clientHome = home): TlsCredentials {
   };
 }
 
-/** Ends the call with UNAVAILABLE after so many messages. */
+/** Wraps a call so that it fails with UNAVAILABLE after `messagesMax` messages. */
 function cutOff<Request, Response>(
   call: StreamingCall<Request, Response>,
   messagesMax: number,

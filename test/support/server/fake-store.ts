@@ -5,11 +5,11 @@ import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/k
 import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import { FakeNode } from './fake-node.ts';
 
-/** The store that the servers of a FakeCluster share, with what tests look at. */
+/** The store shared by a FakeCluster's servers, with helpers for assertions. */
 export class FakeStore extends FakeNode {
-  /** Every change of a key, in order; a write that was sent twice must be here once. */
+  /** Every key change, in order. A retried write must appear only once. */
   readonly applied: string[] = [];
-  /** Watches from this revision and older ones fail with COMPACTED. */
+  /** Watches that start at or before this revision fail with COMPACTED. */
   compactedRevision = 0;
 
   constructor() {
@@ -42,7 +42,7 @@ export class FakeStore extends FakeNode {
     };
   }
 
-  /** Sets keys of any bytes, one for each character, as etcd's API can. */
+  /** Sets binary keys (one byte per character), as the etcd API allows. */
   putRaw(keys: readonly string[], value: Uint8Array): void {
     for (const key of keys) this.apply({ type: 'set', key: key as ByteString, value });
   }
@@ -55,7 +55,7 @@ export class FakeStore extends FakeNode {
     this.apply({ type: 'revokeLease', leaseId });
   }
 
-  /** The sequences below 100 of a client whose outcomes it remembers. */
+  /** Returns the client's sequence numbers, up to 100, for which an outcome is stored. */
   remembered(client: string): number[] {
     const sequences = Array.from({ length: 100 }, (_, index) => index + 1);
     return sequences.filter((sequence) =>

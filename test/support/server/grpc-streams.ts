@@ -4,21 +4,21 @@ import { until } from '../poll.ts';
 
 type Code = keyof typeof status;
 
-/** A streaming call that is read as it goes. */
+/** An open streaming call that collects messages as they arrive. */
 export interface OpenStream<RequestShape, Response> {
-  /** What has come so far. */
+  /** The messages received so far. */
   readonly messages: Response[];
   write(request: RequestShape): void;
-  /** No more requests. */
+  /** Half-closes the stream. */
   end(): void;
   cancel(): void;
   pause(): void;
   resume(): void;
-  /** How the server ended the call. */
+  /** Resolves with the call's final status. */
   readonly ended: Promise<{ readonly code: Code; readonly error: ServiceError | undefined }>;
 }
 
-/** Opens a call that streams both ways, or answers one request with a stream. */
+/** Opens a bidirectional stream, or a server stream if `first` is given. */
 export function openStream<RequestShape, Request, ResponseShape, Response>(
   client: Client,
   method: Method<RequestShape, Request, ResponseShape, Response>,
@@ -46,7 +46,7 @@ export function openStream<RequestShape, Request, ResponseShape, Response>(
   };
 }
 
-/** Waits until so many messages have come, and gives all of them. */
+/** Waits for at least `count` messages and returns all received so far. */
 export function messagesOf<Response>(
   stream: Pick<OpenStream<never, Response>, 'messages'>,
   count: number,
@@ -56,7 +56,7 @@ export function messagesOf<Response>(
   );
 }
 
-/** Sends all requests of a client stream and gives the answer. */
+/** Sends all requests on a client stream and returns the response. */
 export function sendAll<RequestShape, Request, ResponseShape, Response>(
   client: Client,
   method: Method<RequestShape, Request, ResponseShape, Response>,

@@ -17,7 +17,7 @@ interface Response {
   readonly body: Readable;
 }
 
-/** A client of one server that keeps its connections. */
+/** An HTTP client for one server, with connection reuse. */
 export class HttpClient {
   readonly #url: string;
   readonly #pool: http.Agent | http2.ClientHttp2Session;
@@ -26,11 +26,11 @@ export class HttpClient {
     this.#url = url;
     this.#pool =
       version === 'HTTP/2'
-        ? http2.connect(url, tls).on('error', () => {}) // its requests fail, too
+        ? http2.connect(url, tls).on('error', () => {}) // errors surface on the requests
         : new (tls ? https : http).Agent({ ...tls, keepAlive: true });
   }
 
-  /** A POST, or a GET if there is no body. An answer in JSON is parsed, into an array if it is a stream. */
+  /** Sends a POST, or a GET if there is no body. JSON responses are parsed; a JSON stream becomes an array. */
   async ask(path: string, body?: string | object, headers: Headers = {}) {
     const { request, response } = this.open(body === undefined ? 'GET' : 'POST', path, headers);
     request.end(typeof body === 'object' ? JSON.stringify(body) : body);
@@ -41,7 +41,7 @@ export class HttpClient {
     return { status, body: JSON.parse(json) };
   }
 
-  /** Begins a POST. `next` gives the next line of the answer, parsed, and undefined at its end. */
+  /** Starts a streaming POST. `next` returns the next parsed response line, or undefined at the end. */
   stream(path: string) {
     const { request, response } = this.open('POST', path, {});
     const lines = response.then(({ body }) =>
@@ -49,7 +49,7 @@ export class HttpClient {
         .on('error', () => {})
         [Symbol.asyncIterator](),
     );
-    lines.catch(() => {}); // only `next` reports it
+    lines.catch(() => {}); // errors are reported by `next`
     const next = async () => {
       const { done, value } = await (await lines).next();
       return done ? undefined : JSON.parse(value);

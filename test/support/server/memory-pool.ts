@@ -2,7 +2,7 @@ import { defaultStateLimits } from '../../../src/node/kv/state-limits.ts';
 import { budgetOf, type Floors, type MemoryBudget } from '../../../src/node/memory/budget.ts';
 import { type Consumer, MemoryPool } from '../../../src/node/memory/pool.ts';
 
-/** The pool of a node with plenty of memory, except for the given sizes. */
+/** Creates a large memory pool. `sizes` overrides parts of its budget. */
 export function memoryPool(sizes: Partial<MemoryBudget> = {}): MemoryPool {
   const budget = budgetOf({ bytes: 2 ** 35, heapBytes: 2 ** 35 });
   return new MemoryPool({ ...budget, ...sizes }, defaultStateLimits);
@@ -19,7 +19,7 @@ export function poolWithLimits(
   return pool;
 }
 
-/** A pool in which views may pin this much, as next to a full store. */
+/** Creates a pool that limits pinned views to `bytes`, as if the store were full. */
 export function poolWithPinnedLimit(bytes: number): MemoryPool {
   const pool = poolWithLimits({ pinned: bytes }, { pinned: bytes / 2 });
   return Object.assign(pool, { storeMax: { ...pool.storeMax, bytes: 0 } });

@@ -22,14 +22,14 @@ export const openApiText = readFileSync(
 );
 const document = parseOpenApi(openApiText.replaceAll('#/components/schemas/', '#/$defs/'));
 
-/** The operations at the path of this request target, by method. */
+/** Returns the OpenAPI operations for a request target, keyed by method. */
 export function operationsAt(target: string): Record<string, Operation> {
   const path = target.startsWith('/v1/keys/') ? '/v1/keys/{key}' : target.replace(/\?.*/, '');
   const { parameters: _, ...operations } = document.paths[path];
   return operations;
 }
 
-// The file leaves room for later fields. Here an answer may have only those that it names.
+// The spec allows additional fields for forward compatibility, but tests reject any that are undocumented.
 const $defs = document.components.schemas;
 const [, change] = $defs.Change.allOf;
 $defs.Change = { ...change, properties: { ...$defs.Item.properties, ...change.properties } };
@@ -39,7 +39,7 @@ export function expectSchema(name: string, json: unknown): void {
   z.fromJSONSchema({ ...$defs[name], $defs }).parse(json);
 }
 
-/** Fails if the file does not describe this answer. */
+/** Asserts that the response matches the OpenAPI spec. */
 export function expectDescribed(
   { method, target }: { method: string; target: string },
   status: number,

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { Spools } from '../../../src/node/backup/spool.ts';
 import { Reserve } from '../../../src/node/storage/reserve.ts';
 
-/** For a node whose backups are never under pressure. */
+/** A stub for tests in which backups never need to spool to disk. */
 export const noSpools: Pick<Spools, 'open'> = { open: () => undefined };
 
-/** Spools in a directory of their own. */
+/** Creates spools in a temporary directory. */
 export function temporarySpools(reserve: Pick<Reserve, 'check'> = new Reserve()) {
   const directory = mkdtempSync(join(tmpdir(), 'mokv-spools-'));
   const remove = (): void => rmSync(directory, { recursive: true });

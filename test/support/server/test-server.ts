@@ -58,14 +58,14 @@ export interface TestServerOptions {
   readonly policy: string;
   readonly model?: string;
   readonly moreRpcs?: readonly Rpc[];
-  /** Prepared before anything asks it. */
+  /** A node to use instead of the default, so that it can be set up before the server starts. */
   readonly node?: FakeNode;
-  /** Where they are to differ from the defaults of the configuration. */
+  /** Overrides for the default limits. */
   readonly limits?: Partial<ServiceLimits>;
-  /** By default it has plenty of memory. */
+  /** Defaults to a large memory pool. */
   readonly pool?: MemoryPool;
   readonly host?: string;
-  /** Whether the node behind it knows a leader from the start. */
+  /** Whether the fake node has a leader at startup. */
   readonly hasLeader?: boolean;
   readonly audit?: FakeAudit;
   readonly takesTokens?: boolean;
@@ -78,7 +78,7 @@ const serviceLimits: ServiceLimits = {
   watchesMax: 20_000,
 };
 
-/** Everything between a socket and the node, on a real port, with a fake node behind it. */
+/** The full server stack on a real port, backed by a fake node. */
 export class TestServer {
   readonly authority: TestAuthority;
   readonly node: FakeNode;
@@ -102,7 +102,7 @@ export class TestServer {
   readonly users: ClusterUsers;
   reloadFailures = 0;
   #authorization: Authorization | undefined;
-  /** For services that are made before it is opened. */
+  /** A lazy proxy for services that are constructed before the authorization is opened. */
   readonly #access = lateAuthorization(() => this.authorization);
   #gate: Gate | undefined;
   #ownCalls: ForwardedCalls | undefined;
@@ -255,7 +255,7 @@ export class TestServer {
     return this.connect(await this.authority.client(user));
   }
 
-  /** Without an identity, the client shows no certificate. */
+  /** Connects with an optional token. Without `identity`, the client presents no certificate. */
   async connectWith(token?: string, identity?: ClientIdentity): Promise<Client> {
     const tls = identity ?? { ca: (await this.authority.client('nobody')).ca };
     const client = tokenClient(`127.0.0.1:${this.port}`, tls, token);
@@ -297,7 +297,7 @@ export class TestServer {
       },
       onFilesChanged: () => undefined,
     });
-    // That a policy has no admin is not what the tests are about.
+    // Discard the warning about a policy with no admin, which is irrelevant to these tests.
     log.lines.length = 0;
     const writeLine = accessLog(log);
     const gate: Gate = {
@@ -366,7 +366,7 @@ export interface Answer<Response> {
   readonly error: ServiceError | undefined;
 }
 
-/** Calls a method once and gives what came back, error or not; a stream is not read here. */
+/** Makes one unary call and returns its status and response. Errors are returned, not thrown. */
 export function call<RequestShape, Request, ResponseShape, Response>(
   client: Client,
   method: Method<RequestShape, Request, ResponseShape, Response>,
@@ -385,7 +385,7 @@ export function call<RequestShape, Request, ResponseShape, Response>(
   });
 }
 
-/** Calls a streaming method and reads it to its end. */
+/** Calls a server-streaming method and reads all its messages. */
 export function readAll<RequestShape, Request, ResponseShape, Response>(
   client: Client,
   method: Method<RequestShape, Request, ResponseShape, Response>,

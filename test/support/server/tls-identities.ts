@@ -22,7 +22,7 @@ interface Leaf {
   readonly now?: Date;
 }
 
-/** A certificate authority of a test, and what it signs. */
+/** A test CA that issues server and client certificates. */
 export class TestAuthority {
   readonly #made: NewAuthority;
 
@@ -66,7 +66,7 @@ export class TestAuthority {
     return this.leaf({ subject: commonName(user) });
   }
 
-  /** Valid for one hour from `now`. */
+  /** Issues a leaf certificate that is valid for one hour from `now`. */
   async leaf(leaf: Leaf): Promise<ClientIdentity> {
     const pair = await this.#issue(leaf);
     return { ca: this.certificatePem, cert: pair.certificatePem, key: pair.keyPem };

@@ -1,6 +1,6 @@
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 
-/** A client of grpc-js that sends a token, if it has one, and by default no certificate. */
+/** Creates a grpc-js client with an optional bearer token and an optional client certificate. */
 export function tokenClient(
   address: string,
   tls: { ca: string; cert?: string; key?: string },

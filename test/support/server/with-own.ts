@@ -1,4 +1,4 @@
-/** The target, with some members replaced. */
+/** Returns a proxy for `target` with some members overridden. */
 export function withOwn<Target extends object>(target: Target, own: Partial<Target>): Target {
   return new Proxy(target, {
     get: (_, name) => {

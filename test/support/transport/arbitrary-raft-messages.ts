@@ -4,7 +4,7 @@ import type { Configuration } from '../../../src/node/raft/membership/configurat
 import { encodeConfiguration } from '../../../src/node/raft/membership/configuration.ts';
 import type { RaftRequest, RaftResponse } from '../../../src/node/raft/messages.ts';
 
-/** Bytes as the decoder returns them: a Buffer, or a constant if there are none. */
+/** Matches the decoder's representation: a Buffer, or the shared `noBytes` constant if empty. */
 const asDecoded = (array: Uint8Array) => (array.length === 0 ? noBytes : Buffer.from(array));
 const index = fc.oneof(fc.nat(300), fc.maxSafeNat());
 const term = index.map((value) => Math.max(1, value));
@@ -31,7 +31,7 @@ export const raftConfiguration: fc.Arbitrary<Configuration> = fc
     }),
   );
 
-/** The sender and the receiver, with their ids and addresses. */
+/** The fields common to all messages, including the sender's and receiver's IDs and addresses. */
 const envelope = fc.record({
   rpcId: fc.nat(),
   from: fc.constantFrom('node-1', 'n'.repeat(64)),
@@ -89,7 +89,7 @@ function appendEntriesIn(currentTerm: number, countMax: number) {
     });
 }
 
-/** Any request that a core may send. */
+/** Generates any request that the Raft core can send. */
 export const raftRequest: fc.Arbitrary<RaftRequest> = envelope.chain((common) =>
   fc
     .oneof(
@@ -124,7 +124,7 @@ export const raftRequest: fc.Arbitrary<RaftRequest> = envelope.chain((common) =>
     .map((specific) => ({ ...common, ...specific })),
 );
 
-/** Any response that a core may send to this request. */
+/** Generates any response that the Raft core can send to `request`. */
 export function raftResponseTo(request: RaftRequest): fc.Arbitrary<RaftResponse> {
   const common = {
     rpcId: request.rpcId,

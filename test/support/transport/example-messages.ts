@@ -58,7 +58,7 @@ export function appended(request: RaftRequest): RaftResponse {
   };
 }
 
-/** The response of a core that accepts the request. */
+/** Builds a success response to `request`. */
 export function answerOf(request: RaftRequest): RaftResponse {
   const base = answerTo(request);
   switch (request.type) {

@@ -8,7 +8,7 @@ const head = encodeHeaderBlock([[':status', '200']]);
 const trailers = encodeHeaderBlock([['grpc-status', '0']]);
 
 export interface TestConnectionOptions {
-  /** Whether what arrives on a stream is read at once. */
+  /** Whether incoming stream data is consumed immediately. */
   readonly reads: boolean;
 }
 

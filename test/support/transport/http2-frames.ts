@@ -8,7 +8,7 @@ export interface PlainFrame {
   readonly payload: Buffer;
 }
 
-/** RFC 9113 §4.1. */
+/** Encodes an HTTP/2 frame (RFC 9113 §4.1). */
 export function frame(type: number, flags: number, streamId: number, payload?: Uint8Array): Buffer {
   const { length } = payload ?? [];
   const header = Buffer.alloc(9);
@@ -19,7 +19,7 @@ export function frame(type: number, flags: number, streamId: number, payload?: U
   return Buffer.concat([header, payload ?? Buffer.alloc(0)]);
 }
 
-/** Whole frames only. */
+/** Parses `bytes`, which must contain only complete frames. */
 export function framesIn(bytes: Buffer): PlainFrame[] {
   const found: PlainFrame[] = [];
   for (let at = 0; at < bytes.length; ) {
@@ -35,10 +35,10 @@ export function framesIn(bytes: Buffer): PlainFrame[] {
   return found;
 }
 
-/** The preface of a client. */
+/** The client connection preface. */
 export const greeting = Buffer.concat([clientPreface, frame(frameType.settings, 0, 0)]);
 
-/** Opens a call. With endStream in `flags` it has no body. */
+/** Builds the HEADERS frame that starts a call. Set endStream in `flags` for a request without a body. */
 export function requestHeaders(
   streamId: number,
   fields: Readonly<Record<string, string>> = {},

@@ -31,7 +31,7 @@ export async function testPki() {
   };
 }
 
-/** Only certificates with a node id may speak Raft. */
+/** Transport security that accepts only certificates with a node ID. */
 export function peersOnly(options: SecureContextOptions): TransportSecurity {
   const nodeIdOf: TransportSecurity['nodeIdOf'] = (certificate) =>
     parseSubjectAltNames(certificate.subjectAltName ?? '')
@@ -53,7 +53,7 @@ export async function closeOf(socket: Duplex): Promise<void> {
   if (!socket.closed) await new Promise<void>((resolve) => socket.once('close', () => resolve()));
 }
 
-/** The list, once it is long enough. */
+/** Returns the list if it has at least `count` items, otherwise undefined. For use with `until`. */
 export function some<T>(list: readonly T[], count = 1): readonly T[] | undefined {
   return list.length >= count ? list : undefined;
 }
@@ -114,7 +114,6 @@ export class TestTransport {
   readonly failed: number[] = [];
   readonly events: TransportEvent[] = [];
   readonly sockets = new Set<Socket>();
-  /** Bytes that arrived at the port, TLS and all. */
   readonly #server: Server;
   readonly port: number;
 
@@ -198,7 +197,7 @@ export class TestTransport {
   /** Handles a connection as the port multiplexer does. */
   #accept(socket: Socket): void {
     this.sockets.add(socket);
-    socket.on('error', () => {}); // its end shows in 'close'
+    socket.on('error', () => {}); // the 'close' event that follows is enough
     socket.on('close', () => this.sockets.delete(socket));
     socket.once('readable', () => {
       const first: Buffer | null = socket.read(1);
@@ -224,13 +223,13 @@ export function answerTo(request: RaftRequest) {
   };
 }
 
-/** Connects like a program other than mokv: TCP, the byte 1, TLS. */
+/** Connects without mokv's transport: opens a TCP connection, sends the Raft marker byte (1), then starts TLS. */
 export async function dialRaw(port: number, options: SecureContextOptions): Promise<TLSSocket> {
   const socket = connect(port, '127.0.0.1');
   await once(socket, 'connect');
   socket.write(Buffer.of(1));
   const tls = connectTls({ socket, ...options, host: '127.0.0.1' });
-  tls.on('error', () => {}); // its end shows in 'close'
+  tls.on('error', () => {}); // the 'close' event that follows is enough
   await once(tls, 'secureConnect');
   return tls;
 }

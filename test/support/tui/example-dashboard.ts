@@ -19,7 +19,7 @@ interface ExampleOptions {
   readonly writes?: 'on' | 'off' | 'forbidden';
 }
 
-/** What the dashboard knows of a cluster of three whose third node does not answer, and of a stranger. */
+/** Dashboard state for a three-node cluster with an unresponsive third node, plus a gossip-only member. */
 export function exampleDashboard({
   size,
   setup = {},
@@ -56,7 +56,7 @@ export function arrive(
   return reduce(state, { type: 'received', nowMs, updates });
 }
 
-/** The page that the keys pane asks for, if it asks. */
+/** Returns an update with the page that the keys pane is subscribed to, if any. */
 export function keysUpdate(state: DashboardState): readonly Update[] {
   const query = subscriptionsOf({ ...state, ui: { ...state.ui, view: 'keys' } }).keys;
   if (query === undefined) return [];
@@ -230,7 +230,7 @@ const exampleLease = {
   keys: ['job/7'],
 };
 
-/** What the panes of their own show when they are opened. */
+/** Example data for the panes that load only when opened. */
 export const exampleDetails: readonly Update[] = [
   {
     type: 'raft',
@@ -364,7 +364,7 @@ export const exampleDetails: readonly Update[] = [
   },
 ];
 
-/** All that a server remembers, in waves that end at `perSecond`. */
+/** Generates a server's full load history, as a wave that ends at `perSecond`. */
 function exampleBuckets(perSecond: number): readonly LoadBucket[] {
   const end = Math.floor(exampleNowMs / 1000);
   const seconds = 900;

@@ -14,17 +14,17 @@ import { until } from '../poll.ts';
 export interface ExampleScreen {
   readonly terminal: FakeTerminal;
   readonly store: DashboardStore;
-  /** What was asked of the source and of the shell, in order. */
+  /** Calls made to the data source and the REPL, in order. */
   readonly asked: readonly string[];
   readonly ended: Promise<void>;
-  /** Presses keys one after the other, and waits until the terminal shows what they have done. */
+  /** Presses the keys in order and waits for the terminal to show the result. */
   press(...keys: readonly string[]): Promise<void>;
-  /** Resolves with the screen when it shows this text. */
+  /** Resolves with the screen contents once they include `text`. */
   shows(text: string): Promise<string>;
   end(): Promise<void>;
 }
 
-/** The screen on a terminal of the size that the state names, with a source that answers at once. */
+/** Starts the dashboard on a fake terminal sized from `state`, with a data source that responds immediately. */
 export async function startExampleScreen(
   state: DashboardState,
   change: Partial<ScreenOptions> = {},
@@ -77,7 +77,10 @@ function isShown(store: DashboardStore, terminal: FakeTerminal): boolean {
   return texts.get(state) === terminal.text();
 }
 
-/** `failover` finds n1 gone, `many` prints 50 lines, `stream` runs until it is stopped, and `ask` asks. */
+/**
+ * A fake REPL: `failover` fails over from n1, `many` prints 50 lines, `stream` runs until canceled, and `ask` prompts
+ * for confirmation.
+ */
 export function exampleShell(asked: string[]): ScreenOptions['shell'] {
   const entries = ['set b 2', 'get cfg/a', 'list'];
   return {
@@ -127,7 +130,7 @@ export function exampleSource(asked: string[]): ScreenOptions['source'] {
   };
 }
 
-/** A terminal that understands what is written to it, of any size, with a keyboard. */
+/** A resizable headless terminal emulator with keyboard input. */
 export class FakeTerminal {
   readonly stdout: ScreenStream;
   readonly stdin = new KeyboardStream();
@@ -159,14 +162,14 @@ export class FakeTerminal {
     return this.#screen.modes.mouseTrackingMode !== 'none';
   }
 
-  /** The lines on the screen, without the blanks at their ends and the empty lines behind them. */
+  /** Returns the screen contents without trailing spaces or trailing empty lines. */
   text(): string {
     return this.#lines((line) => line.translateToString(true))
       .join('\n')
       .trimEnd();
   }
 
-  /** The same with ⟦…⟧ around what has a style, which stands behind the first bracket. */
+  /** Like `text`, but marks styled spans as ⟦style:text⟧. */
   styledText(): string {
     return this.#lines((line) => styledLine(line, this.#screen.cols))
       .join('\n')
@@ -235,7 +238,7 @@ class ScreenStream extends Socket {
     const text = typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString();
     const tell = typeof encodingOrDone === 'function' ? encodingOrDone : done;
     this.written += text;
-    // A terminal turns a line end into both of its parts.
+    // Translate LF to CRLF, as a TTY does.
     this.#show(text.replaceAll('\n', '\r\n'), () => tell?.());
     return true;
   }
@@ -279,6 +282,6 @@ class KeyboardStream extends Socket {
   }
 
   override _read(): void {
-    // Keys come when they are pressed.
+    // Nothing to pull: input is pushed by `press`.
   }
 }

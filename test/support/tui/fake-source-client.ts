@@ -11,7 +11,7 @@ import { MokvError } from '../../../src/shared/errors.ts';
 import { compilePattern } from '../../../src/shared/keys/key-pattern.ts';
 import type { SourceClient } from '../../../src/tui/source/source-context.ts';
 
-/** What a call ends with; 'silence' never answers, until its deadline. */
+/** An injected failure. 'silence' makes the call hang until its deadline. */
 type Failure = MokvError | 'silence' | undefined;
 
 interface Call {
@@ -19,7 +19,7 @@ interface Call {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Things that a stream gives one after the other, until somebody fails it. */
+/** A queue that feeds a fake stream until the test injects a failure. */
 export class FakeFeed<Thing> {
   readonly #waiting: Thing[] = [];
   #failure: MokvError | undefined;
@@ -30,7 +30,7 @@ export class FakeFeed<Thing> {
     this.#wake();
   }
 
-  /** Ends the stream that reads it; the next one goes on. */
+  /** Fails the current stream. The next stream resumes reading from the queue. */
   fail(error: MokvError): void {
     this.#failure = error;
     this.#wake();
@@ -52,16 +52,16 @@ export class FakeFeed<Thing> {
   }
 }
 
-/** A cluster of three as the source of the dashboard asks it, whose every answer a test decides. */
+/** A fake client for the dashboard's data source. Simulates three nodes whose responses the test controls. */
 export class FakeSourceClient implements SourceClient {
-  /** By node id; what a test changes is answered from then on. */
+  /** Status responses by node ID. Changes apply to subsequent calls. */
   readonly statuses = new Map<string, mokv.v1.IStatusResponse>();
-  /** By the name of the method, or `statusAt n2`. */
+  /** Failures to inject, keyed by method name with an optional argument, such as `statusAt n2`. */
   readonly failures = new Map<string, Failure>();
   readonly load = new Map<string, FakeFeed<mokv.v1.StatsBucket>>();
   readonly happened = new Map<string, FakeFeed<mokv.v1.ClusterEvent>>();
   readonly watched = new FakeFeed<WatchMessage>();
-  /** Of every watch that was begun. */
+  /** The connection listeners of every watch started so far. */
   readonly contacts: ContactListeners[] = [];
   readonly keys = new Map<string, Item>();
   readonly past: Item[] = [];
@@ -69,11 +69,11 @@ export class FakeSourceClient implements SourceClient {
   pool: mokv.v1.IMembersResponse;
   /** Each call, with its argument. */
   readonly asked: string[] = [];
-  /** Streams that somebody reads. */
+  /** The number of streams currently being read. */
   openStreams = 0;
-  /** The node that answers calls that name none. */
+  /** The node that handles calls with no explicit target. */
   connected = 'n1';
-  /** What stale reads report. */
+  /** The age that stale reads report. */
   ageMs = 0;
   /** The revision that range reads report. */
   revision = 1;
@@ -216,7 +216,7 @@ export class FakeSourceClient implements SourceClient {
 
   readonly sessions = unexpected;
 
-  /** Without telling a watch. */
+  /** Sets a key without notifying watches. */
   put(key: string, text: string, modRevision = 1): Item {
     const value = new TextEncoder().encode(text);
     const item = { key, value, modRevision, createRevision: 1, version: 1, leaseId: 0 };
@@ -248,7 +248,7 @@ export class FakeSourceClient implements SourceClient {
   }
 }
 
-/** For calls that only the tests with a real cluster make. */
+/** A stub for calls that are only tested against a real cluster. */
 function unexpected(): never {
   throw new Error('the fake cluster has no such call');
 }

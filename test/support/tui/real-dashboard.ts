@@ -17,7 +17,7 @@ export interface RealCluster extends AsyncDisposable {
   readonly client: KvClient;
 }
 
-/** Three nodes of the built program, which the context `demo` names. */
+/** Starts three nodes from the built binary and adds a `demo` context for them. */
 export async function startRealCluster(): Promise<RealCluster> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-top-'));
   const nodes = await createGossipCluster(home);
@@ -42,8 +42,8 @@ export async function startRealCluster(): Promise<RealCluster> {
 }
 
 /**
- * `mokv top` on a pseudo-terminal of script(1), whose screen is in this process. Unlike with tmux,
- * a wait ends at the moment at which the screen has changed.
+ * Runs `mokv top` on a pseudo-terminal from script(1) and emulates the screen in-process. Unlike with tmux, screen
+ * changes are detected immediately, without polling.
  */
 export class RealDashboard implements AsyncDisposable {
   readonly screen: InstanceType<typeof headless.Terminal>;
