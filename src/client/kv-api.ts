@@ -2,102 +2,105 @@ import type { MokvError } from '../shared/errors.ts';
 import type { HostPort } from '../shared/net/host-port.ts';
 import type { ClientState } from './routing/client-state.ts';
 
-/** The types of the client library's calls. A revision is the store's count of changes. */
+/**
+ * Argument and result types for the client library. A revision is a store-wide counter that increases with every
+ * change.
+ */
 
-/** A value that a caller gives: a string is stored as UTF-8. Values that are read are always bytes. */
+/** A value to write. Strings are stored as UTF-8. Reads always return bytes. */
 export type Bytes = string | Uint8Array;
 
-/** How long one call may take, and how to end it early. */
+/** Timeout and cancellation options for a call. */
 export interface CallOptions {
-  /** How long to wait, in milliseconds; by default 5 s (30 s for streams). */
+  /** The timeout in milliseconds. Defaults to 5 s, or 30 s for streams. */
   readonly timeoutMs?: number | undefined;
-  /** When to stop waiting, in Unix milliseconds. With `timeoutMs` too, the earlier one counts. */
+  /** An absolute deadline in Unix milliseconds. If `timeoutMs` is also set, the earlier one applies. */
   readonly deadline?: number | undefined;
-  /** How many milliseconds a long call may go without progress. A deadline applies as well. */
+  /** Idle timeout: how many milliseconds a long call may go without progress. Any deadline still applies. */
   readonly patienceMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A linearizable read sees every write that was acknowledged before it; a stale one may miss the latest. */
+/** A linearizable read sees every write acknowledged before it started. A stale read may miss recent writes. */
 export type Consistency = 'linearizable' | 'stale';
 
 export interface ReadOptions extends CallOptions {
   readonly consistency?: Consistency | undefined;
-  /** How many milliseconds the server of a stale read may lag behind. */
+  /** For stale reads, the maximum acceptable server lag in milliseconds. */
   readonly maxLagMs?: number | undefined;
-  /** Reads the store as it was at this revision. The call rejects with COMPACTED if the history no longer has it. */
+  /** Reads the store as of this revision. Rejects with COMPACTED if the revision is no longer in the history. */
   readonly revision?: number | undefined;
-  /** Reads `revision` from the kept versions if the history no longer has it. They have no leased keys. */
+  /** Falls back to retained versions if `revision` has been compacted. Leased keys are not retained. */
   readonly kept?: boolean | undefined;
 }
 
 /** Who made a change, and when. */
 export interface Author {
-  /** Empty for an expiry. */
+  /** The user who made the change, or empty for an expiration. */
   readonly user: string;
-  /** Unix milliseconds, by the clock of the leader. */
+  /** The time of the change in Unix milliseconds, according to the leader's clock. */
   readonly timeMs: number;
-  /** Empty if the write had none. */
+  /** The note attached to the write, or empty if there was none. */
   readonly note: string;
-  /** The changes of one user with the same ID are one action. */
+  /** The changeset ID. Changes with the same user and ID form one action. */
   readonly changeset?: string;
 }
 
 export interface Item {
   readonly key: string;
   /**
-   * The bytes of a key that is not UTF-8, as etcd's API can write one. `key` then has U+FFFD, and cannot be used in
-   * calls.
+   * The raw bytes of a key that is not valid UTF-8, which the etcd API allows. In that case `key` contains U+FFFD and
+   * cannot be used in calls.
    */
   readonly rawKey?: Uint8Array;
   readonly value: Uint8Array;
-  /** The size of the whole value, only when `valueBytesMax` has cut it. */
+  /** The full size of the value. Only set if `valueBytesMax` truncated it. */
   readonly valueBytes?: number;
   readonly createRevision: number;
-  /** The revision of the last change of the key. */
+  /** The revision at which the key was last modified. */
   readonly modRevision: number;
-  /** 1 for a new key, and one more after each change. */
+  /** Starts at 1 when the key is created and increases by 1 with each change. */
   readonly version: number;
   /**
-   * When the key expires, in Unix milliseconds by the clock of the cluster, which may differ from yours. Undefined if
-   * it does not expire.
+   * The expiration time in Unix milliseconds, according to the cluster's clock (which may differ from yours). Undefined
+   * if the key does not expire.
    */
   readonly expiresAtMs: number | undefined;
-  /** The time to live that was left when the server answered; undefined when the key does not expire. */
+  /** The remaining TTL at the time of the response, or undefined if the key does not expire. */
   readonly remainingMs?: number | undefined;
-  /** The lease with which the key expires, or 0. */
+  /** The ID of the lease that the key is attached to, or 0 if there is none. */
   readonly leaseId: number;
   /**
-   * The author of the last change. A range has it only with `authors`. What an older release wrote has none, nor has
-   * what was copied from etcd.
+   * The author of the last change. Range reads include it only with `authors`. Not available for keys written by older
+   * releases or copied from etcd.
    */
   readonly author?: Author;
 }
 
 export interface ItemRead extends Item {
-  /** The revision of the store when the item was read. */
+  /** The store's revision at the time of the read. */
   readonly revision: number;
-  /** For a stale read: how many milliseconds ago its server last heard from a leader. */
+  /** For stale reads, the milliseconds since the server's last contact with a leader. */
   readonly ageMs: number | undefined;
 }
 
-/** What must be true when a write is applied. If not, it ends with CONDITION_FAILED, and nothing changes. */
+/** A precondition for a write. If it does not hold, the write fails with CONDITION_FAILED and changes nothing. */
 export type Condition<Value = Uint8Array> =
   | { readonly type: 'absent' }
   | { readonly type: 'exists' }
   | { readonly type: 'revision'; readonly revision: number }
   | { readonly type: 'value'; readonly value: Value };
 
-/** Identifies a write, so that it can be sent again and is applied once. By default each write gets one of its own. */
+/** An idempotency key: a write retried with the same ID is applied only once. By default, each write gets a new ID. */
 export interface RequestId {
   readonly client: string;
   readonly sequence: number;
 }
 
 export interface NoteOptions {
-  /** Why the change is made, in at most 256 bytes. Older servers ignore it. */
+  /** The reason for the change, up to 256 bytes. Ignored by older servers. */
   readonly note?: string | undefined;
-  /** An ID from `newChangeset`. `mokv revert` undoes the writes that share it together. */
+  /** An ID from `newChangeset`. `mokv revert` undoes all writes in a changeset together. */
   readonly changeset?: string | undefined;
 }
 
@@ -110,16 +113,16 @@ export interface WriteOptions<Value = Uint8Array> extends RequestOptions, NoteOp
 }
 
 export interface SetOptions<Value = Uint8Array> extends WriteOptions<Value> {
-  /** The key expires after so many milliseconds. */
+  /** Expires the key after this many milliseconds. */
   readonly ttlMs?: number | undefined;
-  /** Keeps the expiry and the lease of an existing key. */
+  /** Preserves an existing key's TTL and lease. */
   readonly keepTtl?: boolean | undefined;
-  /** The key expires with this lease. */
+  /** Attaches the key to this lease, so that they expire together. */
   readonly leaseId?: number | undefined;
   readonly returnPrevious?: boolean | undefined;
   /**
-   * Instead of a `condition`: rejects with CONDITION_FAILED unless the key is absent or empty. In a transaction, that
-   * fails the whole transaction.
+   * Rejects with CONDITION_FAILED unless the key is missing or empty. In a transaction, this fails the whole
+   * transaction. Cannot be combined with `condition`.
    */
   readonly ifEmpty?: boolean | undefined;
 }
@@ -128,7 +131,7 @@ export interface SetResult {
   readonly revision: number;
   readonly created: boolean;
   readonly previous: Item | undefined;
-  /** After an increment: the new value. */
+  /** The counter's new value. Only set for increments. */
   readonly counter?: bigint;
 }
 
@@ -147,40 +150,40 @@ export interface DeleteResult {
 }
 
 /**
- * The keys that match every field that is given; without any field, all keys. A read ignores a field that is undefined.
- * A delete refuses it, because `{ prefix: tenant }` would mean all keys when `tenant` is undefined.
+ * Selects the keys that satisfy all specified fields. `{}` selects all keys. Reads ignore undefined fields, but deletes
+ * reject them, because `{ prefix: tenant }` would delete every key if `tenant` were undefined.
  */
 export interface KeyRange {
   readonly prefix?: string | undefined;
-  /** The range begins at this key. */
+  /** The start of the range (inclusive). */
   readonly start?: string | undefined;
-  /** The range ends before this key. */
+  /** The end of the range (exclusive). */
   readonly end?: string | undefined;
 }
 
 /**
- * @deprecated Use `KeyRange`. This type and the type parameter of the calls on ranges are kept for existing programs.
+ * @deprecated Use `KeyRange`. This type and the range methods' type parameter exist only for backward compatibility.
  */
 export type Bounded<Range extends KeyRange> = Range;
 
 export interface RestrictionListener {
   /**
-   * Called once if your permissions cover only part of the range, so that keys may be missing from the result. If it
-   * throws, the read fails with that error.
+   * Called once if your permissions cover only part of the range, meaning that the result may be incomplete. If the
+   * callback throws, the read fails with that error.
    */
   readonly onRestricted?: (() => void) | undefined;
 }
 
 export interface MatchOptions extends ReadOptions, RestrictionListener {
   /**
-   * Selects the keys that match this pattern as a whole: `*` is any text, `?` one character, `[a-c]` one of these,
-   * `[^a-c]` any other, and a backslash takes the next character as it is. Limits, groups and counts apply to the keys
-   * that match.
+   * A glob pattern that must match the whole key. `*` matches any text, `?` any single character, `[a-c]` a character
+   * in the set, and `[^a-c]` a character not in the set. A backslash escapes the next character. Limits, groups and
+   * counts apply after filtering.
    */
   readonly match?: string | undefined;
-  /** Selects the keys whose value contains this text, which has at most 256 bytes. */
+  /** Selects keys whose value contains this substring (up to 256 bytes). */
   readonly valueContains?: string | undefined;
-  /** Whether `match` and `valueContains` take letters in either case. */
+  /** Makes `match` and `valueContains` case-insensitive. */
   readonly ignoreCase?: boolean | undefined;
 }
 
@@ -188,13 +191,16 @@ export interface RangeOptions extends MatchOptions {
   readonly limit?: number | undefined;
   readonly reverse?: boolean | undefined;
   readonly keysOnly?: boolean | undefined;
-  /** Groups keys like folders: those that are equal up to the first delimiter after the prefix become one entry. */
+  /**
+   * Groups keys like folders: keys that are identical up to the first delimiter after the prefix are collapsed into one
+   * entry.
+   */
   readonly delimiter?: string | undefined;
-  /** A second delimiter, which makes no group of a single key. Older servers ignore it. */
+  /** A secondary delimiter that only forms groups of two or more keys. Ignored by older servers. */
   readonly softDelimiter?: string | undefined;
-  /** Cuts longer values to this size. Older servers ignore it. */
+  /** Truncates values to this many bytes. Ignored by older servers. */
   readonly valueBytesMax?: number | undefined;
-  /** Gives each item its `author`. */
+  /** Includes `author` in each item. */
   readonly authors?: boolean | undefined;
 }
 
@@ -206,7 +212,7 @@ export type RangeEntry =
 export interface RangeResult {
   readonly entries: readonly RangeEntry[];
   readonly revision: number;
-  /** Whether there are more keys than the limit. */
+  /** Whether more keys remain beyond the limit. */
   readonly more: boolean;
   readonly ageMs: number | undefined;
 }
@@ -218,7 +224,9 @@ export interface DeleteRangeResult {
 
 export interface TouchResult {
   readonly revision: number;
-  /** When the key expires, in Unix milliseconds by the clock of the cluster. Undefined if it does not expire. */
+  /**
+   * The expiration time in Unix milliseconds, according to the cluster's clock. Undefined if the key does not expire.
+   */
   readonly expiresAtMs: number | undefined;
   readonly remainingMs?: number | undefined;
 }
@@ -236,14 +244,17 @@ export type Operation<Value = Uint8Array> =
   | { readonly type: 'deleteRange'; readonly range: KeyRange }
   | { readonly type: 'touch'; readonly key: string; readonly ttlMs: number };
 
-/** Adds to a counter, by default 1. Its result is a `set` with `counter`. */
+/** Adds `by` (default 1) to a counter. The result has type `set` and includes `counter`. */
 export interface Increment extends NoteOptions, Pick<RequestOptions, 'requestId'> {
   readonly type: 'increment';
   readonly key: string;
   readonly by?: number | bigint | undefined;
 }
 
-/** What `txn` and `batch` take. `Operation` does not grow, because programs switch over its types. */
+/**
+ * Any operation accepted by `txn` and `batch`. Separate from `Operation`, so that exhaustive switches over that type
+ * keep compiling.
+ */
 export type AnyOperation<Value = Uint8Array> = Operation<Value> | Increment;
 
 export interface Compare<Value = Uint8Array> {
@@ -257,14 +268,14 @@ export interface Compare<Value = Uint8Array> {
 export interface Transaction<Value = Uint8Array, Step = Operation<Value>> {
   readonly compares: readonly Compare<Value>[];
   /**
-   * `success` is done when all comparisons are true, else `failure`. These operations have no conditions, request ids
-   * or notes.
+   * `success` runs if all comparisons are true, and `failure` runs otherwise. Their operations cannot have conditions,
+   * request IDs or notes.
    */
   readonly success: readonly Step[];
   readonly failure: readonly Step[];
 }
 
-/** A transaction that may also increment. */
+/** A transaction that can also contain increments. */
 export type AnyTransaction<Value = Uint8Array> = Transaction<Value, AnyOperation<Value>>;
 
 export type OperationResult =
@@ -273,7 +284,7 @@ export type OperationResult =
   | ({ readonly type: 'delete' } & DeleteResult)
   | ({ readonly type: 'deleteRange' } & DeleteRangeResult)
   | ({ readonly type: 'touch' } & TouchResult)
-  /** A get of an absent key also fails, with NOT_FOUND. */
+  /** A failed operation. This includes a get of a missing key (NOT_FOUND). */
   | { readonly type: 'failure'; readonly error: MokvError };
 
 export interface TxnResult {
@@ -283,28 +294,28 @@ export interface TxnResult {
 }
 
 /**
- * A watch is out of touch while it finds no server that is current. It waits then, and misses nothing. One that moves
- * to another server at once calls neither of these.
+ * Callbacks for a watch's connection state. `onOutOfTouch` is called when no up-to-date server is reachable. The watch
+ * keeps retrying and does not miss changes. A quick failover calls neither callback.
  */
 export interface ContactListeners {
   readonly onOutOfTouch?: ((reason: MokvError) => void) | undefined;
-  /** Called after `onOutOfTouch`, when a server was found. The changes of the meantime follow. */
+  /** Called when the watch reconnects after `onOutOfTouch`. Changes made in the meantime are delivered next. */
   readonly onInTouch?: (() => void) | undefined;
 }
 
 export interface WatchOptions extends ContactListeners {
-  /** The first revision whose changes are wanted; by default the next one. */
+  /** The revision to start watching from (inclusive). Defaults to the next revision. */
   readonly fromRevision?: number | undefined;
-  /** Whether the present items come before the changes. */
+  /** Delivers the existing items before any changes. */
   readonly initial?: boolean | undefined;
   readonly keysOnly?: boolean | undefined;
-  /** Whether each event has the item that it replaced. */
+  /** Includes the previous item in each event. */
   readonly previous?: boolean | undefined;
   readonly progressIntervalMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** All changes of one revision come in one message. The initial items come in several. */
+/** A message from a watch. All changes in a revision arrive in one message. Initial items may span several messages. */
 export type WatchMessage =
   | { readonly type: 'created'; readonly revision: number }
   | { readonly type: 'initial'; readonly revision: number; readonly items: readonly Item[] }
@@ -317,46 +328,46 @@ export type WatchEvent =
   | {
       readonly type: 'delete';
       readonly key: string;
-      /** The bytes of a key that is not UTF-8. */
+      /** The raw bytes of a key that is not valid UTF-8. */
       readonly rawKey?: Uint8Array;
       readonly revision: number;
       readonly previous: Item | undefined;
-      /** Whether it was deleted because its time to live or its lease had ended. */
+      /** Whether the key was deleted because its TTL or lease expired. */
       readonly expired: boolean;
-      /** After a revoked lease, its user is the one who revoked it. */
+      /** The author of the deletion. For a revoked lease, this is the user who revoked it. */
       readonly author?: Author;
     };
 
-/** The limits of time are for the calls before the first message. */
+/** Options for `history`. Timeouts apply only to the calls made before the first message. */
 export interface HistoryOptions extends CallOptions, ContactListeners, RestrictionListener {
-  /** The first revision whose changes are wanted; by default 1. */
+  /** The revision to start from (inclusive). Defaults to 1. */
   readonly fromRevision?: number | undefined;
-  /** Whether each event has the item that it replaced, if that is known. */
+  /** Includes the previous item in each event, if available. */
   readonly previous?: boolean | undefined;
 }
 
-/** The most recently deleted keys that retained no versions because they had a lease. */
+/** The lifetimes of recently deleted leased keys, which have no retained versions. */
 export interface LeasedSpans {
   readonly spans: readonly {
     readonly key: string;
     readonly createRevision: number;
     readonly deleteRevision: number;
   }[];
-  /** No key that existed at this revision or a later one is missing. */
+  /** The list is complete for keys that existed at or after this revision. */
   readonly completeFrom: number;
 }
 
-/** `start` comes first, and says where the history is cut short. */
+/** A message from `history`. The first is always `start`, which describes any gaps in the history. */
 export type HistoryMessage =
   | {
       readonly type: 'start';
-      /** The changes end at this revision of the store. */
+      /** The store revision at which the history ends. */
       readonly revision: number;
-      /** From this revision on no change is missing, but for those of `cutKeys` and older ones of leased keys. */
+      /** The history is complete from this revision on, except for `cutKeys` and older changes to leased keys. */
       readonly completeFrom: number;
-      /** The keys that had more versions than are kept. */
+      /** Keys that had more versions than their retention rule allows. */
       readonly cutKeys: readonly string[];
-      /** Present if the changes begin with retained versions, from cluster version 10 on. */
+      /** Set if the history starts with retained versions. Requires cluster version 10 or later. */
       readonly leased?: LeasedSpans;
     }
   | Extract<WatchMessage, { type: 'changes' }>;
@@ -366,7 +377,7 @@ export interface LeaseInfo {
   readonly owner: string;
   readonly ttlMs: number;
   readonly expiresAtMs: number;
-  /** What was left of `ttlMs` when the server answered. `leases` always gives it. */
+  /** The remaining TTL at the time of the response. Always set by `leases`. */
   readonly remainingMs?: number | undefined;
   readonly keysCount: number;
   readonly keys: readonly string[];
@@ -385,58 +396,61 @@ export interface ImportedItem<Value = Uint8Array> {
 }
 
 export interface ImportOptions extends NoteOptions {
-  /** Skips keys that exist. */
+  /** Skips keys that already exist. */
   readonly ifAbsent?: boolean | undefined;
-  /** Counts what would be written, and writes nothing. */
+  /** Counts the keys that would be written, without writing them. */
   readonly dryRun?: boolean | undefined;
-  /** Called with the number of items that were sent so far. The result has how many were written. */
+  /** Called with the number of items sent so far. The result reports how many were written. */
   readonly onProgress?: ((progress: { readonly sent: number }) => void) | undefined;
 }
 
 export interface ImportResult {
   readonly written: number;
-  /** How many keys `ifAbsent` has skipped. */
+  /** The number of keys skipped because of `ifAbsent`. */
   readonly skipped: number;
   readonly revision: number;
 }
 
-/** The outcome of a write. `known` is false when it was not applied, or so long ago that the cluster forgot it. */
+/**
+ * The outcome of a write. `known` is false if the write was not applied, or if the cluster has since discarded its
+ * outcome.
+ */
 export type Outcome =
   | {
       readonly known: true;
       /**
-       * `OperationResult` does not grow, because programs switch over its types. So a transaction or a lease grant is a
-       * `set` with its revision, and a lease revocation a `deleteRange`. A transaction that ran its `failure` list is a
-       * `failure` with CONDITION_FAILED.
+       * For backward compatibility, results reuse the existing `OperationResult` types. A transaction or lease grant is
+       * a `set` with its revision, a lease revocation is a `deleteRange`, and a transaction that ran its `failure` list
+       * is a `failure` with CONDITION_FAILED.
        */
       readonly result: OperationResult;
-      /** Only for a transaction that ran one of its lists. */
+      /** Set only for a transaction that ran its `success` or `failure` list. */
       readonly txn?: Pick<TxnResult, 'succeeded' | 'revision'>;
-      /** Only for a lease grant, from servers since 0.4.0. */
+      /** Set only for a lease grant. Requires server version 0.4.0 or later. */
       readonly lease?: Pick<LeaseInfo, 'id' | 'ttlMs'>;
     }
   | { readonly known: false };
 
-/** What the cluster remembers of one client's request ids. */
+/** The deduplication state that the cluster keeps for one client's request IDs. */
 export interface SessionInfo {
   readonly user: string;
-  /** The name of the client in its request ids. */
+  /** The client name used in request IDs. */
   readonly client: string;
   readonly lastSequence: number;
-  /** How many answers are remembered. */
+  /** The number of stored write outcomes. */
   readonly answers: number;
-  /** The time since its last write, up to a second too long. */
+  /** The time since the client's last write. May be overstated by up to a second. */
   readonly idleMs: number;
 }
 
 export interface SessionsResult {
-  /** The clients that wrote last come first. */
+  /** Sorted by last write, most recent first. */
   readonly sessions: readonly SessionInfo[];
-  /** How many sessions the caller may see, whatever the limit. */
+  /** The total number of sessions visible to the caller, regardless of the limit. */
   readonly total: number;
 }
 
-/** The calls that views use. */
+/** The subset of client methods that views depend on. */
 export interface KeyCalls {
   readonly state: ClientState;
   find(key: string, options?: ReadOptions): Promise<ItemRead | undefined>;
@@ -447,16 +461,16 @@ export interface KeyCalls {
   watch(range: KeyRange, options?: WatchOptions): AsyncGenerator<WatchMessage, void, void>;
 }
 
-/** With `at` the call goes to that node and to no other. */
+/** Options for admin calls. `at` sends the call to a specific node, with no failover. */
 export interface NodeCallOptions extends CallOptions {
   readonly at?: HostPort | undefined;
 }
 
-/** An entry of `list`. */
+/** An entry yielded by `list`. */
 export interface KeyValue {
   readonly key: string;
   readonly value: Uint8Array;
-  /** For a stale read: how many milliseconds ago its server last heard from a leader. */
+  /** For stale reads, the milliseconds since the server's last contact with a leader. */
   readonly ageMs: number | undefined;
 }
 

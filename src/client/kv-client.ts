@@ -57,16 +57,16 @@ import type { ClientState } from './routing/client-state.ts';
 import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
 
 export interface ClientOptions extends RoutingOptions {
-  /** The name of this client in its request ids; by default a random UUID. No two clients may share one. */
+  /** The client name used in request IDs. Must be unique to this client. Defaults to a random UUID. */
   readonly clientId?: string | undefined;
-  /** Whether operations that are issued at the same time share one stream. The default is true. */
+  /** Whether concurrent operations are batched on a shared stream. Defaults to true. */
   readonly pipeline?: boolean | undefined;
 }
 
 /**
- * A client of one cluster. Reads and writes find the servers that answer them, and go on at another one
- * when one fails, until their deadline. A write carries a request id and is applied once however often it
- * is sent; where that cannot be known it ends with OUTCOME_UNKNOWN. All errors are MokvErrors.
+ * A client for a mokv cluster. Calls are routed to a suitable server and fail over automatically until their deadline.
+ * Writes carry a request ID, so retries are applied at most once. If the client cannot tell whether a write was
+ * applied, it rejects with OUTCOME_UNKNOWN. All errors are instances of MokvError.
  */
 export class KvClient extends KeyClient implements AsyncDisposable {
   readonly cluster: ClusterClient;
@@ -76,7 +76,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   readonly #calls: RoutedCalls;
   readonly #writes: Writes;
   readonly #watches: Watches;
-  /** The updates of views take turns for each key. */
+  /** Serializes retries of `KvView.update` per key. */
   readonly #updates = serialQueue();
 
   constructor(
@@ -97,24 +97,24 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     this.access = new AccessClient(nodeCalls);
   }
 
-  /** Whether the cluster answers, by the latest calls of this client and by its watches. */
+  /** The connection state, based on this client's recent calls and its watches. */
   get state(): ClientState {
     return this.#calls.state.current;
   }
 
-  /** Returns a view of the keys with a prefix, or of all keys, whose values are strings. */
+  /** Returns a view that reads and writes string values under `prefix`. Omit the prefix to include all keys. */
   text(...prefix: [] | [prefix: string]): KvView<string> {
     return new KvView(this, prefixOf(prefix), textCodec, this.#updates);
   }
 
-  /** Returns a view of the keys with a prefix, or of all keys, whose values are stored as JSON. */
+  /** Returns a view that reads and writes JSON values under `prefix`. Omit the prefix to include all keys. */
   json<Value>(...prefix: [] | [prefix: string]): KvView<Value> {
     return new KvView<Value>(this, prefixOf(prefix), jsonCodec, this.#updates);
   }
 
   /**
-   * Yields every change of a range, without a gap. It ends when you leave the loop, or with CANCELLED when the signal
-   * aborts.
+   * Watches a range and yields every change, with no gaps. Runs until you break out of the loop, or throws CANCELLED
+   * when the signal aborts.
    */
   watch<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
@@ -125,7 +125,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     return stoppable(call.signal, (signal) => this.#watches.watch(bounds, { ...call, signal }));
   }
 
-  /** Yields the past changes of a range, the oldest first: the kept versions, and then what the history has. */
+  /** Yields a range's past changes, oldest first: retained versions, followed by the recent history. */
   history(
     range: KeyRange,
     options: HistoryOptions = {},
@@ -138,9 +138,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   }
 
   /**
-   * Finds a revision at which a range was as it was at a time. Read it with `kept`, and use it for this range alone.
-   * Rejects with COMPACTED if that time is forgotten. If a wrong clock makes it ambiguous, it rejects with
-   * INVALID_ARGUMENT, and `metadata.revisions` lists the candidates, separated by commas.
+   * Finds a revision that reflects a range's state at a past time. The revision is only valid for this range, and
+   * should be read with the `kept` option.
+   *
+   * Rejects with COMPACTED if the history does not go back that far. Rejects with INVALID_ARGUMENT if an incorrect
+   * clock makes the time ambiguous, with the comma-separated candidates in `metadata.revisions`.
    */
   revisionAt(range: KeyRange, time: PastTime, options: CallOptions = {}): Promise<number> {
     return clientCall({ method: 'revisionAt', key: range?.prefix }, options, async (call) => {
@@ -163,7 +165,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
-  /** Returns an ID for the `changeset` option of several writes that form one action. */
+  /** Creates a changeset ID. Pass it as the `changeset` option to group several writes into one action. */
   newChangeset(options: CallOptions = {}): Promise<string> {
     return clientCall({ method: 'newChangeset' }, options, async (call) => {
       const { id } = await this.#calls.unary(keysService.newChangeset, {}, callKinds.query, call);
@@ -171,7 +173,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
-  /** Looks up the outcome of an earlier write, for instance of one that ended with OUTCOME_UNKNOWN. */
+  /** Looks up the outcome of an earlier write by request ID, e.g. after OUTCOME_UNKNOWN. */
   outcome(requestId: RequestId, options: CallOptions = {}): Promise<Outcome> {
     return clientCall({ method: 'outcome' }, options, async (call) => {
       checkGiven('requestId', requestId, isRequestId);
@@ -181,7 +183,10 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
-  /** Lists the clients whose request ids the cluster remembers, at most 1,000. Those of other users need `observe`. */
+  /**
+   * Lists up to 1,000 clients whose request IDs the cluster tracks. Seeing other users' clients requires `observe`
+   * permission.
+   */
   sessions(options: CallOptions & Pick<RangeOptions, 'limit'> = {}): Promise<SessionsResult> {
     return clientCall({ method: 'sessions' }, options, async (call) => {
       const request = { limit: wireNumber(call.limit ?? 0) };
@@ -195,7 +200,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
-  /** Creates a lease. Its keys are deleted when nobody has renewed it for `ttlMs`. */
+  /** Creates a lease. If it is not renewed within `ttlMs`, it expires and its keys are deleted. */
   grantLease(ttlMs: number, options: RequestOptions = {}): Promise<GrantedLease> {
     return clientCall({ method: 'grantLease' }, options, async (call) => {
       checkGiven('ttlMs', ttlMs, isMilliseconds);
@@ -205,8 +210,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   }
 
   /**
-   * Renews a lease once. Rejects with NOT_FOUND if it has ended.
-   * @returns its time to live in milliseconds.
+   * Renews a lease once. Rejects with NOT_FOUND if it has expired or was revoked.
+   * @returns the TTL in milliseconds.
    */
   keepLease(leaseId: number, options: CallOptions = {}): Promise<number> {
     return clientCall({ method: 'keepLease' }, options, async (call) => {
@@ -216,7 +221,10 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
-  /** Renews a lease until the signal aborts, or for ever. Rejects with NOT_FOUND if the lease has ended. */
+  /**
+   * Keeps renewing a lease until the signal aborts, or forever if there is no signal. Rejects with NOT_FOUND if the
+   * lease expires or is revoked.
+   */
   keepLeaseAlive(
     leaseId: number,
     signal: AbortSignal = new AbortController().signal,
@@ -224,7 +232,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     return keepLeaseAlive((options) => this.keepLease(leaseId, options), signal);
   }
 
-  /** Ends a lease at once, and deletes its keys. Rejects with NOT_FOUND if it has ended already. */
+  /** Revokes a lease and deletes its keys. Rejects with NOT_FOUND if the lease no longer exists. */
   revokeLease(leaseId: number, options: RequestOptions = {}): Promise<DeleteRangeResult> {
     return clientCall({ method: 'revokeLease' }, options, async (call) => {
       checkGiven('leaseId', leaseId, isWholeNumber);
@@ -234,8 +242,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   }
 
   /**
-   * Lists up to 10,000 leases that the caller may see, in the order of their ids and without their keys. With `leaseId`
-   * it returns only that lease, with its keys.
+   * Lists up to 10,000 leases visible to the caller, sorted by ID and without their keys. With `leaseId`, returns only
+   * that lease, including its keys.
    */
   leases(
     options: CallOptions &
@@ -245,12 +253,12 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       const request = { leaseId: call.leaseId ?? 0, limit: wireNumber(call.limit ?? 0) };
       const kind = callKinds.leaderQuery;
       const { leases } = await this.#calls.unary(keysService.leases, request, kind, call);
-      // An older server ignores the limit.
+      // Also apply the limit here, because older servers ignore it.
       return leases.slice(0, request.limit || undefined).map(leaseOf);
     });
   }
 
-  /** Lists the servers of the cluster, with their addresses for clients. */
+  /** Lists the cluster's servers and their client addresses. */
   getServers(options: CallOptions = {}): Promise<readonly ServerInfo[]> {
     return clientCall({ method: 'getServers' }, options, async (call) => {
       const response = await this.#calls.unary(kvService.getServers, {}, callKinds.query, call);
@@ -262,7 +270,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
-  /** Ends all calls, and closes the connections. */
+  /** Cancels all calls and closes all connections. */
   close(): void {
     this.#calls.close();
     this.#watches.close();
@@ -273,7 +281,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   }
 }
 
-/** A prefix that is given and undefined is refused: it would mean all keys. */
+/** Rejects an explicitly undefined prefix, which would otherwise select all keys. */
 function prefixOf(given: readonly string[]): string {
   const [prefix = ''] = given;
   if (given.length > 0) checkKey(given[0]);

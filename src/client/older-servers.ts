@@ -2,21 +2,21 @@ import { MokvError } from '../shared/errors.ts';
 import type { Method } from './check-arguments.ts';
 
 const lacks: Partial<Record<Method | 'subjects', string>> = {
-  subjects: 'the server runs a version that keeps no users, roles and tokens',
-  sessions: 'the leader runs a version that cannot list sessions',
-  increment: 'the server runs a version that cannot increment',
-  newChangeset: 'the server runs a version without changesets',
-  revisionAt: 'the server runs a version that does not know the times of changes',
-  retention: 'the server runs a version that keeps no versions of keys',
+  subjects: 'the server version does not support users, roles or tokens',
+  sessions: "the leader's version does not support listing sessions",
+  increment: 'the server version does not support increments',
+  newChangeset: 'the server version does not support changesets',
+  revisionAt: 'the server version does not record timestamps for changes',
+  retention: 'the server version does not support retention',
 };
 
-/** What released servers and mökv answer to a method that they do not have. */
+/** Matches the errors that older servers and mökv return for an unknown method. */
 const unknownMethod = /has no (such )?method|not implement|unknown (service|method)/;
 
-/** What released servers answer to an increment in a transaction, a batch or a pipeline. */
+/** Matches the error that older servers return for an increment in a transaction, batch or pipeline. */
 const unknownOperation = /^an operation of no (known )?kind/;
 
-/** Says so if a call has failed because the server is too old for it. Any other error stays as it is. */
+/** Returns a clearer error if the call failed because the server is too old. Returns any other error unchanged. */
 export function ofOlderServer<Failure>(
   error: Failure,
   method: Method | 'subjects',
@@ -26,7 +26,7 @@ export function ofOlderServer<Failure>(
   const lack = unknownOperation.test(error.message) ? lacks.increment : isUnknown && lacks[method];
   if (!lack) return error;
   return new MokvError('UNIMPLEMENTED', lack, {
-    hint: "run this version of mokv on all members, 'mokv status' shows theirs",
+    hint: "upgrade all members to this version of mokv; 'mokv status' shows their versions",
     cause: error,
   });
 }

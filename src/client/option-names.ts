@@ -1,6 +1,5 @@
 /**
- * The names of options in the hints of errors. These are the options of the library; the command line replaces them
- * with its flags.
+ * Option names used in error hints. The defaults are the library's options, and the CLI replaces them with its flags.
  */
 export const optionNames = {
   timeout: 'timeoutMs',
@@ -8,5 +7,5 @@ export const optionNames = {
   authority: 'ca',
   serverName: 'serverName',
   plainText: 'tls: false',
-  endpoint: 'the address of one node',
+  endpoint: 'the target of connect()',
 };

@@ -1,12 +1,12 @@
 import { canResume } from './routing/call-errors.ts';
 
-/** Enough for a rolling restart in which a transfer lands on the next node to stop every time. */
+/** Enough for a worst-case rolling restart, where every retry lands on the next node to be stopped. */
 export const restartsMax = 10;
 
 /**
- * Runs a transfer that cannot resume in the middle, and starts it over when its server is lost or leadership moves.
- * `transfer` calls `begun` once a server has served it. A failure before that is final, because routing has already
- * tried every server until the timeout.
+ * Runs a non-resumable transfer, restarting it if the server is lost or leadership changes. `transfer` calls `begun`
+ * once a server has accepted it. Failures before that are final, because routing has already tried every server until
+ * the timeout.
  */
 export async function startingOver<Result>(
   transfer: (begun: () => void) => Promise<Result>,

@@ -1,6 +1,6 @@
 /**
- * Adds the target `mokv:///host:port,host:port` to grpc-js, for programs with generated stubs. A channel to it sends
- * writes to the leader and reads to the followers, and keeps up with changes of the leader and of the members.
+ * Registers the `mokv:///host:port,host:port` target scheme with grpc-js, for use with generated stubs. These channels
+ * send writes to the leader and reads to followers, and track leader and membership changes.
  */
 import { type ChannelCredentials, credentials, experimental } from '@grpc/grpc-js';
 import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../shared/formats/pem.ts';
@@ -11,7 +11,7 @@ import { balancerName, SeedResolver } from './seed-resolver.ts';
 experimental.registerResolver('mokv', SeedResolver);
 experimental.registerLoadBalancerType(balancerName, LeaderBalancer, LeaderBalancerConfig);
 
-/** Like `credentials.createSsl` of grpc-js, but `ca` may hold an issuing CA without its root. */
+/** Like grpc-js's `credentials.createSsl`, but `ca` may be an intermediate CA without its root. */
 export function createSsl(ca: Buffer, key: Buffer, cert: Buffer): ChannelCredentials {
   const trusted = certificatesIn({ name: 'ca', content: ca });
   const pair = keyPairIn({ name: 'cert', content: cert }, { name: 'key', content: key });
@@ -19,7 +19,7 @@ export function createSsl(ca: Buffer, key: Buffer, cert: Buffer): ChannelCredent
   const options = {
     ...tlsPemsOf(pair),
     ca: trustedPemOf(trusted, Date.now()),
-    // A channel keeps its context for ever. With this, OpenSSL checks the dates of such a CA itself.
+    // Makes OpenSSL check the intermediate CA's validity period itself, because a channel never refreshes its context.
     allowPartialTrustChain: all.some((one) => lacksRoot(one, all)),
   };
   return credentials.createFromSecureContext(secureContextOf(options, 'cert'));

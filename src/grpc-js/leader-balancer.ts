@@ -8,26 +8,26 @@ import { type ReachedServer, ServerConnections } from './server-connections.ts';
 import { ServerPicker } from './server-picker.ts';
 
 const limits = {
-  /** The time between two queries for the list of servers. */
+  /** Interval between server list queries. */
   queryMs: 2000,
-  /** The time between two queries while no leader is reached. */
+  /** Query interval while no leader is reachable. */
   leaderlessQueryMs: 100,
-  /** The shortest time between two queries, however many calls fail. */
+  /** Minimum interval between queries, no matter how many calls fail. */
   pauseMs: 20,
-  /** How long a server may take to answer a query. */
+  /** Timeout for each query. */
   answerMs: 1000,
   /** How long a write waits for a leader. */
   leaderlessMs: 10_000,
-  /** How long a write waits for the connection to the leader. Then another server forwards it. */
+  /** How long a write waits for a connection to the leader before being forwarded by another server. */
   connectMs: 300,
   /**
-   * How long it waits once a leader was reached. The next election may be under way then, and not every release
-   * forwards.
+   * Replaces `connectMs` once a leader has been reached. Longer, because an election may be in progress and not all
+   * releases can forward.
    */
   electionMs: 3000,
 } as const;
 
-/** Options with which a server that was down is soon reached again. A program may set others for its channel. */
+/** Default channel options for reconnecting quickly after an outage. Applications can override them. */
 const reconnecting = {
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 2000,
@@ -49,19 +49,21 @@ export class LeaderBalancerConfig implements experimental.TypedLoadBalancingConf
 
 type Updated = Parameters<experimental.LoadBalancer['updateAddressList']>;
 
-/** Queries the servers for the members of the cluster and its leader, and has a picker choose among them. */
+/**
+ * A grpc-js load balancer that polls the servers for the current members and leader, and publishes a picker for them.
+ */
 export class LeaderBalancer implements experimental.LoadBalancer {
   readonly #channel: experimental.ChannelControlHelper;
   readonly #connections: ServerConnections;
   readonly #queries = new RepeatedTask(() => this.#queryAll(), limits.pauseMs);
-  /** The servers that are connected but left the last query unanswered, as a frozen one does. */
+  /** Connected servers that did not respond to the last query, e.g. because they are hung. */
   readonly #silent = new Set<string>();
   #seeds: readonly string[] = [];
   #leader: string | undefined;
-  /** When a leader was last reached; before that, when this was made. */
+  /** When a leader was last reachable. Initially the balancer's creation time. */
   #ledAt = performance.now();
   #wasLed = false;
-  /** When a server last named a leader. */
+  /** When a server last reported a leader. */
   #namedAt = performance.now();
   #lastError = '';
   #isClosed = false;
@@ -75,7 +77,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
           this.#publish();
           this.#queries.soon();
         },
-        // The target names its servers: there is nothing to resolve again.
+        // The target is a static list of servers, so there is nothing to re-resolve.
         requestReresolution: () => undefined,
       }),
     );
@@ -95,7 +97,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
   }
 
   resetBackoff(): void {
-    // grpc-js keeps the backoff of each connection.
+    // No-op: grpc-js manages each connection's backoff.
   }
 
   destroy(): void {
@@ -108,10 +110,10 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     return balancerName;
   }
 
-  /** @returns the milliseconds until the next time. */
+  /** @returns the delay until the next query, in milliseconds. */
   async #queryAll(): Promise<number> {
     const { reached } = this.#connections;
-    // When all servers of the list have moved, a seed may know where they are.
+    // Fall back to the seeds, in case all known servers have changed address.
     if (reached.length === 0) this.#connections.add(this.#seeds);
     let isFromLeader = false;
     const query = async (server: ReachedServer): Promise<void> => {
@@ -135,7 +137,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     else this.#silent.add(address);
   }
 
-  /** The servers that get calls. If all are silent, none is worse than the others. */
+  /** The servers eligible for calls. Falls back to all connected servers if none is responsive. */
   get #usable(): readonly ReachedServer[] {
     const { reached } = this.#connections;
     const responsive = reached.filter(({ address }) => !this.#silent.has(address));
@@ -146,7 +148,8 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     this.#leader = leader;
     if (leader !== undefined) this.#namedAt = performance.now();
     this.#connections.add(members);
-    // A seed that is no member may be a load balancer, and the only way to the cluster.
+    // Keep the seeds until a member is directly reachable: a seed may be a load balancer and the only route to the
+    // cluster.
     const isInside = this.#connections.reached.some(({ address }) => members.includes(address));
     this.#connections.keepOnly(isInside ? members : [...members, ...this.#seeds]);
     this.#publish();
@@ -156,7 +159,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     return this.#usable.some(({ address }) => address === this.#leader);
   }
 
-  /** Whether there is a leader, and writes have waited long enough for a connection to it. */
+  /** Whether to forward writes, because a leader exists but has been unreachable for too long. */
   get #forwards(): boolean {
     const waitMs = this.#wasLed ? limits.electionMs : limits.connectMs;
     return this.#leader !== undefined && performance.now() - this.#ledAt > waitMs;
@@ -183,7 +186,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     const all = reached.map(({ subchannel }) => subchannel);
     const followers = all.filter((subchannel) => subchannel !== leader);
     const isPatient = performance.now() - this.#namedAt < limits.leaderlessMs;
-    const details = 'no server of the cluster is known to lead';
+    const details = 'the cluster has no known leader';
     const servers = {
       leader: leader ?? (this.#forwards ? followers[0] : undefined),
       followers,
@@ -193,7 +196,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
       onUnavailable: (atLeader: boolean) => {
         this.#queries.soon();
         if (!atLeader) return;
-        // Perhaps another server leads. Writes wait for the next query, instead of failing there one by one.
+        // Leadership may have changed. Queue writes until the next query instead of letting each one fail.
         this.#leader = undefined;
         this.#publish();
       },
@@ -207,12 +210,14 @@ interface ListedServer {
   readonly isLeader: boolean;
 }
 
-/** Asks one server for the servers of its cluster. The list is empty if it gives none, and undefined if it is silent. */
+/**
+ * Fetches the server list from one server. Resolves with an empty list if none is returned, or undefined on timeout.
+ */
 function listServers({
   address,
   subchannel,
 }: ReachedServer): Promise<readonly ListedServer[] | undefined> {
-  // The connection has the credentials of the program, so those that a Client requires here are not used.
+  // The insecure credentials are only a placeholder: the channel already has the application's credentials.
   const client = new Client('mokv', credentials.createInsecure(), {
     channelOverride: subchannel.getChannel(),
   });
@@ -224,13 +229,13 @@ function listServers({
       null,
       (error, answer) => {
         clearTimeout(timer);
-        // A user who may not read the list may do nothing else: any server can refuse the calls.
+        // A user who cannot list servers has no permissions at all, so send calls here and let this server reject them.
         if (error?.code === status.PERMISSION_DENIED) resolve([{ address, isLeader: true }]);
         if (error?.code === status.CANCELLED) resolve(undefined);
         resolve(answer?.servers.map(listedServer) ?? []);
       },
     );
-    // A deadline of the call itself would keep the process alive for as long.
+    // Use an unref'd timer, because a call deadline would keep the process alive.
     const timer = setTimeout(() => call.cancel(), limits.answerMs).unref();
   });
 }

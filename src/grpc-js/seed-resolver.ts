@@ -3,13 +3,13 @@ import { anyServerName } from '../shared/cluster/names.ts';
 import { MokvError } from '../shared/errors.ts';
 import { type HostPort, parseHostPort, splitEndpoints } from '../shared/net/host-port.ts';
 
-/** The name of the load-balancing policy of `mokv:` targets. */
+/** The load-balancing policy name for `mokv:` targets. */
 export const balancerName = 'mokv';
 
-/** What a picker gets to know of a call. */
+/** Per-call information passed to the picker. */
 export const pickInformation = { read: { kind: 'read' }, write: { kind: 'write' } } as const;
 
-/** Methods that a follower answers as well as the leader. */
+/** Read-only methods that followers can serve. */
 const reads = new Set([
   '/api.KV/Get',
   '/api.KV/List',
@@ -19,8 +19,8 @@ const reads = new Set([
 ]);
 
 /**
- * A read is retried at the next server when one stops or knows no leader. A write is not: with some errors that are
- * UNAVAILABLE it may have been applied.
+ * Reads are retried on another server if a server shuts down or has no leader. Writes are not retried, because a write
+ * that fails with UNAVAILABLE may have been applied.
  */
 const readConfig = {
   name: [],
@@ -29,7 +29,7 @@ const readConfig = {
     initialBackoff: '0.1s',
     maxBackoff: '1s',
     backoffMultiplier: 2,
-    // grpc-js gives CANCELLED for a stream that a server resets because it stops.
+    // grpc-js reports CANCELLED when a server resets a stream during shutdown.
     retryableStatusCodes: [status.UNAVAILABLE, status.CANCELLED],
   },
 };
@@ -47,7 +47,7 @@ const selector = {
   unref: () => undefined,
 };
 
-/** Gives the addresses of the target to the load-balancing policy, which finds the other servers through them. */
+/** Passes the target's addresses to the load balancer, which uses them as seeds to discover the other servers. */
 export class SeedResolver implements experimental.Resolver {
   readonly #seeds: readonly HostPort[];
   readonly #listener: experimental.ResolverListener;
@@ -58,7 +58,7 @@ export class SeedResolver implements experimental.Resolver {
     this.#listener = listener;
   }
 
-  /** The name that the certificates of all servers have, wherever they run. */
+  /** Returns the name shared by all server certificates, regardless of host. */
   static getDefaultAuthority(target: experimental.GrpcUri): string {
     seedsOf(target);
     return anyServerName;
@@ -66,7 +66,7 @@ export class SeedResolver implements experimental.Resolver {
 
   updateResolution(): void {
     this.#isResolving = true;
-    // The listener may not be called before this returns.
+    // grpc-js does not allow calling the listener synchronously.
     process.nextTick(() => {
       if (!this.#isResolving) return;
       this.#isResolving = false;
@@ -89,7 +89,7 @@ function seedsOf({ path }: experimental.GrpcUri): HostPort[] {
     const seed = parseHostPort(text);
     if (seed !== undefined) return seed;
     throw new MokvError('USAGE', `"${text}" is not an address of the form host:port`, {
-      hint: 'for example mokv:///127.0.0.1:8400,127.0.0.1:8410',
+      hint: 'use a target such as mokv:///127.0.0.1:8400,127.0.0.1:8410',
     });
   });
 }

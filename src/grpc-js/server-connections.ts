@@ -1,7 +1,7 @@
 import { type ChannelOptions, connectivityState, experimental, Metadata } from '@grpc/grpc-js';
 import { parseHostPort } from '../shared/net/host-port.ts';
 
-/** How many servers of a cluster are dialled. */
+/** Maximum number of servers to connect to. */
 const serversMax = 64;
 
 export interface ReachedServer {
@@ -9,13 +9,13 @@ export interface ReachedServer {
   readonly subchannel: experimental.SubchannelInterface;
 }
 
-/** One connection to each server, which grpc-js maintains with the credentials and the options of the channel. */
+/** Holds one connection per server. grpc-js maintains them using the channel's credentials and options. */
 export class ServerConnections {
   options: ChannelOptions = {};
   readonly #channel: experimental.ChannelControlHelper;
   readonly #connections = new Map<string, experimental.LeafLoadBalancer>();
 
-  /** `channel` is called at each change of a connection. */
+  /** `channel` is notified whenever a connection changes state. */
   constructor(channel: experimental.ChannelControlHelper) {
     this.#channel = channel;
   }
@@ -39,7 +39,7 @@ export class ServerConnections {
     );
   }
 
-  /** Dials the servers that it has no connection to. */
+  /** Connects to any of these servers that do not have a connection yet. */
   add(addresses: readonly string[]): void {
     for (const address of addresses.slice(0, serversMax)) {
       const server = parseHostPort(address);
@@ -56,7 +56,7 @@ export class ServerConnections {
     }
   }
 
-  /** Drops the connections to all other servers. Calls that are under way there may finish. */
+  /** Drops connections to servers not in `addresses`. In-flight calls are allowed to finish. */
   keepOnly(addresses: readonly string[]): void {
     for (const [address, connection] of this.#connections) {
       if (addresses.includes(address)) continue;
@@ -65,7 +65,7 @@ export class ServerConnections {
     }
   }
 
-  /** Dials the servers again whose connection was lost. */
+  /** Reconnects to servers whose connection was lost. */
   restore(): void {
     for (const connection of this.#connections.values()) {
       if (connection.getConnectivityState() === connectivityState.IDLE) connection.exitIdle();

@@ -7,13 +7,15 @@ export interface PickedServers {
   /** The leader, or a server that forwards to it. Undefined while there is neither. */
   readonly leader: Subchannel | undefined;
   readonly followers: readonly Subchannel[];
-  /** The picker for a call that none of them can take. */
+  /** The fallback picker for when no server can handle a call. */
   readonly otherwise: experimental.Picker;
-  /** Called when a call ended with UNAVAILABLE. */
+  /** Called when a call fails with UNAVAILABLE. */
   onUnavailable(atLeader: boolean): void;
 }
 
-/** Sends writes to the leader, reads to the followers in turn, or to the leader when there is none. */
+/**
+ * Sends writes to the leader and round-robins reads across followers. Reads go to the leader if there are no followers.
+ */
 export class ServerPicker implements experimental.Picker {
   readonly #servers: PickedServers;
   #next: number;

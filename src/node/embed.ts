@@ -9,10 +9,11 @@ export type { EmbeddedConfig, EmbeddedNodeOptions } from './embed/options.ts';
 export type { ClientCertificates, EmbeddedNode } from './embed/run-node.ts';
 
 /**
- * Runs a node inside this process. Without options it is a cluster of one node on loopback, for tests and for services
- * that keep their state in it. With `config` it is a node as `mokv serve` runs it. Rejects with USAGE or CONFIG if the
- * options are wrong, or with the error that kept the node from starting. In both cases everything that was started has
- * been stopped.
+ * Starts a node in this process. By default it is a single-node cluster on loopback, suitable for tests and for
+ * services that need a local store. With `config`, the node behaves like `mokv serve`.
+ *
+ * Rejects with USAGE or CONFIG if the options are invalid, or with the error that prevented startup. Nothing is left
+ * running after a failure.
  */
 export async function startNode(options: EmbeddedNodeOptions = {}): Promise<EmbeddedNode> {
   checkOptions(options);

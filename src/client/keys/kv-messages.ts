@@ -38,7 +38,7 @@ const relations = {
   greater: mokv.v1.Compare.Relation.GREATER,
 } as const;
 
-/** Empty for a linearizable read: the requests of mökv have no such fields. */
+/** Returns no fields for a linearizable read, because mökv's requests have no consistency fields. */
 export function consistencyFields({
   consistency,
   maxLagMs,
@@ -223,7 +223,7 @@ function authorOf({ user, timeMs, note, changeset }: api.IAuthor): Author {
   };
 }
 
-/** Older servers do not say what remains. The clock of this machine is the best guess then. */
+/** Returns the remaining TTL. Older servers do not report it, so it is then estimated from the local clock. */
 function remainingOf({ expiresAtMs, remainingMs }: mokv.v1.ITouchResponse): number | undefined {
   if (!expiresAtMs) return undefined;
   return remainingMs ?? Math.max(expiresAtMs - Date.now(), 0);
@@ -273,7 +273,8 @@ export function txnResultOf({ succeeded, revision, results }: mokv.v1.ITxnRespon
 
 export function outcomeOf({ known, result, lease }: mokv.v1.IOutcomeResponse): Outcome {
   if (!known) return { known: false };
-  // Servers always send a failure, but older ones no result for a lease that was granted or revoked.
+  // Treat a missing result as success: servers always report failures, but older ones omit the result of a lease grant
+  // or revocation.
   const { txn, ...operation } = result ?? { set: {} };
   if (!txn) {
     const granted = lease && { lease: { id: lease.leaseId ?? 0, ttlMs: lease.ttlMs ?? 0 } };
@@ -282,7 +283,7 @@ export function outcomeOf({ known, result, lease }: mokv.v1.IOutcomeResponse): O
   const { succeeded, revision } = txnResultOf(txn);
   const failure = {
     code: 'CONDITION_FAILED',
-    message: `a comparison did not hold at revision ${revision}`,
+    message: `a comparison failed at revision ${revision}`,
     hint: 'the transaction ran its "else" operations, if it had any',
   };
   return {
@@ -303,7 +304,7 @@ export function operationResultOf(result: mokv.v1.IOperationResult): OperationRe
   return { type: 'failure', error: errorOfFailure(result.failure ?? {}) };
 }
 
-/** Items and groups of a message in the order of their keys, or in reverse order. */
+/** Merges a response's items and groups in key order, or in reverse key order. */
 export function entriesOf(
   { items, groups }: mokv.v1.IRangeResponse,
   reverse: boolean,
@@ -348,7 +349,7 @@ function previousOf(previous: api.IItem | null | undefined): Item | undefined {
   return previous ? itemOf(previous) : undefined;
 }
 
-/** The operation with a request id, if there is one. */
+/** Attaches the request ID, if any, to the operation. */
 export function withRequestId(
   operation: mokv.v1.IOperation,
   requestId: api.IRequestId | undefined,

@@ -23,7 +23,7 @@ import { stoppable } from './stoppable.ts';
 import type { Codec } from './value-codec.ts';
 
 const limits = {
-  /** How long an update without a deadline is repeated while others write the same key. */
+  /** How long an update without a deadline keeps retrying on write conflicts. */
   updateMs: 30_000,
   retry: { initialMs: 1, maxMs: 64 },
 } as const;
@@ -33,22 +33,22 @@ export type ViewOptions = Omit<
   RangeOptions,
   'keysOnly' | 'delimiter' | 'softDelimiter' | 'valueBytesMax' | 'authors'
 > & {
-  /** The range begins at this name. */
+  /** The start of the range (inclusive), without the view's prefix. */
   readonly start?: string | undefined;
-  /** The range ends before this name. */
+  /** The end of the range (exclusive), without the view's prefix. */
   readonly end?: string | undefined;
 };
 
 type Turns = ReturnType<typeof serialQueue>;
 
-/** The keys with one prefix, and values of one kind. Names are given and returned without the prefix. */
+/** A typed view of the keys under a prefix. Keys are passed and returned without the prefix. */
 export class KvView<Value> {
   readonly prefix: string;
   readonly #client: KeyCalls;
   readonly #turns: Turns;
   readonly #codec: Codec<Value>;
 
-  /** `turns` is shared by all views of a client. */
+  /** `turns` serializes update retries per key, and is shared by all of a client's views. */
   constructor(client: KeyCalls, prefix: string, codec: Codec<Value>, turns: Turns) {
     this.#client = client;
     this.#turns = turns;
@@ -56,7 +56,7 @@ export class KvView<Value> {
     this.#codec = codec;
   }
 
-  /** Reads a value. Resolves with undefined if the key is absent. */
+  /** Reads a value. Resolves with undefined if the key does not exist. */
   async get(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
     const item = await this.#client.find(this.#nameOf(key), options);
     return item && this.#codec.decode(item.value, item.key);
@@ -66,7 +66,10 @@ export class KvView<Value> {
     return this.#client.set(this.#nameOf(key), this.#codec.encode(value), options);
   }
 
-  /** Sets a key that is absent. @returns false when it exists; then it stays as it is. */
+  /**
+   * Sets a key only if it does not exist.
+   * @returns false if the key already exists.
+   */
   async create(
     key: string,
     value: Value,
@@ -83,15 +86,15 @@ export class KvView<Value> {
 
   /**
    * Deletes a key.
-   * @returns false if it was absent.
+   * @returns false if the key did not exist.
    */
   async delete(key: string, options: CallOptions & NoteOptions = {}): Promise<boolean> {
     return (await this.#client.delete(this.#nameOf(key), options)).deleted;
   }
 
   /**
-   * Gives a key a new time to live, or none with 0.
-   * @returns false if it is absent.
+   * Sets a key's TTL, or removes the TTL if `ttlMs` is 0.
+   * @returns false if the key does not exist.
    */
   async touch(
     key: string,
@@ -108,10 +111,10 @@ export class KvView<Value> {
   }
 
   /**
-   * Sets the key to what `change` returns for its value. The value is undefined when the key is absent; when `change`
-   * returns undefined, the key stays as it is. `change` is called again when somebody else writes the key meanwhile.
-   * Time to live and lease stay as they are unless others are given.
-   * @returns what `change` returned last.
+   * Atomically updates a key using compare-and-swap. `change` receives the current value (undefined if the key does not
+   * exist) and returns the new value, or undefined to leave the key unchanged. It is called again if the key is
+   * modified concurrently. The TTL and lease are preserved unless the options set a new one.
+   * @returns the last value returned by `change`.
    */
   async update<Next extends Value | undefined>(
     key: string,
@@ -128,7 +131,7 @@ export class KvView<Value> {
     };
     const endsAt = options.deadline ?? Date.now() + limits.updateMs;
     for (let failures = 0; ; failures += 1) {
-      // Updates of one key take turns after a refusal: at the same time, all but one would be refused again.
+      // Serialize retries per key: if they ran concurrently, all but one would conflict again.
       const outcome = failures === 0 ? attempt() : this.#turns(attempt, this.#nameOf(key));
       const { value, refusal } = await outcome;
       if (refusal === undefined) return value;
@@ -137,27 +140,27 @@ export class KvView<Value> {
     }
   }
 
-  /** Yields names and values in the order of the names, from one revision. `match` is a pattern for the name. */
+  /** Yields [key, value] pairs in key order, from a single revision. `match` applies to the key without the prefix. */
   entries(options: ViewOptions = {}): AsyncGenerator<[string, Value], void, void> {
     return stoppable(options.signal, (signal) => this.#entries({ ...options, signal }));
   }
 
   /**
-   * Resolves with a map of all names and values, which stays up to date until it is closed. `timeoutMs` limits the time
-   * until it resolves, by default 30 s.
+   * Loads the view into a live map that stays up to date until it is closed. `timeoutMs` limits the initial load and
+   * defaults to 30 s.
    */
   async follow(options: FollowOptions = {}): Promise<FollowedMap<Value>> {
     const checked = checkedOptions('follow', options);
     return FollowedMap.start(this.#client, this.prefix, this.#codec, checked);
   }
 
-  /** Refuses undefined, which would else become the key "undefined". */
+  /** Prepends the prefix. Rejects undefined, which would otherwise become the key "undefined". */
   #nameOf(key: string | undefined): string {
     checkKey(key);
     return `${this.prefix}${key}`;
   }
 
-  /** @returns CONDITION_FAILED when the key has changed since `old` was read. */
+  /** @returns a CONDITION_FAILED error if the key has changed since `old` was read. */
   async #replace(
     key: string,
     old: Item | undefined,

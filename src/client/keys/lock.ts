@@ -11,9 +11,12 @@ import { Contact } from './watch-search.ts';
 
 const limits = {
   defaultTtlMs: 10_000,
-  /** How long the call that revokes the lease may take. */
+  /** Timeout for revoking the lease on release. */
   releaseMs: 2000,
-  /** A holder waits before it watches its key, so that a brief lock costs no watch and a denied one floods no server. */
+  /**
+   * Backoff before a holder watches its own key. Short-lived locks never open a watch, and a denied watch does not
+   * flood the server.
+   */
   watch: { initialMs: 250, maxMs: 4000 },
 } as const;
 
@@ -21,28 +24,33 @@ export interface HeldLock extends AsyncDisposable {
   /** The key that exists as long as the lock is held. */
   readonly key: string;
   /**
-   * A number that grows from one holder to the next. Whatever the lock protects should refuse a smaller one than it has
-   * seen: a holder that was held up may not know yet that it lost the lock.
+   * Increases with each new holder. The protected resource should reject tokens lower than the highest it has seen,
+   * because a paused process may not yet have noticed that it lost the lock.
    */
   readonly fencingToken: number;
-  /** Aborts when the lease is lost or the key is deleted, with the cause as its reason. Stop the protected work then. */
+  /**
+   * Aborts when the lease is lost or the key is deleted, with the cause as the abort reason. Stop any work that depends
+   * on the lock when this happens.
+   */
   readonly lost: AbortSignal;
   release(): Promise<void>;
 }
 
-/** The listeners are called only while the caller waits. A holder relies on `lost`. */
+/**
+ * Options for `lock` and `campaign`. The connection listeners are only called while waiting. After that, use `lost`.
+ */
 export interface PlaceOptions extends Pick<CallOptions, 'deadline'>, ContactListeners {
-  /** How long others wait when the holder crashes; 1 s to 1 year, by default 10 s. */
+  /** The lease TTL, which is how long others must wait if the holder crashes. From 1 s to 1 year. Defaults to 10 s. */
   readonly ttlMs?: number | undefined;
-  /** How long to wait for the turn; by default as long as it takes. */
+  /** How long to wait for the lock or leadership. Waits indefinitely by default. */
   readonly timeoutMs?: number | undefined;
-  /** Ends the waiting, with CANCELLED. */
+  /** Cancels the wait, rejecting with CANCELLED. */
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Takes the lock `name`, first come first served; the signal ends the waiting. It is held until it is
- * released, or until its lease cannot be kept or its key is deleted.
+ * Acquires the distributed lock `name`. Waiters are served in FIFO order, and `signal` cancels the wait. The lock is
+ * held until it is released, its lease cannot be renewed, or its key is deleted.
  */
 export async function lock(
   client: KvClient,
@@ -61,20 +69,20 @@ export async function lock(
 
 interface KeptLease {
   readonly id: number;
-  /** Aborts when the lease has ended or could not be renewed. */
+  /** Aborts when the lease expires, is revoked or cannot be renewed. */
   readonly lost: AbortSignal;
   readonly keeping: AbortController;
 }
 
 /**
- * The key by which a lock or a leadership is waited for and held. It ends with its lease. The key with the lowest
- * create revision is first, and each waits for the one before it alone, as in the concurrency package of etcd.
+ * A leased key that represents one contender for a lock or election. The key with the lowest create revision wins, and
+ * each waiter watches only its predecessor, as in etcd's concurrency package.
  */
 export class LockKey {
   readonly key: string;
-  /** The create revision of the key. It grows from one holder to the next, so it serves as a fencing token. */
+  /** The key's create revision. It increases with each new holder, so it serves as a fencing token. */
   readonly revision: number;
-  /** Aborts when another key may be first. */
+  /** Aborts when another contender may have acquired the lock. */
   readonly lost: AbortSignal;
   readonly #deletion = new AbortController();
   readonly #client: KvClient;
@@ -94,14 +102,14 @@ export class LockKey {
     this.lost = AbortSignal.any([lease.lost, this.#deletion.signal]);
   }
 
-  /** Resolves when the key is the first one. */
+  /** Creates a key and resolves once it is first in the queue. */
   static async acquire(
     client: KvClient,
     { name, value }: { readonly name: string; readonly value: Bytes },
     given: PlaceOptions,
   ): Promise<LockKey> {
     if (typeof client?.grantLease !== 'function') {
-      throw mustBe('client', 'what connect() gave', client);
+      throw mustBe('client', 'a client returned by connect()', client);
     }
     checkKey(name);
     const options = checkedOptions('lock', given);
@@ -136,18 +144,18 @@ export class LockKey {
     return this.#lease.id;
   }
 
-  /** Lets the next key be first. */
+  /** Revokes the lease, which deletes the key and unblocks the next waiter. */
   release(): Promise<void> {
     return revokeLease(this.#client, this.#lease);
   }
 
-  /** A deleted key lets the next waiter go ahead although the lease is intact. */
+  /** Detects deletion of the key, which hands the lock to the next waiter even though the lease is still valid. */
   async #watchOwnKey(): Promise<void> {
     const signal = AbortSignal.any([this.#lease.keeping.signal, this.lost]);
     for (let retries = 0; !signal.aborted; retries += 1) {
       try {
         await delay(backoffMs(limits.watch, retries), undefined, { signal });
-        // The read also works for a user who may not watch, or has too many watches.
+        // Read first, so that deletion is detected even if the user cannot open a watch or has too many.
         const { entries, revision } = await this.#client.range(only(this.key), { signal });
         const [item] = entries;
         if (item?.type === 'item' && item.createRevision === this.revision) {
@@ -155,7 +163,7 @@ export class LockKey {
         }
         if (!signal.aborted) this.#deletion.abort(keyIsGone(this.key));
       } catch {
-        // If the cluster stays unreachable, the lease reports it.
+        // Retry. If the cluster stays unreachable, lease renewal fails and aborts `lost`.
       }
     }
   }
@@ -167,13 +175,13 @@ export class LockKey {
       contact.onInTouch();
       if (before === undefined) return;
       await this.#untilDeleted(before, end, contact).catch((error: unknown) => {
-        // No server remembers whether the key was deleted, so the queue is read again.
+        // If the deletion event may have been compacted, read the queue again.
         if (!(error instanceof MokvError && error.code === 'COMPACTED')) throw error;
       });
     }
   }
 
-  /** The key that this one waits for, and the revision at which it was there; undefined when this one is the first. */
+  /** Returns this key's predecessor in the queue and the revision it was read at, or undefined if this key is first. */
   async #keyBefore(
     signal: AbortSignal,
   ): Promise<{ readonly key: string; readonly at: number } | undefined> {
@@ -214,11 +222,11 @@ function keepLease(client: KvClient, id: number): KeptLease {
 async function revokeLease(client: KvClient, { id, keeping, lost }: KeptLease): Promise<void> {
   keeping.abort();
   if (lost.aborted) return;
-  // If this fails, the lease expires, as it does when this process dies.
+  // Best effort: if revocation fails, the lease expires on its own.
   await client.revokeLease(id, { timeoutMs: limits.releaseMs }).catch(ignoreMokvError);
 }
 
-/** Aborts after `ms`, or never if no timer can wait so long. Returns a function that stops the timer. */
+/** Aborts after `ms`, or never if `ms` exceeds the maximum timer delay. Returns a function that cancels the timer. */
 function abortAfter(controller: AbortController, ms: number): () => void {
   if (ms > timerMsMax) return () => undefined;
   const timer = setTimeout(() => controller.abort(), ms);
@@ -226,7 +234,7 @@ function abortAfter(controller: AbortController, ms: number): () => void {
 }
 
 function notInTime(name: string, cause: unknown): MokvError {
-  return new MokvError('DEADLINE_EXCEEDED', `the turn for ${quoted(name)} did not come in time`, {
+  return new MokvError('DEADLINE_EXCEEDED', `timed out waiting to acquire ${quoted(name)}`, {
     cause,
   });
 }

@@ -5,8 +5,8 @@ type Request = mokv.v1.IRangeRequest;
 type Response = mokv.v1.RangeResponse;
 
 /**
- * The answer to a Range request. An older server ignores what is searched for: then the keys are read without a
- * limit and without groups, and the answer is made of them here.
+ * Yields the responses to a Range request. If an older server ignores the filters, fetches all candidate keys and
+ * applies filtering, grouping and the limit on the client.
  */
 export async function* rangeMessages(
   request: Request,
@@ -29,7 +29,7 @@ export async function* rangeMessages(
   }
 }
 
-/** Asks for every key that may match. */
+/** Builds an unfiltered request for every key that could match. */
 function candidatesRequest(request: Request, pattern: string): Request {
   const { range, match: _, ignoreCase, keysOnly, countOnly } = request;
   const literal = literalPrefix(pattern, { ignoreCase: ignoreCase ?? false });
@@ -47,7 +47,7 @@ function candidatesRequest(request: Request, pattern: string): Request {
   };
 }
 
-/** Makes the answer that a server would give of the keys that may match. */
+/** Filters candidate keys into the responses that a newer server would have sent. */
 class Matches {
   readonly #request: Request;
   readonly #matches: (item: api.IItem) => boolean;
@@ -66,7 +66,7 @@ class Matches {
       matches(key ?? '') && (!contains || contains(Buffer.from(value ?? []).toString()));
   }
 
-  /** The next message of the answer. */
+  /** Converts one message of candidates to the next response message. */
   among({ items, revision, ageMs, last }: Response): Response {
     const answer = new mokv.v1.RangeResponse({ revision, ageMs: ageMs ?? null });
     answer.more = items.some((item) => this.#matches(item) && !this.#add(item, answer));

@@ -20,12 +20,12 @@ import type { PipelinedJob } from './pipelined-job.ts';
 import type { Writes } from './writes.ts';
 
 const limits = {
-  /** Operations that are sent and not answered. */
+  /** Maximum number of operations awaiting a response. */
   inFlightMax: 1024,
   messageOperationsMax: 512,
-  /** A larger operation goes in a message of its own. */
+  /** Operations larger than this are sent in their own message. */
   messageBytesMax: 1024 * 1024,
-  /** An idle stream is ended, so that it does not keep the process alive. */
+  /** Idle time after which the stream is closed, so that it does not keep the process alive. */
   idleMs: 2000,
 } as const;
 
@@ -33,32 +33,35 @@ interface StreamOptions {
   readonly control: AttemptControl;
   readonly queue: KeyQueue<PipelinedJob>;
   readonly writes: Writes;
-  /** Called for each answer. `isLed` says that it had a result, which proves that there is a leader. */
+  /**
+   * Called for each response. `isLed` is true if the stream is producing results, which proves that there is a leader.
+   */
   answered(isLed: boolean): void;
   settled(job: PipelinedJob): void;
 }
 
-/** One stream to one server, on which the jobs of a queue are sent. */
+/** Sends queued jobs to one server over a single stream. */
 export class PipelineStream {
   /**
-   * Resolves when the stream was idle; rejects with what broke it. Jobs without an answer are in the queue again then.
+   * Resolves when the stream closes while idle, or rejects with the error that broke it. Unfinished jobs are requeued
+   * first.
    */
   readonly end: Promise<void>;
-  /** Whether a server has given a result here. */
+  /** Whether any operation has succeeded on this stream. */
   hasResults = false;
   readonly #call: OpenCall<mokv.v1.IPipelineRequest, mokv.v1.PipelineResponse>;
   readonly #options: StreamOptions;
-  /** The session of a stream whose operations a follower forwards. */
+  /** The stream's session, if a follower is forwarding its operations to the leader. */
   readonly #forwarding: Connection['session'];
   readonly #inFlight = new ChurningMap<number, PipelinedJob>();
   readonly #resolve: () => void;
   readonly #reject: (error: unknown) => void;
   /**
-   * The error with which the server refused to go on. Nothing more is sent then, but what is in flight is still
-   * answered.
+   * The first retryable error from the server. Once it is set, nothing more is sent, but in-flight operations still get
+   * responses.
    */
   #refusal: MokvError | undefined;
-  /** The jobs that the next server gets. */
+  /** Jobs to retry on the next server. */
   #retries: PipelinedJob[] = [];
   #hasAnswers = false;
   #isOver = false;
@@ -80,7 +83,7 @@ export class PipelineStream {
         ended: (failure) =>
           this.#over(
             failure === undefined
-              ? new MokvError('UNAVAILABLE', 'the server ended the pipeline')
+              ? new MokvError('UNAVAILABLE', 'the server closed the pipeline')
               : errorOfCall(failure, readErrorOf),
           ),
       },
@@ -88,9 +91,9 @@ export class PipelineStream {
     );
   }
 
-  /** Sends as much of the queue as may be in flight. */
+  /** Sends queued jobs up to the in-flight limit. */
   send(): void {
-    // The client has reached the leader meanwhile, so the next stream takes the short way.
+    // The leader has become reachable, so close this forwarded stream and let the next one connect directly.
     if (this.#forwarding?.forwards === false && this.#inFlight.size === 0) {
       this.#over(this.#refusal);
     }
@@ -102,14 +105,15 @@ export class PipelineStream {
     if (this.#isFull) void this.#sendWhenRoom();
   }
 
-  /** The jobs of one message. */
+  /** Dequeues the jobs for the next message. */
   #nextJobs(): readonly PipelinedJob[] {
-    // A follower may lose one round and deliver the next, which would overtake it. One message is one round.
+    // Send one message at a time when forwarding. A follower could lose one message and deliver the next, reordering
+    // writes.
     if (this.#forwarding !== undefined && this.#inFlight.size > 0) return [];
     const { queue } = this.#options;
     const room = limits.inFlightMax - this.#inFlight.size;
     const jobs = queue.take(Math.min(room, limits.messageOperationsMax), limits.messageBytesMax);
-    // With others, a large job could be more than a server takes in one message.
+    // Send a large job by itself, because together with others it could exceed the server's message size limit.
     const isLarge = (jobs.at(-1)?.bytes ?? 0) >= limits.messageBytesMax;
     if (isLarge && jobs.length > 1) queue.putBack(jobs.splice(-1));
     return jobs;
@@ -124,7 +128,7 @@ export class PipelineStream {
   /** Closes the stream when there is nothing to do; called periodically. */
   sweep(): void {
     if (this.#inFlight.size > 0) return;
-    // An idle stream is not stalled.
+    // Reset stall detection, because no responses are expected.
     this.#options.control.idleMs = 0;
     if (performance.now() - this.#answeredAt > limits.idleMs) this.#over(undefined);
   }
@@ -175,8 +179,8 @@ export class PipelineStream {
   }
 
   /**
-   * Whether the server refused the stream before it read an operation. A user who may write no key at all is refused
-   * so, too.
+   * Whether the server rejected the stream before reading any operation, e.g. because the user has no write permission
+   * at all.
    */
   #wasRefused(failure: MokvError): boolean {
     const { code, cause } = failure;

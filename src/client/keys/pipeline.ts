@@ -15,43 +15,42 @@ import { JobSet, type KeyOperation, PipelinedJob } from './pipelined-job.ts';
 import type { SentWrite, Writes } from './writes.ts';
 
 const limits = {
-  /** No server takes an operation whose keys and values are larger. */
+  /** Maximum combined key and value size that any server accepts in one operation. */
   operationBytesMax: 4 * 1024 * 1024,
-  /** How many operations may be under way in calls of their own. */
+  /** Maximum number of operations in flight as unary calls. */
   aloneMax: 1024,
-  /** How often deadlines are checked. With more than `sweptMax` operations it happens less often. */
+  /** Interval between deadline checks. The interval grows when more than `sweptMax` operations are pending. */
   sweepMs: 20,
   sweptMax: 10_000,
-  /** A sweep that comes later than this shows that the process was busy. */
+  /** A longer gap between sweeps means that the event loop was blocked. */
   busyMs: 200,
-  /** How long operations go in calls of their own after a server that has no pipelines. */
+  /** How long to fall back to unary calls after reaching a server that does not support pipelining. */
   unsupportedMs: 30_000,
 } as const;
 
 /**
- * Does single operations: get, set, delete, touch and increment. Those that are issued at the same time travel
- * together, on one stream to the leader, in order for each key. When the leader changes they go to the next one, under
- * the same request ids. An operation that is alone goes in a call of its own, and so do all where servers have no
- * pipelines.
+ * Runs single-key operations (get, set, delete, touch and increment). Concurrent operations are batched on one stream
+ * to the leader, preserving per-key order. After a leader change they are resent with the same request IDs. Uses unary
+ * calls for a lone operation, and for servers that do not support pipelining.
  */
 export class Pipeline {
   readonly #calls: RoutedCalls;
   readonly #writes: Writes;
   readonly #queue = new KeyQueue<PipelinedJob>();
-  /** Every job without a result that goes on a stream, in the queue or in flight. */
+  /** All unfinished jobs that are queued or in flight on a stream. */
   readonly #jobs = new JobSet<PipelinedJob>();
   #isFlushDue = false;
   #stream: PipelineStream | undefined;
   /** Aborts the search for a server when there is nothing left to send. */
   #serving: AbortController | undefined;
-  /** How many operations are under way in calls of their own. */
+  /** The number of operations in flight as unary calls. */
   #alone = 0;
   #unsupportedUntil = 0;
   #sweeper: NodeJS.Timeout | undefined;
   #sweptAt = 0;
   #isBusy = false;
   #nextDeadlineCheckAt = 0;
-  /** For how long operations have waited and none was answered, while this process could take answers. */
+  /** How long operations have been pending without any response, excluding time when the event loop was blocked. */
   #silentMs = 0;
 
   constructor(calls: RoutedCalls, writes: Writes) {
@@ -68,7 +67,7 @@ export class Pipeline {
     return job.result;
   }
 
-  /** Does one operation in a call of its own. `write` is given when it may have been sent before. */
+  /** Runs one operation as a unary call. Pass `write` if the operation may already have been sent. */
   async runAlone(
     { get, set, delete: deletion, touch, increment }: mokv.v1.IOperation,
     options: RequestOptions,
@@ -96,7 +95,7 @@ export class Pipeline {
     this.#flushSoon();
   }
 
-  /** Waits for everything else that runs in this tick, so that its operations travel together. */
+  /** Defers the flush so that all operations issued in this tick are batched together. */
   #flushSoon(): void {
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
@@ -144,7 +143,7 @@ export class Pipeline {
     }
   }
 
-  /** Holds a stream to one leader after the other while there is something to do. */
+  /** Keeps a stream open to the current leader for as long as there are pending jobs. */
   async #serve(): Promise<void> {
     if (this.#serving !== undefined) return;
     this.#serving = new AbortController();
@@ -167,9 +166,7 @@ export class Pipeline {
     }
   }
 
-  /**
-   * Resolves when the stream has become idle. Rejects with the failure of this server, so that the next one is tried.
-   */
+  /** Resolves when the stream goes idle. Rejects with this server's error so that routing tries the next server. */
   async #serveAt(connection: Connection, control: AttemptControl): Promise<void> {
     const stream = new PipelineStream(connection, {
       control,
@@ -190,7 +187,10 @@ export class Pipeline {
     }
   }
 
-  /** Without a stream, each operation goes in a call of its own, which finds out what it ends with. */
+  /**
+   * Handles a stream failure. Unless the client is closed or the cluster is unavailable, falls back to unary calls so
+   * that each operation gets its own result.
+   */
   #fallBack(error: unknown): void {
     if (!(error instanceof MokvError)) throw error;
     if (error.code === 'CANCELLED' || error.code === 'UNAVAILABLE') {
@@ -210,21 +210,21 @@ export class Pipeline {
     this.#sweeper = setInterval(() => this.#sweep(), limits.sweepMs);
   }
 
-  /** Ends what is late. One timer serves all jobs: one for each would cost more than the rest of a job. */
+  /** Fails overdue jobs. All jobs share one timer, because a timer per job would cost more than the job itself. */
   #sweep(): void {
     const now = Date.now();
     const passedMs = now - this.#sweptAt;
     this.#sweptAt = now;
     const wasBusy = this.#isBusy;
     this.#isBusy = passedMs > limits.busyMs;
-    // Answers may have come while this process did something else: they are read first.
+    // The event loop was blocked, so skip one sweep to let pending responses be read first.
     if (this.#isBusy && !wasBusy) return;
     this.#silentMs += Math.min(passedMs, limits.busyMs);
     this.#stream?.sweep();
     if (now < this.#nextDeadlineCheckAt) return;
     this.#nextDeadlineCheckAt = now + (limits.sweepMs * this.#jobs.size) / limits.sweptMax;
     for (const job of this.#jobs.all()) {
-      if (job.isLate(now, this.#silentMs)) this.#giveUp(job, 'no answer before the deadline');
+      if (job.isLate(now, this.#silentMs)) this.#giveUp(job, 'no response before the deadline');
     }
     if (this.#jobs.size > 0 || this.#stream !== undefined) return;
     this.#serving?.abort();
@@ -240,10 +240,10 @@ export class Pipeline {
     else job.fail(reason === 'interrupted' ? interrupted() : this.#tooLate(job, reason));
   }
 
-  /** The error of an operation that was never sent, or that changes nothing. */
+  /** Creates the timeout error for a read, or for a write that was never sent. */
   #tooLate({ options }: PipelinedJob, reason: string): MokvError {
     const failure = this.#stream?.hasResults ? undefined : this.#calls.lastFailure;
-    // A stream after NOT_LEADER is one to the leader, which is only slow.
+    // Ignore NOT_LEADER if a stream was opened since: the leader was found and is merely slow.
     const isPast = failure?.code === 'NOT_LEADER' && this.#stream !== undefined;
     return failure !== undefined && canResume(failure) && !isPast
       ? afterPatience(failure, options)
@@ -251,11 +251,14 @@ export class Pipeline {
   }
 }
 
-/** Such an operation is not sent: it would end the stream, and the outcome of the others would be unknown. */
+/**
+ * Oversized operations are rejected locally, because they would break the stream and leave the other operations'
+ * outcomes unknown.
+ */
 function tooLarge({ bytes }: PipelinedJob): MokvError {
-  const message = `an operation of ${bytes} bytes is larger than any server takes`;
+  const message = `an operation of ${bytes} bytes exceeds the maximum request size`;
   return new MokvError('RESOURCE_EXHAUSTED', message, {
-    hint: `a value has at most ${sizes.valueBytesMax} bytes`,
+    hint: `the maximum value size is ${sizes.valueBytesMax} bytes`,
   });
 }
 

@@ -13,7 +13,7 @@ export interface KeyOperation {
   readonly options: RequestOptions;
 }
 
-/** One operation of a caller until its result is known, on however many connections. */
+/** Tracks one operation across retries and connections until its result is known. */
 export class PipelinedJob implements SentWrite, QueuedJob {
   readonly key: string;
   readonly bytes: number;
@@ -30,7 +30,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   queued: QueuedJob['queued'];
   turn = 0;
   readonly #writes: Writes;
-  /** The caller's deadline, in Unix milliseconds. Without one, it is `timeoutMs` after the operation was first sent. */
+  /** The caller's deadline, in Unix milliseconds. If unset, the job times out `timeoutMs` after it is first sent. */
   readonly #deadline: number | undefined;
   readonly #timeoutMs: number;
   readonly #begunAt = Date.now();
@@ -39,7 +39,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   readonly #reject: (error: unknown) => void;
   #stopWaiting: (() => void) | undefined;
 
-  /** `timeoutMs` counts when the caller gives no limit of its own. */
+  /** `timeoutMs` is the default, used if the caller sets no timeout. */
   constructor({ key, operation, options }: KeyOperation, writes: Writes, timeoutMs: number) {
     const { promise, resolve, reject } = Promise.withResolvers<mokv.v1.IOperationResult>();
     this.result = promise;
@@ -57,8 +57,8 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   }
 
   /**
-   * An operation that is queued after thousands of others may wait as long as those are being answered. `silentMs` is
-   * the time since the last answer.
+   * Whether the job has timed out. Without a deadline, a queued job keeps waiting as long as earlier jobs get
+   * responses. `silentMs` is the time since the last response.
    */
   isLate(now: number, silentMs: number): boolean {
     if (this.#deadline !== undefined) return this.#deadline <= now;
@@ -66,20 +66,23 @@ export class PipelinedJob implements SentWrite, QueuedJob {
     return (this.#sentAt ?? this.#begunAt) + this.#timeoutMs <= now;
   }
 
-  /** Notes that the operation is sent now. @returns when to stop waiting, in Unix milliseconds. */
+  /**
+   * Marks the operation as sent.
+   * @returns its deadline, in Unix milliseconds.
+   */
   begin(): number {
     this.#sentAt ??= Date.now();
     return this.#deadline ?? this.#sentAt + this.#timeoutMs;
   }
 
-  /** The operation as it is sent in the next attempt. */
+  /** Builds the message for the next attempt. */
   message(): mokv.v1.IOperation {
     this.begin();
     if (this.operation.get) return this.operation;
     return withRequestId(this.operation, this.#writes.nextId(this));
   }
 
-  /** Calls `aborted` when the signal aborts before the result. */
+  /** Calls `aborted` if the signal aborts before the job settles. */
   endsWith(signal: AbortSignal, aborted: () => void): void {
     this.#stopWaiting = onAbort(signal, aborted);
   }
@@ -95,13 +98,13 @@ export class PipelinedJob implements SentWrite, QueuedJob {
     if (this.#settle()) this.#reject(this.#writes.outcomeOf(this, failure));
   }
 
-  /** Ends the job with OUTCOME_UNKNOWN: a server may have applied it, and no answer can come. */
+  /** Fails the job with OUTCOME_UNKNOWN: a server may have applied it, but no response will arrive. */
   failUnknown(reason: string): void {
     this.unknown ??= unknownOutcome(reason);
     this.fail(this.unknown);
   }
 
-  /** Leaves the operation and its id to a call of its own, which gives `result`. */
+  /** Transfers the operation and its request ID to a unary call, and adopts that call's `result`. */
   handOver(result: Promise<mokv.v1.IOperationResult>): void {
     if (this.#settle()) this.#resolve(result);
   }
@@ -114,7 +117,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   }
 }
 
-/** A set of jobs. Unlike a Set, it makes no garbage when one is added and deleted. */
+/** An array-backed set of jobs. Unlike a Set, it creates no garbage on add and delete. */
 export class JobSet<Job extends { index: number | undefined }> {
   readonly #jobs: Job[] = [];
 
@@ -127,7 +130,7 @@ export class JobSet<Job extends { index: number | undefined }> {
     this.#jobs.push(job);
   }
 
-  /** Does nothing for a job that is not in it. */
+  /** No-op if the job is not in the set. */
   delete(job: Job): void {
     const { index } = job;
     if (index === undefined) return;
@@ -138,7 +141,7 @@ export class JobSet<Job extends { index: number | undefined }> {
     this.#jobs[index] = last;
   }
 
-  /** A copy, so that jobs may be added and deleted while it is read. */
+  /** Returns a copy, so that jobs can be added and deleted during iteration. */
   all(): Job[] {
     return this.#jobs.slice();
   }
@@ -147,9 +150,9 @@ export class JobSet<Job extends { index: number | undefined }> {
 const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
- * Calls `aborted` when the signal aborts. A signal looks through all its listeners for each that is added, and thousands
- * of calls may share one: it has a single listener of ours.
- * @returns a function that removes `aborted` again.
+ * Calls `aborted` when the signal aborts. Registers only one listener per signal, because `addEventListener` scans all
+ * existing listeners and thousands of calls may share a signal.
+ * @returns a function that unregisters `aborted`.
  */
 function onAbort(signal: AbortSignal, aborted: () => void): () => void {
   const known = waiting.get(signal);

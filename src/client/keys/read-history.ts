@@ -18,21 +18,21 @@ import { RetentionClient, type RetentionRule } from './retention-client.ts';
 import type { Watches } from './watch-range.ts';
 
 const limits = {
-  /** The shortest interval of progress messages that a server accepts. */
+  /** The shortest progress interval that servers accept. */
   progressMs: 100,
 } as const;
 
 type Options = HistoryOptions & { readonly signal: AbortSignal };
 type Changes = Extract<HistoryMessage, { type: 'changes' }>;
 
-/** The changes that the history has, by a watch from the past, and before them the kept versions. */
+/** Yields a range's past changes: first the retained versions, then the recent history, replayed with a watch. */
 export async function* readHistory(
   calls: RoutedCalls,
   watches: Watches,
   range: KeyRange,
   options: Options,
 ): AsyncGenerator<HistoryMessage, void, void> {
-  // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
+  // Start with a read, which unlike a watch has a deadline and fails if the cluster is unreachable.
   const { revision } = await readRange(calls, range, { ...options, limit: 1, keysOnly: true });
   const from = options.fromRevision || 1;
   let oldestAtFirst: number | undefined;
@@ -41,7 +41,8 @@ export async function* readHistory(
     try {
       const first = await recent.next().catch(oldestRevisionOf);
       if (typeof first === 'number') {
-        // A busy store forgets more during each round trip, so the next attempt begins ahead of that.
+        // A busy store compacts further during each round trip, so start the next attempt ahead of the reported
+        // revision.
         oldestAtFirst ??= first;
         oldest = Math.min(first + 2 * (first - oldestAtFirst), revision + 1);
         continue;
@@ -75,14 +76,14 @@ async function* replay(
   }
 }
 
-/** A server that refuses a revision says which ones it has. */
+/** Extracts the oldest available revision from a COMPACTED error. Rethrows any other error. */
 function oldestRevisionOf(error: unknown): number {
   const compacted = error instanceof MokvError ? error.metadata.compacted_revision : undefined;
   if (compacted === undefined) throw error;
   return Number(compacted) + 1;
 }
 
-/** Undefined on older servers. */
+/** Reads the retained versions. Returns undefined if the server is too old to support them. */
 async function readKept(calls: RoutedCalls, range: KeyRange, options: Options, begun: () => void) {
   const events: WatchEvent[] = [];
   const cut = new Set<string>();
@@ -122,7 +123,7 @@ function spansOf({ spans, completeFrom }: mokv.v1.ILeasedSpans): LeasedSpans {
   };
 }
 
-/** A version in between is missing if it had a lease. The previous item is not known then. */
+/** Fills in `previous` for each event, except after a gap left by a leased version, which is not retained. */
 function withPrevious(events: readonly WatchEvent[]): WatchEvent[] {
   const last = new Map<string, Item | undefined>();
   return events.map((event) => {
@@ -135,7 +136,10 @@ function withPrevious(events: readonly WatchEvent[]): WatchEvent[] {
   });
 }
 
-/** The first revision from which the whole range keeps its versions; undefined unless one rule covers it. */
+/**
+ * Returns the first revision from which the whole range has retained versions, or undefined if no single rule covers
+ * the range.
+ */
 function keptFrom(
   rules: readonly RetentionRule[],
   { prefix = '', start = '', end = '' }: KeyRange,

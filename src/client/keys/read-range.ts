@@ -21,10 +21,10 @@ import { entriesOf, nameOf, rangeRequest } from './kv-messages.ts';
 import { rangeMessages } from './match-range.ts';
 import { type RestrictionReporter, restrictionReporter } from './restricted-range.ts';
 
-/** After a prefix, it is greater than every key with that prefix. */
+/** Appended to a prefix to skip past the keys that start with it. */
 const lastCharacter = '\u{10ffff}';
 
-/** Reads one page. When a server fails in the middle of it, another one gives the whole page. */
+/** Reads one page. If the server fails partway through, rereads the whole page from another server. */
 export async function readRange(
   calls: RoutedCalls,
   range: KeyRange,
@@ -53,13 +53,14 @@ export async function countRange(
   return { count: last.count, revision: last.revision };
 }
 
-/** Reads all entries from one revision. When a server fails, another one goes on at the same revision. */
+/** Reads all entries at one revision. If the server fails, resumes on another server at the same revision. */
 export async function* readAll(
   calls: RoutedCalls,
   range: KeyRange,
   options: RangeOptions,
 ): AsyncGenerator<RangeEntry, void, void> {
-  // Each generator that an entry passes costs as much as to decode it, so the others pass whole messages.
+  // The inner generators yield whole batches, because passing an entry through a generator costs as much as decoding
+  // it.
   for await (const entries of readParts(calls, range, options)) {
     for (const entry of entries) yield entry;
   }
@@ -83,7 +84,10 @@ async function* readParts(
   }
 }
 
-/** Reads from one server. @returns whether it came to the end of the range. */
+/**
+ * Reads from one server.
+ * @returns true if the read is complete.
+ */
 async function* readOn(
   calls: RoutedCalls,
   position: RangePosition,
@@ -105,17 +109,19 @@ async function* readOn(
   return false;
 }
 
-/** How far a range has been read. */
+/** Tracks progress through a range so that the read can resume on another server. */
 class RangePosition {
   taken = 0;
-  /** Whether the last request has had a response. */
+  /** Whether the latest request has received a response. */
   isAnswered = false;
   revision: number | undefined;
   readonly #range: KeyRange;
   readonly #options: RangeOptions;
-  /** The last entry that a request can name. */
+  /** The last entry whose key can be used as a resume point. Keys that are not valid UTF-8 cannot. */
   #last: RangeEntry | undefined;
-  /** How many were taken after that one, and how many of those the present server has yet to repeat. */
+  /**
+   * The number of entries yielded after the resume point, and how many of them the current server has yet to resend.
+   */
   #inexact = 0;
   #repeats = 0;
   #restarts = 0;
@@ -126,7 +132,7 @@ class RangePosition {
     this.revision = wireNumber(options.revision ?? 0) || undefined;
   }
 
-  /** The request for the rest. */
+  /** Builds the request for the rest of the range. */
   resume(): mokv.v1.IRangeRequest {
     this.isAnswered = false;
     this.#repeats = this.#inexact;
@@ -139,14 +145,15 @@ class RangePosition {
     });
   }
 
-  /** Whether to try another server after a failed request that began with `taken` entries. */
+  /** Whether to try another server after a failed request. `taken` is the entry count from before that request. */
   mayResumeAfter(taken: number): boolean {
-    // A search sends empty messages while it finds nothing, and the next server has to repeat that part.
+    // Count a restart if no entries arrived: a search sends empty messages until it finds a match, and the next server
+    // must repeat that scan.
     if (this.taken === taken) this.#restarts += 1;
     return this.taken > taken || (this.isAnswered && this.#restarts <= restartsMax);
   }
 
-  /** @returns false for an entry that was already taken. A group comes again when it has keys after the position. */
+  /** @returns false for a duplicate entry. A group is resent if it has keys after the resume point. */
   take(entry: RangeEntry): boolean {
     const last = this.#last;
     if (entry.type === 'group' && last?.type === 'group' && entry.prefix === last.prefix) {
@@ -197,5 +204,5 @@ function lastOf(messages: readonly mokv.v1.RangeResponse[]): mokv.v1.RangeRespon
 }
 
 function brokeOff(): MokvError {
-  return new MokvError('INTERNAL', 'the server ended the list before its end');
+  return new MokvError('INTERNAL', 'the server closed the stream before the listing was complete');
 }

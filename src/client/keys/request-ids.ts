@@ -4,34 +4,35 @@ import type { RequestId } from '../kv-api.ts';
 
 const limits = {
   /**
-   * The largest distance from the lowest open sequence of a name to the next one. The cluster remembers twice as many.
+   * Maximum distance between a client name's lowest open sequence number and its next one. The cluster stores twice as
+   * many outcomes.
    */
   windowMax: 512,
-  /** Writes with an unknown outcome that the cluster is to remember, so that `outcome` finds them. */
+  /** How many writes with unknown outcomes are kept open, so that `outcome` can still look them up. */
   unresolvedMax: 64,
 } as const;
 
-/** The sequences of one name. */
+/** The window of sequence numbers for one client name. */
 interface Numbering {
   readonly client: string;
   next: number;
-  /** The lowest open sequence; `next` when none is. */
+  /** The lowest open sequence number, or `next` if none is open. */
   firstOpen: number;
   openCount: number;
-  /** A flag for each sequence of the window, at `sequence % windowMax`. */
+  /** One flag per sequence number in the window, indexed by `sequence % windowMax`. */
   readonly isOpen: Uint8Array;
 }
 
 /**
- * The request ids of one client. The cluster forgets what was answered below the lowest open sequence, so
- * a sequence stays open until its caller has an answer. It also forgets the lowest ones of a client that has
- * too many; so when one stays open for long, the next ones get another name.
+ * Allocates a client's request IDs. The cluster discards outcomes below the lowest open sequence number, so a number
+ * stays open until its caller has the result. The cluster also caps the outcomes stored per client, so if a number
+ * stays open until the window fills, later writes switch to a new client name.
  */
 export class RequestIds {
   #client: string | undefined;
   #names = 1;
   #current: Numbering | undefined;
-  /** The current numbering, and those with open sequences. */
+  /** The current window and any older windows that still have open sequence numbers. */
   readonly #numberings = new Map<string, Numbering>();
   readonly #unresolved: RequestId[] = [];
 
@@ -40,7 +41,7 @@ export class RequestIds {
   }
 
   open(): RequestId {
-    // The name is made late: the first random bytes take milliseconds, and a program that only reads needs none.
+    // Generated lazily, because the first random bytes take milliseconds and read-only clients never need a name.
     this.#client ??= randomUUID();
     this.#current ??= this.#start(this.#client);
     if (this.#current.next - this.#current.firstOpen >= limits.windowMax) {
@@ -54,7 +55,7 @@ export class RequestIds {
     return { client, sequence };
   }
 
-  /** Notes that the caller has the answer. */
+  /** Releases an ID once the caller has the result. */
   close({ client, sequence }: RequestId): void {
     const numbering = this.#numberings.get(client);
     if (numbering === undefined || !isOpen(numbering, sequence)) return;
@@ -66,7 +67,7 @@ export class RequestIds {
     if (numbering.openCount === 0 && numbering !== this.#current) this.#numberings.delete(client);
   }
 
-  /** Keeps an id open whose outcome is unknown, so that the cluster remembers it for some time. */
+  /** Keeps an ID with an unknown outcome open for a while, so that the cluster retains the outcome. */
   leaveUnresolved(id: RequestId): void {
     if (!this.#numberings.has(id.client)) return;
     this.#unresolved.push(id);
@@ -75,7 +76,10 @@ export class RequestIds {
     if (oldest !== undefined) this.close(oldest);
   }
 
-  /** The id as it is sent. Only an id of this client says below which sequence the cluster may forget. */
+  /**
+   * Converts an ID to its wire form. Only IDs allocated here include `firstOpen`, which lets the cluster discard older
+   * outcomes.
+   */
   messageOf({ client, sequence }: RequestId): api.IRequestId {
     const numbering = this.#numberings.get(client);
     if (numbering === undefined) return { client, sequence };

@@ -8,7 +8,7 @@ import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 export type RestrictionReporter = (message: mokv.v1.RangeResponse) => Promise<void>;
 
-/** Returns a function that takes the messages of one read, and calls `onRestricted` at most once. */
+/** Returns a function that inspects the responses of one read and calls `onRestricted` at most once. */
 export function restrictionReporter(
   calls: RoutedCalls,
   range: KeyRange,
@@ -24,13 +24,16 @@ export function restrictionReporter(
   };
 }
 
-/** Servers up to 0.3.0 only list the caller's rules. Without this, a rename could lose keys during an upgrade. */
+/**
+ * Servers up to 0.3.0 do not flag restricted reads, so infer this from the caller's rules. Otherwise a rename could
+ * lose keys during an upgrade.
+ */
 async function askOlderServer(
   calls: RoutedCalls,
   { prefix = '', start, end }: KeyRange,
   options: MatchOptions,
 ): Promise<boolean> {
-  // The read of a single key fails if it is not permitted.
+  // A single-key read is never partial: it fails if permission is missing.
   if (end === `${start}\0`) return false;
   const literal = literalPrefix(options.match ?? '*', { ignoreCase: options.ignoreCase ?? false });
   try {

@@ -15,38 +15,38 @@ import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { rangeField } from './kv-messages.ts';
 
 export interface RetentionLimits {
-  /** How many values each key keeps, with the present one. */
+  /** The number of versions to retain per key, including the current one. */
   readonly versions: number;
-  /** How long a deleted key keeps its versions; by default as before, or 30 days for a new rule. */
+  /** How long to retain a deleted key's versions. Defaults to the rule's current value, or 30 days for a new rule. */
   readonly deletedMs?: number | undefined;
 }
 
-/** A key follows the rule with the longest prefix that it has. */
+/** A retention rule. Each key is governed by the rule with the longest matching prefix. */
 export interface RetentionRule extends RetentionLimits {
   readonly prefix: string;
   readonly deletedMs: number;
-  /** From this revision and time on it is known which keys the prefix had. */
+  /** The revision and time since which the keys under this prefix have been tracked. */
   readonly sinceRevision: number;
   readonly sinceMs: number;
-  /** What the kept versions below the prefix add to the size of the store. */
+  /** The space used by retained versions under this prefix. */
   readonly bytes: number;
 }
 
 export interface ForgetResult {
   readonly revision: number;
-  /** How much smaller the store has become. */
+  /** The number of bytes freed in the store. */
   readonly freedBytes: number;
-  /** After a purge that has cut the history, the changes up to this revision are forgotten. Else it is 0. */
+  /** The revision up to which a purge discarded the history, or 0 if no history was discarded. */
   readonly compactedRevision: number;
 }
 
-/** 0 would remove the rule, and its versions with it. */
+/** Rejects 0, which would delete the rule along with its retained versions. */
 const isVersions: Check = (value) =>
   Number.isInteger(value) && Number(value) >= 1 && Number(value) <= limits.versionsMax
     ? undefined
     : `a whole number from 1 to ${limits.versionsMax}`;
 
-/** The rules by which keys keep their earlier versions. Changes need the right to `admin` the cluster. */
+/** Manages the rules for retaining previous versions of keys. Changes require `admin` permission on the cluster. */
 export class RetentionClient {
   readonly #calls: RoutedCalls;
 
@@ -54,7 +54,7 @@ export class RetentionClient {
     this.#calls = calls;
   }
 
-  /** Lists the rules for the keys that the caller may read, in the order of their prefixes. */
+  /** Lists the rules for keys that the caller can read, sorted by prefix. */
   list(options: CallOptions = {}): Promise<readonly RetentionRule[]> {
     return clientCall({ method: 'retention' }, options, async (call) => {
       const { rules } = await this.#calls.unary(keysService.retention, {}, callKinds.read, call);
@@ -69,7 +69,7 @@ export class RetentionClient {
     });
   }
 
-  /** Adds or changes the rule of a prefix. */
+  /** Creates or updates the rule for a prefix. */
   async set(
     prefix: string,
     rule: RetentionLimits,
@@ -80,14 +80,14 @@ export class RetentionClient {
     return this.#change(prefix, rule, options);
   }
 
-  /** Removes a rule, and the versions that no other rule keeps. */
+  /** Removes a rule and discards any versions that no other rule retains. */
   remove(prefix: string, options: CallOptions = {}): Promise<ForgetResult> {
     return this.#change(prefix, { versions: 0 }, options);
   }
 
   /**
-   * Forgets every earlier value of a range: its kept versions, and the history of all keys up to the last change that
-   * replaced such a value.
+   * Discards all previous values in a range. This deletes the range's retained versions and compacts the history of all
+   * keys, up to the last change that replaced a value in the range.
    */
   purge(range: KeyRange, options: CallOptions = {}): Promise<ForgetResult> {
     return clientCall({ method: 'retention', key: range?.prefix }, options, async (call) => {

@@ -7,11 +7,11 @@ type Ask = (time: mokv.v1.IRevisionAtRequest) => Promise<mokv.v1.RevisionAtRespo
 
 export async function findRevisionAt(time: PastTime, ask: Ask): Promise<number> {
   const { revision, unambiguous } = await ask({ ...time, nowMs: Date.now() });
-  // A read would take revision 0 for the present.
+  // Don't return revision 0, which reads interpret as the latest revision.
   if (revision === 0) throw new MokvError('NOT_FOUND', 'nothing had been written by that time');
   const timeMs = 'timeMs' in time ? time.timeMs : undefined;
   if (unambiguous || timeMs === undefined || !(await isClockAhead(ask))) return revision;
-  // A duration is measured correctly by a clock that is ahead.
+  // Cross-check with a relative time, which is accurate even if the cluster's clock is ahead.
   const other = await ask({ agoMs: Math.max(Date.now() - timeMs, 0) });
   if (other.revision <= revision || timeMs > Date.now()) return revision;
   throw ambiguousTime("the cluster's clock is ahead of this machine's", [revision, other.revision]);

@@ -1,8 +1,8 @@
 import { errorForCaller } from '../routing/call-errors.ts';
 
 /**
- * Makes a stream for the caller from that of `begin`. A generator that waits for the next message ends only after it,
- * and it may never come. This one ends its call at once, with `return`, `await using` or the signal.
+ * Wraps the generator from `begin` so that `return`, `await using` or the signal cancels its call immediately. A plain
+ * generator would only stop after its next message, which may never arrive.
  */
 export function stoppable<Item>(
   signal: AbortSignal | undefined,
@@ -23,7 +23,7 @@ export function stoppable<Item>(
   };
 
   const next = async (): Promise<IteratorResult<Item, void>> => {
-    // A stream that is never read needs no listener.
+    // Add the listener lazily, because the stream may never be read.
     if (!isBegun) signal?.addEventListener('abort', abort, { once: true });
     if (!isBegun && signal?.aborted) abort();
     isBegun = true;

@@ -4,7 +4,7 @@ import { mustBe } from '../../shared/formats/check-fields.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { Bytes } from '../kv-api.ts';
 
-/** How values of one kind are stored. */
+/** Converts values to and from their stored bytes. */
 export interface Codec<Value> {
   encode(value: Value): Bytes;
   /** Throws CORRUPT if the bytes cannot be decoded. */
@@ -19,12 +19,12 @@ export const textCodec: Codec<string> = {
   decode: (bytes) => Buffer.from(bytes).toString(),
 };
 
-/** The caller names the type `Value`. Values that others have stored are not checked against it. */
+/** The caller chooses the `Value` type. Stored values are not validated against it. */
 export const jsonCodec: Codec<never> = {
   encode: (value: unknown) => {
     const text = isLost(value) ? undefined : textOf(value);
     if (text !== undefined) return text;
-    throw mustBe('the value', 'something that JSON can hold', value);
+    throw mustBe('the value', 'JSON-serializable', value);
   },
   decode: (bytes, key) => {
     try {
@@ -35,7 +35,7 @@ export const jsonCodec: Codec<never> = {
   },
 };
 
-/** Whether JSON would make an empty object or null of it. */
+/** Whether JSON.stringify would silently mangle the value, e.g. into `{}` or `null`. */
 function isLost(value: unknown): boolean {
   return (
     types.isPromise(value) ||
@@ -46,7 +46,7 @@ function isLost(value: unknown): boolean {
   );
 }
 
-/** Undefined also for a bigint and for an object that contains itself. */
+/** Returns undefined if the value cannot be serialized, e.g. a bigint or a circular structure. */
 function textOf(value: unknown): string | undefined {
   try {
     return JSON.stringify(value);

@@ -11,7 +11,7 @@ import { WatchSearch, WatchTurns } from './watch-search.ts';
 
 const limits = {
   initialItemsMax: 256,
-  /** How long the rest of the initial items may make no progress, before it is asked for again. */
+  /** Idle timeout for fetching the remaining initial items, after which the read is retried. */
   initialPatienceMs: 5000,
 } as const;
 
@@ -20,7 +20,7 @@ const { Kind } = mokv.v1.WatchResponse;
 type Watch = AsyncGenerator<WatchMessage, void, void>;
 type OwnOptions = WatchOptions & { readonly signal: AbortSignal };
 
-/** The watches of one client. */
+/** Manages a client's watches. */
 export class Watches {
   readonly #calls: RoutedCalls;
   readonly #turns = new WatchTurns();
@@ -30,8 +30,8 @@ export class Watches {
   }
 
   /**
-   * Yields every change of a range, without a gap and without a duplicate. When a server fails or is behind, another
-   * one goes on after the last revision that was given; the rest of the initial items is read at their revision.
+   * Yields every change in a range, with no gaps or duplicates. If the server fails or falls behind, resumes on another
+   * server after the last delivered revision. An interrupted initial listing resumes at its original revision.
    */
   async *watch(range: KeyRange, options: OwnOptions): Watch {
     const position = new WatchPosition(options);
@@ -47,12 +47,12 @@ export class Watches {
     }
   }
 
-  /** Wakes the watches that wait, so that they find the client closed. */
+  /** Wakes the watches that are waiting to reconnect, so that they notice the client has closed. */
   close(): void {
     this.#turns.releaseAll();
   }
 
-  /** Ends only by an error. */
+  /** Streams from a single server. Never completes normally, and throws when the stream ends. */
   async *#fromOneServer(
     range: KeyRange,
     options: OwnOptions,
@@ -71,13 +71,13 @@ export class Watches {
       if (message.kind === Kind.CREATED && !message.behind) search.found();
       yield* position.take(message);
     }
-    throw new MokvError(hasMessages ? 'UNAVAILABLE' : 'INTERNAL', 'the server ended the watch');
+    throw new MokvError(hasMessages ? 'UNAVAILABLE' : 'INTERNAL', 'the server closed the watch');
   }
 }
 
 /**
- * RESOURCE_EXHAUSTED refuses a new watch. One that has begun was read too slowly for a node of 0.2.0, or finds no room
- * at the servers that are left, and waits for it.
+ * RESOURCE_EXHAUSTED is fatal for a new watch. An established watch retries, because it was either too slow a consumer
+ * for a 0.2.0 node or is waiting for capacity on the remaining servers.
  */
 function canGoOn(error: MokvError, { isCreated }: WatchPosition): boolean {
   const { code } = error;
@@ -88,19 +88,19 @@ function canGoOn(error: MokvError, { isCreated }: WatchPosition): boolean {
 
 interface InitialPosition {
   readonly revision: number;
-  /** The last key that a request can name. */
+  /** The last valid UTF-8 key delivered, used as the resume point. */
   readonly lastKey: string;
-  /** The very last key, if it is not UTF-8. */
+  /** The last key delivered, if it is not valid UTF-8. */
   readonly lastRawKey: Uint8Array | undefined;
 }
 
-/** How far a watch has come: which messages its caller has got, and what to request from the next server. */
+/** Tracks what a watch has delivered, so that it can resume on another server. */
 class WatchPosition {
-  /** The next revision to watch; undefined until the server has given the first one. */
+  /** The next revision to watch, or undefined until the server reports the starting revision. */
   #next: number | undefined;
   #isCreated = false;
   #initial: InitialPosition | undefined;
-  /** Changes that wait, because the next message may bring more of the same revision. */
+  /** Events buffered because the next message may contain more from the same revision. */
   #held: WatchEvent[] = [];
   #heldRevision = 0;
   readonly #isInitialWanted: boolean;
@@ -119,7 +119,7 @@ class WatchPosition {
     return this.#isCreated;
   }
 
-  /** How far the initial items have come; undefined before and after them. */
+  /** Progress through the initial items, or undefined outside that phase. */
   get initial(): InitialPosition | undefined {
     return this.#initial;
   }
@@ -165,7 +165,7 @@ class WatchPosition {
     return { type: 'initialEnd', revision };
   }
 
-  /** Drops the changes that wait: the next server sends their whole revision again. */
+  /** Discards buffered events, because the next server resends their whole revision. */
   interrupted(): void {
     this.#held = [];
   }
@@ -197,7 +197,7 @@ class WatchPosition {
   }
 }
 
-/** Reads the initial items that did not come before the server failed. */
+/** Reads the initial items that were not delivered before the server failed. */
 async function* restOfInitial(
   calls: RoutedCalls,
   range: KeyRange,

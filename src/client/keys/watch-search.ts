@@ -4,48 +4,48 @@ import type { ContactListeners } from '../kv-api.ts';
 import type { StateReport } from '../routing/client-state.ts';
 
 const limits = {
-  /** A watch that finds another server within this time has only moved, and nobody is told. */
+  /** Grace period for failover. A watch that reconnects within this time is not reported as disconnected. */
   moveMs: 1500,
   betweenTurns: { initialMs: 40, maxMs: 1000 },
 } as const;
 
-/** What one watch does between the failure of its server and the next one that is current. */
+/** Manages one watch's reconnection, from a server failure until an up-to-date server is found. */
 export class WatchSearch implements Disposable {
-  readonly #turns: WatchTurns;
+  readonly #scheduler: WatchTurns;
   readonly #state: StateReport;
   readonly #contact: Contact;
   readonly #signal: AbortSignal;
-  /** The latest failure; undefined while the watch has a server. */
+  /** The latest failure, or undefined while the watch is connected. */
   #failure: MokvError | undefined;
   #timer: NodeJS.Timeout | undefined;
   #releaseState: (() => void) | undefined;
 
-  /** `signal` belongs to this watch alone. */
+  /** `signal` must not be shared with other watches. */
   constructor(
-    turns: WatchTurns,
+    scheduler: WatchTurns,
     state: StateReport,
     options: ContactListeners & { readonly signal: AbortSignal },
   ) {
-    this.#turns = turns;
+    this.#scheduler = scheduler;
     this.#state = state;
     this.#contact = new Contact(options);
     this.#signal = options.signal;
-    // A watch that nobody reads does not come to its end by itself.
+    // Clean up on abort, because a watch that is no longer being read never disposes itself.
     this.#signal.addEventListener('abort', () => this.#stop(), { once: true });
   }
 
-  /** Resolves when the watch shall try the servers again. */
+  /** Records a failure, and resolves when the watch should retry. */
   async failed(failure: MokvError): Promise<void> {
     if (this.#signal.aborted) return;
     this.#failure = failure;
     if (this.#releaseState !== undefined) this.#state.failed(failure);
     this.#timer ??= setTimeout(() => this.#tell(), limits.moveMs).unref();
-    await this.#turns.next(this.#signal);
+    await this.#scheduler.next(this.#signal);
   }
 
   /**
-   * Puts off telling the program, because initial items have come. The search goes on: a server that is behind sends
-   * them too.
+   * Extends the grace period because initial items are arriving. This does not count as reconnected, because a lagging
+   * server also sends them.
    */
   progressed(): void {
     if (this.#releaseState === undefined) this.#timer?.refresh();
@@ -56,9 +56,12 @@ export class WatchSearch implements Disposable {
     this.#contact.onInTouch();
   }
 
-  /** Wakes the other watches, because an answer that has ended this one, such as COMPACTED, is there for them too. */
+  /**
+   * Wakes the other waiting watches, because the response that ended this one's wait (e.g. COMPACTED) shows that a
+   * server is reachable.
+   */
   [Symbol.dispose](): void {
-    if (this.#failure !== undefined) this.#turns.releaseAll();
+    if (this.#failure !== undefined) this.#scheduler.releaseAll();
     this.#stop();
   }
 
@@ -78,17 +81,17 @@ export class WatchSearch implements Disposable {
 }
 
 /**
- * The watches of a client that have no server. They try the servers in turns, so that thousands cost the cluster no more
- * than one does. When one has found a server, all follow.
+ * Schedules reconnection for a client's disconnected watches. They retry one at a time, so thousands of watches put no
+ * more load on the cluster than one. When one succeeds, all the others retry.
  */
 export class WatchTurns {
-  /** In the order in which they came. */
+  /** Waiting watches, in FIFO order. */
   readonly #waiting = new Set<() => void>();
   #timer: NodeJS.Timeout | undefined;
   #turns = 0;
   #lastTurnMs = 0;
 
-  /** Resolves at the caller's turn, or at the signal. */
+  /** Resolves when the caller may retry or the signal aborts. */
   next(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const release = (): void => {
@@ -109,7 +112,7 @@ export class WatchTurns {
   }
 
   #schedule(): void {
-    // The watches that have taken the earlier turns may have been closed since.
+    // Reset the backoff after a long gap, because the watches that increased it may have been closed.
     if (performance.now() - this.#lastTurnMs > 2 * limits.betweenTurns.maxMs) this.#turns = 0;
     const ms = withJitter(backoffMs(limits.betweenTurns, this.#turns), Math.random);
     this.#timer = setTimeout(() => this.#giveTurn(), ms);
@@ -124,7 +127,10 @@ export class WatchTurns {
   }
 }
 
-/** Calls `onOutOfTouch` and `onInTouch` in turns. An error that they throw does not end the watch. */
+/**
+ * Calls `onOutOfTouch` and `onInTouch` when the connection state changes. A listener that throws does not stop the
+ * watch.
+ */
 export class Contact {
   readonly #listeners: ContactListeners;
   #isInTouch = true;

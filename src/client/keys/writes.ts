@@ -12,23 +12,26 @@ import { RequestIds } from './request-ids.ts';
 
 const limits = {
   /**
-   * How long writes go without an id after a cluster refused one because it has members of mökv. Then an id is tried
-   * again, because such members may have left.
+   * How long to omit request IDs after a cluster with mökv members rejects one. IDs are then tried again, in case those
+   * members have left.
    */
   withoutIdMs: 1000,
-  /** How long a cluster that took ids before may refuse them until writes go without. */
+  /** How long a cluster that used to accept request IDs must keep rejecting them before the client omits them. */
   refusalsMs: 2000,
 } as const;
 
-/** One write, from its first attempt until its outcome is known. */
+/** The state of one write, from its first attempt until its outcome is known. */
 export interface SentWrite {
-  /** Undefined until the first attempt, and for a read. */
+  /** The request ID. Undefined before the first attempt, and for reads. */
   id: RequestId | undefined;
-  /** The id that the caller gave, if any. */
+  /** The caller-supplied request ID, if any. */
   readonly chosenId: RequestId | undefined;
-  /** Whether it has an increment, which no cluster would take without an id either. */
+  /**
+   * True if the write contains an increment. Dropping the ID would not help, because a cluster that rejects IDs also
+   * rejects increments.
+   */
   readonly needsId: boolean;
-  /** Whether the last attempt carried the id, so that the write may be sent again. */
+  /** Whether the last attempt included the ID, which makes the write safe to retry. */
   hasId: boolean;
   /** Why the outcome of an earlier attempt is unknown. */
   unknown: MokvError | undefined;
@@ -37,14 +40,14 @@ export interface SentWrite {
 type WithRequestId = { requestId?: api.IRequestId | null };
 
 /**
- * Writes with request ids. One whose outcome is unknown is sent again under its id, so that it is applied
- * once, but only to a server that has proved to be mokv: mökv would apply it twice. What stays unknown
- * ends with OUTCOME_UNKNOWN, which names the id.
+ * Makes writes idempotent with request IDs. A write with an unknown outcome is retried with the same ID, but only on a
+ * server confirmed to be mokv, because mökv would apply it twice. If the outcome remains unknown, the write fails with
+ * an OUTCOME_UNKNOWN error that includes the ID.
  */
 export class Writes {
   readonly #ids: RequestIds;
   readonly #calls: RoutedCalls;
-  /** Until when writes go without an id, in Unix milliseconds; 0 if the cluster never refused one. */
+  /** Request IDs are omitted until this time, in Unix milliseconds. 0 if the cluster has never rejected an ID. */
   #withoutIdUntil = 0;
   #wereIdsAccepted = false;
   #refusedSince: number | undefined;
@@ -54,7 +57,7 @@ export class Writes {
     this.#ids = new RequestIds(clientId);
   }
 
-  /** Sends a write in a call of its own. `write` is given when it may have been sent before. */
+  /** Sends a write as a unary call. Pass `write` if it may already have been sent. */
   async unary<RequestShape extends WithRequestId, Request, Shape, Response>(
     method: Method<RequestShape, Request, Shape, Response>,
     request: RequestShape,
@@ -97,7 +100,10 @@ export class Writes {
     return this.#attempt(method, request, write, at);
   }
 
-  /** The id for the next attempt; undefined while the cluster takes none, because it has members of mökv. */
+  /**
+   * Returns the request ID for the next attempt, or undefined while the cluster rejects IDs because it has mökv
+   * members.
+   */
   nextId(write: SentWrite): api.IRequestId | undefined {
     write.id ??= write.chosenId ?? this.#ids.open();
     const acceptsIds = this.#withoutIdUntil === 0 || Date.now() >= this.#withoutIdUntil;
@@ -111,8 +117,8 @@ export class Writes {
   }
 
   /**
-   * What follows a failed attempt. `without id`: the same server gets the write again, without its id. Otherwise the
-   * result is an error. If `canResume` is true for it, another server gets the write; if not, it ends the write.
+   * Decides how to proceed after a failed attempt. `without id` means resending to the same server without the request
+   * ID. An error means failing over if `canResume` accepts it, and failing the write otherwise.
    */
   afterFailure(write: SentWrite, failure: MokvError): MokvError | 'without id' {
     if (!write.hasId) return failure;
@@ -125,8 +131,8 @@ export class Writes {
   }
 
   /**
-   * Whether a write whose id a server does not know may go without it. Not when the id may already be taken; and not
-   * at once when ids were accepted before: a leader that has not reached a member yet takes it for one of mökv.
+   * Whether a write may be resent without its rejected ID. This is unsafe if an earlier attempt may have been applied.
+   * It is delayed if IDs used to work, because a leader treats members it has not reached yet as mökv nodes.
    */
   #mayDropId({ unknown }: SentWrite): boolean {
     const now = Date.now();
@@ -137,12 +143,12 @@ export class Writes {
     return true;
   }
 
-  /** The caller has the answer, so the cluster may forget it. */
+  /** Releases the write's ID once the caller has the result, so that the cluster can discard the outcome. */
   close({ id }: SentWrite): void {
     if (id !== undefined) this.#ids.close(id);
   }
 
-  /** What the caller of a write gets when `error` ended its last attempt. */
+  /** Returns the error to report to the caller when the write's last attempt failed with `error`. */
   outcomeOf(write: SentWrite, error: unknown): unknown {
     const { id, unknown } = write;
     if (id === undefined) return error;
@@ -162,20 +168,20 @@ export class Writes {
   }
 }
 
-/** Turns the failure into one after which the call goes on at another server. */
+/** Wraps a failure as UNAVAILABLE, so that the call is retried on another server. */
 export function atAnotherServer(failure: MokvError): MokvError {
   const { message, hint } = failure;
   return new MokvError('UNAVAILABLE', message, { hint, cause: failure });
 }
 
-/** Rejects unless the server keeps request ids. */
+/** Rejects unless the server deduplicates writes by request ID. */
 async function mustBeMokv(connection: Connection, call: CallLimits): Promise<void> {
   if (connection.isMokv) return;
   try {
     await connection.unary(keysService.outcome, {}, call);
   } catch (error) {
     const failure = errorOfCall(error, readErrorOf);
-    // An error that mokv gives proves it, too.
+    // A mokv error response also confirms that the server is mokv.
     if (!connection.isMokv) throw failure;
   }
 }

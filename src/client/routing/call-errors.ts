@@ -6,19 +6,19 @@ import { isOfOtherCluster } from '../connection/cluster-pin.ts';
 import type { CallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
 
-/** The MokvError of what a call threw. Anything that is no outcome of a call is a bug, and is thrown again. */
+/** Converts a call failure to a MokvError. Any other kind of error is a bug and is rethrown. */
 export function errorOfCall(error: unknown, errorOf: (error: FailedCall) => MokvError): MokvError {
   if (error instanceof MokvError) return error;
   if (error instanceof FailedCall) return errorOf(error);
   throw error;
 }
 
-/** The error of a call that changes nothing. */
+/** Converts the failure of a read-only call. */
 export function readErrorOf(error: FailedCall): MokvError {
   const answer = errorOfStatus(error);
-  // A follower says so when it loses the leader that it has forwarded the call to.
+  // A follower returns OUTCOME_UNKNOWN if it loses the leader after forwarding. Reads can simply be retried.
   if (isAnswerOfMokv(error) && answer.code === 'OUTCOME_UNKNOWN') {
-    return new MokvError('UNAVAILABLE', 'the answer of the leader was lost', { cause: error });
+    return new MokvError('UNAVAILABLE', "the leader's response was lost", { cause: error });
   }
   if (isAnswerOfMokv(error)) return answer;
   if (isLostConnection(error)) {
@@ -35,22 +35,26 @@ export function readErrorOf(error: FailedCall): MokvError {
   });
 }
 
-const writeHint = 'read the key before you write it again: somebody else may have written it since';
+const writeHint =
+  'read the key before retrying: another client may have written it in the meantime';
 
-/** The error of a write that may have been sent: OUTCOME_UNKNOWN unless the failure proves that nothing was applied. */
+/**
+ * Converts the failure of a write that may have been sent. Returns OUTCOME_UNKNOWN unless the failure proves that
+ * nothing was applied.
+ */
 export function writeErrorOf(error: FailedCall): MokvError {
   return provenOrUnknown(error, { what: 'write', hint: writeHint });
 }
 
-/** As writeErrorOf, for a part of an import. */
+/** Like `writeErrorOf`, for one part of an import. */
 export function importErrorOf(error: FailedCall): MokvError {
   return provenOrUnknown(error, {
     what: 'write',
-    hint: 'some of the keys may be set; import them again',
+    hint: 'some keys may already have been written; run the import again',
   });
 }
 
-/** As writeErrorOf, for the failure that a server gives of one operation among many. */
+/** Like `writeErrorOf`, for one failed operation in a batch or pipeline. */
 export function writeFailureOf(failure: MokvError): MokvError {
   if (provesNothingApplied(failure.code, 'answer') || failure.code === 'OUTCOME_UNKNOWN') {
     return failure;
@@ -64,36 +68,35 @@ export function unknownOutcome(reason: string, details?: ErrorDetails): MokvErro
 }
 
 /**
- * As writeErrorOf, for a change of the cluster. When the server itself ran out of time, its error stays: it names how
- * far the change came.
+ * Like `writeErrorOf`, for a cluster change. Keeps a server-side timeout error, which reports how far the change got.
  */
 export function changeErrorOf(error: FailedCall): MokvError {
   const isLate = error.code === status.DEADLINE_EXCEEDED && isAnswerOfMokv(error);
   if (isLate) return errorOfStatus(error);
   return provenOrUnknown(error, {
     what: 'change',
-    hint: "'mokv member list' shows what came of it",
+    hint: "run 'mokv member list' to check the result",
   });
 }
 
-/** As writeErrorOf, for a change of a user, a role or a token. */
+/** Like `writeErrorOf`, for a change to a user, role or token. */
 export function subjectErrorOf(error: FailedCall): MokvError {
   return provenOrUnknown(error, {
     what: 'change',
-    hint: "'mokv user show NAME' or 'mokv role show NAME' tells what came of it",
+    hint: "run 'mokv user show NAME' or 'mokv role show NAME' to check the result",
   });
 }
 
 export function lateHint(): string {
-  return `give it longer with ${optionNames.timeout}, or look at 'mokv status'`;
+  return `increase ${optionNames.timeout}, or check 'mokv status'`;
 }
 
-/** The error of a call that was not sent, because its deadline had passed. */
+/** Creates the error for a call that was never sent because its deadline had already passed. */
 export function lateBefore(): MokvError {
-  return new MokvError('DEADLINE_EXCEEDED', 'the deadline had passed before the call began');
+  return new MokvError('DEADLINE_EXCEEDED', 'the deadline expired before the call started');
 }
 
-/** The error of a call that made no progress for `patienceMs`, when its caller set that: it names the time. */
+/** Adds the caller's idle timeout (`patienceMs`), if set, to the error message. */
 export function afterPatience(failure: MokvError, { patienceMs }: CallOptions): MokvError {
   if (patienceMs === undefined) return failure;
   const { code, message, hint, metadata } = failure;
@@ -105,10 +108,9 @@ export function afterPatience(failure: MokvError, { patienceMs }: CallOptions): 
 }
 
 /**
- * The error as a caller of the library gets it. Its stack names the line that made the call, in place of the code that
- * received the answer; the cause of a CANCELLED is the reason of its signal. Each caller gets an error of its own,
- * because several calls may fail with the same one. To be used in the `catch` of an async function whose promise the
- * caller awaits: only there does V8 know the line.
+ * Copies an error for a library caller, since several calls may fail with the same instance. The copy's stack points to
+ * the call site instead of the response handler, and a CANCELLED error gets the abort reason as its cause. Call this in
+ * the `catch` block of an async function that the caller awaits, or V8 cannot capture the call site.
  */
 export function errorForCaller(error: unknown, signal: AbortSignal | undefined): unknown {
   if (!(error instanceof MokvError)) return error;
@@ -119,7 +121,7 @@ export function errorForCaller(error: unknown, signal: AbortSignal | undefined):
   return own;
 }
 
-/** Whether another server can go on where this one, or the way to it, failed. */
+/** Whether the call can continue on another server after this error. */
 export function canResume(error: unknown): boolean {
   if (!(error instanceof MokvError)) return false;
   const { code } = error;
@@ -127,7 +129,7 @@ export function canResume(error: unknown): boolean {
   return code === 'UNAVAILABLE' || code === 'NO_LEADER' || code === 'NOT_LEADER';
 }
 
-/** Whether the leader has done its part, so that the error says nothing against the server or the cluster. */
+/** Whether the error is a definitive response from the leader, rather than a sign of an unhealthy server or cluster. */
 export function isAnswerOfLeader({ code, metadata }: MokvError): boolean {
   return isVerdict(code) || metadata.reason === absentMember;
 }
@@ -147,8 +149,8 @@ function provenOrUnknown(
 }
 
 /**
- * Whether a server that ends a write with this code did not apply it. A plain `status` without an answer of mokv
- * proves it, too, except for the codes that a broken connection produces in the client itself.
+ * Whether this error code proves that a write was not applied. A plain `status` without mokv error details also counts,
+ * except for codes that the client generates when a connection breaks.
  */
 function provesNothingApplied(code: ErrorCode, source: 'answer' | 'status'): boolean {
   switch (code) {
@@ -181,7 +183,7 @@ function provesNothingApplied(code: ErrorCode, source: 'answer' | 'status'): boo
   }
 }
 
-/** A server of grpc-go that stops cancels its calls, which is as good as a lost connection. */
+/** Also counts server-side cancellation, because grpc-go cancels its calls on shutdown. */
 function isLostConnection({ code, source }: FailedCall): boolean {
   return source === 'connection' || (code === status.CANCELLED && source !== 'caller');
 }
@@ -189,7 +191,7 @@ function isLostConnection({ code, source }: FailedCall): boolean {
 function reasonOf(error: FailedCall): string {
   switch (error.code) {
     case status.DEADLINE_EXCEEDED:
-      return error.source === 'caller' ? error.details : 'no answer before the deadline';
+      return error.source === 'caller' ? error.details : 'no response before the deadline';
     case status.CANCELLED:
       return error.source === 'caller' ? 'interrupted' : 'the connection was lost';
     case status.UNAVAILABLE:

@@ -12,38 +12,38 @@ import {
 /** Which server a call tries first. */
 export type PreferredServer =
   | 'leader'
-  /** One of the healthy followers, to spare the leader. */
+  /** A healthy follower, to offload the leader. */
   | 'follower'
-  /** The one with the shortest round trip. */
+  /** The server with the lowest round-trip time. */
   | 'nearest'
-  /** The one that answered last. */
+  /** The server that responded most recently. */
   | 'any';
 
 export interface CallKind {
   readonly prefers: PreferredServer;
-  /** Whether a call whose outcome is unknown is sent again: always, when it carries a request id, or never. */
+  /** When to retry a call with an unknown outcome: always, only if it has a request ID, or never. */
   readonly repeat: 'always' | 'by id' | 'never';
-  /** A watch tries each server once. When it tries again is decided for all watches together (keys/watch-search.ts). */
+  /** A watch tries each server only once. Further retries are scheduled across all watches (keys/watch-search.ts). */
   readonly isWatch?: true;
-  /** The caller resumes this stream at another server, so it may be taken from a silent one after it has begun. */
+  /** The caller can resume this stream on another server, so it can be abandoned midway if its server hangs. */
   readonly isResumable?: true;
-  /** The error of a call that may have been sent. */
+  /** Converts the failure of a call that may have been sent. */
   errorOf(error: FailedCall): MokvError;
 }
 
 export const callKinds = {
-  /** Reads of keys. */
+  /** Key reads. */
   read: { prefers: 'follower', repeat: 'always', errorOf: readErrorOf },
   staleRead: { prefers: 'nearest', repeat: 'always', errorOf: readErrorOf },
   watch: { prefers: 'follower', repeat: 'always', isWatch: true, errorOf: readErrorOf },
-  /** Writes of keys. */
+  /** Key writes. */
   write: { prefers: 'leader', repeat: 'by id', errorOf: writeErrorOf },
-  /** A part has no request id. It goes to another server only when nothing of it was applied. */
+  /** Import parts have no request ID, so they fail over only if nothing was applied. */
   import: { prefers: 'leader', repeat: 'never', errorOf: importErrorOf },
-  /** Reads of anything else, for instance of the state of a node. */
+  /** Other reads, such as node status. */
   query: { prefers: 'any', repeat: 'always', errorOf: readErrorOf },
   leaderQuery: { prefers: 'leader', repeat: 'always', errorOf: readErrorOf },
-  /** Changes of a node or of the cluster. */
+  /** Changes to a node or the cluster. */
   change: { prefers: 'any', repeat: 'never', errorOf: changeErrorOf },
   leaderChange: { prefers: 'leader', repeat: 'never', errorOf: changeErrorOf },
   subjectChange: { prefers: 'leader', repeat: 'never', errorOf: subjectErrorOf },

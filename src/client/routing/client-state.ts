@@ -1,18 +1,20 @@
 import type { ErrorCode, MokvError } from '../../shared/errors.ts';
 
 /**
- * - `idle`: no call was answered yet.
- * - `ready`: the cluster answers, and no watch is out of touch.
- * - `leaderless`: servers answer, but nobody leads them: writes and linearizable reads wait.
- * - `unreachable`: no server answers, or none can serve a watch.
+ * A client's connection state.
+ *
+ * - `idle`: no call has received a response yet.
+ * - `ready`: the cluster is responding and all watches are connected.
+ * - `leaderless`: servers are reachable but have no leader, so writes and linearizable reads wait.
+ * - `unreachable`: no server is reachable, or none can serve a watch.
  * - `closed`: the client was closed.
  */
 export type ClientState = 'idle' | 'ready' | 'leaderless' | 'unreachable' | 'closed';
 
-/** The state of a client, and its listener. */
+/** Tracks the client's state and notifies its listener of changes. */
 export class StateReport {
   #current: ClientState = 'idle';
-  /** What the calls have found last. */
+  /** The state most recently observed by calls, ignoring watches. */
   #found: ClientState = 'idle';
   #watchesOutOfTouch = 0;
   readonly #onChange: ((state: ClientState) => void) | undefined;
@@ -31,7 +33,7 @@ export class StateReport {
     this.#report(state);
   }
 
-  /** Keeps the state from being `ready` until the returned function is called. */
+  /** Registers a disconnected watch. The state cannot be `ready` until the returned function is called. */
   outOfTouch({ code }: MokvError): () => void {
     this.#watchesOutOfTouch += 1;
     if (this.#current === 'ready') this.#report(stateAfter(code) ?? 'unreachable');
@@ -41,7 +43,7 @@ export class StateReport {
     };
   }
 
-  /** Takes the state from the error that a call got after all servers were tried. */
+  /** Updates the state from the error of a call that has tried all servers. */
   failed({ code }: MokvError): void {
     const state = stateAfter(code);
     if (state !== undefined) this.change(state);
@@ -51,7 +53,7 @@ export class StateReport {
     if (this.#current === state || this.#current === 'closed') return;
     this.#current = state;
     const onChange = this.#onChange;
-    // An error of the listener must not fail the call that changed the state.
+    // Defer the listener, so that its exceptions cannot fail the call that changed the state.
     if (onChange !== undefined) process.nextTick(onChange, state);
   }
 }

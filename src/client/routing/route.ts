@@ -11,38 +11,38 @@ const limits = {
   betweenPasses: { initialMs: 20, maxMs: 500 },
 } as const;
 
-/** What the call does next. */
+/** The next action for a call. */
 export type Step =
   | { readonly type: 'try'; readonly address: string }
-  /** All servers were tried; after this time, the next pass begins. */
+  /** All servers have been tried. Wait this long before the next pass. */
   | { readonly type: 'wait'; readonly ms: number };
 
 export interface RouteOptions {
-  /** The servers in the order in which to try them, as it is at this moment. */
+  /** Returns the servers in their current order of preference. */
   order(): readonly string[];
-  /** Whether a server was ever reached: then it may come back. */
+  /** Whether the client has ever reached a server, in which case failures may be temporary. */
   wasReached(): boolean;
   readonly failFast: boolean;
   readonly random: Random;
 }
 
 /**
- * Decides which server one call tries next, and with which error it ends. The call passes through all servers again
- * and again. When the leader that a follower names fails, that follower gets the call once more, to forward it. A Route
- * has no clock: its caller waits.
+ * Chooses the next server for a call and the error to report if the call fails. A call cycles through all servers in
+ * passes. If a follower redirects to a leader that then fails, the follower is tried again so that it can forward the
+ * call. A Route has no timers: its caller does the waiting.
  */
 export class Route {
   readonly #options: RouteOptions;
-  /** The last failure of each message: every pass brings the same ones. */
+  /** Recent failures, deduplicated by message because each pass tends to repeat them. */
   readonly #failures = new Map<string, MokvError>();
-  /** The last failure of the leader that a follower has named. */
+  /** The last failure from the leader that a follower redirected to. */
   #leaderFailure: MokvError | undefined;
-  /** The servers of this pass, in order. */
+  /** The servers tried in this pass, in order. */
   #tried: string[] = [];
-  /** The server that is tried again if the leader that it has named fails. */
+  /** The follower to retry if the leader that it redirected to fails. */
   #follower: string | undefined;
   #passes = 0;
-  /** Whether a server failed in this pass that may belong to our cluster. */
+  /** Whether any server that failed in this pass may belong to the expected cluster. */
   #hasOwnServer = false;
 
   constructor(options: RouteOptions) {
@@ -50,8 +50,8 @@ export class Route {
   }
 
   /**
-   * The next step. `failure` is the error with which the last server refused the call without effect. Throws the error
-   * that the call ends with when no other server can help.
+   * Returns the next step. `failure` is the previous attempt's error, which must have had no effect. Throws the call's
+   * final error if trying another server cannot help.
    */
   next(failure?: MokvError): Step {
     if (failure !== undefined) {
@@ -67,7 +67,7 @@ export class Route {
       return { type: 'try', address: next };
     }
     if (failure !== undefined && !this.#hasOwnServer) throw failure;
-    // The refusal of a server that is behind must not hide that the revision is compacted.
+    // Don't let a rejection from a lagging server mask a COMPACTED error.
     const compacted = [...this.#failures.values()].findLast(({ code }) => code === 'COMPACTED');
     if (compacted !== undefined) throw compacted;
     if (this.#isHopeless()) throw this.summary();
@@ -78,24 +78,26 @@ export class Route {
     return { type: 'wait', ms: withJitter(delayMs, this.#options.random) };
   }
 
-  /** Whether every server has failed already. */
+  /** Whether every server has already failed at least once. */
   get isRepeating(): boolean {
     return this.#passes > 0;
   }
 
-  /** Whether a server has refused the call, so that there is a way to the cluster. */
+  /** Whether any server has responded with a rejection, which shows that the cluster is reachable. */
   get hasAnswer(): boolean {
     return this.#answer !== undefined;
   }
 
-  /** The error that the call ends with when its time is over. An answer says more than a server that gave none. */
+  /** Returns the error to report when the call times out. Prefers a server's response over connection errors. */
   summary(): MokvError {
     const failures = [...this.#failures.values()];
     const answer = this.#answer;
     const [first, ...others] = failures;
     if (answer?.code === 'NOT_LEADER' && this.#leaderFailure?.code === 'UNAVAILABLE') {
       return new MokvError(answer.code, `${answer.message}; ${this.#leaderFailure.message}`, {
-        hint: `the call was not forwarded; if the leader is up, name an address of it with ${optionNames.endpoint}, or have another node lead with 'mokv leader transfer'`,
+        hint:
+          `the call was not forwarded; if the leader is up, specify its address with ${optionNames.endpoint}, ` +
+          "or move leadership with 'mokv leader transfer'",
         metadata: answer.metadata,
         cause: this.#leaderFailure,
       });
@@ -113,7 +115,7 @@ export class Route {
     return [...this.#failures.values()].findLast(({ code }) => code !== 'UNAVAILABLE');
   }
 
-  /** The leader that the last server has named, or else the follower that can forward the call to it. */
+  /** Returns the leader that the last server redirected to, or else the follower that can forward the call. */
   #towardLeader(failure: MokvError | undefined): string | undefined {
     const follower = this.#follower;
     this.#follower = undefined;
@@ -127,7 +129,7 @@ export class Route {
     return leader;
   }
 
-  /** Whether a further pass would only bring the same failures. */
+  /** Whether another pass would only repeat the same failures. */
   #isHopeless(): boolean {
     if (this.#options.wasReached()) return false;
     return this.#options.failFast || [...this.#failures.values()].every(isIncompatible);
@@ -143,7 +145,7 @@ export class Route {
   }
 }
 
-/** The address of the leader, if this is the refusal of a follower. */
+/** Returns the leader's address if the failure is a redirect from a follower. */
 export function leaderNamedBy(failure: MokvError | undefined): string | undefined {
   return failure?.code === 'NOT_LEADER' ? failure.metadata.leader_addr : undefined;
 }

@@ -31,44 +31,44 @@ import { ServerTable, serversInOrder } from './server-table.ts';
 import { MonitoredAttempt, StallMonitor } from './stall-monitor.ts';
 
 const limits = {
-  /** A read gives its first server half of its time, but not less than this. */
+  /** Minimum timeout for a read attempt, which otherwise gets half of the remaining time. */
   attemptMs: 1000,
-  /** With less time than this left, the servers are not tried once more: their first errors say more. */
+  /** Don't start another pass with less time than this left, because the earlier errors are more informative. */
   passMs: 50,
-  /** The age at which a connection that helps no call is made again. It doubles each time, until a call succeeds. */
+  /** Age at which to reopen a connection whose calls keep failing. Doubles each time until a call succeeds. */
   redial: { initialMs: 50, maxMs: 5000 },
 } as const;
 
 export interface RoutingOptions {
-  /** The address of the node that runs in this process. Calls that it can answer by itself go there first. */
+  /** The address of a node embedded in this process. Calls that do not need the leader try this node first. */
   readonly home?: HostPort | undefined;
-  /** The id of the cluster that is meant; by default it is the one that answers first. */
+  /** The expected cluster ID. Defaults to the ID of the first cluster that responds. */
   readonly clusterId?: string | undefined;
-  /** The time limit of calls that have none of their own, in milliseconds. */
+  /** The default timeout for calls, in milliseconds. */
   readonly timeoutMs?: number | undefined;
   /**
-   * Ends a call at once when no server was ever reached, as a command line should; else it goes on until its
-   * deadline, because the servers may start together with this program.
+   * Fails calls immediately if no server has ever been reached, which suits CLI tools. By default, calls retry until
+   * their deadline, because the servers may still be starting.
    */
   readonly failFast?: boolean | undefined;
   /** Excludes this client's reads from the load that `mokv top` and `mokv status` show. Metrics still count them. */
   readonly monitoring?: boolean | undefined;
-  /** Called when the cluster begins or ceases to answer, with the new `state`. */
+  /** Called with the new `state` whenever the connection state changes. */
   readonly onState?: ((state: ClientState) => void) | undefined;
-  /** Called after each attempt of a call. */
+  /** Called after every call attempt, including retries. */
   readonly trace?: ((attempt: AttemptTrace) => void) | undefined;
 }
 
-/** One attempt of a call at one server. */
+/** Describes one attempt to send a call to a server. */
 export interface AttemptTrace {
-  /** The gRPC method, e.g. `/api.KV/Set`. What is issued together goes in one `/mokv.v1.KV/Pipeline`. */
+  /** The gRPC method, e.g. `/api.KV/Set`. Concurrent operations share one `/mokv.v1.KV/Pipeline` call. */
   readonly method: string;
   readonly server: string;
-  /** The id of the node there, once the cluster has listed that address. */
+  /** The server's node ID, once it has been discovered. */
   readonly nodeId?: string | undefined;
   /** How long the attempt took, including the time to connect. */
   readonly ms: number;
-  /** The error of the attempt; undefined if it succeeded. */
+  /** The attempt's error, or undefined if it succeeded. */
   readonly failure: MokvError | undefined;
 }
 
@@ -76,19 +76,19 @@ type NamedMethod = Pick<Method<never, never, never, never>, 'path'>;
 type Attempt<Result> = (connection: Connection, call: MonitoredCall) => Promise<Result>;
 type MonitoredCall = CallLimits & { readonly control: MonitoredAttempt };
 
-/** A call that may go to one server after the other. */
+/** A call that can fail over between servers. */
 interface RoutedCall<Result> extends NamedMethod {
   readonly kind: CallKind;
   readonly attempt: Attempt<Result>;
 }
 
-/** One call on its way from server to server. */
+/** The failover state of one call. */
 interface Search {
   readonly kind: CallKind;
   readonly call: CallLimits;
   readonly options: CallOptions;
   route: Route;
-  /** When it began, and when it last made progress, in Unix milliseconds. */
+  /** When the call started and when it last made progress, in Unix milliseconds. */
   readonly begunMs: number;
   sinceMs: number;
 }
@@ -96,9 +96,9 @@ interface Search {
 type FailedAttempt = Pick<AttemptTrace, 'server' | 'ms'> & { readonly failure: MokvError };
 
 /**
- * Calls to one cluster. Each goes to the server that answers it best and follows a NOT_LEADER, or has the follower
- * forward it when the leader cannot be reached. As long as it failed without effect, it goes on to other servers until
- * its deadline (docs/internals/decisions.md, "The client routes calls itself, on node:http2"). All errors are
+ * Routes calls within one cluster. Each call goes to the most suitable server and follows NOT_LEADER redirects, or is
+ * forwarded by a follower if the leader is unreachable. Calls that fail without effect are retried on other servers
+ * until their deadline (docs/internals/decisions.md, "The client routes calls itself, on node:http2"). All errors are
  * MokvErrors.
  */
 export class RoutedCalls {
@@ -110,7 +110,7 @@ export class RoutedCalls {
   readonly #options: RoutingOptions;
   readonly #closing = new AbortController();
   #redials = 0;
-  /** Why calls have failed since one succeeded. */
+  /** A summary of the failures since the last successful call. */
   lastFailure: MokvError | undefined;
 
   constructor(
@@ -127,7 +127,7 @@ export class RoutedCalls {
     setMaxListeners(0, this.#closing.signal);
   }
 
-  /** Tries the call at one server after another, as long as it fails without effect. */
+  /** Runs a call, failing over to other servers as long as its attempts have no effect. */
   async run<Result>(
     { path }: NamedMethod,
     kind: CallKind,
@@ -138,7 +138,7 @@ export class RoutedCalls {
       return await this.#tryEach({ path, kind, attempt }, options);
     } catch (error) {
       const isOfCluster = error instanceof MokvError && !isAnswerOfLeader(error);
-      // A watch that moves at once shall not change the state.
+      // A watch that fails over quickly should not change the client state.
       if (isOfCluster && !(kind.isWatch && this.state.current !== 'idle')) this.state.failed(error);
       throw error;
     }
@@ -155,10 +155,7 @@ export class RoutedCalls {
     );
   }
 
-  /**
-   * A stream that changes nothing, from the first server that begins one. Leaving the loop early ends the
-   * call.
-   */
+  /** Opens a read-only stream on the first server that responds. Breaking out of the loop cancels the call. */
   async *stream<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
@@ -182,7 +179,7 @@ export class RoutedCalls {
       yield first.value;
       yield* kind.isResumable ? this.#stalls.whileReading(control, responses) : responses;
     } catch (error) {
-      // Another server would answer from another point in time, so this stream does not go on there.
+      // Don't fail over mid-stream, because another server would return data from a different point in time.
       const failure = errorOfCall(error, kind.errorOf);
       this.#noteFailure(control.address, kind, failure);
       throw failure;
@@ -191,12 +188,12 @@ export class RoutedCalls {
     }
   }
 
-  /** Connects to one server, for calls that no other one can answer. */
+  /** Connects to a specific server, for calls that cannot fail over. */
   open(endpoint: HostPort, call: CallLimits): Promise<Connection> {
     return this.#connections.open(endpoint, call);
   }
 
-  /** Reports an attempt that has ended. `begun` is of `performance.now`. */
+  /** Reports a finished attempt. `begun` is a `performance.now()` timestamp. */
   trace(method: string, server: string, begun: number, failure?: MokvError): void {
     try {
       this.#options.trace?.({
@@ -207,17 +204,20 @@ export class RoutedCalls {
         failure,
       });
     } catch (error) {
-      // The listener failed, and not the call.
+      // Surface the listener's error without failing the call.
       throwUncaught(error);
     }
   }
 
-  /** Rejects with CANCELLED at the signal and at the end of the client. */
+  /** Sleeps for `ms`. Rejects with CANCELLED if the signal aborts or the client closes. */
   pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
     return pause(ms, signal, this.#closing.signal);
   }
 
-  /** The limits that the caller set, or `defaultMs`. `patienceMs` is a deadline for the first answer, too. */
+  /**
+   * Resolves the call's deadline. If the caller set none, uses `patienceMs` as the limit for the first response, or
+   * else `defaultMs`.
+   */
   limitsOf(options: CallOptions, defaultMs = this.timeoutMs): CallLimits {
     const { patienceMs = defaultMs, signal } = options;
     const deadline = deadlineOf(options) ?? Date.now() + patienceMs;
@@ -225,12 +225,12 @@ export class RoutedCalls {
     return { deadline, signal };
   }
 
-  /** The time limit of calls that have none of their own. */
+  /** The default call timeout. */
   get timeoutMs(): number {
     return this.#options.timeoutMs ?? callTimeoutMs;
   }
 
-  /** Ends all calls. */
+  /** Cancels all calls and closes all connections. */
   close(): void {
     this.#closing.abort();
     this.state.change('closed');
@@ -289,7 +289,7 @@ export class RoutedCalls {
       throw saysLess(attempt, search) ? givenUp(search) : failure;
     }
     const cutShort = this.#cutShort(server, kind, failure);
-    // A server that served for a while and then failed made progress: the route begins anew.
+    // An attempt that ran for a while before failing counts as progress, so start a new route.
     if (ms > limits.attemptMs && cutShort === undefined && !kind.isWatch) {
       search.route = this.#route(kind);
       search.sinceMs = Date.now();
@@ -330,7 +330,7 @@ export class RoutedCalls {
       return result;
     } catch (error) {
       const failure = errorOfCall(error, kind.errorOf);
-      // A call that needs the leader comes here again only when it finds no shorter way.
+      // Enable forwarding. Calls that need the leader only return to this follower if they cannot reach it directly.
       if (session !== undefined && failure.code === 'NOT_LEADER') session.forwards = true;
       if (isAnswerOfLeader(failure)) this.#answered(address, kind);
       else this.#noteFailure(address, kind, failure);
@@ -346,11 +346,14 @@ export class RoutedCalls {
     this.#redials = 0;
     this.#table.served(address);
     this.#discovery.start();
-    // Calls of the other kinds are answered without a leader, too.
+    // Other kinds of calls can succeed without a leader, so they do not show that the cluster is ready.
     if (prefers === 'leader' || prefers === 'follower') this.state.change('ready');
   }
 
-  /** The only address that answers may be that of a load balancer, which leads a new connection to another server. */
+  /**
+   * Reconnects if only one address is reachable. It may be a load balancer that routes a new connection to another
+   * server.
+   */
   #redial(): void {
     const [only, ...others] = this.#connections.standing;
     if (only?.session === undefined || others.length > 0) return;
@@ -366,8 +369,8 @@ export class RoutedCalls {
   }
 
   /**
-   * A read keeps half of its time for another server, in case this one is responsive but stuck. A call for the leader
-   * keeps none, because its retry would queue behind the first attempt.
+   * A read reserves half of its time for another server, in case this one is responsive but stuck. Calls to the leader
+   * reserve none, because a retry would queue behind the first attempt.
    */
   #attemptDeadline(deadline: number, { repeat, prefers }: CallKind): number {
     if (repeat !== 'always' || prefers === 'leader' || this.#table.size < 2) return deadline;
@@ -375,7 +378,7 @@ export class RoutedCalls {
     return Math.min(now + Math.max((deadline - now) / 2, limits.attemptMs), deadline);
   }
 
-  /** If a read has used up this server's share of its time, returns a failure after which other servers are tried. */
+  /** Converts a read's per-attempt timeout to a retryable error, so that other servers are tried. */
   #cutShort(address: string, kind: CallKind, failure: MokvError): MokvError | undefined {
     if (kind.repeat !== 'always' || failure.code !== 'DEADLINE_EXCEEDED') return undefined;
     this.#table.failed(address);
@@ -391,11 +394,11 @@ export class RoutedCalls {
       this.#table.failed(address);
     }
     if (canResume(failure) || isOfOtherCluster(failure)) this.#discovery.soon();
-    // A forwarded pipeline may last for ever, and only discovery finds the short way for it.
+    // A forwarded pipeline can stay open indefinitely, and only discovery can find a direct route to the leader.
     if (leader !== undefined) this.#discovery.start();
     if (!kind.isWatch || !(canResume(failure) || failure.code === 'RESOURCE_EXHAUSTED')) return;
     this.#table.avoid(address);
-    // The only server that the client knows may be behind, and still name the others.
+    // Even if the only known server is behind, it can still list the other servers.
     if (this.#table.wasReached) this.#discovery.start();
     if (this.#connections.standing[0]?.address === address) this.#redial();
   }
@@ -421,17 +424,17 @@ export class RoutedCalls {
   #endpointOf(address: string): HostPort {
     const endpoint = this.#table.endpointOf(address) ?? parseHostPort(address);
     if (endpoint !== undefined) return endpoint;
-    throw new MokvError('UNAVAILABLE', `a server names "${address}" as the leader's address`);
+    throw new MokvError('UNAVAILABLE', `a server reported an invalid leader address "${address}"`);
   }
 }
 
-/** The error of a call whose time is over. It names the caller's patience only if no earlier deadline came first. */
+/** Creates the error for a call that timed out. Mentions the idle timeout only if no earlier deadline applied. */
 function givenUp({ call, options, route, begunMs }: Search): MokvError {
   const isEarly = call.deadline + limits.passMs < begunMs + (options.patienceMs ?? 0);
   return isEarly ? route.summary() : afterPatience(route.summary(), options);
 }
 
-/** Whether the attempt that the deadline has cut off says less about the cause than those before it. */
+/** Whether the final attempt, cut off by the deadline, has a less informative error than the earlier attempts. */
 function saysLess({ failure: { code }, ms }: FailedAttempt, { kind, route }: Search): boolean {
   const isSilent = code === 'DEADLINE_EXCEEDED' && kind.repeat === 'always';
   if (code !== 'UNAVAILABLE' && !isSilent) return false;
@@ -440,9 +443,9 @@ function saysLess({ failure: { code }, ms }: FailedAttempt, { kind, route }: Sea
 }
 
 /**
- * Whether RESOURCE_EXHAUSTED ends the call. For a read it passes, as when a user has as many lists under way as a
- * server allows; but a stream without a deadline would wait for ever. The limits of writes are so large that a
- * caller who meets them must learn it.
+ * Whether RESOURCE_EXHAUSTED should fail the call. Reads retry because their limits are transient (e.g. concurrent
+ * lists per user), unless they have no deadline and could wait forever. Write limits are so high that hitting one
+ * should be reported.
  */
 function isFinalLimit(
   { code }: MokvError,

@@ -8,22 +8,19 @@ import type { StateReport } from './client-state.ts';
 import type { ListedServer, ServerTable } from './server-table.ts';
 
 const limits = {
-  /** The delay of the first query after the first answer. A program that makes one call and ends needs no list. */
+  /** Delay between the first response and the first query, so that programs that make a single call skip discovery. */
   firstMs: 250,
   everyMs: 30_000,
-  /**
-   * The time between queries while no server names a leader. It doubles each time while the named one cannot be
-   * reached.
-   */
+  /** Query interval while no server reports a leader. Doubles each time the reported leader is unreachable. */
   leaderlessMs: 2000,
-  /** The shortest time between two queries, however many calls fail. */
+  /** Minimum interval between queries, no matter how many calls fail. */
   pauseMs: 200,
   answerMs: 1000,
 } as const;
 
 /**
- * Keeps the table of servers up to date: queries all of them at once for the list of servers, in the background, and
- * measures their round trips. The list of the leader counts more than those of the others.
+ * Keeps the server table up to date. In the background, queries all servers concurrently for the server list and
+ * measures their round-trip times. The leader's list takes precedence.
  */
 export class ServerDiscovery {
   readonly #table: ServerTable;
@@ -32,7 +29,7 @@ export class ServerDiscovery {
   readonly #queries = new RepeatedTask(() => this.#queryAll(), limits.pauseMs);
   #isStarted = false;
   #isClosed = false;
-  /** How often in a row the leader that was named could not be reached. */
+  /** The number of consecutive queries in which the reported leader was unreachable. */
   #misses = 0;
 
   constructor(table: ServerTable, connections: ConnectionPool, state: StateReport) {
@@ -41,21 +38,21 @@ export class ServerDiscovery {
     this.#state = state;
   }
 
-  /** Called when the cluster has answered for the first time. */
+  /** Starts discovery. Called after the cluster's first response. */
   start(): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
     this.#queries.after(limits.firstMs);
   }
 
-  /** Called when a call met a failure that the list may explain. */
+  /** Schedules an early refresh after a failure that an outdated server list could explain. */
   soon(): void {
     if (this.#isStarted) this.#queries.soon();
   }
 
   /**
-   * Asks one server for its list, and adopts it. Resolves with an empty list if the server refuses, and with undefined
-   * if it does not answer.
+   * Fetches one server's list and applies it. Resolves with an empty list if the server rejects the query, or undefined
+   * if it does not respond.
    */
   async probe(address: string, signal: AbortSignal): Promise<readonly ListedServer[] | undefined> {
     const servers = await this.#query(address, { deadline: Number.POSITIVE_INFINITY, signal });
@@ -68,9 +65,9 @@ export class ServerDiscovery {
     this.#queries.close();
   }
 
-  /** @returns the milliseconds until the next time. */
+  /** @returns the delay until the next query, in milliseconds. */
   async #queryAll(): Promise<number> {
-    // A refusal to show the list counts as an answer.
+    // A rejected query also counts as a response.
     let isAnswered = false;
     let isFromLeader = false;
     let isLed = false;
@@ -105,11 +102,11 @@ export class ServerDiscovery {
       const { servers, clusterId } = await connection.unary(kvService.getServers, {}, call);
       const { id } = this.#connections.pin;
       if (id !== undefined && clusterId !== id) {
-        // A server of no cluster yet, or of one without an id. Its list must not replace ours.
+        // Ignore the list from a server that has not joined a cluster, or whose cluster has no ID.
         this.#table.failed(address);
         return [];
       }
-      // A longer time is a pause of the server or of this process, not the distance.
+      // Discard very slow samples, which reflect a paused process rather than network latency.
       const rttMs = performance.now() - sentAt;
       if (rttMs <= limits.answerMs) this.#table.measured(address, rttMs);
       this.#table.reached(address);
@@ -119,7 +116,7 @@ export class ServerDiscovery {
         isLeader: isLeader ?? false,
       }));
     } catch (error) {
-      // The list only helps: calls find their way without it.
+      // Discovery is best effort, because calls can be routed without the list.
       const { code } = errorOfCall(error, readErrorOf);
       if (code === 'CANCELLED') return undefined;
       this.#table.failed(address);

@@ -4,32 +4,29 @@ import type { Random } from '../../shared/random.ts';
 import type { PreferredServer } from './call-kinds.ts';
 
 const limits = {
-  /** For how long a server that failed is tried last. */
+  /** How long a failed server is deprioritized. */
   backoff: { initialMs: 100, maxMs: 5000 },
-  /**
-   * For how long a server that has failed a watch is tried last. It may well answer the query for the list of servers
-   * meanwhile.
-   */
+  /** How long a server is deprioritized after failing a watch, even if it responds to discovery queries. */
   avoidMs: 5000,
-  /** Servers of one cluster that a client keeps. */
+  /** Maximum number of servers that a client tracks. */
   serversMax: 64,
 } as const;
 
-/** The share of a new measurement in the mean. */
+/** The weight of a new sample in the RTT moving average. */
 const rttShare = 0.3;
 
-/** What a client knows of one server. */
+/** The client's view of one server. */
 export interface KnownServer {
   /** host:port */
   readonly address: string;
   readonly isLeader: boolean;
-  /** It has answered, and nothing failed since. */
+  /** Whether the server has responded and has not failed since. */
   readonly isReached: boolean;
-  /** It failed a moment ago, and is tried only after all others. */
+  /** Whether the server failed recently and should be tried last. */
   readonly isBackingOff: boolean;
-  /** Undefined until it is measured. */
+  /** The smoothed round-trip time, or undefined until measured. */
   readonly rttMs: number | undefined;
-  /** Calls of this client that it has not answered. */
+  /** The number of this client's calls in flight to the server. */
   readonly inFlight: number;
 }
 
@@ -51,13 +48,13 @@ interface ServerState {
 }
 
 /**
- * What a client knows of the servers of its cluster: the seeds it was given, and those that the cluster
- * listed last. Time comes from `now`, in milliseconds.
+ * Tracks the cluster's servers: the configured seeds and the most recently discovered members. `now` returns the time
+ * in milliseconds.
  */
 export class ServerTable {
-  /** host:port of the server that answered last. */
+  /** The address (host:port) of the server that responded most recently. */
   answered: string | undefined;
-  /** Whether a server was ever reached: then the addresses and the certificates are right. */
+  /** Whether any server has ever been reached, which confirms that the addresses and certificates are correct. */
   wasReached = false;
   readonly #seeds: ReadonlySet<string>;
   readonly #servers = new Map<string, ServerState>();
@@ -82,17 +79,17 @@ export class ServerTable {
     return this.#leader;
   }
 
-  /** Whether the leader is known, and answers at its own address. */
+  /** Whether the leader is known and directly reachable. */
   get reachesLeader(): boolean {
     return this.#leader !== undefined && this.#servers.get(this.#leader)?.isReached === true;
   }
 
-  /** Whether the caller gave this address. One that only the cluster gave may be of no use from here. */
+  /** Whether the caller configured this address. Discovered addresses may be unreachable from this client. */
   isSeed(address: string): boolean {
     return this.#seeds.has(address);
   }
 
-  /** The listed servers come first: a seed may be another name of one of them. Then those that failed least. */
+  /** Lists discovered servers before seeds, which may be aliases for them. Ties are broken by fewest failures. */
   servers(inFlight: (address: string) => number): readonly KnownServer[] {
     const now = this.#now();
     const all = [...this.#servers].sort(
@@ -108,13 +105,13 @@ export class ServerTable {
     }));
   }
 
-  /** Of the other names that a seed may have for a listed server, only localhost is known. */
+  /** Returns the node ID for an address. The only alias recognized is localhost for 127.0.0.1. */
   idOf(address: string): string | undefined {
     const numeric = address.replace(/^localhost:/, '127.0.0.1:');
     return this.#servers.get(address)?.id ?? this.#servers.get(numeric)?.id;
   }
 
-  /** 0 until it is measured. */
+  /** Returns the server's round-trip time, or 0 until measured. */
   rttOf(address: string): number {
     return this.#servers.get(address)?.rttMs ?? 0;
   }
@@ -124,8 +121,8 @@ export class ServerTable {
   }
 
   /**
-   * Takes over the list that a server gave, and forgets servers that are neither on it nor seeds. @returns whether
-   * there are new ones.
+   * Applies a server list, dropping servers that are neither listed nor seeds.
+   * @returns true if any servers were added.
    */
   list(servers: readonly ListedServer[]): boolean {
     const { size } = this.#servers;
@@ -149,7 +146,7 @@ export class ServerTable {
     return hasNew;
   }
 
-  /** Takes over the address of the leader that a follower named. */
+  /** Records the leader address from a follower's redirect. */
   setLeader(address: string): void {
     const endpoint = parseHostPort(address);
     if (endpoint === undefined) return;
@@ -157,7 +154,7 @@ export class ServerTable {
     this.#leader = formatHostPort(endpoint);
   }
 
-  /** Notes that this server does not lead. */
+  /** Records that this server is not the leader. */
   unsetLeader(address: string): void {
     if (this.#leader === address) this.#leader = undefined;
   }
@@ -171,7 +168,7 @@ export class ServerTable {
     state.backsOffUntil = 0;
   }
 
-  /** Notes that this server has answered a call of the program. */
+  /** Records that this server handled an application call, as opposed to a discovery query. */
   served(address: string): void {
     this.reached(address);
     this.answered = address;
@@ -179,7 +176,7 @@ export class ServerTable {
     if (state !== undefined) state.avoidedUntil = 0;
   }
 
-  /** Has this server tried last for a while, or until it serves a call. */
+  /** Deprioritizes this server for a while, or until it handles a call. */
   avoid(address: string): void {
     const state = this.#servers.get(address);
     if (state !== undefined) state.avoidedUntil = this.#now() + limits.avoidMs;
@@ -220,8 +217,8 @@ export class ServerTable {
 }
 
 /**
- * The order in which a call tries the servers. Health decides first, then what the call prefers, then the order in
- * which the servers are known. `answered` is the server that answered last.
+ * Sorts servers for a call by health, then by the call's preference, then by table order. `answered` is the server that
+ * responded most recently.
  */
 export function serversInOrder(
   prefers: PreferredServer,
@@ -233,7 +230,7 @@ export function serversInOrder(
   const ranked = servers.map((server, index) => ({
     address: server.address,
     ranks: [healthRank(server), ...preference(server)],
-    // Callers that see the same servers must not all go to the same one.
+    // Break ties randomly to spread the load across followers.
     index: prefers === 'follower' && server.isReached ? random() : index,
   }));
   return ranked
@@ -254,7 +251,7 @@ function preferenceOf(
     case 'leader':
       return (server) => [server.isLeader ? 0 : 1, lastAnswered(server)];
     case 'follower':
-      // While no leader is known, any server may be the leader.
+      // Until the leader is known, followers cannot be identified, so prefer the last server that responded.
       return servers.some(({ isLeader }) => isLeader)
         ? (server) => [server.isLeader ? 1 : 0, server.inFlight]
         : (server) => [lastAnswered(server)];

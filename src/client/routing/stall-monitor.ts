@@ -9,22 +9,22 @@ import type { ListedServer, ServerTable } from './server-table.ts';
 import { isDead, judgeStall, leaderOf, type StallVerdict } from './stall-verdict.ts';
 
 const limits = {
-  /** Time is counted in these steps, so a process that was blocked reads what has arrived before it judges. */
+  /** Time is counted in ticks of this length, so that a blocked process reads pending data before declaring a stall. */
   stepMs: 100,
-  /** An attempt without progress for this long has its server probed. Two round trips are added. */
+  /** Probe the server when an attempt makes no progress for this long plus two round trips. */
   stallMs: 200,
-  /** The other servers are asked at this interval, and only while that server is silent or has no leader. */
+  /** Interval for probing the other servers while the stalled server is unresponsive or has no leader. */
   askOthersMs: 200,
-  /** The pause between two probes of a server that is only slow. */
+  /** Delay before probing a server again that turned out to be merely slow. */
   recheckMs: 1000,
 } as const;
 
-/** One attempt of a call at one server. */
+/** One call attempt on one server, monitored for stalls. */
 export class MonitoredAttempt implements AttemptControl {
   readonly address: string;
   readonly kind: CallKind;
   readonly hasDeadline: boolean;
-  /** Undefined while it waits for the connection. */
+  /** Undefined while the attempt is waiting for a connection. */
   session: Connection['session'];
   mayHaveEffect = false;
   idleMs = 0;
@@ -38,11 +38,11 @@ export class MonitoredAttempt implements AttemptControl {
   }
 }
 
-/** The state of the probes of one server. */
+/** The probe state for one stalled server. */
 interface Probe {
   own: readonly ListedServer[] | undefined;
   readonly others: Map<string, readonly ListedServer[]>;
-  /** The servers whose answer is awaited. */
+  /** Servers with a probe in flight. */
   readonly pending: Set<string>;
   readonly done: AbortController;
   isUnresponsive: boolean;
@@ -66,10 +66,10 @@ export class StallMonitor {
     this.#discovery = discovery;
   }
 
-  /** @throws UNAVAILABLE if the server has just lost its calls, and has been silent since. */
+  /** @throws UNAVAILABLE if the server was just declared unresponsive and has sent nothing since. */
   begin(attempt: MonitoredAttempt): void {
     if (this.#probes.get(attempt.address)?.isUnresponsive) {
-      throw new MokvError('UNAVAILABLE', `${attempt.address} does not answer`);
+      throw new MokvError('UNAVAILABLE', `${attempt.address} is not responding`);
     }
     this.#add(attempt);
   }
@@ -78,7 +78,7 @@ export class StallMonitor {
     this.#attempts.delete(attempt);
   }
 
-  /** Monitors the rest of a stream, except while it waits for its reader. */
+  /** Monitors the rest of a stream, excluding time spent waiting for the consumer. */
   async *whileReading<Response>(
     attempt: MonitoredAttempt,
     responses: AsyncIterator<Response, void, void>,
@@ -114,10 +114,11 @@ export class StallMonitor {
   #check(attempt: MonitoredAttempt): void {
     const { address, session, idleMs, sentBytes } = attempt;
     const rttMs = this.#table.rttOf(address);
-    // A probe uses the current session, which a load balancer may have routed to another server.
+    // A retired session cannot be probed: probes use the current session, which a load balancer may route to another
+    // server.
     const isOrphaned =
       session?.state === 'retired' && isDead({ silentMs: idleMs, rttMs, sentBytes });
-    if (isOrphaned && this.#canMove(attempt)) attempt.abandon?.(`${address} does not answer`);
+    if (isOrphaned && this.#canMove(attempt)) attempt.abandon?.(`${address} is not responding`);
     else if (idleMs >= limits.stallMs + 2 * rttMs && !this.#probes.has(address)) {
       void this.#probe(address);
     }
@@ -183,17 +184,17 @@ export class StallMonitor {
     if (verdict === 'wait') return;
     if (verdict === 'dead') this.#connections.get(address)?.giveUp();
     const isDeposed = verdict === 'deposed';
-    const reason = `${address} ${isDeposed ? 'is not the leader' : 'does not answer'}`;
+    const reason = `${address} ${isDeposed ? 'is not the leader' : 'is not responding'}`;
     for (const attempt of isDeposed ? attempts.filter(needsLeader) : attempts) {
       if (this.#canMove(attempt)) attempt.abandon?.(reason);
     }
   }
 
   #canMove({ address, kind: { repeat }, hasDeadline, mayHaveEffect }: MonitoredAttempt): boolean {
-    // Without another server, a call is best off waiting, unless it could wait forever.
+    // With no other server to try, keep waiting unless the call has no deadline.
     if (this.#table.size < 2 && hasDeadline) return false;
     if (!mayHaveEffect || repeat === 'always') return true;
-    // mökv ignores request ids. A cluster that has an id has no such member.
+    // Retrying a write is unsafe on mökv, which ignores request IDs. A cluster with an ID has no mökv members.
     const { pin } = this.#connections;
     const keepsIds = pin.id !== undefined || this.#connections.get(address)?.isMokv === true;
     return repeat === 'by id' && keepsIds;
@@ -202,7 +203,7 @@ export class StallMonitor {
 
 function isDecided({ own, isUnresponsive }: Probe, attempts: readonly MonitoredAttempt[]): boolean {
   if (own === undefined) return attempts.length === 0 && !isUnresponsive;
-  // An empty list is a refusal to show it, and says nothing about the leader.
+  // An empty list means that the query was rejected, not that there is no leader.
   const isLeaderless = own.length > 0 && leaderOf(own) === undefined;
   return !(isLeaderless && attempts.some(needsLeader));
 }

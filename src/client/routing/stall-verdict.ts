@@ -1,29 +1,29 @@
 import type { ListedServer } from './server-table.ts';
 
 const limits = {
-  /** A server that is silent for this long loses its calls to one that answers. Two round trips are added. */
+  /** Calls fail over to a responsive server after this much silence plus two round trips. */
   silenceMs: 400,
-  /** After this long the connection is replaced in any case, because the fault may be on the path to the server. */
+  /** After this much silence the connection is always replaced, because the network path may be at fault. */
   deadMs: 2500,
-  /** The slowest uplink that is tolerated, 128 kbit/s. A probe queues behind the requests sent before it. */
+  /** The slowest supported uplink, 128 kbit/s. Used to allow for a probe being queued behind earlier requests. */
   uplinkBytesPerMs: 16,
 } as const;
 
 type ServerList = readonly ListedServer[];
 
-/** What a client has found out about a server at which calls are stalled. */
+/** Observations about a server with stalled calls. */
 export interface StallEvidence {
   readonly address: string;
-  /** Whether the client asked this server to forward calls, so that it need not be the leader. */
+  /** Whether this server is forwarding calls, in which case it need not be the leader. */
   readonly forwards: boolean;
-  /** The server's answer to the probe; undefined while there is none. */
+  /** The server's probe response, or undefined if none has arrived. */
   readonly own: ServerList | undefined;
-  /** The latest answers of the other servers. */
+  /** The latest probe responses from the other servers. */
   readonly others: readonly ServerList[];
   /** How long the server has sent nothing despite the probe. */
   readonly silentMs: number;
   readonly rttMs: number;
-  /** The size of the requests that it has not answered. */
+  /** The total size of requests awaiting a response. */
   readonly sentBytes: number;
 }
 
@@ -32,14 +32,14 @@ type Silence = Pick<StallEvidence, 'silentMs' | 'rttMs' | 'sentBytes'>;
 export type StallVerdict =
   /** The server is slow at worst. A retry would only add load. */
   | 'wait'
-  /** Another server is the leader now. Calls that need the leader move. */
+  /** Another server is now the leader. Calls that need the leader fail over. */
   | 'deposed'
-  /** The server is silent and others are not. All retryable calls move. */
+  /** The server is silent while others respond. All retryable calls fail over. */
   | 'unresponsive'
-  /** As `unresponsive`, and the connection is replaced. */
+  /** Like `unresponsive`, but the connection is also replaced. */
   | 'dead';
 
-/** Decides whether calls are better off at another server. Slowness alone is never a reason. */
+/** Decides whether stalled calls should fail over. Slowness alone never triggers a failover. */
 export function judgeStall(evidence: StallEvidence): StallVerdict {
   if (isDead(evidence)) return 'dead';
   const { address, own, others } = evidence;
@@ -60,7 +60,7 @@ export function isDead(silence: Silence): boolean {
   return excessMs(silence) >= limits.deadMs;
 }
 
-/** The part of a silence that neither the distance nor a slow uplink explains. */
+/** Returns the silence that is not explained by network latency or a slow uplink. */
 function excessMs({ silentMs, rttMs, sentBytes }: Silence): number {
   return silentMs - 2 * rttMs - sentBytes / limits.uplinkBytesPerMs;
 }
@@ -69,7 +69,10 @@ export function leaderOf(list: ServerList): string | undefined {
   return list.find(({ isLeader }) => isLeader)?.address;
 }
 
-/** An address that is not listed may be another name of the leader, or a load balancer in front of it. */
+/**
+ * Whether calls expect this address to be listed as the leader. An unlisted address may be an alias or load balancer
+ * for it.
+ */
 function shouldLead({ address, forwards }: StallEvidence, list: ServerList): boolean {
   return !forwards && list.some((server) => server.address === address);
 }

@@ -4,16 +4,16 @@ import type { Logger } from '../runtime/logger.ts';
 
 export interface LogRecord {
   readonly level: LogLevel;
-  /** The time in ISO 8601. */
+  /** An ISO 8601 timestamp. */
   readonly time: string;
-  /** The name of the node. */
+  /** The node name. */
   readonly node: string;
-  /** A constant sentence. The parts that vary are in `facts`. */
+  /** A static message. Variable data is in `facts`. */
   readonly message: string;
   readonly facts: Readonly<Record<string, unknown>>;
 }
 
-/** `console`, a logger of pino or winston, or any object with these four methods. */
+/** `console`, a pino or winston logger, or any object with these four methods. */
 export interface LogMethods {
   debug(message: string, facts: object): void;
   info(message: string, facts: object): void;
@@ -23,14 +23,14 @@ export interface LogMethods {
 
 export type LogTarget = LogMethods | ((record: LogRecord) => void);
 
-/** A line of createLogger. The facts are further fields of the line. */
+/** A JSON line written by `createLogger`. Any additional fields become `facts`. */
 interface LogLine extends Omit<LogRecord, 'message' | 'facts'> {
   readonly msg: string;
 }
 
 /**
- * Passes lines to a target. An error of the target is thrown as an uncaught exception, so that it does not interrupt
- * the node.
+ * Forwards log lines to a target. If the target throws, the error is raised as an uncaught exception so that it does
+ * not interrupt the node.
  */
 export function receiverFor(target: LogTarget): LineReceiver {
   return (line) => {
@@ -45,7 +45,7 @@ export function receiverFor(target: LogTarget): LineReceiver {
   };
 }
 
-/** Pino ignores arguments after the message. */
+/** Detects pino, which expects the fields first and ignores arguments after the message. */
 function takesFactsFirst(target: LogMethods): target is LogMethods & Logger {
   return 'bindings' in target;
 }

@@ -13,39 +13,39 @@ import { configFileKey, configKeyNames } from '../config/config-keys.ts';
 import { logLevels } from '../observability/logger.ts';
 import type { LogTarget } from './log-target.ts';
 
-/** Without options, the node is a cluster of one on loopback and free ports, and leaves no files behind. */
+/** Options for `startNode`. The default is a single-node cluster on free loopback ports that leaves no files behind. */
 export interface EmbeddedNodeOptions {
-  /** The port for clients; 0 stands for any free port. The default is a free port or, with `config`, its `rpc-port`. */
+  /** The client port, or 0 for any free port. Defaults to a free port, or to `rpc-port` if `config` is set. */
   readonly port?: number | undefined;
   /**
-   * The directory of the data and certificates, which the next start uses again. The default is a temporary directory,
-   * which is removed when the node has stopped.
+   * The directory for data and certificates, reused across restarts. Defaults to a temporary directory that is removed
+   * when the node stops.
    */
   readonly dataDir?: string | undefined;
-  /** Receives the log instead of a file descriptor. */
+  /** A logger or callback that receives log records. Cannot be combined with `logFileDescriptor`. */
   readonly logger?: LogTarget | undefined;
   /**
-   * The file descriptor for the log. The default is standard error, and without `config` only warnings and errors are
-   * logged.
+   * The file descriptor to log to. By default the node logs to stderr, and only logs warnings and errors unless
+   * `config` is set.
    */
   readonly logFileDescriptor?: number | undefined;
   /**
-   * Runs a node like `mokv serve`, with its defaults under `~/.mokv`. The keys are the flags of that command and the
-   * keys of its file, e.g. `{ 'rpc-port': '8400' }`. The environment of the process is not read.
+   * Runs the node like `mokv serve`, with default paths under `~/.mokv`. Keys are that command's flag and config file
+   * setting names, e.g. `{ 'rpc-port': '8400' }`. Environment variables are ignored.
    */
   readonly config?: EmbeddedConfig | undefined;
-  /** The directory that `~` stands for in the defaults of `config`. The default is the home directory of the user. */
+  /** The directory to use for `~` in the default paths when `config` is set. Defaults to the user's home directory. */
   readonly home?: string | undefined;
   /**
-   * Called when the node has failed and serves nothing any more. The program should then stop it. Without this
-   * function the error is thrown as an uncaught exception, which ends the process unless it has a handler for them.
+   * Called when the node hits a fatal error and stops serving. You should then call `stop()`. If omitted, the error is
+   * raised as an uncaught exception, which terminates the process unless it is handled.
    */
   readonly onFailure?: FailureListener | undefined;
-  /** Called when the node has left the cluster at somebody's request. The program should then stop it. */
+  /** Called when the node has left the cluster on request. You should then call `stop()`. */
   readonly onLeft?: (() => void) | undefined;
 }
 
-/** The type of a method, which unlike that of a function also takes `(error: Error) => void`. */
+/** Declared as a method so that the parameter is bivariant, which also allows `(error: Error) => void`. */
 type FailureListener = { listen(error: unknown): void }['listen'];
 
 export type EmbeddedConfig = Readonly<Record<string, string | boolean | readonly string[]>>;
@@ -53,7 +53,7 @@ export type EmbeddedConfig = Readonly<Record<string, string | boolean | readonly
 const keyNames: readonly string[] = [configFileKey, ...configKeyNames];
 
 const isDirectory: Check = (value) =>
-  typeof value === 'string' && value !== '' ? undefined : 'the path of a directory';
+  typeof value === 'string' && value !== '' ? undefined : 'a directory path';
 
 const checks: Readonly<Record<keyof EmbeddedNodeOptions, Check>> = {
   port: (value) =>
@@ -66,19 +66,20 @@ const checks: Readonly<Record<keyof EmbeddedNodeOptions, Check>> = {
       ? undefined
       : `a function, or an object with ${logLevels.join(', ')}`,
   logFileDescriptor: isWholeNumber,
-  config: (value) => (isPlainObject(value) ? undefined : 'an object with flags of mokv serve'),
+  config: (value) => (isPlainObject(value) ? undefined : 'an object of mokv serve flags'),
   home: isDirectory,
   onFailure: isFunction,
   onLeft: isFunction,
 };
 
 /**
- * Checks the options, because callers in JavaScript have no types. Beside `config` further fields are ignored, unless
- * they are nearly the name of an option or of a key. @throws USAGE before anything is opened.
+ * Validates options at run time, for JavaScript callers. If `config` is set, unknown fields are ignored unless they
+ * resemble an option or setting name.
+ * @throws USAGE before any resources are opened.
  */
 export function checkOptions(options: EmbeddedNodeOptions): void {
   const given: unknown = options;
-  if (!isPlainObject(given)) throw mustBe('what startNode is given', 'an object', given);
+  if (!isPlainObject(given)) throw mustBe('the argument to startNode', 'an object', given);
   for (const [name, value] of Object.entries(given)) {
     if (value === undefined) continue;
     if (isOption(name)) {
@@ -90,7 +91,10 @@ export function checkOptions(options: EmbeddedNodeOptions): void {
   if (options.config !== undefined) checkConfig(options.config, options.port);
 }
 
-/** Without `config` every further field may be meant for the node, which would else keep nothing of its data. */
+/**
+ * Whether to reject an unknown field. Without `config`, all are rejected, because ignoring a misnamed `dataDir` would
+ * lose the node's data.
+ */
 function mayBeMeant(given: Readonly<Record<string, unknown>>, name: string): boolean {
   const { config } = given;
   if (!isPlainObject(config)) return true;
@@ -99,7 +103,7 @@ function mayBeMeant(given: Readonly<Record<string, unknown>>, name: string): boo
   return isMissingKey || meantField(given, name, checks) !== undefined;
 }
 
-/** The fields of `config` that are no keys, and have no effect. */
+/** Returns the fields in `config` that are not settings and have no effect. */
 export function ignoredKeys(config: EmbeddedConfig): readonly string[] {
   return Object.keys(config).filter((key) => !keyNames.includes(key));
 }
@@ -112,7 +116,7 @@ function hasLogMethods(value: unknown): boolean {
   return isPlainObject(value) && logLevels.every((level) => typeof value[level] === 'function');
 }
 
-/** Converts a name such as `rpcPort`, which is usual in JavaScript, to the flag `rpc-port`. */
+/** Converts a camelCase name such as `rpcPort` to the flag name `rpc-port`. */
 function asFlag(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
@@ -121,9 +125,9 @@ function unknownOption(name: string): MokvError {
   const flag = asFlag(name);
   const names = Object.keys(checks);
   const nearest = flag === 'rpc-port' ? 'port' : nearestName(name, names);
-  let advice = `it has ${names.join(', ')}`;
+  let advice = `valid options are ${names.join(', ')}`;
   if (nearest !== undefined) advice = `did you mean ${nearest}?`;
-  else if (keyNames.includes(flag)) advice = `in config it is '${flag}'`;
+  else if (keyNames.includes(flag)) advice = `set '${flag}' in config instead`;
   return new MokvError('USAGE', `startNode has no option ${quoted(name)}: ${advice}`);
 }
 
@@ -133,13 +137,13 @@ function refuseContradictions(options: EmbeddedNodeOptions): void {
     throw new MokvError('USAGE', message);
   };
   if (config === undefined && home !== undefined) {
-    refuse('home is for the defaults of config: without it, dataDir says where everything is kept');
+    refuse('home requires config; use dataDir to set the storage location without config');
   }
   if (config !== undefined && dataDir !== undefined && dataDir !== config['data-dir']) {
-    refuse("dataDir and config contradict each other: say it in config, as 'data-dir'");
+    refuse("dataDir conflicts with config: set 'data-dir' in config instead");
   }
   if (logger !== undefined && logFileDescriptor !== undefined) {
-    refuse('logger and logFileDescriptor contradict each other: the log has one place');
+    refuse('logger and logFileDescriptor are mutually exclusive');
   }
 }
 
@@ -155,13 +159,13 @@ function checkConfig(config: EmbeddedConfig, port: number | undefined): void {
   for (const key of keyNames) {
     const value = config[key];
     if (value === undefined || isFlagValue(value)) continue;
-    throw mustBe(`'${key}' in config`, 'a string, as the flag has it', value);
+    throw mustBe(`'${key}' in config`, 'a string, as on the command line', value);
   }
   const written = config['rpc-port'];
   if (port === undefined || written === undefined || Number(written) === port) return;
   throw new MokvError(
     'USAGE',
-    `port is ${port}, and 'rpc-port' in config says ${quoted(String(written))}: leave one of them out`,
+    `port ${port} conflicts with 'rpc-port' ${quoted(String(written))} in config: set only one of them`,
   );
 }
 

@@ -17,24 +17,27 @@ import { receiverFor } from './log-target.ts';
 import { type EmbeddedConfig, type EmbeddedNodeOptions, ignoredKeys } from './options.ts';
 
 const limits = {
-  /** The time limit for a cluster of one node to become the leader and to apply its log. */
+  /** Timeout for a single-node cluster to elect itself leader and apply its log. */
   readyMs: 10_000,
   pollMs: 2,
 } as const;
 
 export interface EmbeddedNode extends AsyncDisposable {
-  /** The address for clients. */
+  /** The address that clients connect to. */
   readonly address: HostPort;
   /**
-   * The files with which a client may do everything, also from another process. Throws USAGE if `config` makes the
-   * node run without TLS, or with other certificates than those of a first start.
+   * Paths to client certificate files with full permissions, which other processes can also use. Throws USAGE if
+   * `config` disables TLS or replaces the generated certificates with its own.
    */
   readonly certificates: ClientCertificates;
-  /** Connects a client that may do everything. It is closed when the node stops. */
+  /** Creates a client with full permissions. The client is closed when the node stops. */
   connect(options?: ClientOptions): Promise<KvClient>;
-  /** The metrics of the node in the text format of Prometheus, without those of the process. */
+  /** Returns the node's metrics in Prometheus text format, excluding process metrics. */
   metrics(): Promise<string>;
-  /** Hands leadership over, waits for calls under way and closes everything. The process keeps running. */
+  /**
+   * Shuts the node down gracefully: transfers leadership, waits for in-flight calls and releases all resources. Does
+   * not exit the process.
+   */
   stop(): Promise<void>;
 }
 
@@ -42,13 +45,15 @@ interface RunOptions
   extends Pick<EmbeddedNodeOptions, 'logger' | 'logFileDescriptor' | 'onFailure' | 'onLeft'> {
   readonly flags: EmbeddedConfig;
   readonly home: string;
-  /** No cluster has this node as a member, because its files were created for this start. */
+  /** Set if the node's files were just created, so it cannot already be a member of a cluster. */
   readonly isNew?: boolean;
-  /** The node is the only one of its cluster. It counts as started when it answers. */
+  /** Set for a single-node cluster, in which case startup waits until the node is ready. */
   readonly isAlone?: boolean;
 }
 
-/** Runs a node. Everything that stops it is added to `shutdown`, so the node ends before whatever was added earlier. */
+/**
+ * Runs a node and registers its cleanup with `shutdown`. The node stops before anything that was registered earlier.
+ */
 export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<EmbeddedNode> {
   const { flags, home, isNew = false, isAlone = false } = options;
   const { onFailure = throwUncaught, onLeft = () => undefined } = options;
@@ -107,20 +112,20 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
 }
 
 function needsOthers(dataDir: string): MokvError {
-  const message = `the node in ${dataDir} does not lead: its cluster has other members`;
+  const message = `the node in ${dataDir} cannot become leader: its cluster has other members`;
   return new MokvError('NO_LEADER', message, {
-    hint: `to make a cluster of one of the data: mokv data recover; to start it as a member: give config`,
+    hint: "run 'mokv data recover' to convert the data to a single-node cluster, or pass config to start as a member",
   });
 }
 
-/** The paths of PEM files, in the form of the options of `connect`. */
+/** Paths to PEM files, which can be passed directly as options to `connect`. */
 export interface ClientCertificates {
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
 }
 
-/** Clients in the process of the node. They may do everything, and are closed with it. */
+/** Manages in-process clients, which have full permissions and are closed when the node stops. */
 class EmbeddedClients {
   readonly #loaded: LoadedConfig;
   #open: KvClient[] = [];
@@ -130,7 +135,7 @@ class EmbeddedClients {
     this.#loaded = loaded;
   }
 
-  /** @throws USAGE if the node runs without TLS, or with other certificates than those of a first start. */
+  /** @throws USAGE if the node runs without TLS or does not use generated certificates. */
   get certificates(): ClientCertificates {
     const { config, provisionDirectory: directory } = this.#loaded;
     if (directory !== undefined) {
@@ -138,16 +143,21 @@ class EmbeddedClients {
       return { ca: join(directory, 'ca.pem'), cert, key };
     }
     const reason =
-      config.security === undefined ? 'runs without TLS' : 'has the certificates that config names';
-    throw new MokvError('USAGE', `${config.nodeName} ${reason}, and made none for a client`, {
-      hint: "connect with those that you have, by connect of 'mokv'",
-    });
+      config.security === undefined
+        ? 'runs without TLS'
+        : 'uses the certificates specified in config';
+    throw new MokvError(
+      'USAGE',
+      `${config.nodeName} ${reason}, so no client certificate was generated`,
+      {
+        hint: "use connect() from 'mokv' with your own credentials",
+      },
+    );
   }
 
   async connect(options: ClientOptions = {}): Promise<KvClient> {
     this.#refuseWhenClosed();
-    // Imports the client library that the program itself uses. It is not minified, so the stack of an error shows its
-    // origin.
+    // Import the same client library that the application uses. It is not minified, so its stack traces are readable.
     const { connect } = await import('mokv');
     const { advertised, security } = this.#loaded.config;
     const identity = security === undefined ? ({ tls: false } as const) : this.certificates;

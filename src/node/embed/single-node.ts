@@ -16,10 +16,10 @@ const limits = {
   attempts: 8,
 } as const;
 
-/** The node name of new data. It does not depend on the host name, which may change. Existing data keeps its name. */
+/** The node name for a new data directory. Fixed, because the host name may change. Existing data keeps its name. */
 const firstName = 'embedded';
 
-/** Runs a cluster of one node on loopback, with all of its files in one directory. */
+/** Runs a single-node cluster on loopback, with all of its files in one directory. */
 export async function runSingleNode(
   shutdown: Shutdown,
   { port = 0, dataDir, ...options }: EmbeddedNodeOptions,
@@ -41,7 +41,8 @@ export async function runSingleNode(
       'log-level': isLogWanted ? 'info' : 'warn',
     };
     const node = await runNode(shutdown, { ...options, flags, home, isNew, isAlone: true });
-    // A node that starts on another port first has to check that no other node runs on its old one.
+    // Save the port for reuse, because a node that changes ports must first check that no other node is running on the
+    // old one.
     if (!isNew) await writeFile(portFile, `${rpcPort}\n`);
     return node;
   });
@@ -54,7 +55,7 @@ async function temporaryDirectory(shutdown: Shutdown): Promise<string> {
   return path;
 }
 
-/** The port of the last start; undefined if there is none. */
+/** Reads the port saved by the previous run, if any. */
 async function portIn(file: string): Promise<number | undefined> {
   const text = await readSmallText(file).catch(() => '');
   return parsePort(text.trim()) || undefined;
@@ -68,8 +69,8 @@ interface IdentityFile {
 let made: Promise<readonly IdentityFile[]> | undefined;
 
 /**
- * Writes certificates, access rules and a gossip key for a node that exists no longer than this process. Creating them
- * takes longer than the rest of a start, so all such nodes share them.
+ * Writes certificates, access rules and a gossip key for a temporary node. Generating them dominates startup time, so
+ * all temporary nodes in the process share one set.
  */
 async function writeTemporaryIdentity(directory: string, nodeId: string): Promise<void> {
   made ??= makeFiles(directory, nodeId).catch((error: unknown) => {
@@ -93,8 +94,8 @@ async function makeFiles(directory: string, nodeId: string): Promise<readonly Id
 }
 
 /**
- * Calls `start` with two free ports, or with `preferred` as the first one. If another program takes a port before the
- * start, tries again with other ports.
+ * Calls `start` with two free ports, using `preferred` as the first if set. Retries with new ports if another process
+ * binds one first.
  */
 export async function withFreePorts<Result>(
   preferred: number | undefined,
