@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { etcdserverpb as pb } from './gen/etcd.js';
 
-describe("the ids of etcd's messages", () => {
+describe('IDs in etcd messages', () => {
   it('keep all 64 bits', () => {
     const property = fc.property(
       fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
@@ -17,7 +17,7 @@ describe("the ids of etcd's messages", () => {
     fc.assert(property);
   });
 
-  it.each(['08ff', `08${'ff'.repeat(10)}01`])('are refused without an end: %s', (hex) => {
+  it.each(['08ff', `08${'ff'.repeat(10)}01`])('are rejected if unterminated: %s', (hex) => {
     expect(() => pb.LeaseStatus.decode(Buffer.from(hex, 'hex'))).toThrow('an integer has no end');
   });
 });

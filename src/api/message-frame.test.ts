@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { frameOf, MessageSplitter } from './message-frame.ts';
 
 describe('MessageSplitter', () => {
-  it('gives back the messages of frames that are cut anywhere', () => {
+  it('reassembles messages from frames split at any offset', () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 12 });
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 });
     fc.assert(
@@ -17,13 +17,13 @@ describe('MessageSplitter', () => {
     );
   });
 
-  it('knows when the answer ends within a message', () => {
+  it('detects a response that ends mid-message', () => {
     const splitter = new MessageSplitter(() => undefined);
     splitter.push(frameOf(Buffer.from('abc')).subarray(0, 7));
     expect(splitter.isBetweenMessages).toBe(false);
   });
 
-  it('refuses a compressed message', () => {
+  it('rejects a compressed message', () => {
     const frame = frameOf(Buffer.from('abc'));
     frame[0] = 1;
     const splitter = new MessageSplitter(() => undefined);

@@ -29,14 +29,14 @@ const origin = {
 };
 
 describe('a snapshot file', () => {
-  it('is written whole, however its pieces lie across the blocks', async () => {
+  it('is written completely, however its chunks align with blocks', async () => {
     const path = join(dir, 'blocks');
     const pieces = [5, 2 ** 20 - 5, 0, 7, 2.5e6, 1].map((bytes) => randomBytes(bytes));
     await writeSnapshotFile(path, Readable.from(pieces));
     expect((await readFile(path)).equals(Buffer.concat(pieces))).toBe(true);
   });
 
-  it('holds the data that were sent, and their origin', async () => {
+  it('contains the data that was sent and its origin', async () => {
     const path = join(dir, 'whole');
     const parts = snapshotParts(keys);
     const fileBytes = await save(path, parts);
@@ -65,7 +65,7 @@ describe('a snapshot file', () => {
     expect((await readFile(path)).subarray(0, 16).toString()).toBe('mokv snapshot 1\n');
   });
 
-  it('is found damaged when any byte is flipped', async () => {
+  it('is reported as corrupt when any byte is flipped', async () => {
     const path = join(dir, 'flipped');
     await save(path, snapshotParts(keys));
     const whole = await readFile(path);
@@ -82,7 +82,7 @@ describe('a snapshot file', () => {
     );
   });
 
-  it('is found damaged when it is cut off anywhere', async () => {
+  it('is reported as corrupt when truncated at any offset', async () => {
     const path = join(dir, 'cut');
     await save(path, snapshotParts(keys));
     const whole = await readFile(path);
@@ -96,7 +96,7 @@ describe('a snapshot file', () => {
     ['without its end', snapshotParts(keys).slice(0, -1)],
     ['without its summary', snapshotParts(keys).slice(1)],
     ['whose digest is another one', [...snapshotParts(keys).slice(0, -1), wrongDigest()]],
-  ])('that comes %s is not kept', async (_, parts) => {
+  ])('that arrives %s is discarded', async (_, parts) => {
     const path = join(dir, 'partly', 'file');
     await rm(join(dir, 'partly'), { recursive: true, force: true });
     await mkdir(join(dir, 'partly'));
@@ -104,7 +104,7 @@ describe('a snapshot file', () => {
     expect(await readdir(join(dir, 'partly'))).toEqual([]);
   });
 
-  it('with another number of keys than its header says is damaged', async () => {
+  it('is corrupt if its key count differs from its header', async () => {
     const path = join(dir, 'short');
     await save(path, snapshotParts(keys, { announced: 4 }));
     await expect(readSnapshotFile(path)).rejects.toMatchObject({

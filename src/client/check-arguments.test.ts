@@ -4,7 +4,7 @@ import type { KvClient } from './kv-client.ts';
 
 const context = clusterForEachTest(1);
 
-/** The client without its types: a program in JavaScript can pass anything. */
+/** An untyped client, because JavaScript callers can pass anything. */
 type Untyped = Record<string, (...args: unknown[]) => Promise<unknown>>;
 
 const wrong: [name: string, call: (client: Untyped) => unknown, message: string, hint?: string][] =
@@ -256,7 +256,7 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
   ];
 
 describe('arguments of the wrong type', () => {
-  it.each(wrong)('%s is refused by name, and nothing is sent', async (_, call, message, hint) => {
+  it.each(wrong)('%s is rejected by name, and nothing is sent', async (_, call, message, hint) => {
     const client = context.client();
     await client.set('k', 'v');
     const { length } = context.server(0).calls;
@@ -275,7 +275,7 @@ describe('arguments of the wrong type', () => {
     expect(context.cluster.store.items.size).toBe(1);
   });
 
-  it('are refused by the calls for operators, too', async () => {
+  it('are also rejected by admin calls', async () => {
     const { cluster } = context.client();
     const status = cluster.status as (options: object) => Promise<unknown>;
     await expect(status.call(cluster, { timeout: 5 })).rejects.toMatchObject({
@@ -283,7 +283,7 @@ describe('arguments of the wrong type', () => {
     });
   });
 
-  it('refuses a watch and a list before they begin', () => {
+  it('rejects a watch and a list before they start', () => {
     const client = context.client();
     const untyped = client as unknown as Record<string, (range: unknown) => unknown>;
     expect(() => untyped.watch?.({ prefix: 7 })).toThrow('prefix must be a string, and is 7');
@@ -291,9 +291,9 @@ describe('arguments of the wrong type', () => {
   });
 });
 
-// The calls that types allow are made by the programs in test/released.
+// Well-typed calls are covered by the programs in test/released.
 describe('null', () => {
-  it('stands for a bound or an option that is left out', async () => {
+  it('is treated as an omitted bound or option', async () => {
     const client = context.client();
     const kv = client as unknown as Untyped;
     await kv.set?.('a', '1', { ttlMs: null, timeoutMs: null, signal: null });
@@ -308,7 +308,7 @@ describe('null', () => {
 });
 
 describe('the first page of a view', () => {
-  it('begins at a name that is undefined', async () => {
+  it('accepts an undefined start key', async () => {
     const view = context.client().text('v/');
     await view.set('a', '1');
     const first = await view.entries({ start: undefined, end: undefined }).next();
@@ -334,7 +334,7 @@ describe('values', () => {
     await client.set('a', 'x', { condition });
   });
 
-  it('are copied when they are given', async () => {
+  it('are copied at call time', async () => {
     const client = context.client();
     const buffer = Buffer.alloc(1);
     const sets = ['a', 'b'].map((key, index) => {
@@ -352,14 +352,14 @@ describe('values', () => {
     expect(await Promise.all(values)).toEqual([0, 1, 0, 1]);
   });
 
-  it('accepts options of other calls, and undefined ones', async () => {
+  it('accepts undefined options and options meant for other calls', async () => {
     const client: KvClient = context.client();
     const options = { ttlMs: 1000, consistency: 'linearizable', signal: undefined } as const;
     await client.set('a', 'x', options);
     expect(await client.get('a', options)).toMatchObject({ key: 'a' });
   });
 
-  it('deletes all keys of an empty range', async () => {
+  it('deletes all keys for an unbounded range', async () => {
     const client = context.client();
     await client.set('a', 'x');
     expect(await client.deleteRange({})).toMatchObject({ deleted: 1 });

@@ -7,22 +7,25 @@ import type { CallRecord } from './client-call.ts';
 const context = clusterForEachTest(1);
 
 describe('a failure', () => {
-  it.each(['get', 'txn', 'range', 'status'])('of %s names the line of its caller', async (name) => {
-    context.server(0).fate = () => 'silence';
-    const client = context.client();
-    const call = { timeoutMs: 50 };
-    const calls = {
-      get: async () => await client.get('a', call),
-      txn: async () => await client.txn({}, call),
-      range: async () => await client.range({}, call),
-      status: async () => await client.cluster.status(call),
-    };
-    const error = await calls[name as keyof typeof calls]().catch((failure: Error) => failure);
-    expect(error).toMatchObject({ stack: expect.stringContaining('client-call.test.ts') });
-    expect(error).toMatchObject({ stack: expect.stringMatching(/^MokvError: /) });
-  });
+  it.each(['get', 'txn', 'range', 'status'])(
+    'from %s has the call site in its stack',
+    async (name) => {
+      context.server(0).fate = () => 'silence';
+      const client = context.client();
+      const call = { timeoutMs: 50 };
+      const calls = {
+        get: async () => await client.get('a', call),
+        txn: async () => await client.txn({}, call),
+        range: async () => await client.range({}, call),
+        status: async () => await client.cluster.status(call),
+      };
+      const error = await calls[name as keyof typeof calls]().catch((failure: Error) => failure);
+      expect(error).toMatchObject({ stack: expect.stringContaining('client-call.test.ts') });
+      expect(error).toMatchObject({ stack: expect.stringMatching(/^MokvError: /) });
+    },
+  );
 
-  it('has the reason of its abort as cause', async () => {
+  it('has the abort reason as its cause', async () => {
     context.server(0).fate = () => 'silence';
     const client = context.client();
     const reason = new Error('the request was closed');
@@ -41,7 +44,7 @@ describe('a failure', () => {
 });
 
 describe('a call', () => {
-  it('is not sent when its time is over', async () => {
+  it('is not sent after its deadline', async () => {
     const client = context.client();
     const over = { deadline: Date.now() - 1 };
     const late = { reason: { code: 'DEADLINE_EXCEEDED' } };
@@ -50,7 +53,7 @@ describe('a call', () => {
     expect(context.server(0).calls).toEqual([]);
   });
 
-  it('ends an import whose source gives no further item', async () => {
+  it('stops an import whose source has stalled', async () => {
     const client = context.client();
     const items = async function* () {
       yield { key: 'a', value: '1' };
@@ -63,7 +66,7 @@ describe('a call', () => {
     });
   });
 
-  it('gives each caller an error of its own', async () => {
+  it('gives each caller its own error instance', async () => {
     const client = context.client();
     context.server(0).stop();
     const gets = await Promise.allSettled(
@@ -74,7 +77,7 @@ describe('a call', () => {
     expect(first).not.toBe(second);
   });
 
-  it('waits while the limit of lists is reached', async () => {
+  it('waits while the concurrent list limit is reached', async () => {
     const client = context.client();
     let refusals = 3;
     context.server(0).fate = () => {
@@ -89,7 +92,7 @@ describe('a call', () => {
 });
 
 describe('a watch', () => {
-  it('ends with return() while nothing changes', async () => {
+  it('stops on return() while idle', async () => {
     const client = context.client();
     const watch = client.watch({});
     expect(await watch.next()).toMatchObject({ value: { type: 'created' } });
@@ -99,7 +102,7 @@ describe('a watch', () => {
     expect(await watch.next()).toEqual({ done: true, value: undefined });
   });
 
-  it('ends at the end of an await using block', async () => {
+  it('stops at the end of an await using block', async () => {
     const client = context.client();
     let next: Promise<unknown>;
     {

@@ -9,18 +9,21 @@ const context = clusterForEachTest(1);
 const missing = '/nowhere/at-all.pem';
 
 describe('connect', () => {
-  it.each(['mokv:///', ''])('takes servers as "%sHOST:PORT,...", and files', async (scheme) => {
-    const target = `${scheme}127.0.0.1:1, ${context.server(0).endpoint}`;
-    const client = await connect(target, {
-      ca: fileOf('ca'),
-      cert: fileOf('root-client'),
-      key: fileOf('root-client-key'),
-    });
-    expect(await client.set('k', Buffer.from('v'))).toMatchObject({ created: true });
-    client.close();
-  });
+  it.each(['mokv:///', ''])(
+    'accepts servers as "%sHOST:PORT,..." and certificate files',
+    async (scheme) => {
+      const target = `${scheme}127.0.0.1:1, ${context.server(0).endpoint}`;
+      const client = await connect(target, {
+        ca: fileOf('ca'),
+        cert: fileOf('root-client'),
+        key: fileOf('root-client-key'),
+      });
+      expect(await client.set('k', Buffer.from('v'))).toMatchObject({ created: true });
+      client.close();
+    },
+  );
 
-  it('takes bytes in place of files', async () => {
+  it('accepts bytes instead of files', async () => {
     const client = await connect(context.server(0).endpoint, {
       ca: await readFile(fileOf('ca')),
       cert: await readFile(fileOf('root-client')),
@@ -30,7 +33,7 @@ describe('connect', () => {
     client.close();
   });
 
-  it('ignores further fields, unless they are nearly an option', async () => {
+  it('ignores unknown fields unless they resemble an option', async () => {
     const settings = { tls: false, host: 'a', port: 1, ttl: 5, context: {}, tracer: {} } as const;
     (await connect('a:1', settings)).close();
     const misspelt = { ...settings, clusterID: 'x' };
@@ -39,7 +42,7 @@ describe('connect', () => {
     });
   });
 
-  it('refuses what is no address, and names what is no certificate', async () => {
+  it('rejects an invalid address and identifies an invalid certificate', async () => {
     const pems = { ca: missing, cert: missing, key: missing };
     await expect(connect('non sense', pems)).rejects.toMatchObject({ code: 'USAGE' });
     await expect(connect('a:1', pems)).rejects.toMatchObject({ code: 'CONFIG' });
@@ -65,18 +68,18 @@ describe('connect without certificates', () => {
     }
   });
 
-  it('takes the certificates in ~/.mokv', async () => {
+  it('uses the certificates in ~/.mokv', async () => {
     await using client = await connect(context.server(0).endpoint);
     expect(await client.set('k', 'v')).toMatchObject({ created: true });
   });
 
-  it('takes the variables of the command line', async () => {
+  it("uses the CLI's environment variables", async () => {
     process.env.MOKV_ENDPOINTS = context.server(0).endpoint;
     await using client = await connect({ timeoutMs: 3000 });
     expect(await client.set('k', 'v')).toMatchObject({ created: true });
   });
 
-  it('takes the context in use, or the one that is named', async () => {
+  it('uses the current or specified context', async () => {
     process.env.XDG_CONFIG_HOME = join(context.home, 'config');
     await mkdir(join(context.home, 'config', 'mokv'), { recursive: true });
     const contexts = {
@@ -93,7 +96,7 @@ describe('connect without certificates', () => {
     await expect(connect({ context: 'nowhere' })).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('refuses half of an identity, and options that it does not know', async () => {
+  it('rejects incomplete credentials and unknown options', async () => {
     const untyped = connect as unknown as (...args: unknown[]) => Promise<unknown>;
     await expect(untyped('a:1', { ca: fileOf('ca') })).rejects.toMatchObject({
       message: 'cert must be a file name or its bytes, and is undefined',

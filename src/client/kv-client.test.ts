@@ -48,7 +48,7 @@ describe('KvClient', () => {
     await expect(client.get('k', within(5000))).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('gives the servers and the status', async () => {
+  it('returns the servers and the status', async () => {
     a.servers = [
       { id: 'n1', rpcAddr: 'h:1', isLeader: true },
       { id: 'n2', rpcAddr: 'h:2' },
@@ -71,7 +71,7 @@ describe('KvClient', () => {
     expect(b.calls).toEqual(['set', 'set']);
   });
 
-  it('goes on to the next endpoint when one refuses connections', async () => {
+  it('tries the next endpoint when a connection is refused', async () => {
     const [port] = await freePorts(1);
     const client = await clientOf([`127.0.0.1:${port}`, b.endpoint]);
     await client.set('k', Buffer.from('1'), within(5000));
@@ -108,7 +108,7 @@ describe('KvClient', () => {
     expect(b.calls).toEqual([]);
   });
 
-  it('ends a write with OUTCOME_UNKNOWN when its deadline passes', async () => {
+  it('fails a write with OUTCOME_UNKNOWN when its deadline passes', async () => {
     a.fate = () => 'silence';
     const client = await clientOf([a.endpoint]);
     await expect(client.delete('k', within(300))).rejects.toMatchObject({
@@ -119,7 +119,7 @@ describe('KvClient', () => {
   });
 
   it.each(['NO_LEADER', 'UNAVAILABLE', 'RESOURCE_EXHAUSTED', 'PERMISSION_DENIED'] as const)(
-    'believes a server that answers a write with %s',
+    'passes through %s from a server for a write',
     async (code) => {
       a.fate = () => new MokvError(code, 'as it is', { hint: 'wait' });
       const client = await clientOf([a.endpoint]);
@@ -131,7 +131,7 @@ describe('KvClient', () => {
     },
   );
 
-  it('ends a write with OUTCOME_UNKNOWN when the server has an internal error', async () => {
+  it('fails a write with OUTCOME_UNKNOWN on an internal server error', async () => {
     a.fate = () => new MokvError('INTERNAL', 'internal error, see the log');
     const client = await clientOf([a.endpoint]);
     await expect(client.set('k', Buffer.from('1'), within(300))).rejects.toMatchObject({
@@ -140,7 +140,7 @@ describe('KvClient', () => {
     });
   });
 
-  it('ends the call when the reader of a list stops', async () => {
+  it("cancels the call when a list's reader stops", async () => {
     a.store.putAll(Array.from({ length: 2000 }, (_, index) => [`k${index}`, Buffer.alloc(1000)]));
     a.fate = () => 'stayOpen';
     const client = await clientOf([a.endpoint]);
@@ -151,7 +151,7 @@ describe('KvClient', () => {
     await expect.poll(() => a.calls).toEqual(['list', 'list cancelled']);
   });
 
-  it('stops at an abort, while it connects and while it waits', async () => {
+  it('can be aborted while connecting and while waiting', async () => {
     a.fate = () => 'silence';
     const interruption = new AbortController();
     const call = { deadline: Date.now() + 5000, signal: interruption.signal };
@@ -165,9 +165,9 @@ describe('KvClient', () => {
 });
 
 describe('a connection that fails', () => {
-  it('names the endpoint that refuses it', async () => {
+  it('reports the endpoint that refused it', async () => {
     const [port] = await freePorts(1);
-    // A client that waits tries until its deadline, which may cut the last attempt off on a busy machine.
+    // Use failFast, because on a busy machine the deadline could otherwise cut off the last retry.
     await using client = new KvClient(
       [parseEndpoint(`127.0.0.1:${port}`)],
       await readCredentials(filesOf(home)),
@@ -179,14 +179,14 @@ describe('a connection that fails', () => {
     });
   });
 
-  it('says that the host is not known', async () => {
+  it('reports an unknown host', async () => {
     await expectFailure(['no-such-host.invalid:1'], {
       code: 'UNAVAILABLE',
       message: 'cannot connect to no-such-host.invalid:1: the host name is not known',
     });
   });
 
-  it('says that it does not trust the server', async () => {
+  it('reports an untrusted server', async () => {
     const files = filesOf(home);
     const credentials = await readCredentials({ ...files, cacert: filesOf(otherHome).cacert });
     const failure = await failureOf([a.endpoint], credentials);
@@ -196,7 +196,7 @@ describe('a connection that fails', () => {
     );
   });
 
-  it('says which names the certificate of the server has', async () => {
+  it('lists the names in the server certificate', async () => {
     const credentials = await readCredentials(filesOf(home), 'kv.example.com');
     const failure = await failureOf([a.endpoint], credentials);
     expect(failure).toMatchObject({ code: 'UNAVAILABLE' });
@@ -204,7 +204,7 @@ describe('a connection that fails', () => {
     expect(failure.message).toContain('DNS:localhost');
   });
 
-  it('says that the server refused the client certificate', async () => {
+  it('reports a rejected client certificate', async () => {
     const strict = await new FakeServer({ home, clientHome: otherHome }).start();
     try {
       const failure = await failureOf([strict.endpoint], await readCredentials(filesOf(home)));
@@ -215,7 +215,7 @@ describe('a connection that fails', () => {
     }
   });
 
-  it('says that the other side speaks no TLS', async () => {
+  it('reports a peer that does not speak TLS', async () => {
     const { server, endpoint } = await plainServer();
     try {
       const failure = await failureOf([endpoint], await readCredentials(filesOf(home)));
@@ -226,7 +226,7 @@ describe('a connection that fails', () => {
     }
   });
 
-  it('takes the name of --server-name in place of the host', async () => {
+  it('verifies --server-name instead of the host', async () => {
     const client = await clientOf([a.endpoint], await readCredentials(filesOf(home), 'localhost'));
     await client.set('k', Buffer.from('1'), within(5000));
     expect(a.calls).toEqual(['set']);

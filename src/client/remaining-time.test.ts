@@ -2,11 +2,11 @@ import { describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../test/support/client/client-cluster.ts';
 import { itemOf, leaseOf } from './keys/kv-messages.ts';
 
-// The clock of this cluster stands still, far from that of the machine.
+// This cluster's clock is frozen at a time far from the local clock.
 const context = clusterForEachTest(1);
 
-describe('the remaining time', () => {
-  it('of a key is by the clock of the cluster, in every kind of answer', async () => {
+describe('the remaining TTL', () => {
+  it("of a key uses the cluster's clock in every response type", async () => {
     const client = context.client();
     await client.set('a', '1');
     const { revision, remainingMs } = await client.touch('a', 5000);
@@ -27,21 +27,21 @@ describe('the remaining time', () => {
     expect((await client.get('a')).remainingMs).toBeUndefined();
   });
 
-  it('of a lease is by the time that has elapsed, whatever the wall clock does', async () => {
+  it('of a lease uses elapsed time, regardless of the wall clock', async () => {
     const client = context.client();
     const { store } = context.cluster;
     await client.grantLease(5000);
     await client.grantLease(9000);
     store.timeMs += 1000;
     expect(await client.leases({ limit: 1 })).toMatchObject([{ remainingMs: 4000 }]);
-    // From this cluster version on, leases have their own clock, which goes on from the last batch.
+    // From this cluster version on, leases use their own clock, which continues from the last batch.
     store.apply({ type: 'firstRevision' });
     store.timeMs += 3_600_000;
     store.elapsedMs = 500;
     expect(await client.leases()).toMatchObject([{ remainingMs: 4500 }, { remainingMs: 8500 }]);
   });
 
-  it('is by the clock of this machine when the server does not say it', () => {
+  it('uses the local clock if the server does not report it', () => {
     using _now = vi.spyOn(Date, 'now').mockReturnValue(10_000);
     expect(itemOf({ expiresAtMs: 12_000 }).remainingMs).toBe(2000);
     expect(itemOf({ expiresAtMs: 9000 }).remainingMs).toBe(0);

@@ -5,7 +5,7 @@ import { MokvError } from '../shared/errors.ts';
 const context = clusterForEachTest(1);
 
 describe('sessions', () => {
-  it('lists the clients that the cluster remembers', async () => {
+  it('lists the clients that the cluster tracks', async () => {
     const client = context.client([0], { clientId: 'job' });
     await client.set('a', '1');
     expect(await client.sessions()).toEqual({
@@ -14,7 +14,7 @@ describe('sessions', () => {
     });
   });
 
-  it('says what to do when the leader does not have the method', async () => {
+  it('gives a hint if the leader does not support the method', async () => {
     context.server(0).fate = (method) =>
       method === 'sessions'
         ? new MokvError('UNIMPLEMENTED', 'the server has no such method')

@@ -8,7 +8,7 @@ import { kvService } from '../api/services.ts';
 import { MokvError } from '../shared/errors.ts';
 import './index.ts';
 
-describe('a channel of grpc-js to mokv:///', () => {
+describe('a grpc-js channel to mokv:///', () => {
   const servers = clusterForEachTest(3);
   const clients: RawClient[] = [];
 
@@ -37,7 +37,7 @@ describe('a channel of grpc-js to mokv:///', () => {
     });
   }
 
-  it('finds all servers from one; writes go to the leader, reads to the followers in turn', async () => {
+  it('discovers all servers, sends writes to the leader and round-robins reads over followers', async () => {
     const client = connect();
     for (let count = 0; count < 4; count += 1) await client.set('a', `${count}`);
     await until('both followers to be reached', async () => {
@@ -49,10 +49,10 @@ describe('a channel of grpc-js to mokv:///', () => {
     expect(callsOf('get')[0]).toBe(0);
   });
 
-  it('goes to the new leader once a write was answered with NOT_LEADER', async () => {
+  it('switches to the new leader after a write fails with NOT_LEADER', async () => {
     const client = connect();
     await client.set('a', '1');
-    // So the client cannot learn the new leader from the list of servers.
+    // Prevent the client from discovering the new leader through the server list.
     for (const server of servers.cluster.servers) {
       server.fate = (method) => (method === 'getServers' ? 'silence' : 'answer');
     }
@@ -63,7 +63,7 @@ describe('a channel of grpc-js to mokv:///', () => {
     expect(callsOf('set')).toEqual([2, 0, 1]);
   });
 
-  it('has writes wait until there is another leader', async () => {
+  it('queues writes until there is a new leader', async () => {
     const client = connect();
     await client.set('a', '1');
     servers.server(0).stop();
@@ -88,7 +88,7 @@ describe('a channel of grpc-js to mokv:///', () => {
     });
   });
 
-  it('ends calls of a user without any right with PERMISSION_DENIED', async () => {
+  it('fails calls from a user without permissions with PERMISSION_DENIED', async () => {
     const denied = new MokvError('PERMISSION_DENIED', 'nobody may do nothing');
     for (const server of servers.cluster.servers) server.fate = () => denied;
     await expect(connect().set('a', '1')).rejects.toMatchObject({
@@ -96,7 +96,7 @@ describe('a channel of grpc-js to mokv:///', () => {
     });
   });
 
-  it('says why no server can be reached', async () => {
+  it('reports why no server can be reached', async () => {
     const [port] = await freePorts(1);
     const client = connect(`mokv:///127.0.0.1:${port}`);
     await expect(client.set('a', '1')).rejects.toMatchObject({
@@ -105,7 +105,7 @@ describe('a channel of grpc-js to mokv:///', () => {
     });
   });
 
-  it('refuses what is no address', () => {
+  it('rejects an invalid address', () => {
     expect(() => connect('mokv:///127.0.0.1:0')).toThrow('"127.0.0.1:0" is not an address');
   });
 });

@@ -14,14 +14,14 @@ const servers: PickedServers = {
   onUnavailable: () => undefined,
 };
 
-describe('a picker of servers', () => {
+describe('the server picker', () => {
   it('sends writes to the leader', () => {
     const picker = new ServerPicker(servers, 0);
     expect(pick(picker, 'write')).toBe(leader);
     expect(pick(picker, 'write')).toBe(leader);
   });
 
-  it('sends reads to the followers in turn, from the given one on', () => {
+  it('round-robins reads across followers, starting at the given index', () => {
     const picker = new ServerPicker(servers, 1);
     const picked = [pick(picker, 'read'), pick(picker, 'read'), pick(picker, 'read')];
     expect(picked.map((one) => [first, second].indexOf(one as Subchannel))).toEqual([1, 0, 1]);
@@ -31,13 +31,13 @@ describe('a picker of servers', () => {
     expect(pick(new ServerPicker({ ...servers, followers: [] }, 0), 'read')).toBe(leader);
   });
 
-  it('has writes wait or fail while there is no leader', () => {
+  it('queues or fails writes while there is no leader', () => {
     const picker = new ServerPicker({ ...servers, leader: undefined }, 0);
     expect(pick(picker, 'read')).toBe(first);
     expect(picker.pick(callOf('write'))).toEqual(otherwise.pick(callOf('write')));
   });
 
-  it('reports calls that ended with UNAVAILABLE', () => {
+  it('reports calls that failed with UNAVAILABLE', () => {
     const ends: boolean[] = [];
     const picker = new ServerPicker({ ...servers, onUnavailable: (end) => ends.push(end) }, 0);
     for (const kind of ['write', 'read'] as const) {

@@ -25,7 +25,7 @@ afterEach(async () => {
 });
 
 describe('a node without options', () => {
-  it('answers when it has started, and leaves nothing behind', async () => {
+  it('serves requests once started and leaves nothing behind', async () => {
     {
       await using node = await startNode();
       const kv = await node.connect();
@@ -36,7 +36,7 @@ describe('a node without options', () => {
     expect(await readdir(temporary)).toEqual([]);
   });
 
-  it('runs beside others, each with keys of its own', async () => {
+  it('runs alongside other nodes, each with its own keys', async () => {
     const nodes = await Promise.all(Array.from({ length: 4 }, () => startNode({ port: 0 })));
     const clients = await Promise.all(nodes.map((node) => node.connect()));
     await Promise.all(clients.map((kv, index) => kv.set(`k${index}`, one)));
@@ -46,7 +46,7 @@ describe('a node without options', () => {
     expect(await readdir(temporary)).toEqual([]);
   });
 
-  it('tells what another program needs to connect', async () => {
+  it('exposes connection details for other processes', async () => {
     await using node = await startNode();
     const { host, port } = node.address;
     const kv = await connect(`mokv:///${host}:${port}`, node.certificates);
@@ -73,14 +73,14 @@ describe('a node without options', () => {
     server.close();
   });
 
-  it('has metrics of its own for a program that has others', async () => {
+  it("keeps its metrics separate from the application's", async () => {
     await using node = await startNode();
     const names = [...(await node.metrics()).matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name);
     expect(names).toContain('mokv_store_keys');
     expect(names.filter((name) => !name?.startsWith('mokv_'))).toEqual([]);
   });
 
-  it('ends at once, twice too, with calls and a watch under way', async () => {
+  it('stops promptly and idempotently with calls and a watch in flight', async () => {
     const node = await startNode();
     const kv = await node.connect();
     const watch = kv.watch({ prefix: 'nothing/' });
@@ -94,7 +94,7 @@ describe('a node without options', () => {
     await expect(node.connect()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 
-  it('adds no listener to the process, whichever way it logs', async () => {
+  it('adds no process listeners with any log target', async () => {
     const count = () => process.eventNames().map((name) => [name, process.listenerCount(name)]);
     const before = count();
     await using node = await startNode();
@@ -113,7 +113,7 @@ describe('a node without options', () => {
 describe('a node with a dataDir', () => {
   const data = () => ({ dataDir: join(directory, 'data') });
 
-  it('finds everything again, at the same port', async () => {
+  it('restarts with the same data and port', async () => {
     const first = await startNode(data());
     await (await first.connect()).set('a', one);
     await first.stop();
@@ -133,7 +133,7 @@ describe('a node with a dataDir', () => {
     expect(await (await second.connect()).get('a')).toMatchObject({ value: one });
   });
 
-  it('is refused while another one runs on it, and as a copy of that', async () => {
+  it("cannot start on a running node's directory or a copy of it", async () => {
     // The original logs a warning when its copy probes it.
     await using node = await startNode({ ...data(), logger: () => {} });
     await (await node.connect()).set('a', one);
@@ -149,14 +149,14 @@ describe('a node with a dataDir', () => {
     });
   });
 
-  it('tells once that it cannot go on', async () => {
+  it('reports a fatal error once', async () => {
     const failures: unknown[] = [];
     const onFailure = (error: unknown) => failures.push(error);
     const node = await startNode({ ...data(), onFailure, logger: () => {} });
     const kv = await node.connect({ timeoutMs: 1000 });
-    // The node goes on writing, so that deleting its files one by one could fail.
+    // Rename the directory, because deleting files one by one could fail while the node is writing.
     await rename(join(directory, 'data'), join(directory, 'gone'));
-    // The log begins a new segment after some of these, in a directory that is gone.
+    // After a few of these values, the log tries to start a new segment in the missing directory.
     const value = Buffer.alloc(1_000_000);
     await until('the failure', async () => {
       await kv.set('a', value).catch(() => undefined);
@@ -168,7 +168,7 @@ describe('a node with a dataDir', () => {
 });
 
 describe('a node that cannot start', () => {
-  it('says whose port it is, and leaves nothing behind', async () => {
+  it('reports a port conflict and leaves nothing behind', async () => {
     const server = createServer();
     const port = await listenOn(server, { host: '127.0.0.1', port: 0 });
     await expect(startNode({ port })).rejects.toMatchObject({
@@ -180,12 +180,12 @@ describe('a node that cannot start', () => {
   });
 });
 
-describe('the log of a node', () => {
+describe("the node's log", () => {
   const run = async (logger: EmbeddedNodeOptions['logger']) => {
     await using _node = await startNode({ logger });
   };
 
-  it('reaches a function record by record', async () => {
+  it('is passed to a function one record at a time', async () => {
     const records: LogRecord[] = [];
     await run((record) => records.push(record));
     expect(records).toContainEqual({
@@ -197,14 +197,14 @@ describe('the log of a node', () => {
     });
   });
 
-  it('reaches an object as console and winston expect it', async () => {
+  it('is passed to an object in the form that console and winston expect', async () => {
     const calls: unknown[][] = [];
     const take = (...args: unknown[]) => calls.push(args);
     await run({ debug: take, info: take, warn: take, error: take });
     expect(calls).toContainEqual(['serving', { host: '127.0.0.1', port: expect.any(Number) }]);
   });
 
-  it('reaches a logger of pino with its facts', async () => {
+  it('is passed to a pino logger with its fields', async () => {
     const lines: unknown[] = [];
     await run(pino({}, { write: (line) => lines.push(JSON.parse(line)) }));
     expect(lines).toContainEqual(expect.objectContaining({ msg: 'serving', host: '127.0.0.1' }));
@@ -214,7 +214,7 @@ describe('the log of a node', () => {
 describe('a node with config', () => {
   const config = { 'bind-addr': '127.0.0.1:8401', 'metrics-port': '0', 'log-level': 'error' };
 
-  it('keeps its files below home, where mokv serve looks for them', async () => {
+  it('stores its files under home, where mokv serve expects them', async () => {
     const [rpc, gossip] = [await freePort(), await freePort()];
     const bind = { 'bind-addr': `127.0.0.1:${gossip}`, 'rpc-port': `${rpc}` };
     await using node = await startNode({ home: directory, config: { ...config, ...bind } });
@@ -238,7 +238,7 @@ describe('a node with config', () => {
     );
   });
 
-  it('takes a free port where port is 0, and has no certificates without TLS', async () => {
+  it('uses a free port if port is 0, and has no certificates without TLS', async () => {
     const bind = { 'bind-addr': `127.0.0.1:${await freePort()}`, insecure: true };
     await using node = await startNode({
       port: 0,

@@ -67,8 +67,8 @@ describe('a restore', () => {
   });
 });
 
-describe('changes of the cluster', () => {
-  it('go to the leader that another server names', async () => {
+describe('cluster changes', () => {
+  it('follow a redirect to the leader', async () => {
     a.fate = (method) => (method === 'check' ? 'answer' : notLeader(b.endpoint));
     const { cluster } = await clientOf([a.endpoint]);
     await cluster.addMember({ id: 'n2', addr: 'h:2', nonVoter: true }, within(5000));
@@ -88,7 +88,7 @@ describe('changes of the cluster', () => {
     ]);
   });
 
-  it('have an unknown outcome when no answer comes, and are not sent again', async () => {
+  it('have an unknown outcome without a response, and are not retried', async () => {
     a.fate = () => 'silence';
     const { cluster } = await clientOf([a.endpoint, b.endpoint]);
     await expect(cluster.removeMember('n2', within(300))).rejects.toMatchObject({
@@ -100,7 +100,7 @@ describe('changes of the cluster', () => {
   });
 
   it.each(['CONDITION_FAILED', 'DEADLINE_EXCEEDED', 'NOT_FOUND'] as const)(
-    'end with %s as the server says it',
+    'fail with %s as reported by the server',
     async (code) => {
       a.fate = () => new MokvError(code, 'as it is', { hint: 'then this' });
       const { cluster } = await clientOf([a.endpoint]);
@@ -132,7 +132,7 @@ describe('the status', () => {
     expect(b.calls).toEqual(['status', 'status']);
   });
 
-  it('of the leader fails with NO_LEADER when none is known, or when the named one does not lead', async () => {
+  it('of the leader fails with NO_LEADER if the leader is unknown or has stepped down', async () => {
     const { cluster } = await clientOf([a.endpoint]);
     b.status = { ...b.status, role: 'follower' };
     await expect(cluster.leaderStatus(within(5000))).rejects.toMatchObject({
@@ -160,7 +160,7 @@ describe('the status', () => {
   });
 });
 
-it('checkReady names the first endpoint that is not ready', async () => {
+it('checkReady reports the first endpoint that is not ready', async () => {
   const { cluster } = await clientOf([a.endpoint, b.endpoint]);
   await cluster.checkReady(within(5000));
   b.isReady = false;

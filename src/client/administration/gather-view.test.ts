@@ -13,7 +13,7 @@ it.each([
   ['gets no answer either', timeOut, 60_000, 'unreachable'],
   ['has too little time to get an answer', timeOut, 700, 'healthy'],
 ])(
-  'judges a member that this client cannot reach, if the leader %s',
+  'assesses a member that this client cannot reach, if the leader %s',
   async (_, relayedStatus, timeoutMs, state) => {
     const cluster = {
       status: async () => view.status,

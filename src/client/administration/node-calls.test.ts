@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { formatHostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { NodeAddresses } from './node-calls.ts';
 
-it('knows where clients reach the nodes, unless several give one address', () => {
+it('maps nodes to client addresses, unless several share an address', () => {
   const addresses = new NodeAddresses([parseEndpoint('c:1')]);
   const addressOf = (address: string) => formatHostPort(addresses.of(parseEndpoint(address)));
   expect(addressOf('a:1')).toBe('a:1');

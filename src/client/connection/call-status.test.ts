@@ -25,13 +25,13 @@ describe('statusOfHeaders', () => {
     });
   });
 
-  it('takes a status that is no number for UNKNOWN', () => {
+  it('treats a non-numeric status as UNKNOWN', () => {
     expect(statusOfHeaders({ 'grpc-status': 'x' })).toMatchObject({ code: 2 });
   });
 });
 
 describe('foreignAnswer', () => {
-  it('is undefined for the headers of gRPC', () => {
+  it('is undefined for gRPC headers', () => {
     expect(foreignAnswer({ ':status': 200, 'content-type': 'application/grpc+proto' })).toBe(
       undefined,
     );
@@ -51,7 +51,7 @@ describe('foreignAnswer', () => {
     });
   });
 
-  it('names the content that is not gRPC', () => {
+  it('reports a non-gRPC content type', () => {
     expect(foreignAnswer({ ':status': 200, 'content-type': 'text/html' })).toMatchObject({
       code: 2,
       details: 'the server answers with text/html, not gRPC',

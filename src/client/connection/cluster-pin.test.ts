@@ -47,7 +47,7 @@ describe('a client', () => {
   });
 
   it.each([false, true])(
-    'neither reads nor writes at another cluster; forwards: %s',
+    'neither reads from nor writes to another cluster; forwards: %s',
     async (forwards) => {
       await set('a');
       Object.assign(connection.session ?? expect.fail(), { forwards });
@@ -78,7 +78,7 @@ describe('a client', () => {
     expect(await status()).toMatchObject({ nodeId: 'n1' });
   });
 
-  it('hears from a node that was never a member that no quorum is lost', async () => {
+  it('is not told of a lost quorum by a node that was never a member', async () => {
     const empty = { ...server.node.status() };
     empty.raft = { ...empty.raft, configuration: { servers: [] } };
     const spies = [
@@ -94,14 +94,14 @@ describe('a client', () => {
     });
   });
 
-  it('ignores the answer of another cluster when two answer its first calls', async () => {
+  it('ignores the second cluster when two respond to its first calls', async () => {
     server.node.put('a', '1');
     const answer = get('a');
     pin.id = second;
     await expect(answer).rejects.toMatchObject({ message: 'the connection was lost' });
   });
 
-  it('talks to clusters without an id, too', async () => {
+  it('also works with clusters that have no ID', async () => {
     server.node.clusterId = undefined;
     await set('a');
     expect(pin.id).toBeUndefined();

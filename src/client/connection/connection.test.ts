@@ -26,7 +26,7 @@ let server: Http2SecureServer;
 let connection: Connection;
 let sessions = 0;
 
-/** What the server does with the call that is made next. */
+/** The server's handler for the next call. */
 let answer: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 
 beforeAll(async () => {
@@ -64,7 +64,7 @@ afterEach(() => {
 afterAll(() => rm(home, { recursive: true }));
 
 describe('a call', () => {
-  it('says where it goes, and how long its caller waits', async () => {
+  it('sends its target and timeout in the headers', async () => {
     let seen: IncomingHttpHeaders = {};
     answer = (stream, headers) => {
       seen = headers;
@@ -81,7 +81,7 @@ describe('a call', () => {
     expect(Number(/^(\d+)m$/.exec(`${seen['grpc-timeout']}`)?.[1])).toBeGreaterThan(50_000);
   });
 
-  it('gives every message of an answer with more messages than it buffers', async () => {
+  it('delivers every message of a response that exceeds its buffer', async () => {
     const keys = Array.from({ length: 5000 }, (_, index) => `key-${index}`);
     answer = (stream) => succeed(stream, keys);
     expect(await list()).toEqual(keys);
@@ -97,7 +97,7 @@ describe('a call', () => {
     await expect(list()).rejects.toMatchObject({ code: 5, details: 'no key', source: 'server' });
   });
 
-  it('was lost when its stream ends without a status', async () => {
+  it('is lost when its stream ends without a status', async () => {
     answer = (stream) => {
       stream.respond({ 'content-type': 'application/grpc' });
       stream.end(messageOf('k'));
@@ -105,12 +105,12 @@ describe('a call', () => {
     await expect(list()).rejects.toMatchObject({ code: 14, source: 'connection' });
   });
 
-  it('was lost when the server ends the connection', async () => {
+  it('is lost when the server closes the connection', async () => {
     answer = (stream) => stream.session?.destroy();
     await expect(list()).rejects.toMatchObject({ code: 14, source: 'connection' });
   });
 
-  it('fails when the answer ends within a message', async () => {
+  it('fails when the response ends mid-message', async () => {
     answer = (stream) => succeed(stream, [], messageOf('k').subarray(0, 6));
     await expect(list()).rejects.toMatchObject({
       code: 13,
@@ -134,7 +134,7 @@ describe('a call', () => {
     });
   });
 
-  it('ends at its deadline, and tells the server', async () => {
+  it('times out at its deadline and notifies the server', async () => {
     const closed = Promise.withResolvers<number>();
     answer = (stream) => {
       stream.on('error', () => undefined);
@@ -149,7 +149,7 @@ describe('a call', () => {
 describe('a call whose reader pauses', () => {
   const keys = Array.from({ length: 100 }, (_, index) => `${index}`.padEnd(1000));
 
-  /** Resolves when the client has all of the answer, and its reader the first message. */
+  /** Resolves once the client has received the whole response and the reader has consumed the first message. */
   async function paused(status: string) {
     const arrived = Promise.withResolvers<ServerHttp2Stream['session']>();
     answer = (stream) => {
@@ -166,7 +166,7 @@ describe('a call whose reader pauses', () => {
     return { messages, session: await arrived.promise };
   }
 
-  it('gives the messages that came before an error', async () => {
+  it('delivers the messages received before an error', async () => {
     const { messages } = await paused('14');
     const seen: string[] = [];
     const reading = async () => {
@@ -176,7 +176,7 @@ describe('a call whose reader pauses', () => {
     expect(seen).toEqual(keys.slice(1));
   });
 
-  it('holds no stream after the reader has left', async () => {
+  it('releases the stream when the reader stops', async () => {
     const { messages, session } = await paused('0');
     await messages.return();
     // The session closes with its last stream.
@@ -185,10 +185,10 @@ describe('a call whose reader pauses', () => {
   });
 });
 
-describe('a call with patience', () => {
+describe('a call with an idle timeout', () => {
   const endless = { deadline: Number.POSITIVE_INFINITY };
 
-  it('goes on while messages come, and ends when none does', async () => {
+  it('continues while messages arrive and times out when they stop', async () => {
     const keys = ['a', 'b', 'c', 'd', 'e'];
     const seen: string[] = [];
     answer = (stream) => {
@@ -224,7 +224,7 @@ describe('a call with patience', () => {
 });
 
 describe('a server that goes away', () => {
-  it('finishes the calls that it has, and gets the next ones on another connection', async () => {
+  it('finishes in-flight calls and receives new ones on another connection', async () => {
     let first: ServerHttp2Stream | undefined;
     answer = (stream) => {
       first = stream;
@@ -248,7 +248,7 @@ async function list(deadline = Date.now() + 5000): Promise<string[]> {
   return keys;
 }
 
-/** Answers with the messages, then the bytes of `rest`, then the status OK. */
+/** Responds with the messages, then the bytes in `rest`, then an OK status. */
 function succeed(
   stream: ServerHttp2Stream,
   keys: readonly string[],

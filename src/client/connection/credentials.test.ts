@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(home, { recursive: true }));
 
-it('makes a new context when an issuing CA ends, because OpenSSL does not look at its dates', async () => {
+it('creates a new context when an issuing CA expires, because OpenSSL ignores its dates', async () => {
   const office = await issued('office', await issued('company'), { isCa: true, days: 1 });
   await writeFile(file('office.pem'), office.pem);
   const { secureContext } = await readCredentials(identity({ cacert: 'office.pem' }));
@@ -62,7 +62,7 @@ it.each([
     { key: 'server-key.pem' },
     '$/server-key.pem is not the key of $/root-client.pem',
   ],
-])('refuses %s, naming the file', async (_what, files, message) => {
+])('rejects %s, naming the file', async (_what, files, message) => {
   await expect(readCredentials(identity(files))).rejects.toMatchObject({
     code: 'CONFIG',
     message: message.replaceAll('$', join(home, '.mokv')),
@@ -70,21 +70,21 @@ it.each([
   });
 });
 
-it('does not repeat a key that is given in place of its path', async () => {
+it('does not echo a key passed instead of a path', async () => {
   const key = await readFile(file('root-client-key.pem'), 'utf8');
   await expect(readCredentials({ ...identity({}), key })).rejects.toMatchObject({
     message: 'PEM text is given where the path of a file is expected',
   });
 });
 
-it('knows why a server will refuse a certificate, or none will be trusted', async () => {
+it('explains why a certificate will be rejected or no server will be trusted', async () => {
   const files = identity({ cacert: 'peer.pem', cert: 'server.pem', key: 'server-key.pem' });
   const { defect, authorityDefect } = await readCredentials(files);
   expect(defect()).toBe('it is not for clients: it lacks the purpose clientAuth');
   expect(authorityDefect()).toBe(`${files.cacert} holds no certificate of a CA`);
 });
 
-it('says when a file may not be read', async () => {
+it('reports an unreadable file', async () => {
   await chmod(file('text.pem'), 0o000);
   await expect(
     asOwnerOf(home, () => readCredentials(identity({ key: 'text.pem' }))),

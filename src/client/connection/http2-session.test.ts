@@ -33,7 +33,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it('ends its watches after 4 s of silence, and other calls after 15 s', async () => {
+it('fails watches after 4 s of silence, and other calls after 15 s', async () => {
   const [watch, other] = [await open('watch'), await open('brief')];
   link.freeze();
   await seconds(4);
@@ -47,7 +47,7 @@ it('ends its watches after 4 s of silence, and other calls after 15 s', async ()
   expect(other.destroyed).toBe(true);
 });
 
-it('lets a call finish after a GOAWAY, when it can send no ping', async () => {
+it('lets a call finish after GOAWAY, when pings cannot be sent', async () => {
   const [watch, other] = [await open('watch'), await open('brief')];
   served.session?.goaway(0, served.id);
   while (session.state !== 'retired') await nextTurn();
@@ -56,18 +56,18 @@ it('lets a call finish after a GOAWAY, when it can send no ping', async () => {
   expect([other.destroyed, session.wasSilent]).toEqual([false, false]);
 });
 
-it('keeps any number of idle watches with one ping in 2 s', async () => {
+it('keeps any number of idle watches alive with one ping every 2 s', async () => {
   const watches = [await open('watch'), await open('watch'), await open('watch')];
   for (let round = 1; round <= 5; round += 1) {
     await seconds(2);
-    // The answer to the ping has come when a later one has.
+    // Make a round trip to ensure that the ping ack has arrived.
     await open('brief');
     expect(pings).toBe(round);
   }
   expect(watches.filter(({ destroyed }) => destroyed)).toEqual([]);
 });
 
-it('takes any byte for a sign of life, also one that nobody reads', async () => {
+it('counts any received byte as activity, even if unread', async () => {
   const watch = await open('watch');
   watch.pause().read(0);
   for (let bytes = 1; bytes <= 10; bytes += 1) {

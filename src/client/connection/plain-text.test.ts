@@ -34,7 +34,7 @@ let server: FakeServer;
 const clients: KvClient[] = [];
 
 beforeAll(async () => {
-  // Hints name the options of the library until a command runs in this process, as other tests have it do.
+  // Reload the modules, because other tests run CLI commands, which replace the option names in hints with flags.
   vi.resetModules();
   ({ connect } = await import('../connect.ts'));
   home = await makeIdentities();
@@ -58,7 +58,7 @@ describe('a client without TLS', () => {
     expect((await client.get('k')).value).toEqual(Buffer.from('v'));
   });
 
-  it('says that a server requires TLS', async () => {
+  it('reports that a server requires TLS', async () => {
     const secure = await new FakeServer({ home }).start();
     expect(await failureOf(await plainClient(secure.endpoint))).toMatchObject({
       code: 'UNAVAILABLE',
@@ -71,7 +71,7 @@ describe('a client without TLS', () => {
   it.each([
     ['answers something else', 'HTTP/1.1 400 Bad Request\r\n\r\n', 'it does not speak HTTP/2'],
     ['says nothing', '', 'it closes the connection'],
-  ])('says that a server %s', async (_, answer, reason) => {
+  ])('reports that a server %s', async (_, answer, reason) => {
     const { endpoint, close } = await serverThatSays(answer);
     expect(await failureOf(await plainClient(endpoint))).toMatchObject({
       code: 'UNAVAILABLE',
@@ -80,7 +80,7 @@ describe('a client without TLS', () => {
     close();
   });
 
-  it('says that nobody listens', async () => {
+  it('reports a refused connection', async () => {
     const { endpoint, close } = await serverThatSays('');
     close();
     expect(await failureOf(await plainClient(endpoint))).toMatchObject({
@@ -89,8 +89,8 @@ describe('a client without TLS', () => {
     });
   });
 
-  it('refuses certificates', async () => {
-    const both = JSON.parse('{ "tls": false, "ca": "ca.pem" }'); // as only JavaScript can
+  it('rejects certificates', async () => {
+    const both = JSON.parse('{ "tls": false, "ca": "ca.pem" }'); // Only possible from JavaScript.
     await expect(connect(server.endpoint, both)).rejects.toMatchObject({
       code: 'USAGE',
       message: 'the options "tls: false" and "ca" contradict each other',
@@ -112,18 +112,15 @@ it.each([
 );
 
 // mokv closes the connection on a TLS hello, while grpc-js responds with HTTP/2.
-it.each(['mokv', 'grpc-js'])(
-  'a client with TLS says that a server runs without: %s',
-  async (kind) => {
-    const endpoint = kind === 'mokv' ? server.endpoint : await startGrpcJsServer();
-    const client = await tlsClient(endpoint);
-    expect(await failureOf(client)).toMatchObject({
-      code: 'UNAVAILABLE',
-      message: `cannot connect to ${endpoint}: it runs without TLS`,
-      hint: 'if that is meant to be, give tls: false',
-    });
-  },
-);
+it.each(['mokv', 'grpc-js'])('a TLS client reports a plaintext server: %s', async (kind) => {
+  const endpoint = kind === 'mokv' ? server.endpoint : await startGrpcJsServer();
+  const client = await tlsClient(endpoint);
+  expect(await failureOf(client)).toMatchObject({
+    code: 'UNAVAILABLE',
+    message: `cannot connect to ${endpoint}: it runs without TLS`,
+    hint: 'if that is meant to be, give tls: false',
+  });
+});
 
 async function plainClient(endpoint: string): Promise<KvClient> {
   const client = await connect(endpoint, { tls: false });

@@ -23,7 +23,7 @@ afterEach(async () => {
   await server.stop();
 });
 
-it('can connect again at once after an attempt that took too long', async () => {
+it('can reconnect immediately after a connection timeout', async () => {
   const subchannel = new Subchannel(
     { host: '127.0.0.1', port: await listen(() => {}) },
     'insecure',
@@ -35,8 +35,8 @@ it('can connect again at once after an attempt that took too long', async () => 
   expect(subchannel.state).toBe('idle');
 });
 
-it('dials again while a handshake hangs, and takes the session that is ready first', async () => {
-  // Only the third connection gets a SETTINGS frame, as if a load balancer led the others to a frozen server.
+it('dials again while a handshake hangs, and uses the first ready session', async () => {
+  // Only the third connection gets a SETTINGS frame, as if a load balancer routed the others to a hung server.
   const sockets: Socket[] = [];
   const port = await listen((socket) => {
     if (sockets.push(socket.resume()) === 3) socket.write(Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0));
@@ -51,8 +51,8 @@ it('dials again while a handshake hangs, and takes the session that is ready fir
   subchannel.close();
 });
 
-it('connects on a line that takes longer than a call waits for one server', async () => {
-  // The line passes nothing of a connection on until the call has given up on it once.
+it('connects over a link that is slower than the per-server wait', async () => {
+  // The proxy holds back each connection until the call has given up on it once.
   const held: Socket[] = [];
   const port = await listen((socket) => held.push(socket));
   const trace = () => {
@@ -68,7 +68,7 @@ it('connects on a line that takes longer than a call waits for one server', asyn
   expect(await kv.set('a', '1')).toMatchObject({ created: true });
 });
 
-it('has room for calls beside more watches than a connection can carry', async () => {
+it('serves calls while watches exceed the per-connection stream limit', async () => {
   await using kv = await connect(`127.0.0.1:${server.port}`, files);
   const watches = Array.from({ length: 600 }, () => kv.watch({ prefix: 'a' }));
   await Promise.all(watches.map((watch) => watch.next()));
@@ -77,7 +77,7 @@ it('has room for calls beside more watches than a connection can carry', async (
   for (const watch of watches) expect((await watch.next()).value).toMatchObject({ revision: 1 });
 });
 
-it('takes renewed certificate files of the same user, and keeps its watches', async () => {
+it('loads renewed certificates for the same user and keeps its watches', async () => {
   let nowMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
   onTestFinished(() => clock.mockRestore());

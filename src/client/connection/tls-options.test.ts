@@ -23,7 +23,7 @@ async function issued(identity: Identity): Promise<string> {
   return (await issueIdentity(ca.authority, identity, { profile, now })).certificatePem;
 }
 
-/** Why the certificate of a server at this host is refused; undefined when it is accepted. */
+/** Returns why the server certificate is rejected for this host, or undefined if it is accepted. */
 async function faultOf(
   certificate: string,
   host: string,
@@ -44,13 +44,13 @@ async function faultOf(
   return checkServerIdentity?.(host, new X509Certificate(certificate).toLegacyObject())?.message;
 }
 
-it('accepts a server at a host that its certificate does not name', async () => {
+it('accepts a server on a host that its certificate does not list', async () => {
   const server = await issued({ type: 'server', hosts: [] });
   expect(await faultOf(server, '10.1.2.3')).toBeUndefined();
   expect(await faultOf(server, 'moved.example.com')).toBeUndefined();
 });
 
-it('accepts a server of an earlier release at the hosts that its certificate names', async () => {
+it('accepts an older server on the hosts that its certificate lists', async () => {
   const { certificatePem } = await issueCertificate(ca.authority, {
     subject: [{ field: 'CN', value: anyServerName }],
     role: { type: 'leaf', purposes: ['serverAuth'], names: [{ type: 'ip', value: '10.0.0.1' }] },
@@ -61,7 +61,7 @@ it('accepts a server of an earlier release at the hosts that its certificate nam
   expect(await faultOf(certificatePem, '10.0.0.2')).toContain('10.0.0.2');
 });
 
-it('refuses a certificate of the CA that is not for a server', async () => {
+it('rejects a non-server certificate from the same CA', async () => {
   const user = await issued({ type: 'client', user: anyServerName });
   expect(await faultOf(user, '10.1.2.3')).toEqual(expect.any(String));
   expect(

@@ -20,7 +20,7 @@ it.each([
   expect(parseAccess(mangled, 'f')).toEqual(access);
 });
 
-it('is refused wherever a character is lost', () => {
+it('is rejected if any character is missing', () => {
   for (let at = 0; at < text.length - 1; at += 1) {
     const cut = text.slice(0, at) + text.slice(at + 1);
     expect(() => parseAccess(cut, 'f')).toThrow(/^f (is cut off or damaged|does not hold)/);
@@ -34,6 +34,6 @@ it.each<Partial<Access>>([
   { token: undefined },
   { cert: 'c', key: 'k' },
   { ca: '' },
-])('is refused with %j', (fields) => {
+])('is rejected with %j', (fields) => {
   expect(() => parseAccess(formatAccess({ ...access, ...fields }), 'f')).toThrow('damaged');
 });

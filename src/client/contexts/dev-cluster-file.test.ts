@@ -15,8 +15,8 @@ beforeEach(() => {
 
 afterEach(() => rmSync(home, { recursive: true }));
 
-describe('the cluster of mokv dev', () => {
-  it('is called by who has named nothing', async () => {
+describe('the mokv dev cluster', () => {
+  it('is used when nothing is configured', async () => {
     expect(await sources()).toEqual(['mokv dev', 'mokv dev', 'mokv dev']);
   });
 
@@ -32,16 +32,16 @@ describe('the cluster of mokv dev', () => {
     { cacert: 'ca.pem' },
     { insecure: true },
     { hasIdentity: true },
-  ])('has no part in a command with %o', async (flags) =>
+  ])('is ignored by a command with %o', async (flags) =>
     expect(await sources(flags)).not.toContain('mokv dev'),
   );
 
   it.each([{ endpoints: '127.0.0.1:8400' }, { cert: 'bob.pem' }, { insecure: 'false' }])(
-    'has no part beside the variables %o',
+    'is ignored with the variables %o',
     async (variables) => expect(await sources({}, variables)).not.toContain('mokv dev'),
   );
 
-  it('stays in use beside a context that is only saved, such as that of one of its users', async () => {
+  it('is still used when a context is saved but not selected', async () => {
     save('.config/mokv/config.yaml', 'contexts: { a: {} }');
     expect(await sources()).toContain('mokv dev');
   });
@@ -53,7 +53,7 @@ describe('the cluster of mokv dev', () => {
     ['a mokv dev that was killed', () => announce(spawnSync('true').pid)],
     ['a mokv dev whose files are gone', () => rmSync(join(home, 'dev/ca.pem'))],
     ['a damaged file', () => save('.config/mokv/dev.json', 'null')],
-  ])('leaves the defaults to a user with %s', async (_, arrange) => {
+  ])('does not replace the defaults for a user with %s', async (_, arrange) => {
     arrange();
     expect(await sources()).toEqual(['default', 'default', 'default']);
   });

@@ -10,7 +10,7 @@ import { type EtcdAccess, EtcdClient } from './etcd-client.ts';
 
 const range = method('/etcdserverpb.KV/Range', pb.RangeRequest, pb.RangeResponse);
 
-/** Returns the endpoint of a server that has sent the response headers when it calls `answer`. */
+/** Starts a server that sends the response headers and then calls `answer`. Returns its endpoint. */
 async function serve(answer: (stream: ServerHttp2Stream) => void): Promise<string> {
   const server = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());

@@ -16,7 +16,7 @@ import {
 import { assess } from './assess.ts';
 import { toleranceText } from './quorum.ts';
 
-/** What is wrong in a cluster of three that is well but for the change. */
+/** Expected findings for each change to an otherwise healthy three-node cluster. */
 const table: readonly (readonly [name: string, change: Partial<Picture>, lines: string[]])[] = [
   ['nothing', {}, []],
   [
@@ -324,7 +324,7 @@ describe('findings', () => {
     expect(problems.length === 0).toBe(lines.every((line) => line.startsWith('notice')));
   });
 
-  it('come worst first', () => {
+  it('are sorted by severity', () => {
     const { findings: found } = assess(
       viewOf({
         status: { ...status, peers: [peer(2), peer(3, { lastContactMs: 9400 })] },
@@ -342,7 +342,7 @@ describe('findings', () => {
   });
 });
 
-it('reminds of a node that is drained, which is not unhealthy', () => {
+it('reports a drained node without marking the cluster unhealthy', () => {
   const { findings: found, problems } = assess(
     viewOf({ nodes: { ...nodes, n2: node(2, { drained: true }) } }),
   );
@@ -361,7 +361,7 @@ it('reminds of a node that is drained, which is not unhealthy', () => {
   ]);
 });
 
-it('ignores the alarm behind once the node has caught up', () => {
+it('ignores the `behind` alarm once the node has caught up', () => {
   const alarms = [{ kind: 'behind', message: 'it is behind' }];
   const codesWith = (behind: boolean) =>
     assess(viewOf({ nodes: { ...nodes, n2: node(2, { alarms, behind }) } })).problems.map(
@@ -370,7 +370,7 @@ it('ignores the alarm behind once the node has caught up', () => {
   expect([codesWith(true), codesWith(false)]).toEqual([['behind'], []]);
 });
 
-it('claims no failure tolerance when all voters answer, but elect no leader', () => {
+it('reports no failure tolerance when all voters respond but elect no leader', () => {
   const view = viewOf({ status: { ...status, role: 'candidate', leaderId: '', peers: [] } });
   expect(toleranceText(assess(view))).toBe('3 voters, needs 2, failure tolerance unknown');
 });

@@ -12,7 +12,7 @@ describe('import', () => {
     expect(context.cluster.store.items.size).toBe(5000);
   });
 
-  it('follows leadership that moves, and sets each key once', async () => {
+  it('follows a leadership change and sets each key once', async () => {
     const { cluster } = context;
     const onProgress = () => {
       cluster.leader = cluster.servers.find((server) => server !== cluster.leader);
@@ -42,14 +42,14 @@ describe('import', () => {
     });
   });
 
-  it('continues when the leader stops while the source is silent', async () => {
+  it('continues when the leader stops while the source is idle', async () => {
     const { cluster } = context;
     cluster.successor = context.server(1);
     const firstPart = Promise.withResolvers<unknown>();
     const items = async function* (): AsyncGenerator<ImportedItem, void, void> {
       yield* numbered(1024);
       await firstPart.promise;
-      // A call that the import has opened meanwhile reaches the server before this one.
+      // This round trip ensures that any call opened by the import has reached the server.
       await client.set('other', Buffer.from('v'));
       context.server(0).stop();
       await client.count({});
@@ -60,7 +60,7 @@ describe('import', () => {
     expect(result).toMatchObject({ written: 1025 });
   });
 
-  it('obeys its deadline, its signal and the end of the client while the source is silent', async () => {
+  it('honors its deadline, its signal and client close while the source is idle', async () => {
     const silent = { [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => {}) }) };
     const client = context.client();
     const failureOf = (options: object) =>
@@ -72,7 +72,7 @@ describe('import', () => {
     expect(await closed).toBe('CANCELLED');
   });
 
-  it('counts in a dry run what it would skip, however far apart the items of a key are', async () => {
+  it('counts skipped duplicates in a dry run, however far apart they are', async () => {
     const items = [...numbered(2000), ...numbered(3)];
     const result = await context.client().import(items, { ifAbsent: true, dryRun: true });
     expect(result).toEqual({ written: 2000, skipped: 3, revision: 0 });
@@ -87,7 +87,7 @@ describe('import', () => {
     expect(context.cluster.store.items.size).toBe(1024);
   });
 
-  it('reads one part ahead while the server works, but none before a part has left', async () => {
+  it('prefetches one part, but only after the current part is sent', async () => {
     let read = 0;
     const items = function* () {
       for (const item of numbered(5000)) {
@@ -118,7 +118,7 @@ describe('import', () => {
     expect(await context.client().import([])).toEqual({ written: 0, skipped: 0, revision: 0 });
   });
 
-  it('ends with the error of its source, and keeps the keys that were set', async () => {
+  it("fails with its source's error and keeps the keys already written", async () => {
     const broken = async function* (): AsyncGenerator<ImportedItem, void, void> {
       yield* numbered(1100);
       // The client sends 1024 keys at a time.

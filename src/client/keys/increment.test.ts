@@ -15,7 +15,7 @@ it('counts in order in a pipeline, a batch and a transaction', async () => {
   ]);
 });
 
-it('counts once for a request id, and not at all by an amount that is inexact', async () => {
+it('increments once per request ID and rejects inexact amounts', async () => {
   const { kv } = node;
   const options = { requestId: { client: 'job', sequence: 1 }, node: 'no slip for note' };
   expect(await kv.increment('n', 1, options)).toEqual(await kv.increment('n', 1, options));

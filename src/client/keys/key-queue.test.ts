@@ -11,7 +11,7 @@ interface Job {
 }
 
 describe('KeyQueue', () => {
-  it('takes jobs of one key together, and others of it only when these are done', () => {
+  it("dispatches a key's jobs together and holds later ones until they finish", () => {
     const { queue, push } = queueOf('a1', 'a2', 'b1');
     const first = queue.take(9, 9);
     expect(namesOf(first)).toEqual(['a1', 'a2', 'b1']);
@@ -22,14 +22,14 @@ describe('KeyQueue', () => {
     expect(queue.size).toBe(1);
   });
 
-  it('keeps to the limits', () => {
+  it('respects the limits', () => {
     const { queue } = queueOf('a1', 'b1', 'c1', 'd1');
     expect(namesOf(queue.take(3, 9))).toEqual(['a1', 'b1', 'c1']);
     const { queue: other } = queueOf('a1', 'b1', 'c1', 'd1');
     expect(namesOf(other.take(9, 2))).toEqual(['a1', 'b1']);
   });
 
-  it('puts jobs back before those that came after them', () => {
+  it('requeues jobs ahead of later ones', () => {
     const { queue, push } = queueOf('a1', 'a2', 'b1');
     const taken = queue.take(9, 9);
     push('a3');
@@ -37,14 +37,14 @@ describe('KeyQueue', () => {
     expect(namesOf(queue.take(9, 9))).toEqual(['a1', 'a2', 'a3', 'b1']);
   });
 
-  it('puts jobs back where they were, though the later ones come first or alone', () => {
+  it('restores the original order even if later jobs are requeued first or alone', () => {
     const { queue, jobs } = queueOf('a1', 'a2', 'a3', 'a4');
     queue.take(3, 9);
     for (const index of [1, 0, 2]) queue.putBack(jobs.slice(index, index + 1));
     expect(namesOf(queue.take(9, 9))).toEqual(['a1', 'a2', 'a3', 'a4']);
   });
 
-  it('gives jobs of a key in their order, whatever is taken, done, put back or removed', () => {
+  it('preserves per-key order under any sequence of operations', () => {
     const steps = fc.array(
       fc.oneof(
         fc.record({ do: fc.constant('push' as const), key: fc.constantFrom('a', 'b', 'c') }),
@@ -84,7 +84,7 @@ type QueueStep =
   | { readonly do: 'remove'; readonly which: number }
   | { readonly do: 'done' | 'putBack' };
 
-/** Jobs have ascending numbers as names. */
+/** Jobs are named with ascending numbers. */
 function replay(steps: readonly QueueStep[]): void {
   const queue = new KeyQueue<Job>();
   const lastDone = new Map<string, number>();

@@ -10,7 +10,7 @@ interface Config {
 }
 
 describe('a view', () => {
-  it('reads and writes values of its kind under its prefix', async () => {
+  it('reads and writes typed values under its prefix', async () => {
     const client = context.client();
     const configs = client.json<Config>('cfg/');
     expect(await configs.get('a')).toBeUndefined();
@@ -33,7 +33,7 @@ describe('a view', () => {
     expect(await configs.delete('a')).toBe(false);
   });
 
-  it('refuses a name and a prefix that are undefined', async () => {
+  it('rejects an undefined key or prefix', async () => {
     const client = context.client();
     const untyped = client as unknown as { text(prefix: unknown): typeof all };
     const all = client.text();
@@ -42,7 +42,7 @@ describe('a view', () => {
     await expect(all.get(undefined as unknown as string)).rejects.toThrow(message);
   });
 
-  it('refuses values of another kind when it reads and writes', async () => {
+  it('rejects values of the wrong type on read and write', async () => {
     const client = context.client();
     const json = client.json<unknown>();
     const cyclic: unknown[] = [];
@@ -59,7 +59,7 @@ describe('a view', () => {
     await expect(json.get('a')).rejects.toMatchObject({ code: 'CORRUPT', message });
   });
 
-  it('updates a value that others write at the same time', async () => {
+  it('updates a value under concurrent writes', async () => {
     const clients = [context.client(), context.client(), context.client()];
     const updates = clients.flatMap((client) =>
       Array.from({ length: 5 }, () => client.json<number>().update('n', (old = 0) => old + 1)),
@@ -68,7 +68,7 @@ describe('a view', () => {
     expect(await clients[0]?.json<number>().get('n')).toBe(15);
   });
 
-  it('repeats an update only a few times when many write the key', async () => {
+  it('retries an update only a few times under contention', async () => {
     const numbers = context.client().json<number>();
     let tries = 0;
     const add = (old = 0) => {
@@ -80,7 +80,7 @@ describe('a view', () => {
     expect(tries).toBeLessThan(600);
   });
 
-  it('keeps the time to live at an update, and writes nothing when the value stays', async () => {
+  it('preserves the TTL on update and skips the write if the value is unchanged', async () => {
     const client = context.client();
     const texts = client.text('s/');
     await texts.set('a', 'x', { ttlMs: 60_000 });
@@ -95,7 +95,7 @@ describe('a view', () => {
 });
 
 describe('a followed map', () => {
-  it('has all keys at first, and changes with them', async () => {
+  it('loads all keys and tracks their changes', async () => {
     const client = context.client();
     const numbers = client.json<number>('n/');
     await numbers.set('a', 1);
@@ -116,7 +116,7 @@ describe('a followed map', () => {
     expect([...followed.entries()]).toEqual([['a', 3]]);
   });
 
-  it('never shows a part of a revision that takes many messages', async () => {
+  it('never exposes part of a revision that spans several messages', async () => {
     const client = context.client();
     for (let n = 0; n < 5000; n += 1) context.cluster.store.put(`n/${n}`.padEnd(500, '.'), '1');
     await using followed = await client.json<number>('n/').follow();
@@ -127,7 +127,7 @@ describe('a followed map', () => {
     expect([...sizes]).toEqual([5000, 0]);
   });
 
-  it('catches up after a failure, also when no server has the changes', async () => {
+  it('catches up after a failure, even if the changes were compacted', async () => {
     const client = context.client([0, 1]);
     const texts = client.text('t/');
     await texts.set('gone', 'x');
@@ -152,13 +152,13 @@ describe('a followed map', () => {
     expect(followed.size).toBe(3);
   });
 
-  it('ends with an error when the cluster cannot be reached in time', async () => {
+  it('fails when the cluster cannot be reached in time', async () => {
     for (const server of context.cluster.servers) server.stop();
     const followed = context.client().text().follow({ timeoutMs: 100 });
     await expect(followed).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 
-  it('keeps the last value and emits `invalid` when somebody stores a value of another kind', async () => {
+  it('keeps the last value and emits `invalid` for a value of the wrong type', async () => {
     const client = context.client();
     await client.set('a', '1');
     await using followed = await client.json<number>().follow();
@@ -171,7 +171,7 @@ describe('a followed map', () => {
     await expect.poll(() => followed.get('a')).toBe(2);
   });
 
-  it('ends with the signal, and with its client', async () => {
+  it('closes when its signal aborts or its client closes', async () => {
     const client = context.client();
     const end = new AbortController();
     const followed = await client.text().follow({ signal: end.signal });

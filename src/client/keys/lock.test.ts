@@ -7,7 +7,7 @@ import { lock } from './lock.ts';
 const context = clusterForEachTest(2);
 
 describe('lock', () => {
-  it('goes from one holder to the next in the order in which they came, with growing tokens', async () => {
+  it('is granted in FIFO order with increasing fencing tokens', async () => {
     const client = context.client();
     const order: string[] = [];
     const hold = async (name: string): Promise<number> => {
@@ -28,7 +28,7 @@ describe('lock', () => {
     expect([...context.cluster.store.leases()]).toEqual([]);
   });
 
-  it('waits no longer than its signal, and leaves nothing in the queue', async () => {
+  it('stops waiting when its signal aborts, and leaves the queue', async () => {
     const client = context.client();
     await using first = await lock(client, 'l');
     const end = new AbortController();
@@ -39,7 +39,7 @@ describe('lock', () => {
     expect([...context.cluster.store.items.keys()]).toEqual([first.key]);
   });
 
-  it('waits no longer than it may', async () => {
+  it('stops waiting at its timeout', async () => {
     const client = context.client();
     await using first = await lock(client, 'l');
     await expect(lock(client, 'l', { timeoutMs: 100 })).rejects.toMatchObject({
@@ -49,7 +49,7 @@ describe('lock', () => {
     expect([...context.cluster.store.items.keys()]).toEqual([first.key]);
   });
 
-  it('aborts `lost` when its lease has ended', async () => {
+  it('aborts `lost` when its lease is gone', async () => {
     const client = context.client();
     const held = await lock(client, 'l', { ttlMs: 1000 });
     context.cluster.store.endLease(1);
@@ -72,7 +72,7 @@ describe('lock', () => {
     },
   );
 
-  it('is not given to a waiter whose lease has ended', async () => {
+  it('is not granted to a waiter whose lease is gone', async () => {
     const client = context.client();
     await using _first = await lock(client, 'l', { ttlMs: 60_000 });
     const second = lock(client, 'l', { ttlMs: 1000 });
@@ -81,7 +81,7 @@ describe('lock', () => {
     await expect(second).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('is still acquired when a server stops while it is waited for', async () => {
+  it('is still acquired if a server stops during the wait', async () => {
     const client = context.client([0, 1]);
     const first = await lock(client, 'l');
     const second = lock(client, 'l');
@@ -95,7 +95,7 @@ describe('lock', () => {
 });
 
 describe('an election', () => {
-  it('has one leader after the other, and observers see each with its value', async () => {
+  it("elects leaders in sequence, and observers see each one's value", async () => {
     const client = context.client();
     const seen: (string | undefined)[] = [];
     const end = new AbortController();
@@ -128,7 +128,7 @@ async function observeAll(
   }
 }
 
-/** Its key is in the queue a moment earlier, before a waiter has the answer to its write. */
+/** Waits for the waiter's watch, because its key appears in the queue before it gets the response to its write. */
 async function untilWatched(): Promise<void> {
   await waiters(2);
   await expect.poll(() => context.cluster.servers.flatMap(({ calls }) => calls)).toContain('watch');

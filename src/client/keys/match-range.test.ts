@@ -4,7 +4,7 @@ import type { KeyRange, RangeEntry, RangeOptions } from '../kv-api.ts';
 
 const context = clusterForEachTest(3);
 
-/** A server sends a message when it has reached 64 KiB. */
+/** The server flushes a message once it reaches 64 KiB. */
 const twoInAMessage = 'v'.repeat(40_000);
 const keys = [
   'Cfg',
@@ -62,14 +62,14 @@ describe.each([
     }
   });
 
-  it('counts them, and takes the pattern of a view for its names', async () => {
+  it("counts matches, and applies a view's pattern to unprefixed keys", async () => {
     const client = filled();
     expect(await client.count({}, { match: '*cfg*' })).toEqual({ count: 4, revision: 8 });
     const entries = client.text('app/').entries({ match: '?/x' });
     expect((await allOf(entries)).map(([name]) => name)).toEqual(['a/x', 'b/x']);
   });
 
-  it('looks in values, also when it returns none', async () => {
+  it('searches values even when it returns only keys', async () => {
     const client = filled();
     context.cluster.store.putAll([
       ['app/a/x', 'in KÖLN'],
@@ -85,7 +85,7 @@ describe.each([
     expect((await client.count({}, { valueContains: 'köln' })).count).toBe(1);
   });
 
-  it('goes on at a server of the other kind', async () => {
+  it('resumes on a server of the other version', async () => {
     const client = filled();
     for (const server of context.cluster.servers) server.streamMessagesMax = 1;
     const found: string[] = [];

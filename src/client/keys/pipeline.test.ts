@@ -6,7 +6,7 @@ import type { KvClient } from '../kv-client.ts';
 const context = clusterForEachTest(2);
 
 describe('operations that are issued in the same tick', () => {
-  it('travel together, in order for each key', async () => {
+  it('are batched, preserving per-key order', async () => {
     const client = context.client();
     const results = await Promise.all([
       client.set('a', bytes('1')),
@@ -27,14 +27,14 @@ describe('operations that are issued in the same tick', () => {
     expect(callsOf(0)).toEqual(['pipeline', 'pipelined 6']);
   });
 
-  it('stay on one stream, also when they are alone', async () => {
+  it('reuse the open stream, even for a single operation', async () => {
     const client = context.client();
     await Promise.all([client.set('a', bytes('1')), client.set('b', bytes('1'))]);
     await client.set('a', bytes('2'));
     expect(callsOf(0)).toEqual(['pipeline', 'pipelined 2', 'pipelined 1']);
   });
 
-  it('fail each on its own', async () => {
+  it('fail independently', async () => {
     const client = context.client();
     const [set, absent, refused] = await Promise.allSettled([
       client.set('a', bytes('1')),
@@ -48,7 +48,7 @@ describe('operations that are issued in the same tick', () => {
     ]);
   });
 
-  it('are all done when they need several messages', async () => {
+  it('all complete when they span several messages', async () => {
     const client = context.client();
     await Promise.all(numbers(3000).map((number) => client.set(`k${number}`, bytes('1'))));
     expect(context.cluster.store.items.size).toBe(3000);
@@ -57,7 +57,7 @@ describe('operations that are issued in the same tick', () => {
 });
 
 describe('a lone operation', () => {
-  it('goes in a call of its own, and what follows on its key waits for it', async () => {
+  it('uses a unary call, and later operations on its key wait for it', async () => {
     const client = context.client();
     const first = client.set('a', bytes('1'));
     await expect.poll(() => callsOf(0)).toEqual(['set']);
@@ -66,7 +66,7 @@ describe('a lone operation', () => {
     expect(context.cluster.store.applied).toEqual(['set a 1', 'set a 2', 'set a 3']);
   });
 
-  it('always goes in a call of its own with `pipeline: false`', async () => {
+  it('always uses a unary call with `pipeline: false`', async () => {
     const client = context.client([0], { pipeline: false });
     await Promise.all([client.set('a', bytes('1')), client.set('b', bytes('2'))]);
     expect(callsOf(0)).toEqual(['set', 'set']);
@@ -74,7 +74,7 @@ describe('a lone operation', () => {
 });
 
 describe('a pipeline', () => {
-  it('goes to the leader that its first server names', async () => {
+  it('follows a redirect to the leader', async () => {
     context.cluster.leader = context.server(1);
     const client = context.client();
     await setAll(client, 20);
@@ -83,7 +83,7 @@ describe('a pipeline', () => {
     expect(context.cluster.store.applied).toHaveLength(20);
   });
 
-  it('applies each write once when the leader ends before it can answer', async () => {
+  it('applies each write once when the leader stops before responding', async () => {
     const client = context.client([0, 1]);
     await setAll(client, 10);
     context.cluster.successor = context.server(1);
@@ -93,7 +93,7 @@ describe('a pipeline', () => {
     expect(new Set(context.cluster.store.applied).size).toBe(10);
   });
 
-  it('waits for the next leader when its server does not lead', async () => {
+  it('waits for the next leader when its server is not the leader', async () => {
     const client = context.client([0, 1]);
     await setAll(client, 10);
     context.cluster.leader = undefined;
@@ -104,7 +104,7 @@ describe('a pipeline', () => {
     expect(context.cluster.store.applied).toHaveLength(20);
   });
 
-  it('falls back to single calls where a server has none', async () => {
+  it('falls back to unary calls if the server does not support pipelining', async () => {
     for (const server of context.cluster.servers) server.isMoekv = true;
     context.cluster.leader = context.server(1);
     const client = context.client();
@@ -113,7 +113,7 @@ describe('a pipeline', () => {
     expect(context.cluster.store.applied).toHaveLength(10);
   });
 
-  it('leaves out the ids that members of mökv do not know', async () => {
+  it('omits request IDs for mökv members', async () => {
     context.server(0).fate = (method) =>
       method === 'pipelined' && callsOf(0).filter((call) => call.startsWith('pipelined')).length < 2
         ? new MokvError('UNIMPLEMENTED', 'n3 is a member without request ids')
@@ -124,7 +124,7 @@ describe('a pipeline', () => {
     expect(context.cluster.store.remembered('me')).toEqual([]);
   });
 
-  it('keeps the order of a key when ids are refused', async () => {
+  it('preserves per-key order when request IDs are rejected', async () => {
     let isRefused = false;
     context.server(0).fate = (method) => {
       if (method !== 'pipelined' || isRefused) return 'answer';
@@ -149,7 +149,7 @@ describe('a pipeline', () => {
     expect(cancelled).toHaveLength(20_000);
   });
 
-  it('has an unknown outcome for what is not answered in time, and goes on', async () => {
+  it('reports an unknown outcome on timeout and continues', async () => {
     const client = context.client();
     await setAll(client, 2);
     context.server(0).fate = () => 'silence';
@@ -167,7 +167,7 @@ describe('a pipeline', () => {
     expect(context.cluster.store.items.has('c')).toBe(true);
   });
 
-  it('ends an operation at its signal', async () => {
+  it('cancels an operation when its signal aborts', async () => {
     const client = context.client();
     await setAll(client, 3);
     context.server(0).fate = () => 'silence';
@@ -187,7 +187,7 @@ describe('a pipeline', () => {
     });
   });
 
-  it('says that there was no leader when nothing was sent in time', async () => {
+  it('reports the missing leader when nothing could be sent in time', async () => {
     context.cluster.leader = undefined;
     const client = context.client([0, 1]);
     const deadline = Date.now() + 300;
@@ -198,7 +198,7 @@ describe('a pipeline', () => {
     expect(context.cluster.store.applied).toEqual([]);
   });
 
-  it('has operations wait without a timeout while others are answered', async () => {
+  it('does not time out queued operations while others get responses', async () => {
     const client = context.client([0], { timeoutMs: 1000 });
     context.server(0).fate = () => {
       vi.advanceTimersByTime(100);
@@ -210,7 +210,7 @@ describe('a pipeline', () => {
     expect(context.cluster.store.items.size).toBe(12_000);
   });
 
-  it('ends with its client', async () => {
+  it('closes with its client', async () => {
     const client = context.client();
     await setAll(client, 3);
     context.server(0).fate = () => 'silence';
@@ -232,7 +232,7 @@ function numbers(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index);
 }
 
-/** The calls without the queries that the client makes in the background. */
+/** Returns the server's calls, excluding background discovery queries. */
 function callsOf(server: number): string[] {
   return context.server(server).calls.filter((call) => call !== 'getServers');
 }

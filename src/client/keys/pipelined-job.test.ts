@@ -32,7 +32,7 @@ describe('JobSet', () => {
     );
   });
 
-  it('lets jobs be deleted while all of them are read', () => {
+  it('allows deleting jobs during iteration', () => {
     const set = new JobSet<Job>();
     for (let name = 0; name < 5; name += 1) set.add({ name, index: undefined });
     const seen: number[] = [];

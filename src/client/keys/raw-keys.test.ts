@@ -4,24 +4,21 @@ import type { Item } from '../kv-api.ts';
 
 const context = clusterForEachTest(1);
 
-/** Some sort before the text that stands for them, and some after it. */
+/** Some of these keys sort before their lossy UTF-8 decoding, and some after. */
 const keys = ['a', 'a\x80', 'a\x81', 'a\xc3\xa4', 'a\xfd', 'a\xfe', 'a\xff', 'b', 'b\xff'];
 
 beforeEach(() => context.cluster.store.putRaw(keys, Buffer.alloc(40_000)));
 
-it.each([false, true])(
-  'a list goes on after keys that are not UTF-8 (reverse: %s)',
-  async (reverse) => {
-    failEveryTwoMessages();
-    const read: string[] = [];
-    for await (const entry of context.client().rangeAll({}, { reverse, limit: 8 })) {
-      if (entry.type === 'item') read.push(bytesOf(entry));
-    }
-    expect(read).toEqual((reverse ? keys.toReversed() : keys).slice(0, 8));
-  },
-);
+it.each([false, true])('a list resumes after non-UTF-8 keys (reverse: %s)', async (reverse) => {
+  failEveryTwoMessages();
+  const read: string[] = [];
+  for await (const entry of context.client().rangeAll({}, { reverse, limit: 8 })) {
+    if (entry.type === 'item') read.push(bytesOf(entry));
+  }
+  expect(read).toEqual((reverse ? keys.toReversed() : keys).slice(0, 8));
+});
 
-it('the initial items of a watch go on after them', async () => {
+it("a watch's initial items resume after non-UTF-8 keys", async () => {
   failEveryTwoMessages();
   const read: string[] = [];
   for await (const message of context.client().watch({}, { initial: true })) {
@@ -31,7 +28,7 @@ it('the initial items of a watch go on after them', async () => {
   expect(read).toEqual(keys);
 });
 
-it('a followed map leaves them out', async () => {
+it('a followed map omits non-UTF-8 keys', async () => {
   await using map = await context.client().text('').follow();
   context.cluster.store.putRaw(['c\xff', 'd'], Buffer.from('v'));
   await expect.poll(() => [...map.keys()]).toEqual(['a', 'aä', 'b', 'd']);

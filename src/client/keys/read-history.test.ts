@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { MokvError } from '../../shared/errors.ts';
 import { readHistory } from './read-history.ts';
 
-it('gets ahead of a history that forgets some revisions during each round trip', async () => {
+it('outpaces a history that is compacted during each round trip', async () => {
   let compacted = 1000;
   const watches = {
     async *watch(_: unknown, { fromRevision }: { fromRevision: number }) {

@@ -7,11 +7,11 @@ import { readAll } from './read-range.ts';
 
 const context = clusterForEachTest(3);
 
-/** A server sends a message when it has reached 64 KiB. */
+/** The server flushes a message once it reaches 64 KiB. */
 const twoInAMessage = Buffer.alloc(40_000, 'v');
 
 describe('range', () => {
-  it('gives one whole page, also when a server fails in the middle of it', async () => {
+  it('returns a whole page even if a server fails partway through', async () => {
     const client = await filled(['a', 'b', 'c', 'd', 'e']);
     context.server(1).streamMessagesMax = 1;
     context.server(2).streamMessagesMax = 1;
@@ -30,7 +30,7 @@ describe('range', () => {
 
 describe('rangeAll', () => {
   it.each([{ reverse: false }, { reverse: true }])(
-    'goes on at another server, at the same revision ($reverse)',
+    'resumes on another server at the same revision ($reverse)',
     async ({ reverse }) => {
       const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
       const client = await filled(keys);
@@ -57,7 +57,7 @@ describe('rangeAll', () => {
     expect(revisions.at(-1)).toBe(7);
   });
 
-  it('gives no more than its limit over all servers', async () => {
+  it('respects its limit across servers', async () => {
     const client = await filled(['a', 'b', 'c', 'd', 'e']);
     for (const server of [1, 2]) context.server(server).streamMessagesMax = 1;
     const read: string[] = [];
@@ -65,7 +65,7 @@ describe('rangeAll', () => {
     expect(read).toEqual(['a', 'b', 'c']);
   });
 
-  it('tries every server before an old revision is COMPACTED', async () => {
+  it('tries every server before failing with COMPACTED', async () => {
     const client = await filled(['a']);
     for (const server of context.cluster.servers) {
       server.fate = () => new MokvError('COMPACTED', 'too old');
@@ -75,7 +75,7 @@ describe('rangeAll', () => {
     expect(await client.range({}, { revision: 1 })).toMatchObject({ revision: 1 });
   });
 
-  it('ends the call when its loop is left', async () => {
+  it('cancels the call on breaking out of the loop', async () => {
     const client = await filled(['a', 'b', 'c']);
     for await (const entry of client.rangeAll({})) {
       expect(keyOf(entry)).toBe('a');

@@ -3,7 +3,7 @@ import { TestServer } from '../../../test/support/server/test-server.ts';
 import { credentialsOf } from '../connection/credentials.ts';
 import { KvClient } from '../kv-client.ts';
 
-describe('writes that are issued together', () => {
+describe('concurrent writes', () => {
   let server: TestServer;
   const clients: KvClient[] = [];
 
@@ -18,7 +18,7 @@ describe('writes that are issued together', () => {
     await server.stop();
   });
 
-  it('end with PERMISSION_DENIED for a user who may write nothing', async () => {
+  it('fail with PERMISSION_DENIED for a user without write permission', async () => {
     const client = await clientOf('reader');
     expect(await codesOf(['a', 'b', 'c'].map((key) => client.set(key, '1')))).toEqual([
       'PERMISSION_DENIED',
@@ -27,13 +27,13 @@ describe('writes that are issued together', () => {
     ]);
   });
 
-  it('end with PERMISSION_DENIED for each key that the user may not write', async () => {
+  it('fail with PERMISSION_DENIED for each key that the user cannot write', async () => {
     const client = await clientOf('some');
     const writes = ['app/a', 'b', 'app/c'].map((key) => client.set(key, '1'));
     expect(await codesOf(writes)).toEqual([undefined, 'PERMISSION_DENIED', undefined]);
   });
 
-  it('end with RESOURCE_EXHAUSTED when they are too large, and do not affect others', async () => {
+  it('fail with RESOURCE_EXHAUSTED if too large, without affecting others', async () => {
     const client = await clientOf('some');
     const mib = 1024 * 1024;
     const sizes = [1, 1.5 * mib + 1, 1, 3.9 * mib, 1, 5 * mib, 1];

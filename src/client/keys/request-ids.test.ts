@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { RequestIds } from './request-ids.ts';
 
 describe('RequestIds', () => {
-  it('numbers the requests, and gives the lowest one without an answer', () => {
+  it('numbers requests and reports the lowest one without a response', () => {
     const ids = new RequestIds('me');
     const [first, second, third] = [ids.open(), ids.open(), ids.open()];
     expect(ids.messageOf(third)).toEqual({ client: 'me', sequence: 3, firstOpen: 1 });
@@ -14,7 +14,7 @@ describe('RequestIds', () => {
     expect(ids.messageOf(ids.open())).toEqual({ client: 'me', sequence: 4, firstOpen: 4 });
   });
 
-  it('changes the name before the cluster would forget one that stays open', () => {
+  it('changes the client name before the cluster would evict an open ID', () => {
     const ids = new RequestIds('me');
     const stuck = ids.open();
     for (let count = 0; count < 511; count += 1) ids.close(ids.open());
@@ -25,7 +25,7 @@ describe('RequestIds', () => {
     expect(ids.open()).toEqual({ client: 'me.2', sequence: 2 });
   });
 
-  it('gives the lowest open one, in whatever order they are closed', () => {
+  it('reports the lowest open ID regardless of closing order', () => {
     fc.assert(
       fc.property(fc.array(fc.option(fc.nat(600), { nil: 'open' as const })), (steps) => {
         const ids = new RequestIds('me');
@@ -45,7 +45,7 @@ describe('RequestIds', () => {
     );
   });
 
-  it('keeps a limited number of ids with an unknown outcome open', () => {
+  it('keeps a limited number of IDs with unknown outcomes open', () => {
     const ids = new RequestIds('me');
     for (let count = 0; count < 64; count += 1) ids.leaveUnresolved(ids.open());
     expect(ids.messageOf(ids.open()).firstOpen).toBe(1);
@@ -53,7 +53,7 @@ describe('RequestIds', () => {
     expect(ids.messageOf(ids.open()).firstOpen).toBe(2);
   });
 
-  it('lets the cluster forget nothing for an id that a caller chose', () => {
+  it('omits firstOpen for a caller-supplied ID', () => {
     const ids = new RequestIds('me');
     expect(ids.messageOf({ client: 'you', sequence: 9 })).toEqual({ client: 'you', sequence: 9 });
   });

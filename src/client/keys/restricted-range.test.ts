@@ -9,6 +9,6 @@ it.each([
   [['p, u, a/x/*, consume', 'p, u, a/, consume', 'p, u, *, produce'], 'a/', false],
   [[all, 'p, u, a/secret, consume, deny'], 'a/', false],
   [[all, 'p, u, a*, consume, deny'], 'a/', false],
-])('%j show all of %s: %s', (rules, prefix, isWhole) => {
+])('rules %j cover all of %s: %s', (rules, prefix, isWhole) => {
   expect(releasedRulesCover(rules, prefix)).toBe(isWhole);
 });

@@ -3,7 +3,7 @@ import { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
 import { findRevisionAt } from './revision-at.ts';
 
-/** Asks a server of release 0.3.0 that has written one revision an hour. */
+/** Queries a simulated 0.3.0 server that wrote one revision per hour. */
 function askOldServer(aheadMs: number): Promise<number> {
   const startMs = Date.now() - 10.5 * 3_600_000;
   return findRevisionAt({ timeMs: Date.now() - 60_000 }, async ({ timeMs, agoMs }) => {
@@ -13,7 +13,7 @@ function askOldServer(aheadMs: number): Promise<number> {
   });
 }
 
-it('trusts a server of release 0.3.0 unless its timestamps are shifted', async () => {
+it('trusts a 0.3.0 server unless its timestamps are shifted', async () => {
   expect(await askOldServer(0)).toBe(10);
   await expect(askOldServer(7_200_000)).rejects.toMatchObject({ metadata: { revisions: '8,10' } });
 });

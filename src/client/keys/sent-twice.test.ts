@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type EmbeddedNode, startNode } from '../../node/embed.ts';
 import type { KvClient } from '../kv-client.ts';
 
-describe('a delete that is sent twice under one request id', () => {
+describe('a delete sent twice with the same request ID', () => {
   let node: EmbeddedNode;
   let client: KvClient;
   let sequence = 0;
@@ -24,7 +24,7 @@ describe('a delete that is sent twice under one request id', () => {
           return (await client.batch([{ type: 'delete', key: 'k', requestId }]))[0];
         }
         const deletion = client.delete('k', { requestId });
-        // A pipeline takes operations that are issued together.
+        // Issue concurrent operations to force use of the pipeline.
         if (way === 'in a pipeline')
           await Promise.all([deletion, client.find('a'), client.find('b')]);
         return deletion;

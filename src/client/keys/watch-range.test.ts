@@ -7,7 +7,7 @@ import type { KvClient } from '../kv-client.ts';
 const context = clusterForEachTest(3);
 
 describe('watch', () => {
-  it('gives every change once while servers stop one after the other', async () => {
+  it('delivers every change once while servers stop one by one', async () => {
     const client = context.client([1, 2, 0]);
     const watched = startWatch(client);
     await watched.until('created');
@@ -31,7 +31,7 @@ describe('watch', () => {
     ]);
   });
 
-  it('gives all changes of a revision in one message, from the given revision on', async () => {
+  it('delivers each revision in one message, starting at the given revision', async () => {
     const client = context.client();
     await client.set('w/a', Buffer.from('1'));
     await client.set('w/b', Buffer.from('1'));
@@ -42,9 +42,9 @@ describe('watch', () => {
     expect(await watched.seen).toEqual(['created', 'w/b 2', 'w/a deleted 3, w/b deleted 3']);
   });
 
-  it('gives the initial items of one revision, also when a server stops in between', async () => {
+  it('delivers initial items from one revision, even if a server stops midway', async () => {
     const client = context.client([1, 2, 0]);
-    // A server sends a message when it has reached 64 KiB.
+    // The server flushes a message once it reaches 64 KiB.
     const one = Buffer.alloc(70_000);
     for (const key of ['a', 'b', 'c']) await client.set(`w/${key}`, one);
     for (const server of context.cluster.servers) {
@@ -75,11 +75,11 @@ describe('watch', () => {
     expect(context.cluster.servers.every(({ calls }) => calls.includes('watch'))).toBe(true);
   });
 
-  it('delays no other call while nobody reads it, and then gives every change', async () => {
+  it('does not block other calls while unread, then delivers every change', async () => {
     const client = context.client();
     const watches = [1, 2, 3].map(() => client.watch({ prefix: 'w/' }));
     await Promise.all(watches.map((watch) => watch.next()));
-    // Each watch gets more than a node keeps for it, and all together more than a connection carries unread.
+    // Write enough to overflow both the node's per-watch buffer and the connection's flow-control window.
     const value = Buffer.alloc(60_000);
     for (let count = 0; count < 120; count += 1) await client.set('w/a', value);
     for (const watch of watches) {
@@ -89,7 +89,7 @@ describe('watch', () => {
     }
   });
 
-  it('waits for room at another server once it has begun', async () => {
+  it('waits for capacity on another server once established', async () => {
     const client = context.client([1, 2, 0]);
     const watched = startWatch(client);
     await watched.until('created');
@@ -107,7 +107,7 @@ describe('watch', () => {
     watched.stop();
   });
 
-  it('fails when the server refuses it', async () => {
+  it('fails when the server rejects it', async () => {
     context.server(0).fate = () => new MokvError('RESOURCE_EXHAUSTED', 'too many watches');
     await expect(startWatch(context.client()).seen).rejects.toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
@@ -121,7 +121,7 @@ interface Watched {
   stop(): void;
 }
 
-/** Watches until `stop`, and notes each message as a line. */
+/** Watches until `stop` is called, recording each message as a line. */
 function startWatch(client: KvClient, options: WatchOptions = {}): Watched {
   const lines: string[] = [];
   const end = new AbortController();

@@ -14,7 +14,7 @@ const behind = new MokvError('NO_LEADER', 'it is behind', { metadata: { reason: 
 const patiently = { timeout: 20_000 };
 
 describe('a watch whose server is behind', () => {
-  it('goes on at another one without a word, and does not ask that server again', async () => {
+  it('fails over silently and avoids that server', async () => {
     const home = context.server(1);
     home.streamMessagesMax = 2;
     const { told, listeners } = contact();
@@ -30,12 +30,12 @@ describe('a watch whose server is behind', () => {
     expect(told).toEqual(['ready']);
   });
 
-  it('learns of the other servers from the only one that it was given', async () => {
+  it('discovers other servers from its only seed', async () => {
     refuseWatches([context.server(1)]);
     expect((await context.client([1]).watch({}).next()).value).toMatchObject({ type: 'created' });
   });
 
-  it('has a load balancer lead it to another one', async () => {
+  it('reconnects through a load balancer to another server', async () => {
     for (const server of context.cluster.servers) {
       server.fate = (method) => (method === 'getServers' ? behind : 'answer');
     }
@@ -47,7 +47,7 @@ describe('a watch whose server is behind', () => {
     expect(watchCalls([context.server(2)])).toBe(1);
   });
 
-  it('fails with COMPACTED when the others say so', async () => {
+  it('fails with COMPACTED if the other servers report it', async () => {
     context.cluster.store.compactedRevision = 9;
     refuseWatches([context.server(2)]);
     const watch = context.client([0, 1, 2]).watch({}, { fromRevision: 1 });
@@ -55,8 +55,8 @@ describe('a watch whose server is behind', () => {
   });
 });
 
-describe('with no server that is current', () => {
-  it('watches, maps, observers and candidates say so, wait, and miss nothing', async () => {
+describe('with no up-to-date server', () => {
+  it('watches, maps, observers and candidates report it, wait, and miss nothing', async () => {
     const client = context.client([0, 1, 2]);
     const held = await lock(client, 'lock');
     const [ofWatch, ofMap, ofLeaders, ofLock] = [contact(), contact(), contact(), contact()];
@@ -91,7 +91,7 @@ describe('with no server that is current', () => {
     expect(map.isInTouch).toBe(false);
   });
 
-  it('a watch takes the changes that they have, and stays out of touch', async () => {
+  it('a watch receives the available changes but stays disconnected', async () => {
     const { store, servers } = context.cluster;
     const { told, listeners } = contact();
     const client = context.client([0, 1, 2]);
@@ -114,7 +114,7 @@ describe('with no server that is current', () => {
     await reading;
   });
 
-  it('a map is in touch only when it has read the keys whose changes are forgotten', async () => {
+  it('a map reconnects only after reloading keys whose changes were compacted', async () => {
     const { store } = context.cluster;
     const seen: unknown[] = [];
     const onInTouch = (): void => void seen.push(map.get('a'));
@@ -127,7 +127,7 @@ describe('with no server that is current', () => {
     await expect.poll(() => seen, patiently).toEqual(['1']);
   });
 
-  it('a watch that is closed no longer counts for the state of its client', async () => {
+  it('a closed watch no longer affects the client state', async () => {
     const client = context.client();
     await client.set('a', '1');
     refuseWatches(context.cluster.servers);
@@ -141,7 +141,7 @@ describe('with no server that is current', () => {
 });
 
 describe('WatchTurns', () => {
-  it('lets one of many watches try in each turn, about once a second, and then all', async () => {
+  it('retries one watch at a time, about once per second, then releases all', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     onTestFinished(() => void vi.useRealTimers());
     const turns = new WatchTurns();
@@ -173,14 +173,14 @@ function contact() {
   return { told, listeners };
 }
 
-/** All other servers serve them. */
+/** Makes the given servers reject watches, and all others accept them. */
 function refuseWatches(refusing: readonly FakeServer[]): void {
   for (const server of context.cluster.servers) {
     server.fate = (method) => (method === 'watch' && refusing.includes(server) ? behind : 'answer');
   }
 }
 
-/** Ends the open watches, and has all servers refuse further ones. */
+/** Terminates open watches and makes all servers reject new ones. */
 async function endWatches(): Promise<void> {
   const { servers, leader } = context.cluster;
   refuseWatches(servers);

@@ -5,7 +5,7 @@ import { MokvError } from '../../shared/errors.ts';
 const context = clusterForEachTest(2);
 
 describe('a write', () => {
-  it('is applied once when its leader ends before it can answer', async () => {
+  it('is applied once when the leader stops before responding', async () => {
     const client = context.client([0, 1]);
     await client.set('warm', bytes('1'));
     context.server(0).fate = () => 'die';
@@ -16,7 +16,7 @@ describe('a write', () => {
     expect(context.cluster.store.applied).toEqual(['set warm 1', 'set k v']);
   });
 
-  it('has an unknown outcome with its id when no answer comes in time, and `outcome` finds it', async () => {
+  it('reports an unknown outcome with its ID on timeout, and `outcome` finds it', async () => {
     const client = context.client([0]);
     context.server(0).fate = () => 'silence';
     const failure: unknown = await client
@@ -35,7 +35,7 @@ describe('a write', () => {
     expect(await client.outcome(requestId)).toEqual({ known: true, result: set });
   });
 
-  it('waits for a leader as long as it may', async () => {
+  it('waits for a leader until its deadline', async () => {
     context.cluster.leader = undefined;
     const written = context.client([0, 1]).set('k', bytes('v'));
     await expect.poll(() => context.server(1).calls).toContain('set');
@@ -43,14 +43,14 @@ describe('a write', () => {
     expect(await written).toMatchObject({ created: true });
   });
 
-  it('says that there was no leader when its time is over, and nothing was applied', async () => {
+  it('reports the missing leader on timeout, with nothing applied', async () => {
     context.cluster.leader = undefined;
     const written = context.client().set('k', bytes('v'), { deadline: Date.now() + 300 });
     await expect(written).rejects.toMatchObject({ code: 'NO_LEADER' });
     expect(context.cluster.store.applied).toEqual([]);
   });
 
-  it('is judged by its condition once, also when its answer is lost', async () => {
+  it('evaluates its condition once, even if the response is lost', async () => {
     const client = context.client([0, 1]);
     await client.set('k', bytes('1'));
     const set = client.set('k', bytes('2'), { condition: { type: 'absent' } });
@@ -62,7 +62,7 @@ describe('a write', () => {
     expect(context.cluster.store.applied).toEqual(['set k 1', 'delete k']);
   });
 
-  it('goes without an id where members of mökv are, and is then not sent twice', async () => {
+  it('omits its ID for mökv members and is then not retried', async () => {
     context.server(0).fate = (method) =>
       method === 'set' && context.server(0).calls.length === 1
         ? new MokvError('UNIMPLEMENTED', 'n3 is a member without request ids')
@@ -77,7 +77,7 @@ describe('a write', () => {
     expect(context.cluster.store.applied).toEqual(['set k 1', 'set k 2']);
   });
 
-  it('keeps an id that its caller chose, even where it is refused', async () => {
+  it('keeps a caller-supplied ID even if it is rejected', async () => {
     context.server(0).fate = () => new MokvError('UNIMPLEMENTED', 'no request ids');
     const requestId = { client: 'me', sequence: 7 };
     const written = context.client().set('k', bytes('1'), { requestId });
@@ -85,7 +85,7 @@ describe('a write', () => {
     expect(context.server(0).calls).toEqual(['set']);
   });
 
-  it('is not sent again to a server of mökv, which would apply it twice', async () => {
+  it('is not retried on a mökv server, which would apply it twice', async () => {
     for (const server of context.cluster.servers) server.isMoekv = true;
     const client = context.client([0, 1]);
     expect(await client.set('k', bytes('1'))).toMatchObject({ revision: 0 });
@@ -95,7 +95,7 @@ describe('a write', () => {
     expect(context.cluster.store.applied).toEqual(['set k 1', 'set k 2']);
   });
 
-  it('lets the cluster forget what was answered', async () => {
+  it('lets the cluster discard acknowledged outcomes', async () => {
     const client = context.client([0], { clientId: 'me' });
     for (let count = 1; count <= 5; count += 1) await client.set('k', bytes(`${count}`));
     expect(context.cluster.store.remembered('me')).toEqual([5]);
@@ -118,7 +118,7 @@ describe('a batch', () => {
     ]);
   });
 
-  it('is applied once when its leader ends before it can answer', async () => {
+  it('is applied once when the leader stops before responding', async () => {
     const client = context.client([0, 1]);
     context.cluster.successor = context.server(1);
     context.server(0).fate = () => 'die';
@@ -130,7 +130,7 @@ describe('a batch', () => {
     expect(context.cluster.store.applied).toEqual(['set a 1', 'set b 2']);
   });
 
-  it('goes without ids where members of mökv are, and is then not sent twice', async () => {
+  it('omits IDs for mökv members and is then not retried', async () => {
     context.server(0).fate = () =>
       context.server(0).calls.length === 1
         ? new MokvError('UNIMPLEMENTED', 'n3 is a member without request ids')
@@ -153,7 +153,7 @@ describe('a batch', () => {
     expect(results).toMatchObject([{ type: 'get', value: bytes('1') }]);
   });
 
-  it('has an unknown outcome for each write that is not answered', async () => {
+  it('reports an unknown outcome for each write without a response', async () => {
     context.server(0).fate = () => 'silence';
     const results = await context.client().batch(
       [

@@ -3,7 +3,7 @@ import { type ErrorCode, MokvError } from '../../shared/errors.ts';
 import { Route, type Step } from './route.ts';
 
 describe('Route', () => {
-  it('tries the servers in order, and ends with all their errors when none was ever reached', () => {
+  it('tries servers in order and fails with all their errors if none was ever reached', () => {
     const route = routeOver(['a:1', 'b:1'], { wasReached: false });
     expect(route.next()).toEqual(at('a:1'));
     expect(route.next(failed('UNAVAILABLE', 'a is down'))).toEqual(at('b:1'));
@@ -22,7 +22,7 @@ describe('Route', () => {
     expect(() => other.next(misfit)).toThrowError('no TLS');
   });
 
-  it('tries all servers again, after longer and longer pauses, when one was reached before', () => {
+  it('retries all servers with backoff if one was reached before', () => {
     const route = routeOver(['a:1']);
     const steps = [route.next()];
     for (let turn = 0; turn < 13; turn += 1) {
@@ -33,7 +33,7 @@ describe('Route', () => {
     expect(pauses).toEqual([20, 40, 80, 160, 320, 500, 500]);
   });
 
-  it('goes to the leader that a server names, but only once in a pass', () => {
+  it('follows a leader redirect only once per pass', () => {
     const route = routeOver(['a:1', 'b:1', 'c:1']);
     route.next();
     expect(route.next(notLeader('c:1'))).toEqual(at('c:1'));
@@ -43,14 +43,14 @@ describe('Route', () => {
     expect(route.next(notLeader('c:1')).type).toBe('wait');
   });
 
-  it('has a follower forward that names its own address, as all do behind one balancer', () => {
+  it('forwards through a follower that redirects to itself, as behind a load balancer', () => {
     const route = routeOver(['a:1']);
     route.next();
     expect(route.next(notLeader('a:1'))).toEqual(at('a:1'));
     expect(route.next(notLeader('a:1')).type).toBe('wait');
   });
 
-  it('says why the leader was not reached when the follower does not forward', () => {
+  it('reports why the leader was unreachable if the follower does not forward', () => {
     const route = routeOver(['a:1']);
     route.next();
     route.next(notLeader('z:9'));
@@ -68,7 +68,7 @@ describe('Route', () => {
     expect(route.next(notLeader('z:9'))).toEqual(at('z:9'));
   });
 
-  it('pauses when two servers name each other as the leader', () => {
+  it('pauses when two servers redirect to each other', () => {
     const route = routeOver(['a:1', 'b:1']);
     route.next();
     expect(route.next(notLeader('b:1'))).toEqual(at('b:1'));
@@ -76,7 +76,7 @@ describe('Route', () => {
     expect(route.next(notLeader('a:1')).type).toBe('wait');
   });
 
-  it('ends with NO_LEADER rather than with the servers that are down', () => {
+  it('prefers NO_LEADER over connection errors', () => {
     const route = routeOver(['a:1', 'b:1']);
     route.next();
     route.next(failed('NO_LEADER', 'no leader'));
@@ -97,13 +97,13 @@ describe('Route', () => {
     'PERMISSION_DENIED',
     'UNAUTHENTICATED',
     'CANCELLED',
-  ])('ends at once with %s', (code) => {
+  ])('fails immediately with %s', (code) => {
     const route = routeOver(['a:1', 'b:1']);
     route.next();
     expect(() => route.next(failed(code, 'as it is'))).toThrowError('as it is');
   });
 
-  it('ends when only servers of another cluster answer, but not while one of its own may come back', () => {
+  it('fails if only another cluster responds, unless one of its own servers may return', () => {
     const other = new MokvError('UNAVAILABLE', 'b is of another cluster', {
       metadata: { reason: 'other-cluster' },
     });

@@ -32,7 +32,7 @@ describe('a client that was given one address', () => {
     expect(await client.get('k')).toMatchObject({ key: 'k' });
   });
 
-  it('goes on when all addresses changed, one after the other', async () => {
+  it('keeps working after all addresses change one by one', async () => {
     const client = await knowingClient();
     context.cluster.leader = context.server(1);
     context.server(0).stop();
@@ -40,7 +40,7 @@ describe('a client that was given one address', () => {
     expect(await client.get('k')).toMatchObject({ version: 2 });
   });
 
-  it('renews a lease again when the answer of the leader was lost on its way', async () => {
+  it("retries a lease renewal if the leader's response is lost", async () => {
     const client = await knowingClient();
     const { id: leaseId } = await client.grantLease(60_000);
     const fates = [new MokvError('OUTCOME_UNKNOWN', 'the connection to the leader was lost')];
@@ -49,7 +49,7 @@ describe('a client that was given one address', () => {
     expect(countOf(context.server(0).calls, 'keepLease')).toBeGreaterThanOrEqual(2);
   });
 
-  it('tries another server when a read has no answer after half of its time', async () => {
+  it('tries another server if a read gets no response in half its timeout', async () => {
     const client = await knowingClient();
     for (const server of [1, 2]) context.server(server).fate = () => 'silence';
     const item = await client.get('k', { deadline: Date.now() + 4500 });
@@ -88,14 +88,14 @@ describe('a client that was given one address', () => {
     expect(await set).toMatchObject({ created: true });
   });
 
-  it('fails at once with failFast when no server was ever reached', async () => {
+  it('fails immediately with failFast if no server was ever reached', async () => {
     context.cluster.stop();
     const client = context.client([0, 1], { failFast: true });
     const refused = client.get('k', { timeoutMs: 60_000 });
     await expect(refused).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 
-  it('names the refusals before it when the deadline cuts off the last attempt to connect', async () => {
+  it('reports earlier errors if the deadline cuts off the last connection attempt', async () => {
     context.server(0).stop();
     const port = Number(context.server(0).endpoint.split(':')[1]);
     const silent = createServer((socket) => socket.resume());
@@ -111,7 +111,7 @@ describe('a client that was given one address', () => {
     expect(client.state).toBe('idle');
     await client.set('k', 'v');
     context.cluster.leader = undefined;
-    // On a busy machine the time of a call may end before any server has answered it.
+    // Poll, because on a busy machine a call can time out before any server responds.
     const stateAfter = (call: Promise<unknown>) => call.then(String, () => client.state);
     await expect
       .poll(() => stateAfter(client.set('k', 'v', { timeoutMs: 200 })))
@@ -128,7 +128,7 @@ describe('a client that was given one address', () => {
   });
 });
 
-it('waits for a leader for patienceMs, and names that time in its error', async () => {
+it('waits patienceMs for a leader and includes that time in its error', async () => {
   context.server(0).fate = () => new MokvError('NO_LEADER', 'no leader');
   const options = { deadline: Date.now() + 60_000, patienceMs: 300 };
   const message = 'gave up after 0.3 s: no leader';
@@ -141,7 +141,7 @@ it('waits for a leader for patienceMs, and names that time in its error', async 
 });
 
 it.each(['connects', 'answers'])(
-  'names a lost quorum, and not a server that never %s',
+  'reports a lost quorum rather than a server that never %s',
   async (what) => {
     context.server(0).fate = () => new MokvError('NO_LEADER', 'no leader');
     context.server(1).fate = () => 'silence';
@@ -156,7 +156,7 @@ it.each(['connects', 'answers'])(
   },
 );
 
-it('connects again until a balancer leads to the leader, when no follower forwards', async () => {
+it('reconnects until a load balancer picks the leader, if no follower forwards', async () => {
   const targets = [1, 2, 0].map((index) => parseEndpoint(context.server(index).endpoint));
   const balancer = await PortForward.to(targets);
   onTestFinished(() => balancer.close());
@@ -170,7 +170,7 @@ it('connects again until a balancer leads to the leader, when no follower forwar
 });
 
 describe('close', () => {
-  it('ends calls that are under way, and those that come later', async () => {
+  it('cancels in-flight and later calls', async () => {
     const client = context.client();
     context.server(0).fate = () => new MokvError('NO_LEADER', 'no leader');
     const waiting = client.get('k', { consistency: 'stale' });
@@ -181,7 +181,7 @@ describe('close', () => {
     await expect(client.get('k')).rejects.toMatchObject({ code: 'CANCELLED' });
   });
 
-  it('lets the process end by itself', async () => {
+  it('does not keep the process alive', async () => {
     const program = fileURLToPath(
       new URL('../../../test/support/client/closing-program.ts', import.meta.url),
     );
@@ -194,7 +194,7 @@ describe('close', () => {
   });
 });
 
-/** A client that has the list of servers. */
+/** Returns a client that has discovered all servers. */
 async function knowingClient(): Promise<KvClient> {
   const client = context.client([0], { pipeline: false });
   await client.set('k', Buffer.from('1'));

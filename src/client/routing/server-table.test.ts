@@ -4,7 +4,7 @@ import { type KnownServer, ServerTable, serversInOrder } from './server-table.ts
 const seed = { host: 'seed', port: 1 };
 
 describe('ServerTable', () => {
-  it('begins with its seeds, and keeps them after the servers that the cluster lists', () => {
+  it('starts with its seeds and orders them after discovered servers', () => {
     const { table } = tableAt(0);
     table.list([
       { address: 'a:1', isLeader: false },
@@ -16,14 +16,14 @@ describe('ServerTable', () => {
     expect(addressesOf(table)).toEqual(['c:1', 'seed:1']);
   });
 
-  it('knows the ids of listed servers, also under the name localhost', () => {
+  it('resolves node IDs of listed servers, including via localhost', () => {
     const { table } = tableAt(0);
     table.list([{ id: 'n1', address: '127.0.0.1:1', isLeader: true }]);
     const ids = ['127.0.0.1:1', 'localhost:1', 'seed:1'].map((address) => table.idOf(address));
     expect(ids).toEqual(['n1', 'n1', undefined]);
   });
 
-  it('ignores what is no address', () => {
+  it('ignores invalid addresses', () => {
     const { table } = tableAt(0);
     table.list([{ address: 'not an address', isLeader: true }]);
     table.setLeader('also not');
@@ -31,7 +31,7 @@ describe('ServerTable', () => {
     expect(table.leader).toBeUndefined();
   });
 
-  it('lets a server that failed back off, longer each time, until it is reached', () => {
+  it("increases a failed server's backoff until it is reached", () => {
     const { table, clock } = tableAt(1000);
     const isBackingOff = () => table.servers(noCalls)[0]?.isBackingOff;
     table.setLeader('seed:1');
@@ -56,7 +56,7 @@ describe('ServerTable', () => {
     ]);
   });
 
-  it('has calls try a server that failed after all others, until it backed off long enough', () => {
+  it('orders a failed server last until its backoff expires', () => {
     const { table, clock } = tableAt(1000);
     table.list([{ address: 'a:1', isLeader: true }]);
     const order = () => serversInOrder('leader', table.servers(noCalls), undefined, never);
@@ -69,7 +69,7 @@ describe('ServerTable', () => {
     expect(order()).toEqual(['a:1', 'seed:1']);
   });
 
-  it('has calls try a seed that never failed before one that did', () => {
+  it('prefers a seed that never failed', () => {
     let now = 0;
     const table = new ServerTable([seed, { host: 'other', port: 1 }], () => now);
     table.failed('seed:1');
@@ -77,7 +77,7 @@ describe('ServerTable', () => {
     expect(addressesOf(table)).toEqual(['other:1', 'seed:1']);
   });
 
-  it('smooths what is measured', () => {
+  it('smooths RTT samples', () => {
     const { table } = tableAt(0);
     table.measured('seed:1', 10);
     table.measured('seed:1', 20);
@@ -86,14 +86,14 @@ describe('ServerTable', () => {
 });
 
 describe('serversInOrder', () => {
-  it('takes seeds in their order before anything is known', () => {
+  it('tries seeds in order before discovery', () => {
     const seeds = [server('a', { isReached: false }), server('b', { isReached: false })];
     for (const target of ['leader', 'follower', 'nearest', 'any'] as const) {
       expect(serversInOrder(target, seeds, undefined, never)).toEqual(['a', 'b']);
     }
   });
 
-  it('sends writes to the leader, then to the server that answered last', () => {
+  it('sends writes to the leader, then to the last server that responded', () => {
     const servers = [server('a'), server('b'), server('c', { isLeader: true })];
     expect(serversInOrder('leader', servers, 'b', never)).toEqual(['c', 'b', 'a']);
   });
@@ -121,7 +121,7 @@ describe('serversInOrder', () => {
     expect(serversInOrder('follower', servers, undefined, never)).toEqual(['a', 'b']);
   });
 
-  it('sends stale reads to the server with the shortest round trip, also when it leads', () => {
+  it('sends stale reads to the server with the lowest RTT, even if it is the leader', () => {
     const servers = [
       server('a', { rttMs: 3 }),
       server('b', { isLeader: true, rttMs: 1 }),
@@ -130,12 +130,12 @@ describe('serversInOrder', () => {
     expect(serversInOrder('nearest', servers, 'c', never)).toEqual(['b', 'a', 'c']);
   });
 
-  it('stays where the last call was answered when any server will do', () => {
+  it('prefers the last server that responded when any server will do', () => {
     const servers = [server('a'), server('b', { isLeader: true }), server('c')];
     expect(serversInOrder('any', servers, 'c', never)).toEqual(['c', 'a', 'b']);
   });
 
-  it('puts servers that never answered after the others, and those that just failed last', () => {
+  it('orders unreached servers after reached ones, and recently failed servers last', () => {
     const servers = [
       server('a', { isLeader: true, isBackingOff: true }),
       server('b', { isReached: false }),
@@ -170,7 +170,7 @@ function noCalls(): number {
   return 0;
 }
 
-/** Makes ties keep their order. */
+/** A constant random source, so that ties keep their order. */
 function never(): number {
   return 0;
 }

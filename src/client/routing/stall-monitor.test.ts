@@ -7,7 +7,7 @@ import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { ClientOptions } from '../kv-client.ts';
 
 const context = clusterForEachTest(3);
-/** No share of this timeout passes during a test. */
+/** Long enough that no per-attempt timeout fires during a test. */
 const timeoutMs = 3_600_000;
 
 it.each([1, 50])('moves %i writes from a frozen leader, and applies each once', async (count) => {
@@ -52,7 +52,7 @@ it.each([1, 50])(
     const writes = Promise.allSettled(
       Array.from({ length: count }, (_, at) => client.set(`${at}`, 'v', { signal: giveUp.signal })),
     );
-    // Longer than a silent server is tolerated.
+    // Wait longer than the failover threshold for a silent server.
     await expect.poll(() => callsTo(0, 'getServers'), { timeout: 20_000 }).toBe(probes + 4);
     expect(failures).toEqual([]);
     expect(callsTo(1, 'getServers') - atFollower).toBeLessThan(4);
@@ -70,7 +70,7 @@ it('never resends a change that has no request id', async () => {
   expect([callsTo(0, 'purge'), callsTo(1, 'purge')]).toEqual([1, 0]);
 });
 
-it('leaves a first endpoint whose handshake hangs', async () => {
+it('fails over from a first endpoint whose handshake hangs', async () => {
   const port = parseEndpoint(context.server(0).endpoint).port;
   context.server(0).stop();
   const frozen = createServer((socket) => socket.resume()).listen(port, '127.0.0.1');
@@ -125,7 +125,7 @@ it('lets a slow lease renewal use all of its time', async () => {
   expect(failures).toHaveLength(1);
 });
 
-/** A client that is connected to all servers, and the messages of its failed attempts. */
+/** Returns a client that is connected to all servers, and a log of its failed attempts. */
 async function connected(options: ClientOptions = {}) {
   const failures: string[] = [];
   const client = context.client([0], {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { configKeyNames } from '../config/config-keys.ts';
 import { checkOptions, type EmbeddedNodeOptions } from './options.ts';
 
-/** Passes options that only a caller in JavaScript can pass, and returns the error. */
+/** Validates untyped options, as a JavaScript caller could pass them, and returns the error message. */
 const refusalOf = (options: unknown): string => {
   try {
     checkOptions(options as EmbeddedNodeOptions);
@@ -36,7 +36,7 @@ describe('checkOptions', () => {
     [{ home: '/tmp' }, 'home is for the defaults of config: '],
     [{ logger: console, logFileDescriptor: 2 }, 'logger and logFileDescriptor contradict each '],
     [8400, 'what startNode is given must be an object, and is 8400'],
-  ])('says what is wrong in %j', (options, message) => {
+  ])('reports what is wrong in %j', (options, message) => {
     const refusal = refusalOf(options);
     expect(refusal.slice(0, message.length)).toBe(message);
     expect(refusal).not.toContain('\n');
@@ -53,7 +53,7 @@ describe('checkOptions', () => {
     expect(refusalOf(options)).toBe('accepted');
   });
 
-  it.each(configKeyNames)('knows %s when it is written as JavaScript has names', (key) => {
+  it.each(configKeyNames)('recognizes %s in camelCase', (key) => {
     const name = key.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
     const refusal =
       name === key ? `did you mean '${key}'?` : refusalOf({ config: { [name]: '1' } });

@@ -11,7 +11,7 @@ it.each([
   [4, 3.5, 1],
   [4, 5, 0],
   [0, 5, 0],
-])('a token of %d days has, on day %d, %d findings', (days, day, findings) => {
+])('a %d-day token on day %d has %d findings', (days, day, findings) => {
   const tokens = [{ createdMs: 0, expiresMs: days * dayMs }];
   const view = { status: new mokv.v1.StatusResponse(), pool: undefined, nodes: new Map() };
   const found = assess({ ...view, now: day * dayMs, tokens }).findings;

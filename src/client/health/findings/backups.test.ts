@@ -30,7 +30,7 @@ it.each<[string, (mokv.v1.IBackupStatus | null)[], string | undefined]>([
   expect(check && `${check.state} ${check.text}`).toBe(expected);
 });
 
-it('does not take the silence of all nodes with backup-dir for a cluster without backups', () => {
+it('does not assume backups are disabled when all nodes with backup-dir are unreachable', () => {
   const members = [{ name: 'n3', status: 'failed', tags: { backup: '0,0,0' } }];
   expect(backupCheck(viewOf([null], members))).toEqual({
     name: 'backup',
@@ -40,7 +40,7 @@ it('does not take the silence of all nodes with backup-dir for a cluster without
   });
 });
 
-it('does not call the cluster unhealthy', () => {
+it('does not mark the cluster unhealthy', () => {
   const { findings, problems } = assess(viewOf([{ failure }], []));
   expect(findings.map(({ code }) => code)).toContain('backup-failed');
   expect(problems.filter(({ check }) => check === 'backup')).toEqual([]);

@@ -20,7 +20,7 @@ function found(nodes: Readonly<Record<string, mokv.v1.IStatusResponse>>): string
   );
 }
 
-it('warns of revocation lists that are overdue, refused or different', () => {
+it('warns about outdated, rejected or mismatched CRLs', () => {
   expect(
     found({
       n1: { revocations: { digest: 'a', dueMs: now + 1 } },
@@ -34,14 +34,14 @@ it('warns of revocation lists that are overdue, refused or different', () => {
   ]);
 });
 
-it('warns of a node without the list that the others have, and not where nobody has one', () => {
+it('warns about a node without a CRL only if other nodes have one', () => {
   expect(found({ n1: { revocations: { digest: 'a' } }, n2: {} })).toEqual([
     'the nodes refuse different certificates: revocation lists in force: n1: a; n2: none',
   ]);
   expect(found({ n1: {}, n2: {} })).toEqual([]);
 });
 
-it('warns of a node whose audit log is not written', () => {
+it('warns about a node that cannot write its audit log', () => {
   expect(found({ n1: {}, n2: { auditFailure: 'its disk is nearly full' } })).toEqual([
     'n2 does not write its audit log: its disk is nearly full',
   ]);
@@ -53,7 +53,7 @@ const lasting = (use: string, fromDays: number, toDays: number) => ({
   expiryMs: now + toDays * 86_400_000,
 });
 
-it('warns of a certificate that lives a day only in the last fifth of it', () => {
+it('warns about a one-day certificate only in the last fifth of its lifetime', () => {
   expect(
     found({
       n1: { certificates: [lasting('server', -0.7, 0.3), lasting('peer', -0.875, 0.125)] },
@@ -61,7 +61,7 @@ it('warns of a certificate that lives a day only in the last fifth of it', () =>
   ).toEqual(['the peer certificate of n1 ends in 3h0m: valid until 2026-01-01']);
 });
 
-it('warns once of a CA that ends, and of files that are refused', () => {
+it('warns once about an expiring CA, and about rejected files', () => {
   const certificates = [lasting('ca', -300, 9)];
   const tlsFiles = [{ use: 'server' }, { use: 'peer', refusal: 'a is not the key of b' }];
   expect(found({ n1: { certificates }, n2: { certificates, tlsFiles } })).toEqual([

@@ -6,11 +6,11 @@ const own = '0123456789abcdef';
 const other = 'fedcba9876543210';
 
 describe('clusterFindings', () => {
-  it('finds nothing among members that know their cluster, or do not say', () => {
+  it('finds nothing if members advertise the same cluster ID or none', () => {
     expect(found({ clusterId: own, clusterVersion: 2 }, [own, undefined])).toEqual([]);
   });
 
-  it('names a node of another cluster, and how it comes here', () => {
+  it('reports a node from another cluster and how to move it', () => {
     expect(found({ clusterId: own, clusterVersion: 2 }, [own, other])).toEqual([
       {
         severity: 'warning',
@@ -37,7 +37,7 @@ describe('clusterFindings', () => {
     expect(all.flatMap(({ subjects }) => subjects)).toEqual(expected);
   });
 
-  it('names members with an older program', () => {
+  it('reports members that run an older version', () => {
     const old = { nodeId: 'n2', version: '0.1.0' };
     expect(found({ clusterVersion: 1 }, [], [old])).toMatchObject([
       { severity: 'notice', what: 'the cluster gets no id while n2 cannot know it' },
@@ -49,7 +49,7 @@ describe('clusterFindings', () => {
   });
 });
 
-/** With one member of the pool for each cluster that one announces. */
+/** Returns the findings for a gossip pool with one member per entry in `announced`. */
 function found(
   fields: mokv.v1.IStatusResponse,
   announced: readonly (string | undefined)[],

@@ -21,13 +21,13 @@ const found = (hashes: Readonly<Record<string, string>>) =>
     ({ code }) => code === 'contents-differ',
   );
 
-it('has nothing to say about nodes that are equal, or of which one says nothing', () => {
+it('finds nothing if hashes match or are missing', () => {
   expect(found({ n1: 'aa', n2: 'aa', n3: 'aa' })).toEqual([]);
   expect(found({ n1: 'aa' })).toEqual([]);
   expect(found({})).toEqual([]);
 });
 
-it('names who differs from most, and has it saved before it begins anew', () => {
+it('reports a diverged node and suggests a backup before resetting it', () => {
   expect(found({ n1: 'bb', n2: 'aa', n3: 'aa' })).toMatchObject([
     {
       severity: 'critical',
@@ -39,7 +39,7 @@ it('names who differs from most, and has it saved before it begins anew', () => 
   ]);
 });
 
-it('does not guess who is right when there is no majority', () => {
+it('does not guess which node is correct without a majority', () => {
   expect(found({ n1: 'aa', n2: 'bb' })).toMatchObject([
     {
       severity: 'critical',

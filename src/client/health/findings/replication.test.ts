@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { mokv } from '../../../api/gen/messages.js';
 import { assess } from '../assess.ts';
 
-it('a voter that answers the leader and cannot vote is no spare one', () => {
+it('a reachable voter that cannot vote does not add failure tolerance', () => {
   const status = mokv.v1.StatusResponse.create({
     nodeId: 'n1',
     role: 'leader',
@@ -24,7 +24,7 @@ it('a voter that answers the leader and cannot vote is no spare one', () => {
   });
 });
 
-it('names a voter that receives a snapshot, and one that does not apply', () => {
+it('reports a voter that is loading a snapshot and one that is not applying entries', () => {
   const status = mokv.v1.StatusResponse.create({
     nodeId: 'n1',
     role: 'leader',
