@@ -20,7 +20,7 @@ export interface BenchSettings extends MokvOptions {
   readonly commandRuns: number;
   /** Idle nodes settle for so long, and are then watched for as long; 0: they are left out. */
   readonly idleMs: number;
-  /** Where the table, the numbers and the chart go; undefined: the table is only printed. */
+  /** Directory for the JSON results and the chart. If undefined, no files are written. */
   readonly outDirectory: string | undefined;
 }
 
@@ -36,7 +36,7 @@ export const usage = `Measures mokv and the other systems that this machine has 
   --quick           one short round with few keys, to see that everything works
   --program FILE    another build of mokv than dist/mokv.js
   --profile         leave a CPU profile of each node of mokv, and say what is in them
-  --out DIR         where the results go; without any option docs/benchmarks, else nowhere
+  --out DIR         directory for the JSON results and chart (docs/benchmarks if no options are given)
 `;
 
 const full = {

@@ -28,7 +28,7 @@ export function chartOf({ cells }: Results): string {
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${style}>`,
-    '<title>Operations a second of mokv and of the systems beside it</title>',
+    '<title>Operations per second: mokv compared with other systems</title>',
     '<rect width="100%" height="100%" fill="#ffffff"/>',
     legendOf(shown),
     ...body,

@@ -16,8 +16,8 @@ export function markdownOf(results: Results): string {
   const remarks = [...results.remarks, ...cells.flatMap(failuresOf)];
   const sections = [
     '# Results',
-    `${machine}. All nodes and the client share these cores and one disk. Keys have 23 B, and values 128 B where no ` +
-      `size is named. Medians of ${rounds} rounds of ${measuredMs / 1000} s in which the systems took turns.`,
+    `${machine}. All nodes and the client share these cores and one disk. Keys are 23 B and values are 128 B unless ` +
+      `noted. Results are medians of ${rounds} rounds of ${measuredMs / 1000} s, alternating between the systems.`,
     systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
     ...ratioSection(cells),
     ...floorSection(cells),
@@ -50,10 +50,10 @@ function ratioSection(cells: readonly CellResult[]): string[] {
     return table(['in flight', ...columns.map(String)], rows);
   };
   return [
-    '## Beside etcd',
-    "mokv's rate as a multiple of etcd's, so above 1 mokv is faster. Gets are linearizable.",
+    '## Comparison with etcd',
+    "mokv's throughput relative to etcd's (higher is better). Gets are linearizable.",
     tableOf('operationsPerSecond'),
-    "mokv's p99 as a multiple of etcd's, so below 1 mokv is faster.",
+    "mokv's p99 latency relative to etcd's (lower is better).",
     tableOf('p99Ms'),
   ];
 }
@@ -85,7 +85,7 @@ function pipelineSection(cells: readonly CellResult[]): string[] {
     );
   if (rows.length === 0) return [];
   return [
-    '## CPU for a set of a pipeline',
+    '## CPU per pipelined set',
     table(['load', 'system', 'µs on the leader', 'µs on a follower'], rows, 2),
   ];
 }
@@ -99,8 +99,8 @@ function idleSection(idle: readonly IdleResult[]): string[] {
   ]);
   return [
     '## An idle node',
-    'The mean of the nodes of an empty cluster. Private memory is the resident memory without the pages of files, ' +
-      'such as the program, which processes share and the system can take back.',
+    'Averages per node in an empty cluster. Private memory is resident memory excluding file-backed pages, ' +
+      'such as the executable, which are shared and reclaimable.',
     table(['system', '% of a core', 'resident MiB', 'private MiB'], rows),
   ];
 }
@@ -116,7 +116,7 @@ function commandSection(commands: readonly CommandResult[]): string[] {
   ]);
   const header = ['command', 'ms', 'CPU ms', `to \`${bare.command}\``];
   return [
-    '## A command, from its start to its end, with TLS',
+    '## CLI run time with TLS',
     '`CALL` is one bare call to mokv with `node:http2`.',
     table(header, rows),
   ];
@@ -135,8 +135,8 @@ function loadSection(cells: readonly CellResult[]): string[] {
   ]);
   return [
     '## All loads',
-    'Operations a second, with the p99 of a call in ms in brackets. The ratio is of mokv to etcd, in the worst and the best round. ' +
-      `CPU is in µs an operation, of all nodes together and of the client, for ${names.join(' / ')}.`,
+    'Operations per second, with p99 latency in ms in parentheses. The ratio is mokv / etcd in the worst and best rounds. ' +
+      `CPU is in µs an operation, aggregated across all nodes and of the client, for ${names.join(' / ')}.`,
     table(['load', 'in flight', ...names, 'ratio', 'CPU of nodes', 'CPU of client'], rows),
   ];
 }

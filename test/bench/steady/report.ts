@@ -23,12 +23,12 @@ export function markdownOf(results: Steadiness): string {
     `# ${nodes === 1 ? 'One node' : `${nodes} nodes`} with ${countText(keys)} keys`,
     `${machine}. Keys of 23 B, values of ${valueBytes} B, TLS.`,
     systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
-    'While one client does the operation, another one sets and gets a key at the leader, one call at a time. ' +
-      'Its waits count until the nodes are quiet again. ' +
-      'A backup ends with a synced file whose SHA-256 the client has checked. A restore begins with a check of the whole file. ' +
-      `"Without disk" is the longest wait without the time in which the disk held a bare writer beside the nodes for ${longMs} ms or more. ` +
-      'The longest turn is that of the event loop of any node. While the cores are busy, it includes waiting for one. ' +
-      'CPU is that of one node, memory that of the largest one afterwards.',
+    'While one client runs the operation, a probe sends sequential sets and gets to the leader. ' +
+      'Latency is recorded until the nodes are idle again. ' +
+      'Backups include an fsync and SHA-256 verification. Restores include verifying the file. ' +
+      `"Without disk" is the maximum latency excluding disk stalls of ${longMs} ms or more. ` +
+      '"Longest turn" is the longest event loop delay on any node, including time spent waiting for a core. ' +
+      'CPU is per node, and memory is the maximum across nodes after the operation.',
     table(
       [
         'operation',
@@ -74,8 +74,7 @@ function figureCells(row: Row, { keys, nodes }: Steadiness): string[][] {
   const cells = (figure: string, measured: number | undefined, digits: number) =>
     measured === undefined ? [] : [[figure, system, measured.toFixed(digits)]];
   const perKey = residentBytes && residentBytes / keys;
-  const memory = (after: string) =>
-    cells(`bytes of the whole process for a key, after the ${after}`, perKey, 0);
+  const memory = (after: string) => cells(`resident bytes per key after the ${after}`, perKey, 0);
   if (operation === 'idle') return memory('import');
   if (operation !== 'restart') return [];
   const restart = nodes === 1 ? 'restart' : `restart of ${nodes} nodes at once`;

@@ -39,7 +39,7 @@ export async function etcdContender(): Promise<Contender> {
   const port = hasHttpFlag ? 'gRPC on a port of its own' : 'gRPC through its HTTP server';
   return {
     name: 'etcd',
-    description: `${version}, ${origin}, with ${port} and no compaction. It promises the same as mokv.`,
+    description: `${version}, ${origin}, with ${port} and no compaction. It provides the same guarantees as mokv.`,
     start: (request) => startEtcd(request, etcd, hasHttpFlag),
   };
 }

@@ -41,8 +41,8 @@ export function mokvContender(options: MokvOptions): Contender {
   return {
     name: 'mokv',
     description:
-      `${options.program ?? buildText({ version, commit: commitOfCheckout() })} on Node ${process.version} with \`${nodeFlags.join(' ')}\` as in the packages, and its defaults. ` +
-      'A write is answered when a majority has synced it, and reads are linearizable.',
+      `${options.program ?? buildText({ version, commit: commitOfCheckout() })} on Node ${process.version} with \`${nodeFlags.join(' ')}\` as packaged, and default settings. ` +
+      'A write is acknowledged once a majority has synced it, and reads are linearizable.',
     start: (request) => startMokv({ ...request, ...options }),
   };
 }

@@ -25,8 +25,8 @@ export async function natsContender(): Promise<Contender> {
     name: 'NATS',
     description:
       `${version}, a key-value bucket with a replica on every node and \`sync_interval: always\`. ` +
-      'A write is answered when a majority has synced it. Reads are direct gets, its default: ' +
-      'a replica answers without asking the others, so they may be stale.',
+      'A write is acknowledged once a majority has synced it. Reads use the default direct gets: ' +
+      'a single replica serves them, so they may be stale.',
     start: (request) => startNats(request, program),
   };
 }

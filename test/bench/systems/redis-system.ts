@@ -23,8 +23,8 @@ export async function redisContender(): Promise<Contender> {
     name: 'Redis',
     description:
       `${version}, with \`appendfsync always\`. Three nodes are a primary and two replicas, and a set counts when ` +
-      '`WAITAOF 1 1`, after a `WAIT`, says that two of them have synced it; sets that leave together share one. ' +
-      'There is no consensus: nothing elects a new primary, and reads see sets that no replica has yet.',
+      '`WAITAOF 1 1`, after a `WAIT`, confirms that two nodes have synced it; sets sent together share one wait. ' +
+      'There is no consensus or automatic failover, and reads can return unreplicated writes.',
     start: startRedis,
   };
 }
@@ -54,7 +54,7 @@ async function startRedis({ nodes, directory }: SystemRequest): Promise<System> 
 export const floorContender: Contender = {
   name: 'floor',
   description:
-    'A bare loop in Node that reads a request, appends it to a file, syncs that and answers.',
+    'A minimal Node.js loop that reads a request, appends it to a file, syncs the file and responds.',
   start: async ({ directory }) => {
     await mkdir(directory, { recursive: true });
     const [port = 0] = await freePorts(1);
