@@ -2,28 +2,27 @@ import { enhanceYourCalm } from './protocol.ts';
 
 const limits = {
   /**
-   * Faults of the peer that cost it a stream: how many at once, and how many a second in the long
-   * run (CVE-2025-8671). Correct clients have none.
+   * Burst and sustained rate limits for stream errors caused by the peer (CVE-2025-8671). Conforming clients cause
+   * none.
    */
   faultsMax: 1000,
   faultsPerSecond: 33,
-  /** The same for frames that have no effect. */
+  /** Burst and sustained rate limits for frames that have no effect. */
   idleFramesMax: 10_000,
   idleFramesPerSecond: 330,
   /**
-   * Each request allows so many more of them, at any later time: a priority, a cancellation. A
-   * client may cancel all its watches at once, days after it made them.
+   * Extra no-op frames, such as PRIORITY or RST_STREAM, allowed per request. The allowance never expires, because a
+   * client may cancel all its watches days after opening them.
    */
   idleFramesPerRequest: 4,
-  /** The same for the windows that SETTINGS change, which are those of all open streams. */
+  /** Burst and sustained rate limits for window changes via SETTINGS, counted once per open stream. */
   changedWindowsMax: 4_000_000,
   changedWindowsPerSecond: 1_000_000,
 } as const;
 
 /**
- * Limits what a peer may do now and then, but not all the time, because it costs the server more
- * than the peer. Requests are not among it, nor is their cancellation (CVE-2023-44487): who serves
- * them limits the work.
+ * Rate-limits operations that are legal but cost the server more than the peer. Requests and their cancellations
+ * (CVE-2023-44487) are not limited here, because the request handlers bound that work.
  */
 export class AbuseLimits {
   readonly #faults = new RateLimit(limits.faultsMax, limits.faultsPerSecond);
@@ -37,7 +36,7 @@ export class AbuseLimits {
 
   /** @throws ConnectionError when the limit is exceeded */
   countFault(): void {
-    if (!this.#faults.take(this.nowMs)) throw enhanceYourCalm('too many streams are faulty');
+    if (!this.#faults.take(this.nowMs)) throw enhanceYourCalm('too many stream errors');
   }
 
   countRequest(): void {
@@ -47,14 +46,13 @@ export class AbuseLimits {
   /** @throws ConnectionError when the limit is exceeded */
   countIdleFrame(): void {
     if (this.#idleFramesOfRequests > 0) this.#idleFramesOfRequests -= 1;
-    else if (!this.#idleFrames.take(this.nowMs))
-      throw enhanceYourCalm('too many frames say nothing');
+    else if (!this.#idleFrames.take(this.nowMs)) throw enhanceYourCalm('too many no-op frames');
   }
 
   /** @throws ConnectionError when the limit is exceeded */
   countChangedWindows(streams: number): void {
     if (!this.#changedWindows.take(this.nowMs, streams))
-      throw enhanceYourCalm('the windows change too often');
+      throw enhanceYourCalm('too many window size changes');
   }
 }
 
@@ -71,7 +69,7 @@ export class RateLimit {
     this.#left = burst;
   }
 
-  /** @returns false when not so many tokens are left. */
+  /** @returns false if there are not enough tokens. */
   take(nowMs: number, tokens = 1): boolean {
     const regained = Math.max(nowMs - this.#atMs, 0) * this.#perMs;
     this.#left = Math.min(this.#left + regained, this.#burst);

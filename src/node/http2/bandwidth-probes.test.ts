@@ -4,7 +4,7 @@ import { data, frame, requestHeaders } from '../../../test/support/transport/htt
 import { probePayload } from './bandwidth-probes.ts';
 import { flag, frameType } from './protocol.ts';
 
-describe('a connection with the probe of grpc-go', () => {
+describe('grpc-go bandwidth probes', () => {
   const probe = frame(frameType.ping, 0, 0, probePayload);
   const answers = (connection: TestConnection) =>
     connection.take().filter((text) => text.startsWith('PING 0 ack')).length;
@@ -14,7 +14,7 @@ describe('a connection with the probe of grpc-go', () => {
     return answers(connection);
   };
 
-  it('answers when 16 KiB have been sent since the last answer', () => {
+  it('acknowledges once 16 KiB have been sent since the last ACK', () => {
     const connection = TestConnection.settled();
     connection.receive(probe);
     expect([1, 3, 5, 7].map((id) => respond(connection, id, 8192))).toEqual([0, 1, 0, 0]);
@@ -22,7 +22,7 @@ describe('a connection with the probe of grpc-go', () => {
     expect(answers(connection)).toBe(1);
   });
 
-  it('answers before the next probe, and with a ping of its own', () => {
+  it('acknowledges a pending probe on the next probe or server ping', () => {
     const connection = TestConnection.settled();
     connection.receive(probe, probe, probe);
     expect(answers(connection)).toBe(2);

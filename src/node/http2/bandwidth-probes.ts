@@ -2,21 +2,21 @@ import type { FrameWriter } from './frame-writer.ts';
 import { flag } from './protocol.ts';
 
 const limits = {
-  /** A quarter of the smallest window. grpc-go widens a window only for a sample of two thirds of it. */
+  /** A quarter of the smallest window. grpc-go grows its window only when a sample reaches two thirds of it. */
   sampleBytesMin: 16 * 1024,
 } as const;
 
-/** The payload of the PING with which grpc-go measures the bandwidth-delay product. Its keep-alives have another. */
+/** The payload of grpc-go's bandwidth-delay product PING. Its keepalive PINGs use a different payload. */
 export const probePayload = Buffer.from([2, 4, 16, 16, 9, 14, 7, 7]);
 
 /**
- * grpc-go sends a probe for each DATA frame unless one is open, which makes three packets of every small response. So a
- * probe is answered when there is something to measure.
+ * Delays acknowledging grpc-go's bandwidth probes until enough data has been sent to measure. grpc-go probes on every
+ * DATA frame unless a probe is outstanding, so immediate ACKs would cost three packets per small response.
  */
 export class BandwidthProbes {
   readonly #writer: FrameWriter;
   #isOpen = false;
-  /** The data that had been sent at the last answer. */
+  /** Total data bytes sent when the last probe was acknowledged. */
   #answeredBytes = 0;
 
   constructor(writer: FrameWriter) {

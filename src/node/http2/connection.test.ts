@@ -16,7 +16,7 @@ const { endStream, endHeaders, padded, ack, priority } = flag;
 const message = Buffer.from('message');
 
 describe('ServerConnection', () => {
-  it('says its settings at once, and answers those of the client', () => {
+  it("sends its settings immediately and acknowledges the client's", () => {
     const connection = new TestConnection();
     expect(connection.take()).toEqual([
       'SETTINGS 0 000300000100 000400040000 000600004000',
@@ -27,7 +27,7 @@ describe('ServerConnection', () => {
     expect(connection.events).toEqual(['settled']);
   });
 
-  it('gives a request and its body, and sends head, data and trailers in one go', () => {
+  it('delivers a request and its body, and sends headers, data and trailers in one write', () => {
     const connection = TestConnection.settled();
     connection.receive(requestHeaders(1), data(1, message, endStream));
     expect(connection.events).toEqual(['1 POST /test', '1 received message', '1 ended']);
@@ -41,7 +41,7 @@ describe('ServerConnection', () => {
     expect(connection.take()).toEqual([]);
   });
 
-  it('takes padding, priorities and continuations', () => {
+  it('accepts padding, priorities and continuations', () => {
     const connection = TestConnection.settled();
     const block = requestBlock();
     const start = Buffer.concat([
@@ -58,7 +58,7 @@ describe('ServerConnection', () => {
     expect(connection.events).toEqual(['1 POST /test', '1 received message', '1 ended']);
   });
 
-  it('asks a caller to stop who still sends after its answer, and not one who has ended by then', () => {
+  it('resets a stream after the response only if the client is still sending', () => {
     const connection = TestConnection.settled();
     connection.receive(requestHeaders(1), requestHeaders(3));
     connection.answer(1, '');
@@ -69,11 +69,11 @@ describe('ServerConnection', () => {
       ...['HEADERS 3 head', 'DATA 3 ', 'HEADERS 3 end trailers'],
       'RST_STREAM 1 0',
     ]);
-    connection.receive(data(1, message, endStream)); // was on its way
+    connection.receive(data(1, message, endStream)); // already in flight
     expect(connection.take()).toEqual([]);
   });
 
-  it('tells a stream that its caller has reset it, and frees its place', () => {
+  it('aborts a stream that the client resets, and frees its slot', () => {
     const connection = TestConnection.settled();
     connection.receive(requestHeaders(1), frame(frameType.rstStream, 0, 1, number(8)));
     connection.answer(1, 'nobody reads this');
@@ -81,7 +81,7 @@ describe('ServerConnection', () => {
     expect(connection.take()).toEqual([]);
   });
 
-  it('tells every stream that the connection is lost', () => {
+  it('aborts every stream when the connection is lost', () => {
     const connection = TestConnection.settled();
     connection.receive(requestHeaders(1), requestHeaders(3));
     connection.core.lost();
@@ -89,13 +89,13 @@ describe('ServerConnection', () => {
     expect(connection.core.isFinished).toBe(true);
   });
 
-  it('serves what a client asks before it knows that the connection closes, and nothing after', () => {
+  it('serves only requests sent before the client receives GOAWAY', () => {
     const connection = TestConnection.settled();
     connection.core.close();
     connection.core.close();
     expect(connection.take()).toEqual(['GOAWAY 0 last 2147483647 code 0 ', 'PING 0 mokvbye!']);
     connection.receive(
-      frame(frameType.ping, ack, 0, Buffer.from('mokvping')), // the answer to an earlier one
+      frame(frameType.ping, ack, 0, Buffer.from('mokvping')), // ACK for an earlier ping
       requestHeaders(1),
       frame(frameType.ping, ack, 0, Buffer.from('mokvbye!')),
       requestHeaders(3),
@@ -114,7 +114,7 @@ describe('ServerConnection', () => {
     expect(connection.core.isFinished).toBe(true);
   });
 
-  it('is finished when it closes before a client has said anything', () => {
+  it('finishes immediately if closed before the client sends anything', () => {
     const connection = new TestConnection();
     connection.take();
     connection.core.close();
@@ -122,27 +122,27 @@ describe('ServerConnection', () => {
     expect(connection.core.isFinished).toBe(true);
   });
 
-  it('closes when the client says that it goes', () => {
+  it('closes when the client sends GOAWAY', () => {
     const connection = TestConnection.settled();
     connection.receive(frame(frameType.goAway, 0, 0, Buffer.alloc(8)));
     expect(connection.take()).toEqual(['GOAWAY 0 last 0 code 0 ']);
     expect(connection.core.isFinished).toBe(true);
   });
 
-  it('answers pings, and sends its own', () => {
+  it('acknowledges pings and sends its own', () => {
     const connection = TestConnection.settled();
     connection.receive(frame(frameType.ping, 0, 0, Buffer.from('12345678')));
     connection.core.ping();
     expect(connection.take()).toEqual(['PING 0 ack 12345678', 'PING 0 mokvping']);
   });
 
-  it('ignores what it does not know', () => {
+  it('ignores unknown protocol extensions', () => {
     const connection = TestConnection.settled();
     connection.receive(frame(77, 255, 3, message), frame(frameType.settings, 0, 0, setting(99, 1)));
     expect(connection.take()).toEqual(['SETTINGS 0 ack']);
   });
 
-  it('sends on when a window grows, and trailers after all data', () => {
+  it('resumes sending when a window grows, and sends trailers after all data', () => {
     const connection = TestConnection.settled();
     const window = setting(settingId.initialWindowSize, 3);
     connection.receive(frame(frameType.settings, 0, 0, window), requestHeaders(1, {}, endStream));
@@ -157,8 +157,8 @@ describe('ServerConnection', () => {
 
   it.each<[what: string, code: number, then: Buffer[]]>([
     ['an upper-case name', errorCode.protocolError, [withField('Name', 'a')]],
-    ['a field of HTTP/1', errorCode.protocolError, [withField('connection', 'close')]],
-    ['another te than trailers', errorCode.protocolError, [withField('te', 'gzip')]],
+    ['an HTTP/1-only header', errorCode.protocolError, [withField('connection', 'close')]],
+    ['a te value other than trailers', errorCode.protocolError, [withField('te', 'gzip')]],
     ['a line end in a value', errorCode.protocolError, [withField('a', 'b\r\nc')]],
     ['an unknown pseudo-header', errorCode.protocolError, [withField(':status', '200')]],
     ['a pseudo-header after others', errorCode.protocolError, [withField(':path', '/b')]],
@@ -196,7 +196,7 @@ describe('ServerConnection', () => {
       [requestHeaders(1), trailers(':path', endStream)],
     ],
     [
-      'a window that grows by nothing',
+      'a zero window increment',
       errorCode.protocolError,
       [requestHeaders(1), frame(frameType.windowUpdate, 0, 1, number(0))],
     ],
@@ -205,7 +205,7 @@ describe('ServerConnection', () => {
       errorCode.flowControlError,
       [requestHeaders(1), frame(frameType.windowUpdate, 0, 1, number(2 ** 31 - 1))],
     ],
-  ])('resets a stream for %s, and goes on', (_, code, then) => {
+  ])('resets a stream on %s and keeps the connection open', (_, code, then) => {
     const connection = TestConnection.settled();
     connection.receive(...then);
     expect(connection.take()).toEqual([`RST_STREAM 1 ${code}`]);
@@ -222,7 +222,7 @@ describe('ServerConnection', () => {
     expect(connection.take()).toEqual(['RST_STREAM 1 3']);
   });
 
-  it('refuses the 257th stream, which the client may open again', () => {
+  it('rejects the 257th stream with a retryable error', () => {
     const connection = TestConnection.settled();
     for (let index = 0; index < 257; index += 1) connection.receive(requestHeaders(2 * index + 1));
     expect(connection.take()).toEqual(['RST_STREAM 513 7']);
@@ -236,9 +236,9 @@ describe('ServerConnection', () => {
   it.each<[what: string, code: number, then: Buffer[]]>([
     ['a frame above 16 KiB', errorCode.frameSizeError, [data(1, Buffer.alloc(16_385))]],
     ['data on an idle stream', errorCode.protocolError, [data(1, message)]],
-    ['data on no stream', errorCode.protocolError, [data(0, message)]],
-    ['headers on no stream', errorCode.protocolError, [requestHeaders(0)]],
-    ['a stream of an even number', errorCode.protocolError, [requestHeaders(2)]],
+    ['data on stream 0', errorCode.protocolError, [data(0, message)]],
+    ['headers on stream 0', errorCode.protocolError, [requestHeaders(0)]],
+    ['an even stream ID', errorCode.protocolError, [requestHeaders(2)]],
     [
       'a reset of an idle stream',
       errorCode.protocolError,
@@ -252,7 +252,7 @@ describe('ServerConnection', () => {
     ['a reset of the wrong size', errorCode.frameSizeError, [frame(frameType.rstStream, 0, 1)]],
     ['a window of the wrong size', errorCode.frameSizeError, [frame(frameType.windowUpdate, 0, 0)]],
     [
-      'a window that grows by nothing',
+      'a zero window increment',
       errorCode.protocolError,
       [frame(frameType.windowUpdate, 0, 0, number(0))],
     ],
@@ -281,7 +281,7 @@ describe('ServerConnection', () => {
       [frame(frameType.settings, 0, 0, setting(settingId.enablePush, 2))],
     ],
     [
-      'a frame size below the least',
+      'a frame size below the minimum',
       errorCode.protocolError,
       [frame(frameType.settings, 0, 0, setting(settingId.maxFrameSize, 16_383))],
     ],
@@ -292,7 +292,7 @@ describe('ServerConnection', () => {
     ],
     ['settings of a stream', errorCode.protocolError, [frame(frameType.settings, 0, 1)]],
     [
-      'an answer to settings that is not empty',
+      'a SETTINGS ACK that is not empty',
       errorCode.frameSizeError,
       [frame(frameType.settings, ack, 0, Buffer.alloc(6))],
     ],
@@ -313,7 +313,7 @@ describe('ServerConnection', () => {
       [frame(frameType.goAway, 0, 0, Buffer.alloc(7))],
     ],
     [
-      'a priority of no stream',
+      'a priority on stream 0',
       errorCode.protocolError,
       [frame(frameType.priority, 0, 0, Buffer.alloc(5))],
     ],
@@ -328,12 +328,12 @@ describe('ServerConnection', () => {
       [frame(frameType.priority, 0, 1, Buffer.of(0, 0, 0, 1, 0))],
     ],
     [
-      'a promise',
+      'PUSH_PROMISE',
       errorCode.protocolError,
       [frame(frameType.pushPromise, endHeaders, 1, Buffer.alloc(4))],
     ],
     [
-      'a continuation of nothing',
+      'an unexpected CONTINUATION',
       errorCode.protocolError,
       [frame(frameType.continuation, endHeaders, 1)],
     ],
@@ -343,12 +343,12 @@ describe('ServerConnection', () => {
       [frame(frameType.headers, 0, 1), frame(frameType.ping, 0, 0, Buffer.alloc(8))],
     ],
     [
-      'a header block that goes on for another stream',
+      'a header block continued on another stream',
       errorCode.protocolError,
       [frame(frameType.headers, 0, 1), frame(frameType.continuation, 0, 3)],
     ],
     [
-      'a damaged header block',
+      'a malformed header block',
       errorCode.compressionError,
       [frame(frameType.headers, endHeaders, 1, Buffer.of(0x80))],
     ],
@@ -372,7 +372,7 @@ describe('ServerConnection', () => {
       errorCode.protocolError,
       [requestHeaders(5), requestHeaders(3)],
     ],
-  ])('ends the connection for %s', (_, code, then) => {
+  ])('closes the connection on %s', (_, code, then) => {
     const connection = TestConnection.settled();
     connection.receive(...then);
     expect(connection.take().at(-1)).toMatch(new RegExp(`^GOAWAY 0 last \\d+ code ${code} \\w`));
@@ -381,12 +381,12 @@ describe('ServerConnection', () => {
     expect(connection.take()).toEqual([]);
   });
 
-  it('ends the connection for a frame on a stream that has ended on both sides', () => {
+  it('closes the connection on a frame for a fully closed stream', () => {
     const connection = TestConnection.settled();
     connection.receive(requestHeaders(1, {}, endStream));
     connection.answer(1, '');
     connection.take();
-    connection.receive(frame(frameType.windowUpdate, 0, 1, number(8))); // may have been on its way
+    connection.receive(frame(frameType.windowUpdate, 0, 1, number(8))); // may have been in flight
     expect(connection.take()).toEqual([]);
     connection.receive(data(1, message));
     expect(connection.take().at(-1)).toMatch(/^GOAWAY 0 last 1 code 5 /);
@@ -396,10 +396,10 @@ describe('ServerConnection', () => {
     ['another protocol', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
     ['another first frame', Buffer.concat([clientPreface, requestHeaders(1)])],
     [
-      'an answer to settings as its first frame',
+      'a SETTINGS ACK as its first frame',
       Buffer.concat([clientPreface, frame(frameType.settings, ack, 0)]),
     ],
-  ])('ends a connection that begins with %s', (_, bytes) => {
+  ])('closes a connection that begins with %s', (_, bytes) => {
     const connection = new TestConnection();
     connection.receive(bytes);
     expect(connection.take().at(-1)).toMatch(/^GOAWAY 0 last 0 code 1 /);

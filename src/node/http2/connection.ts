@@ -21,30 +21,30 @@ import { listBytesMax, RequestFields } from './request-fields.ts';
 import { initialStreamsMax } from './stream-limit.ts';
 import { type StreamOpened, Streams } from './streams.ts';
 
-/** What a connection reports. */
+/** Callbacks invoked by a `ServerConnection`. */
 export interface ConnectionEvents {
   readonly opened: StreamOpened;
-  /** The same as in ReceivingConnection. */
+  /** Returns the maximum number of bytes to accept before a reader requests them. */
   readonly unaskedBytesMax: () => number;
   /** The peer has sent its preface and its first SETTINGS. */
   settingsReceived(): void;
-  /** `takeOutput` has something to return, for the first time since its last call. */
+  /** Called when output first becomes available after a call to `takeOutput`. */
   hasOutput(): void;
 }
 
 const pingPayload = Buffer.from('mokvping', 'latin1');
-/** The payload of the PING whose answer shows that the peer has heard that the connection closes. */
+/** The payload of the PING that follows GOAWAY. Its ACK confirms that the peer has received the GOAWAY. */
 const farewellPayload = Buffer.from('mokvbye!', 'latin1');
 
 /**
- * The server's side of one HTTP/2 connection (RFC 9113). It is given what arrives, with the time,
- * and returns what to send. It has no socket, clock or timer.
+ * The server side of an HTTP/2 connection (RFC 9113). Performs no I/O and has no clock or timers: the caller passes in
+ * received bytes and the current time, and collects the bytes to send.
  *
- *     preface ─▶ settings ─▶ open ─close()─▶ leaving ─peer knows─▶ closing ─last stream─▶ finished
- *        └───────────┴──────────┴──a rule is broken─┴─────────────────┴──────────────────────▲
+ *     preface ─▶ settings ─▶ open ─close()─▶ leaving ─PING acked─▶ closing ─last stream─▶ finished
+ *        └───────────┴──────────┴──connection error─┴─────────────────┴──────────────────────▲
  */
 export class ServerConnection {
-  /** How many of its own PINGs the peer has acknowledged. */
+  /** The number of server PINGs that the peer has acknowledged. */
   answeredPings = 0;
   readonly #events: ConnectionEvents;
   readonly #writer: FrameWriter;
@@ -74,9 +74,7 @@ export class ServerConnection {
     this.#streams.regulate();
   }
 
-  /**
-   * Whether nothing more will arrive or be sent. The socket is closed once the output is written.
-   */
+  /** Whether the connection is done sending and receiving. The socket is closed once the output is flushed. */
   get isFinished(): boolean {
     const isDrained = this.#state === 'closing' && this.#streams.size === 0;
     return isDrained || this.#state === 'finished';
@@ -92,12 +90,12 @@ export class ServerConnection {
     return this.#state === 'open' && this.#streams.size === 0 && !isReceiving;
   }
 
-  /** Changes how many streams the peer may have open. Those that are open go on. */
+  /** Changes the peer's concurrent stream limit. Streams that are already open are unaffected. */
   limitStreams(max: number): void {
     if (!this.isFinished) this.#streams.limit.change(max);
   }
 
-  /** @param nowMs the time of a clock that never goes back */
+  /** @param nowMs the current time from a monotonic clock */
   receive(chunk: Buffer, nowMs: number): void {
     if (this.isFinished) return;
     this.#abuse.nowMs = nowMs;
@@ -111,8 +109,8 @@ export class ServerConnection {
   }
 
   /**
-   * Returns what to write. Streams that wait for room are notified first, so that their data can
-   * leave in the same write.
+   * Returns the pending output. Notifies streams waiting on backpressure first, so their data can be included in the
+   * same write.
    */
   takeOutput(): readonly Buffer[] {
     if (!this.isFinished) this.#probes.answerIfDue();
@@ -122,12 +120,12 @@ export class ServerConnection {
     return this.#writer.take();
   }
 
-  /** The output that was taken has been written, so its memory can be used again. */
+  /** Signals that the buffers from `takeOutput` have been written and can be reused. */
   outputWritten(): void {
     this.#writer.reuse();
   }
 
-  /** The socket has enough to write. Data waits until `resume`. */
+  /** Applies socket backpressure: data is queued until `resume` is called. */
   pause(): void {
     this.#streams.sendFlow.pause();
   }
@@ -142,8 +140,8 @@ export class ServerConnection {
   }
 
   /**
-   * Asks the peer to open no more streams. Those that it opens before it has heard of that are
-   * served, and all may end normally (RFC 9113 §6.8).
+   * Starts a graceful shutdown (RFC 9113 §6.8). Streams that the peer opens before it receives the GOAWAY are still
+   * served, and all streams may run to completion.
    */
   close(): void {
     if (this.#state === 'preface' || this.#state === 'settings') this.acceptNoMore();
@@ -153,13 +151,13 @@ export class ServerConnection {
     this.#writer.ping(0, farewellPayload);
   }
 
-  /** The peer is gone. */
+  /** Aborts all streams after the connection is lost. */
   lost(): void {
     this.#state = 'finished';
     this.#streams.abortAll();
   }
 
-  /** Like `close`, but streams that are on their way are not served. The peer learns which. */
+  /** Like `close`, but stops accepting streams immediately. The GOAWAY carries the last accepted stream ID. */
   acceptNoMore(): void {
     if (this.#state === 'closing' || this.#state === 'finished') return;
     this.#state = 'closing';
@@ -167,12 +165,12 @@ export class ServerConnection {
     this.#writer.goAway(this.#streams.lastAcceptedId, errorCode.noError, '');
   }
 
-  /** @returns where the frames begin in the chunk */
+  /** @returns the offset of the first frame in the chunk */
   #preface(chunk: Buffer): number {
     const rest = clientPreface.subarray(this.#prefaceBytes);
     const length = Math.min(rest.length, chunk.length);
     if (chunk.compare(rest, 0, length, 0, length) !== 0) {
-      throw protocolError('it does not begin as HTTP/2');
+      throw protocolError('invalid HTTP/2 connection preface');
     }
     this.#prefaceBytes += length;
     if (length === rest.length) this.#state = 'settings';
@@ -183,7 +181,7 @@ export class ServerConnection {
     if (this.isFinished) return;
     if (this.#state === 'settings') this.#settle(frame);
     if (this.#headerBlocks.isOpen && frame.type !== frameType.continuation) {
-      throw protocolError('a header block is interrupted');
+      throw protocolError('expected a CONTINUATION frame');
     }
     switch (frame.type) {
       case frameType.data:
@@ -222,8 +220,8 @@ export class ServerConnection {
         this.#priority(frame);
         break;
       case frameType.pushPromise:
-        throw protocolError('a client pushes nothing');
-      default: // of an extension, which nobody has agreed upon (RFC 9113 §5.5)
+        throw protocolError('clients must not send PUSH_PROMISE');
+      default: // ignore unknown extension frames (RFC 9113 §5.5)
         this.#abuse.countIdleFrame();
     }
   }
@@ -237,14 +235,11 @@ export class ServerConnection {
   }
 
   #headers(frame: Frame): void {
-    if (frame.streamId % 2 === 0) throw protocolError('a client opens streams of odd numbers');
+    if (frame.streamId % 2 === 0) throw protocolError('client stream IDs must be odd');
     if (this.#headerBlocks.begin(frame)) this.#headersEnded();
   }
 
-  /**
-   * Decodes every header block, even one that nobody wants, because HPACK makes later blocks depend
-   * on it.
-   */
+  /** Decodes every header block, even for ignored streams, because later blocks depend on the HPACK state. */
   #headersEnded(): void {
     this.#fields.clear();
     this.#headerBlocks.decode(this.#fields);
@@ -252,7 +247,7 @@ export class ServerConnection {
   }
 
   #settings(frame: Frame): void {
-    if (frame.streamId !== 0) throw protocolError('SETTINGS is about the connection');
+    if (frame.streamId !== 0) throw protocolError('SETTINGS must use stream ID 0');
     if ((frame.flags & flag.ack) !== 0) {
       if (frame.end !== frame.start) throw frameSizeError('SETTINGS');
       this.#abuse.countIdleFrame();
@@ -260,14 +255,14 @@ export class ServerConnection {
       return;
     }
     const windowBytes = initialWindowIn(frame);
-    this.#writer.settingsAck(); // before what is sent because of them
+    this.#writer.settingsAck(); // must precede any data that the new settings unblock
     if (windowBytes === undefined) return;
     this.#abuse.countChangedWindows(this.#streams.size);
     this.#streams.sendFlow.changeStreamWindow(windowBytes, this.#streams.all());
   }
 
   #ping({ streamId, flags, bytes, start, end }: Frame): void {
-    if (streamId !== 0) throw protocolError('PING is about the connection');
+    if (streamId !== 0) throw protocolError('PING must use stream ID 0');
     if (end - start !== pingPayload.length) throw frameSizeError('PING');
     const payload = bytes.subarray(start, end);
     if ((flags & flag.ack) === 0) {
@@ -279,19 +274,19 @@ export class ServerConnection {
     if (this.#state === 'leaving' && payload.equals(farewellPayload)) this.acceptNoMore();
   }
 
-  /** The peer will open no more streams. */
+  /** Handles GOAWAY, after which the peer opens no more streams. */
   #goAway({ streamId, start, end }: Frame): void {
-    if (streamId !== 0) throw protocolError('GOAWAY is about the connection');
+    if (streamId !== 0) throw protocolError('GOAWAY must use stream ID 0');
     if (end - start < 8) throw frameSizeError('GOAWAY');
     this.acceptNoMore();
   }
 
-  /** Priorities are checked for their form and then ignored (RFC 9113 §5.3.2). */
+  /** Validates a PRIORITY frame and otherwise ignores it (RFC 9113 §5.3.2). */
   #priority({ streamId, bytes, start, end }: Frame): void {
-    if (streamId === 0) throw protocolError('PRIORITY is about a stream');
+    if (streamId === 0) throw protocolError('PRIORITY must not use stream ID 0');
     if (end - start !== 5) throw frameSizeError('PRIORITY');
     if ((uint32At(bytes, start) & 0x7fff_ffff) === streamId) {
-      throw protocolError('a stream depends on itself');
+      throw protocolError('a stream cannot depend on itself');
     }
     this.#abuse.countIdleFrame();
   }
@@ -306,14 +301,13 @@ const settingBytes = 6;
 const largestFrameBytes = 2 ** 24 - 1;
 
 /**
- * Returns the initial window of streams, if a peer's SETTINGS change it. Other settings do not
- * matter to a server that pushes nothing, sends no frame above the smallest maximum, and does not
- * use the peer's header table.
- * @throws ConnectionError for values that are out of range (RFC 9113 §6.5.2)
+ * Returns the initial stream window size from a SETTINGS frame, if present. Other settings are irrelevant, because this
+ * server never pushes, exceeds the default frame size limit, or uses the peer's dynamic table.
+ * @throws ConnectionError if a value is out of range (RFC 9113 §6.5.2)
  */
 function initialWindowIn({ bytes, start, end }: Frame): number | undefined {
   if ((end - start) % settingBytes !== 0) {
-    throw new ConnectionError(errorCode.frameSizeError, 'SETTINGS is of the wrong size');
+    throw new ConnectionError(errorCode.frameSizeError, 'invalid SETTINGS frame size');
   }
   let initialWindowBytes: number | undefined;
   for (let at = start; at < end; at += settingBytes) {
@@ -337,5 +331,5 @@ function initialWindowIn({ bytes, start, end }: Frame): number | undefined {
 }
 
 function badValue(code: ConnectionError['code']): ConnectionError {
-  return new ConnectionError(code, 'a setting is out of range');
+  return new ConnectionError(code, 'SETTINGS value out of range');
 }

@@ -22,7 +22,7 @@ class TestStream implements SendingStream {
   }
 }
 
-/** The peer's side: its windows, and what has arrived. */
+/** Models the peer's windows and the data it has received. */
 class Peer {
   readonly output = new FrameWriter(() => undefined);
   readonly sending = new SendFlow(this.output);
@@ -59,7 +59,7 @@ class Peer {
 type Step = (peer: Peer) => void;
 
 describe('SendFlow', () => {
-  it('sends all, in order, within every window, and tells of it once', () => {
+  it('sends all data in order, respects every window, and runs each callback once', () => {
     const streamIndex = fc.nat(2);
     const give: fc.Arbitrary<Step> = fc
       .tuple(streamIndex, fc.oneof(fc.nat(100), fc.nat(100_000)))
@@ -92,7 +92,7 @@ describe('SendFlow', () => {
         expect(peer.sending.widenStream(stream, bytes)).toBe(true);
       });
     const change: fc.Arbitrary<Step> = fc.nat(100_000).map((bytes) => (peer) => {
-      peer.receive(); // what is on its way was sent within the windows of before
+      peer.receive(); // in-flight data was sent under the old windows
       for (const { id } of peer.streams) add(peer.windows, id, bytes - peer.initialWindowBytes);
       peer.initialWindowBytes = bytes;
       peer.sending.changeStreamWindow(bytes, peer.streams);
@@ -115,7 +115,7 @@ describe('SendFlow', () => {
     );
   });
 
-  it('gives streams that wait for the same window their turns, of a frame each', () => {
+  it('serves streams blocked on the same window round-robin, one frame each', () => {
     const peer = new Peer();
     for (const stream of peer.streams) peer.sending.data(stream, Buffer.alloc(60_000), undefined);
     peer.output.take();
@@ -129,11 +129,10 @@ describe('SendFlow', () => {
     );
   });
 
-  it('sends nothing within the windows of before when the peer makes them smaller', () => {
+  it('stops using the old windows when the peer shrinks them', () => {
     const peer = new Peer();
     peer.sending.widen(1_000_000);
-    // This is more than the output may hold at once, so the end of it waits although it fits into
-    // the windows.
+    // This exceeds the output buffer limit, so the remainder is queued even though it fits the windows.
     for (const bytes of [40_000, 10]) {
       for (const stream of peer.streams) peer.sending.data(stream, Buffer.alloc(bytes), undefined);
     }
@@ -142,7 +141,7 @@ describe('SendFlow', () => {
     expect(framesIn(Buffer.concat(peer.output.take()))).toEqual([]);
   });
 
-  it('holds data back that the socket has no room for, and tells of what is never sent', () => {
+  it('queues data under socket backpressure, and runs callbacks for discarded data', () => {
     const peer = new Peer();
     const [stream] = peer.streams;
     if (stream === undefined) throw new Error('there are three');
@@ -187,7 +186,7 @@ class Client {
   readonly output = new FrameWriter(() => undefined);
   readonly receiving: ReceiveFlow;
   readonly states = new Map<number, ReceiveState>();
-  /** Those of streams are without the initial window. */
+  /** Window sizes by stream ID. Stream entries exclude the initial window. */
   readonly windows = new Map<number, number>([[0, 65_535]]);
   initialWindowBytes = streamWindowBytes;
   nowMs = 0;
@@ -229,7 +228,7 @@ class Client {
 }
 
 describe('ReceiveFlow', () => {
-  it('lets a client send all that is asked for and the next prefix, whatever other streams have sent', () => {
+  it('lets a client send all requested data and the next length prefix, regardless of other streams', () => {
     const id = fc.nat(9).map((index) => 2 * index + 1);
     const step = fc.tuple(fc.boolean(), id, fc.integer({ min: 1, max: 400_000 }), fc.nat(500));
     fc.assert(
@@ -247,13 +246,13 @@ describe('ReceiveFlow', () => {
     );
   });
 
-  it('lets one stream have a window of it unread, and others go on beside it', () => {
+  it('lets one stream leave a full window unread without blocking others', () => {
     const client = new Client(2, 2 ** 23);
     expect(client.send(1, 2 ** 20)).toBe(streamWindowBytes);
     expect(client.send(3, frameBytes)).toBe(frameBytes);
   });
 
-  it('narrows the windows while too much is unread, and for a second at least', () => {
+  it('shrinks the windows for at least a second while too much data is unread', () => {
     const client = new Client(200, 100_000);
     const sent = [...client.states.keys()].map((id) => client.send(id, 2 ** 20));
     expect(sent).toEqual([4 * frameBytes, ...Array(199).fill(narrowWindowBytes)]);
@@ -265,7 +264,7 @@ describe('ReceiveFlow', () => {
     expect(client.initialWindowBytes).toBe(streamWindowBytes);
   });
 
-  it('refuses what exceeds the window of a connection', () => {
+  it('rejects data that exceeds the connection window', () => {
     const { receiving } = new Client(0, 0);
     expect(() => receiving.arrived(65_536)).toThrow(expect.objectContaining({ code: 3 }));
   });

@@ -9,9 +9,9 @@ import {
 } from './protocol.ts';
 
 const limits = {
-  /** Data that may be written before the socket has taken what it got before. */
+  /** Maximum output to buffer before it is handed to the socket. */
   unsentBytesMax: 64 * 1024,
-  /** More is written in parts even if the windows have room: a socket keeps what it cannot send, and TLS a copy. */
+  /** Larger data is split even if it fits the windows, because the socket and TLS each retain unsent bytes. */
   atOnceBytesMax: 128 * 1024,
   /**
    * How much a client may send on one stream, and on the whole connection, before the server
@@ -19,9 +19,9 @@ const limits = {
    */
   streamWindowBytes: 256 * 1024,
   connectionWindowBytes: 512 * 1024,
-  /** The window of a stream while too much is unread. It has room for a keep-alive, and for the size of any request. */
+  /** The reduced stream window used while too much data is unread. Fits a keepalive or any request's length prefix. */
   narrowWindowBytes: 256,
-  /** Windows stay narrow for so long, because each change costs both sides a step for each stream. */
+  /** Minimum time that windows stay reduced, because each resize costs both peers work for every open stream. */
   narrowMsMin: 1000,
 } as const;
 
@@ -34,10 +34,10 @@ interface Waiting {
 /** The sending half of a stream. Only `SendFlow` changes it. */
 export class SendState {
   windowBytes: number;
-  /** Undefined in place of an empty list, because most streams never need one. */
+  /** Queued data. Undefined when empty, to avoid an allocation that most streams never need. */
   waiting: Waiting[] | undefined;
   sentBytes = 0;
-  /** To be sent after all data. */
+  /** Trailers to send once all queued data has been sent. */
   trailers: Uint8Array | undefined;
   hasEnded = false;
 
@@ -46,25 +46,25 @@ export class SendState {
   }
 }
 
-/** What `SendFlow` needs of a stream. */
+/** The stream interface that `SendFlow` depends on. */
 export interface SendingStream {
   readonly id: number;
   readonly send: SendState;
-  /** The last frame of the stream was written. */
+  /** Called after the stream's last frame is written. */
   sendingEnded(): void;
 }
 
 /**
- * Sends the data of streams within the windows that the peer grants (RFC 9113 §5.2). Data that fits
- * is sent at once. When data has to wait, the streams take turns of one frame each.
+ * Outbound flow control (RFC 9113 §5.2). Data that fits the peer's windows is sent immediately. Queued data is sent
+ * round-robin, one frame per stream.
  */
 export class SendFlow {
   readonly #writer: FrameWriter;
   #windowBytes = initialWindowBytes;
   #streamWindowBytes = initialWindowBytes;
-  /** Streams that only wait for the connection's window, in the order of their turns. */
+  /** Streams blocked only on the connection window, in round-robin order. */
   readonly #ready = new Set<SendingStream>();
-  /** Callbacks to call when the data written before them is handed to the socket. */
+  /** Callbacks to run when the buffered data is handed to the socket. */
   #sent: (() => void)[] = [];
   #isHeldBack = false;
 
@@ -76,7 +76,7 @@ export class SendFlow {
     return new SendState(this.#streamWindowBytes);
   }
 
-  /** @param sent is called when all data is handed to the socket, or never will be */
+  /** @param sent called once all the data has been handed to the socket or discarded */
   data(stream: SendingStream, bytes: Uint8Array, sent: (() => void) | undefined): void {
     const { send } = stream;
     if (send.waiting === undefined && this.#fits(send, bytes.length)) {
@@ -95,7 +95,7 @@ export class SendFlow {
     else this.#end(stream, trailers);
   }
 
-  /** The stream sends nothing more. */
+  /** Discards the stream's queued data. */
   drop(stream: SendingStream): void {
     const { waiting } = stream.send;
     if (waiting === undefined) return;
@@ -104,14 +104,14 @@ export class SendFlow {
     for (const { sent } of waiting) sent?.();
   }
 
-  /** @throws ConnectionError when the window becomes too large */
+  /** @throws ConnectionError if the window overflows */
   widen(increment: number): void {
     this.#windowBytes += increment;
     if (this.#windowBytes > windowBytesMax) throw overflow();
     this.#pump();
   }
 
-  /** @returns false when the window becomes too large */
+  /** @returns false if the window overflows */
   widenStream(stream: SendingStream, increment: number): boolean {
     const fits = this.#widen(stream, increment);
     if (fits) this.#pump();
@@ -129,10 +129,10 @@ export class SendFlow {
     for (const stream of streams) {
       if (!this.#widen(stream, change)) throw overflow();
     }
-    this.#pump(); // not before: no stream may send within its window of before
+    this.#pump(); // only after all windows are updated, so no stream uses its old window
   }
 
-  /** The socket has more to write than it should. Data waits until `resume`. */
+  /** Applies socket backpressure: data is queued until `resume` is called. */
   pause(): void {
     this.#isHeldBack = true;
   }
@@ -142,7 +142,7 @@ export class SendFlow {
     this.#pump();
   }
 
-  /** Calls those who wait until their data is handed to the socket. They may send more. */
+  /** Runs the callbacks for data being handed to the socket. The callbacks may send more data. */
   notifySent(): void {
     if (this.#sent.length === 0) return;
     const sent = this.#sent;
@@ -150,7 +150,7 @@ export class SendFlow {
     for (const notify of sent) notify();
   }
 
-  /** @returns false when the window becomes too large */
+  /** @returns false if the window overflows */
   #widen(stream: SendingStream, increment: number): boolean {
     const { send } = stream;
     send.windowBytes += increment;
@@ -172,7 +172,7 @@ export class SendFlow {
       if (this.#windowBytes <= 0 || !this.#mayWrite()) return;
       this.#ready.delete(stream);
       this.#turn(stream);
-      // The stream goes to the end of the queue, and this loop reaches it again.
+      // Re-adding moves the stream to the back of the queue, where this loop will visit it again.
       if (stream.send.waiting !== undefined && stream.send.windowBytes > 0) this.#ready.add(stream);
     }
   }
@@ -219,31 +219,34 @@ export class SendFlow {
   }
 }
 
-/** A frame in a socket that is stuck must not keep all of a large response in memory. */
+/** Copies a slice of a large buffer, so a frame queued on a stalled socket does not pin the whole response. */
 function detached(part: Uint8Array): Uint8Array {
   return part.buffer.byteLength > limits.atOnceBytesMax ? Buffer.from(part) : part;
 }
 
 function overflow(): ConnectionError {
-  return new ConnectionError(errorCode.flowControlError, 'a window is larger than 2^31-1 bytes');
+  return new ConnectionError(
+    errorCode.flowControlError,
+    'flow control window exceeds 2^31-1 bytes',
+  );
 }
 
 export const { streamWindowBytes } = limits;
 
 /** The receiving half of a stream. Only `ReceiveFlow` changes it. */
 export class ReceiveState {
-  /** As if windows were never narrowed: the peer may not have heard of that yet. */
+  /** The remaining window, ignoring any reduction via SETTINGS, which the peer may not have received yet. */
   windowBytes: number = limits.streamWindowBytes;
-  /** Bytes that have arrived and are not read yet. Below 0, the reader has asked for bytes that are to come. */
+  /** Bytes received but not yet read. Negative if the reader has requested more than has arrived. */
   unreadBytes = 0;
-  /** Bytes that are read and for which the window has not been extended yet. */
+  /** Bytes read but not yet credited back to the peer with a WINDOW_UPDATE. */
   readBytes = 0;
   hasEnded = false;
 }
 
-/** What `ReceiveFlow` needs of its connection. */
+/** The connection interface that `ReceiveFlow` depends on. */
 export interface ReceivingConnection {
-  /** How much may arrive that no reader has asked for. HTTP/2 itself allows 64 KiB. */
+  /** Returns the maximum number of bytes to accept before a reader requests them. HTTP/2 always allows 64 KiB. */
   unaskedBytesMax(): number;
   all(): Iterable<{ readonly id: number; readonly receive: ReceiveState }>;
   /** Sends SETTINGS that change the windows of all streams. */
@@ -251,19 +254,18 @@ export interface ReceivingConnection {
 }
 
 /**
- * The windows that this server grants (RFC 9113 §5.2). The window of a stream is extended by what
- * its reader asks for. That of the connection never stays closed, because the peer decides which
- * streams use it. When too much is unread, the windows of all streams are narrowed instead. Each
- * extension is at least half a window.
+ * Inbound flow control (RFC 9113 §5.2). A stream's window grows as its reader requests data. The connection window is
+ * always replenished, because the peer decides which streams consume it. When too much data is unread, all stream
+ * windows are reduced instead. Each WINDOW_UPDATE covers at least half a window.
  */
 export class ReceiveFlow {
   readonly #writer: FrameWriter;
   readonly #connection: ReceivingConnection;
   #windowBytes = initialWindowBytes;
   #unreadBytes = 0;
-  /** What readers have asked for, and has not arrived. */
+  /** Bytes that readers have requested but not yet received. */
   #askedBytes = 0;
-  /** Undefined while the windows are wide. */
+  /** When the stream windows were reduced, or undefined if they are at full size. */
   #narrowedAtMs: number | undefined;
 
   constructor(writer: FrameWriter, connection: ReceivingConnection) {
@@ -275,20 +277,23 @@ export class ReceiveFlow {
   arrived(bytes: number): void {
     this.#windowBytes -= bytes;
     if (this.#windowBytes < 0) {
-      throw new ConnectionError(errorCode.flowControlError, 'more arrives than the window allows');
+      throw new ConnectionError(
+        errorCode.flowControlError,
+        'connection flow control window exceeded',
+      );
     }
   }
 
-  /** Counts data of a stream. @returns false when it exceeds the stream's window */
+  /** Accounts for data received on a stream. @returns false if the data exceeds the stream's window */
   arrivedOn(state: ReceiveState, frameBytes: number, dataBytes: number): boolean {
     state.windowBytes -= frameBytes;
     if (state.windowBytes < 0) return false;
     this.#count(state, dataBytes);
-    state.readBytes += frameBytes - dataBytes; // of padding there is nothing to read
+    state.readBytes += frameBytes - dataBytes; // padding counts as already read
     return true;
   }
 
-  /** The stream's reader has room for this many more bytes, which may have arrived or not. */
+  /** Records that the stream's reader can accept `bytes` more bytes, whether or not they have arrived. */
   read(streamId: number, state: ReceiveState, bytes: number): void {
     this.#count(state, -bytes);
     state.readBytes += bytes;
@@ -300,12 +305,12 @@ export class ReceiveFlow {
     state.readBytes = 0;
   }
 
-  /** The stream has ended. Its unread data does not count for the connection any more. */
+  /** Removes a closed stream's unread bytes from the connection's total. */
   drop(state: ReceiveState): void {
     this.#count(state, -state.unreadBytes);
   }
 
-  /** Extends the window of the connection. To be called after readers have seen what has arrived. */
+  /** Replenishes the connection window and resizes stream windows. Call after delivering data to readers. */
   regulate(nowMs: number): void {
     const allowed = Math.max(Math.floor(this.#connection.unaskedBytesMax()), initialWindowBytes);
     if (this.#narrowedAtMs === undefined) {

@@ -4,7 +4,7 @@ import { frame, framesIn, type PlainFrame } from '../../../test/support/transpor
 import { FrameReader } from './frame-reader.ts';
 
 describe('FrameReader', () => {
-  it('gives the same frames however they were cut on the way', () => {
+  it('emits the same frames regardless of chunk boundaries', () => {
     const anyFrame = fc
       .tuple(
         fc.nat(255),
@@ -42,7 +42,7 @@ describe('FrameReader', () => {
     expect(buffers.length).toBe(2);
   });
 
-  it('leaves what it gave alone when the next frame arrives in pieces, too', () => {
+  it('does not overwrite an emitted frame when the next frame is also fragmented', () => {
     const given: Buffer[] = [];
     const splitter = new FrameReader(({ bytes, start, end }) =>
       given.push(bytes.subarray(start, end)),
@@ -53,14 +53,14 @@ describe('FrameReader', () => {
     expect(given.map(String)).toEqual(['aaaa', 'bbbb']);
   });
 
-  it('ignores the reserved bit of a stream number', () => {
+  it('ignores the reserved bit of a stream ID', () => {
     const ids: number[] = [];
     new FrameReader(({ streamId }) => ids.push(streamId)).push(frame(0, 0, 0x8000_0005));
     expect(ids).toEqual([5]);
   });
 
   it.each([1, 8, 9])(
-    'refuses a frame above 16 KiB as soon as its length is known, in pieces of %i',
+    'rejects a frame over 16 KiB as soon as its length is known, in chunks of %i',
     (size) => {
       const header = frame(0, 0, 1, Buffer.alloc(16_385)).subarray(0, 9);
       const splitter = new FrameReader(() => {});

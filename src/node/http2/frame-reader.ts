@@ -8,10 +8,7 @@ import {
   protocolError,
 } from './protocol.ts';
 
-/**
- * A frame. Its payload stays in the buffer in which it arrived. The reader reuses this object for
- * every frame.
- */
+/** A frame whose payload points into the receive buffer. The reader reuses this object for every frame. */
 export interface Frame {
   type: number;
   flags: number;
@@ -25,17 +22,14 @@ export interface Frame {
 const nothing = Buffer.alloc(0);
 
 /**
- * Cuts the received bytes into frames. A frame that lies in one chunk is not copied. For any other
- * frame, a buffer of its size collects the parts.
+ * Splits received bytes into frames. A frame contained in one chunk is not copied; a frame that spans chunks is
+ * reassembled in its own buffer.
  */
 export class FrameReader {
   readonly #take: (frame: Frame) => void;
   readonly #frame: Frame = { type: 0, flags: 0, streamId: 0, bytes: nothing, start: 0, end: 0 };
   readonly #header = Buffer.allocUnsafeSlow(frameHeaderBytes);
-  /**
-   * The buffer of an incomplete frame. Undefined until the header is complete, which is collected
-   * in `#header`.
-   */
+  /** The partially received frame. Undefined while its header is still being collected in `#header`. */
   #held: Buffer | undefined;
   #heldBytes = 0;
 
@@ -47,7 +41,7 @@ export class FrameReader {
     return this.#heldBytes > 0;
   }
 
-  /** Passes on the frames that are complete. @throws ConnectionError when a frame is too long */
+  /** Emits each complete frame. @throws ConnectionError if a frame is too long */
   push(chunk: Buffer, start = 0): void {
     let at = this.#heldBytes > 0 ? this.#complete(chunk, start) : start;
     while (chunk.length - at >= frameHeaderBytes) {
@@ -57,7 +51,7 @@ export class FrameReader {
       at = end;
     }
     if (at < chunk.length) this.#hold(chunk, at);
-    this.#frame.bytes = nothing; // a quiet connection would keep its last chunk
+    this.#frame.bytes = nothing; // so an idle connection does not retain its last chunk
   }
 
   #hold(chunk: Buffer, start: number): void {
@@ -66,7 +60,7 @@ export class FrameReader {
     chunk.copy(this.#held ?? this.#header, 0, start);
   }
 
-  /** @returns where the next frame begins */
+  /** @returns the offset of the next frame */
   #complete(chunk: Buffer, start: number): number {
     let at = start;
     if (this.#held === undefined) {
@@ -103,7 +97,7 @@ export class FrameReader {
   }
 }
 
-/** Returns a byte that is known to exist. */
+/** Reads a byte at an offset that is known to be in bounds. */
 export function byteAt(bytes: Buffer, at: number): number {
   return bytes[at] ?? 0;
 }
@@ -120,17 +114,17 @@ function bufferOfFrame(header: Buffer, at: number): Buffer {
 function payloadBytesAt(bytes: Buffer, at: number): number {
   const length = uint32At(bytes, at) >>> 8;
   if (length <= payloadBytesMax) return length;
-  throw new ConnectionError(errorCode.frameSizeError, 'a frame is longer than 16384 bytes');
+  throw new ConnectionError(errorCode.frameSizeError, 'frame exceeds 16384 bytes');
 }
 
 /**
- * Returns where the payload of a frame begins and ends without its padding (RFC 9113 §6.1).
+ * Returns the start and end offsets of a frame's payload, excluding padding (RFC 9113 §6.1).
  * @throws ConnectionError
  */
 export function unpadded({ flags, bytes, start, end }: Frame): { start: number; end: number } {
   if ((flags & flag.padded) === 0) return { start, end };
-  if (start === end) throw frameSizeError('a padded frame');
+  if (start === end) throw frameSizeError('padded');
   const contentEnd = end - byteAt(bytes, start);
   if (contentEnd > start) return { start: start + 1, end: contentEnd };
-  throw protocolError('padding is longer than its frame');
+  throw protocolError('padding exceeds the frame length');
 }

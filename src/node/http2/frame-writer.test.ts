@@ -5,7 +5,7 @@ import { noDynamicTable } from './hpack-encoder.ts';
 import { flag, frameType } from './protocol.ts';
 
 describe('FrameWriter', () => {
-  it('puts small frames together and leaves large payloads where they are', () => {
+  it('coalesces small frames and does not copy large payloads', () => {
     const output = new FrameWriter(() => undefined);
     const large = Buffer.alloc(16_384, 'large');
     output.headers(1, 0, Buffer.from('head'));
@@ -20,7 +20,7 @@ describe('FrameWriter', () => {
     ).toEqual([`${noDynamicTable}head`, 'small', 'largelar', 'trailers']);
   });
 
-  it('leaves what was taken alone until it may be used again', () => {
+  it('does not overwrite returned buffers until they are released for reuse', () => {
     const output = new FrameWriter(() => undefined);
     output.data(1, Buffer.from('first'));
     const [first] = output.take();
@@ -49,7 +49,7 @@ describe('FrameWriter', () => {
     expect(sent.equals(Buffer.concat([noDynamicTable, block]))).toBe(true);
   });
 
-  it('says once that there is something to take', () => {
+  it('signals pending output only once', () => {
     let said = 0;
     const output = new FrameWriter(() => {
       said += 1;

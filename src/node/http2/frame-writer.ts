@@ -3,13 +3,13 @@ import { type ErrorCode, flag, frameHeaderBytes, frameType, payloadBytesMax } fr
 
 const limits = {
   /**
-   * Small frames are copied into slabs. A slab has room for several writes like the one at hand, so that of a
-   * quiet connection is small.
+   * Small frames are copied into slabs. Each slab is sized as a multiple of the current write, so low-traffic
+   * connections get small slabs.
    */
   writesPerSlab: 8,
   slabBytesMin: 1024,
   slabBytesMax: 16 * 1024,
-  /** Payloads from this size on are written as they are, without a copy. */
+  /** Payloads of at least this size are written without copying. */
   ownPieceBytes: 4 * 1024,
 } as const;
 
@@ -17,7 +17,7 @@ const nothing = Buffer.alloc(0);
 
 /** Collects the frames to write in as few buffers as possible. */
 export class FrameWriter {
-  /** The payloads of all DATA frames so far. */
+  /** Total payload bytes in all DATA frames written so far. */
   dataBytes = 0;
   readonly #announce: () => void;
   #isAnnounced = false;
@@ -29,7 +29,7 @@ export class FrameWriter {
   #start = 0;
   #end = 0;
 
-  /** @param announce is called for the first frame, and for the first one after each `rearm` */
+  /** @param announce called for the first frame, and for the first frame after each `rearm` */
   constructor(announce: () => void) {
     this.#announce = announce;
   }
@@ -42,7 +42,7 @@ export class FrameWriter {
     return this.#pieceBytes + this.#end - this.#start;
   }
 
-  /** Returns all frames so far, and forgets them. */
+  /** Removes and returns all buffered frames. */
   take(): readonly Buffer[] {
     this.#cut();
     const pieces = this.#pieces;
@@ -51,7 +51,7 @@ export class FrameWriter {
     return pieces;
   }
 
-  /** The buffers that were taken have been written, so their memory can be used again. */
+  /** Recycles the slab. Call only after the buffers from `take` have been written. */
   reuse(): void {
     if (this.sizeBytes > 0) return;
     this.#start = 0;
@@ -146,7 +146,7 @@ export class FrameWriter {
     writeUint32(slab, at + 9, value);
   }
 
-  /** @returns where this many bytes may be written in the slab */
+  /** Reserves space in the slab and returns its offset. */
   #reserve(bytes: number): number {
     if (!this.#isAnnounced) {
       this.#isAnnounced = true;

@@ -4,8 +4,8 @@ import { enhanceYourCalm, flag, frameSizeError, protocolError } from './protocol
 
 const limits = {
   /**
-   * More than the fields of a request may have, because a block that is not decoded costs the whole
-   * connection, and a call with too much metadata should only cost that call.
+   * Deliberately above the header list limit: skipping a block is fatal to the whole connection, whereas oversized
+   * metadata should fail only its own call.
    */
   blockBytesMax: 128 * 1024,
   continuationsMax: 16,
@@ -14,7 +14,7 @@ const limits = {
 const priorityBytes = 5;
 const nothing: Buffer = Buffer.alloc(0);
 
-/** Joins the frames of each header block of a connection, and decodes the block (RFC 9113 §4.3). */
+/** Reassembles and decodes a connection's header blocks (RFC 9113 §4.3). */
 export class HeaderBlocks {
   readonly #decoder = new HpackDecoder();
   #streamId = 0;
@@ -48,7 +48,7 @@ export class HeaderBlocks {
     this.#start = start + this.#priority(frame, start, end);
     this.#end = end;
     if ((frame.flags & flag.endHeaders) !== 0) return true;
-    // A copy, because the chunk is used again before the block is complete.
+    // Copy the fragment, because the chunk is reused before the block is complete.
     this.#bytes = Buffer.from(frame.bytes.subarray(this.#start, end));
     this.#start = 0;
     this.#end = this.#bytes.length;
@@ -57,17 +57,17 @@ export class HeaderBlocks {
   }
 
   /**
-   * Adds a CONTINUATION. Returns the same as `begin`.
-   * @throws ConnectionError for an unexpected frame, and for a block that is too long
+   * Appends a CONTINUATION frame and returns whether the block is complete.
+   * @throws ConnectionError if the frame is unexpected or the block is too long
    */
   continue({ streamId, flags, bytes, start, end }: Frame): boolean {
     if (!this.#isOpen || streamId !== this.#streamId) {
-      throw protocolError('a continuation continues nothing');
+      throw protocolError('unexpected CONTINUATION frame');
     }
     this.#continuations += 1;
     const isTooLong = this.#bytes.length + end - start > limits.blockBytesMax;
     if (isTooLong || this.#continuations > limits.continuationsMax) {
-      throw enhanceYourCalm('a header block is too long');
+      throw enhanceYourCalm('header block is too long');
     }
     this.#bytes = Buffer.concat([this.#bytes, bytes.subarray(start, end)]);
     this.#end = this.#bytes.length;
@@ -88,7 +88,7 @@ export class HeaderBlocks {
       throw frameSizeError('HEADERS');
     }
     if ((uint32At(bytes, start) & 0x7fff_ffff) === streamId) {
-      throw protocolError('a stream depends on itself');
+      throw protocolError('a stream cannot depend on itself');
     }
     return priorityBytes;
   }

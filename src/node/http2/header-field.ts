@@ -1,4 +1,4 @@
-/** What a header field of a request means to this server. */
+/** The server's classification of a request header. */
 export type FieldKind =
   | 'method'
   | 'scheme'
@@ -25,11 +25,11 @@ export interface HeaderField {
   readonly name: string;
   readonly value: string;
   readonly kind: FieldKind;
-  /** The size by which header lists and the dynamic table are limited (RFC 7541 §4.1). */
+  /** The size counted against the header list and dynamic table limits (RFC 7541 §4.1). */
   readonly sizeBytes: number;
 }
 
-/** The headers that matter only to requests that are not gRPC. */
+/** Headers used only by non-gRPC requests. */
 const plainHeaders = [
   'accept',
   'content-encoding',
@@ -62,11 +62,11 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   ['grpc-metadata-hasleader', 'requiresLeader'],
   ['mokv-monitoring', 'monitoring'],
   ['authorization', 'token'],
-  // The clients of etcd send these two.
+  // etcd clients send their token in one of these two headers.
   ['token', 'token'],
   ['grpc-metadata-token', 'token'],
   ...plainHeaders.map((name) => [name, 'plain'] as const),
-  // Fields of HTTP/1 connections, which HTTP/2 forbids (RFC 9113 §8.2.2).
+  // Connection-specific HTTP/1 headers, which HTTP/2 forbids (RFC 9113 §8.2.2).
   ['connection', 'malformed'],
   ['keep-alive', 'malformed'],
   ['proxy-connection', 'malformed'],
@@ -80,8 +80,8 @@ const fieldOverheadBytes = 32;
 const fieldName = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/;
 
 /**
- * Characters that values must not have (RFC 9113 §8.2.1). It forbids whitespace at both ends, too, but clients of gRPC
- * send it in metadata (gRPC over HTTP2, "ASCII-Value").
+ * Characters forbidden in header values (RFC 9113 §8.2.1). The RFC also forbids leading and trailing whitespace, but we
+ * allow it because gRPC clients send it in metadata (gRPC over HTTP2, "ASCII-Value").
  */
 const badValue = /[\0\r\n]/;
 
@@ -100,7 +100,7 @@ function kindOf(name: string, value: string): FieldKind {
   return kinds.get(name) ?? (fieldName.test(name) ? 'other' : 'malformed');
 }
 
-/** RFC 7541 appendix A. The index of a field is one more than its position here. */
+/** The HPACK static table (RFC 7541 appendix A). HPACK indexes are 1-based, unlike this array. */
 export const staticTable: readonly HeaderField[] = [
   headerField(':authority', ''),
   headerField(':method', 'GET'),

@@ -42,9 +42,9 @@ describe('a hostile peer of a ServerConnection', () => {
       (index) => (index === 0 ? [requestHeaders(1)] : [data(1, Buffer.alloc(0))]),
     ],
     ['sends priorities', 10_000, () => [frame(frameType.priority, 0, 1, Buffer.alloc(5))]],
-    ['sends frames of no known type', 10_000, () => [frame(99, 0, 0)]],
-    ['answers settings again and again', 10_000, () => [frame(frameType.settings, ack, 0)]],
-  ])('is told to calm down when it %s', (_, countMax, round) => {
+    ['sends frames of an unknown type', 10_000, () => [frame(99, 0, 0)]],
+    ['floods SETTINGS ACKs', 10_000, () => [frame(frameType.settings, ack, 0)]],
+  ])('gets ENHANCE_YOUR_CALM when it %s', (_, countMax, round) => {
     const connection = TestConnection.settled();
     for (let index = 0; index < countMax; index += 1) connection.receive(...round(index));
     expect(connection.core.isFinished).toBe(false);
@@ -65,7 +65,7 @@ describe('a hostile peer of a ServerConnection', () => {
     expect(connection.core.isFinished).toBe(false);
   });
 
-  it('may cancel any number of streams at once, and go on sending on as many that the server has ended', () => {
+  it('may cancel any number of streams at once, and keep sending on streams that the server closed', () => {
     const { connection, ids } = withOpenStreams(24_000);
     const ended = ids.splice(0, 2000);
     for (const id of ended) connection.answer(id, '');
@@ -75,7 +75,7 @@ describe('a hostile peer of a ServerConnection', () => {
     expect(connection.core.isFinished).toBe(false);
   });
 
-  it('is told to calm down when it changes the windows of many streams again and again', () => {
+  it('gets ENHANCE_YOUR_CALM when it repeatedly resizes the windows of many streams', () => {
     const { connection } = withOpenStreams(2000);
     const change = (bytes: number) =>
       frame(frameType.settings, 0, 0, setting(settingId.initialWindowSize, bytes));
@@ -88,7 +88,7 @@ describe('a hostile peer of a ServerConnection', () => {
   it.each([
     ['in many frames', Buffer.of(0x82)],
     ['of many bytes', Buffer.alloc(8192, 0x82)],
-  ])('is told to calm down when it continues a header block %s', (_, piece) => {
+  ])('gets ENHANCE_YOUR_CALM when it continues a header block %s', (_, piece) => {
     const connection = TestConnection.settled();
     connection.receive(frame(frameType.headers, 0, 1, piece));
     for (let count = 0; count < 17; count += 1) {
@@ -97,7 +97,7 @@ describe('a hostile peer of a ServerConnection', () => {
     expect(connection.take()).toEqual([expect.stringMatching(/^GOAWAY 0 last 0 code 11 /)]);
   });
 
-  it('gets a connection that ends or goes on, and never an exception, for any frames', () => {
+  it('cannot cause an exception with arbitrary frames', () => {
     const type = fc.oneof(fc.nat(9), fc.nat(255));
     const streamId = fc.oneof(fc.nat(8), fc.nat(2 ** 31 - 1));
     const block = fc.constantFrom(
@@ -128,7 +128,7 @@ describe('a hostile peer of a ServerConnection', () => {
     );
   });
 
-  it('gets the same however its bytes are cut', () => {
+  it('gets the same output regardless of chunk boundaries', () => {
     const bytes = Buffer.concat([
       greeting,
       requestHeaders(1, { 'grpc-timeout': '1S' }),
@@ -153,7 +153,7 @@ describe('a hostile peer of a ServerConnection', () => {
   });
 });
 
-it('lets so many pass at once, and then as many as time gives back', () => {
+it('allows a burst, then refills over time', () => {
   const limit = new RateLimit(3, 2);
   const passed = (nowMs: number) => {
     let count = 0;

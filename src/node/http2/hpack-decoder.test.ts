@@ -5,7 +5,7 @@ import { HpackDecoder } from './hpack-decoder.ts';
 import { encodeHeaderBlock } from './hpack-encoder.ts';
 import { ConnectionError } from './protocol.ts';
 
-/** RFC 7541 appendix C: blocks of one connection each, with the fields that they hold. */
+/** Test vectors from RFC 7541 appendix C. Each lists one connection's header blocks and their decoded fields. */
 const vectors: [name: string, blocks: [hex: string, fields: string][]][] = [
   [
     'C.2.1 to C.2.4',
@@ -112,14 +112,14 @@ describe('HpackDecoder', () => {
     );
   });
 
-  it('gives the same field for the same index', () => {
+  it('returns the same field for the same index', () => {
     const decoder = new HpackDecoder();
     const [first] = decoded(decoder, Buffer.from('400161016282', 'hex'));
     const [again] = decoded(decoder, Buffer.from('be', 'hex'));
     expect(again).toBe(first);
   });
 
-  it('forgets what its table has no room for, and everything for a field larger than it', () => {
+  it('evicts entries when the table is full, and clears the table for an oversized field', () => {
     const decoder = new HpackDecoder();
     decoded(decoder, headerAdded('a', 'x'.repeat(2000)));
     decoded(decoder, headerAdded('b', 'x'.repeat(2000)));
@@ -133,8 +133,8 @@ describe('HpackDecoder', () => {
 
   it.each([
     ['index 0', '80'],
-    ['an index that there is none of', 'be'],
-    ['a name of an index that there is none of', '7f0001'],
+    ['an out-of-range index', 'be'],
+    ['an out-of-range name index', '7f0001'],
     ['a string that is cut off', '4003616201'],
     ['a literal without a value', '400161'],
     ['a number that is cut off', 'ff'],
@@ -144,14 +144,14 @@ describe('HpackDecoder', () => {
     ['a change of the table between fields', '8220'],
     ['padding of eight bits', '400161821fff'],
     ['padding that is not all ones', '400161811e'],
-    ['the end of string', '40016184fffffffe'],
+    ['an EOS symbol', '40016184fffffffe'],
   ])('refuses %s', (_, hex) => {
     expect(() => decoded(new HpackDecoder(), Buffer.from(hex, 'hex'))).toThrow(
       expect.objectContaining({ name: 'ConnectionError', code: 9 }),
     );
   });
 
-  it('ends for any bytes at all, with fields or its error', () => {
+  it('terminates on arbitrary input with either fields or a decoding error', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 100 }), { maxLength: 5 }), (blocks) => {
         const decoder = new HpackDecoder();

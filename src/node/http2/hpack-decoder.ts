@@ -6,18 +6,18 @@ import { ConnectionError, errorCode } from './protocol.ts';
 const limits = {
   /** No valid index, length or size exceeds this. */
   integerMax: 1 << 20,
-  /** The default size of the table. This server never changes it (RFC 9113 §6.5.2). */
+  /** The default dynamic table size, which this server never changes (RFC 9113 §6.5.2). */
   sizeBytesMax: 4096,
 } as const;
 
-/** Receives the fields of a header block in their order. */
+/** Receives a header block's fields in order. */
 export interface FieldSink {
   add(field: HeaderField): void;
 }
 
 /**
- * Decodes HPACK (RFC 7541). Each connection has one decoder, which must decode every block. A field
- * that repeats an earlier one costs one look into a table.
+ * Decodes HPACK (RFC 7541). Each connection has one decoder, which must decode every block. A repeated field costs only
+ * a table lookup.
  */
 export class HpackDecoder {
   readonly #table = new DynamicTable();
@@ -38,7 +38,8 @@ export class HpackDecoder {
   /** Size updates may come only before the first field (RFC 7541 §4.2). */
   #sizeUpdates(): void {
     while (this.#at < this.#end && (byteAt(this.#bytes, this.#at) & 0xe0) === 0x20) {
-      if (!this.#table.resize(this.#integer(0x1f))) throw damaged('its table is too large');
+      if (!this.#table.resize(this.#integer(0x1f)))
+        throw damaged('dynamic table size exceeds the limit');
     }
   }
 
@@ -53,7 +54,7 @@ export class HpackDecoder {
     } else if (first < 0x20) {
       fields.add(this.#literal(0x0f));
     } else {
-      throw damaged('its table changes between fields');
+      throw damaged('dynamic table size update after the first field');
     }
   }
 
@@ -68,7 +69,7 @@ export class HpackDecoder {
       index <= staticTable.length
         ? staticTable[index - 1]
         : this.#table.get(index - staticTable.length - 1);
-    if (field === undefined) throw damaged('there is no such index');
+    if (field === undefined) throw damaged('index out of range');
     return field;
   }
 
@@ -82,18 +83,18 @@ export class HpackDecoder {
       : this.#bytes.toString('latin1', start, end);
   }
 
-  /** Moves to the end of a string. @returns where the string begins */
+  /** Reads a string's length and skips past its contents. @returns the string's start offset */
   #lengthThenStart(): number {
     const length = this.#integer(0x7f);
     const start = this.#at;
-    if (length > this.#end - start) throw damaged('a string is cut off');
+    if (length > this.#end - start) throw damaged('truncated string');
     this.#at = start + length;
     return start;
   }
 
   /**
    * Reads an integer (RFC 7541 §5.1).
-   * @param prefixMask the bits of the first byte that belong to it
+   * @param prefixMask selects the integer's bits in the first byte
    */
   #integer(prefixMask: number): number {
     let value = this.#next() & prefixMask;
@@ -102,13 +103,13 @@ export class HpackDecoder {
       const byte = this.#next();
       value += (byte & 0x7f) * factor;
       if (value > limits.integerMax || factor > limits.integerMax)
-        throw damaged('a number is too large');
+        throw damaged('integer too large');
       if (byte < 0x80) return value;
     }
   }
 
   #next(): number {
-    if (this.#at >= this.#end) throw damaged('it is cut off');
+    if (this.#at >= this.#end) throw damaged('unexpected end of block');
     const byte = byteAt(this.#bytes, this.#at);
     this.#at += 1;
     return byte;
@@ -118,13 +119,10 @@ export class HpackDecoder {
 const nothing = Buffer.alloc(0);
 
 function damaged(how: string): ConnectionError {
-  return new ConnectionError(errorCode.compressionError, `a header block is damaged: ${how}`);
+  return new ConnectionError(errorCode.compressionError, `malformed header block: ${how}`);
 }
 
-/**
- * The table never holds more fields, because each one counts 32 bytes more than its text. A power
- * of two.
- */
+/** The maximum number of table entries (a power of two), since each entry has 32 bytes of overhead. */
 const slots = limits.sizeBytesMax / 32;
 
 /** The fields that the peer's encoder has added, newest first (RFC 7541 §2.3.2). */
@@ -141,7 +139,7 @@ class DynamicTable {
     return age < this.#count ? this.#fields[(this.#head + age) % slots] : undefined;
   }
 
-  /** Adds a field. One that is larger than the table empties it (RFC 7541 §4.4). */
+  /** Adds a field. A field larger than the table's capacity empties the table (RFC 7541 §4.4). */
   add(field: HeaderField): void {
     this.#evictTo(this.#capacityBytes - field.sizeBytes);
     if (field.sizeBytes > this.#capacityBytes) return;

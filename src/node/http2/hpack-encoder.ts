@@ -1,9 +1,6 @@
 import { staticTable } from './header-field.ts';
 
-/**
- * The index of each name, and of each field with its value. The first one counts if there are
- * several.
- */
+/** Static table indexes by name, and by name and value. For duplicate names, the first index wins. */
 const nameIndexes = new Map(
   [...staticTable.entries()].reverse().map(([at, { name }]) => [name, at + 1]),
 );
@@ -12,8 +9,8 @@ const fieldIndexes = new Map(
 );
 
 /**
- * Begins the first header block of a connection. It sets the size of the dynamic table to 0, so that
- * no size that the peer allows, then or later, requires another such update (RFC 7541 §4.2, §6.3).
+ * A prefix for a connection's first header block. Sets the dynamic table size to 0, so no further size update is
+ * needed, whatever limit the peer sets (RFC 7541 §4.2, §6.3).
  */
 export const noDynamicTable: Buffer = Buffer.of(0x20);
 

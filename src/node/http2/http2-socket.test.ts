@@ -36,7 +36,7 @@ class Echo {
 
   readonly accept = (socket: Socket): void => {
     this.sockets.push(socket);
-    socket.on('error', () => {}); // clients that are cut off
+    socket.on('error', () => {}); // expected when clients are disconnected
     const opened = (stream: ServerStream, fields: RequestFields) => this.#open(stream, fields);
     const settled = () => {
       this.settled += 1;
@@ -80,7 +80,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     const { port } = server.address() as AddressInfo;
     const scheme = security === 'TLS' ? 'https' : 'http';
     session = connect(`${scheme}://127.0.0.1:${port}`, await authority.client('root'));
-    session.on('error', () => {}); // the answer to what some of them do
+    session.on('error', () => {}); // some tests provoke session errors
   });
 
   afterEach(async () => {
@@ -90,7 +90,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     await once(server, 'close');
   });
 
-  it('finds out by a probe whether the client runs', async () => {
+  it('probes whether the client is responsive', async () => {
     await echoOf(Buffer.alloc(1));
     let pings = 0;
     session.on('ping', () => (pings += 1));
@@ -100,7 +100,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     expect(pings).toBe(3);
   });
 
-  it('carries bodies of any size both ways at once', async () => {
+  it('streams bodies of any size in both directions concurrently', async () => {
     const sizes = [0, 1, 5, 16_384, 16_385, 70_000, 3_000_000];
     const bodies = sizes.map((size) => Buffer.alloc(size, `${size} bytes`));
     const echoes = await Promise.all(bodies.map((body) => echoOf(body)));
@@ -108,7 +108,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     expect(echo.settled).toBe(1);
   });
 
-  it('holds little of an answer that nobody reads, and goes on when it is read', async () => {
+  it('limits buffering of an unread response, and resumes when the client reads', async () => {
     const stream = session.request({ ':method': 'POST' });
     const response = once(stream, 'response');
     const body = Buffer.alloc(2_000_000, 'body');
@@ -120,7 +120,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     expect(body.equals(await bodyOf(stream))).toBe(true);
   });
 
-  it('ends its connection when its last call has ended, once it is closed', async () => {
+  it('waits for the last call to finish before closing the connection', async () => {
     const body = Buffer.from('late');
     const stream = session.request({ ':method': 'POST' });
     stream.write(body);
@@ -134,7 +134,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     await closed;
   });
 
-  it('tells a caller to stop that sends on after its answer', async () => {
+  it('resets a stream whose client keeps sending after the response', async () => {
     const stream = session.request({ ':method': 'POST', ':path': '/wait' });
     stream.write('more');
     const waiting = await until('the stream', () => echo.streams[0]);
@@ -144,7 +144,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     expect(stream.rstCode).toBe(constants.NGHTTP2_NO_ERROR);
   });
 
-  it('answers a client whatever size of header table it allows, and whenever it changes that', async () => {
+  it('works with any client header table size, even if the size changes', async () => {
     for (const headerTableSize of [4096, 2048, 0, 65_536, 100, 4096, 0]) {
       const changed = new Promise<void>((resolve) =>
         session.settings({ headerTableSize }, () => resolve()),
@@ -157,7 +157,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     }
   });
 
-  it("reads what the encoder of Node's own HTTP/2 writes", async () => {
+  it('decodes headers encoded by node:http2', async () => {
     const path = fc.stringMatching(/^\/[a-z/._~A-Z0-9-]{0,100}$/);
     const timeout = fc.option(fc.stringMatching(/^[0-9]{1,8}[HMSmun]$/), { nil: undefined });
     const more = fc.dictionary(
@@ -185,7 +185,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
 });
 
 describe('Http2Socket', () => {
-  it('reads no more from a client that takes no answers to its pings', async () => {
+  it('stops reading from a client that does not read its ping ACKs', async () => {
     const echo = new Echo();
     const server = createServer(echo.accept);
     server.listen(0, '127.0.0.1');
@@ -193,11 +193,11 @@ describe('Http2Socket', () => {
     const { port } = server.address() as AddressInfo;
     const client = connectTcp(port, '127.0.0.1');
     client.pause();
-    client.on('error', () => {}); // it is cut off at the end
+    client.on('error', () => {}); // expected when the test destroys the socket
     client.write(greeting);
     const ping = frame(frameType.ping, 0, 0, Buffer.alloc(8));
     const pings = Buffer.concat(new Array(60_000).fill(ping));
-    for (let count = 0; count < 24; count += 1) client.write(pings); // more than the kernel holds
+    for (let count = 0; count < 24; count += 1) client.write(pings); // enough to overflow the kernel's socket buffers
     await until('the server to stop reading', () => echo.sockets[0]?.isPaused() || undefined);
     // Node may read 2 MiB from a socket before the responses to them are written.
     expect(echo.sockets[0]?.writableLength).toBeLessThan(3 * 1024 * 1024);

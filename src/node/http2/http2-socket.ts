@@ -5,46 +5,43 @@ import type { ServerStream } from './server-stream.ts';
 
 const limits = {
   /**
-   * Nothing is read while more than this waits to be written: a client that reads no responses must
-   * not send more requests.
+   * Reading pauses when more than this is waiting to be written, so a client that does not read responses cannot keep
+   * sending requests.
    */
   unsentBytesMax: 256 * 1024,
   /** How long the client may take to close its side after the last frame. */
   lingerMs: 1000,
   /**
-   * A PING finds a host that is gone, because TCP gives up on it, and waits out a network that is down for minutes.
-   * It is sent after so much silence, before the keep-alive of TCP (rpc-listener.ts), to which Node gives ten seconds.
+   * Idle time before sending a PING. TCP retransmission then detects a dead host while tolerating network outages of
+   * several minutes. Must fire before TCP keepalive (rpc-listener.ts), which Node times out after ten seconds.
    */
   pingMs: 25_000,
-  /** A client that is merely held up answers no PING either. It has as long as at etcd. */
+  /** How long PINGs may go unacknowledged. Generous, as in etcd, because the client may only be stalled. */
   silentMs: 2 * 60 * 60 * 1000,
-  /** A slow client needs several turns of its event loop to resume a transfer, so a probe takes as many round trips. */
+  /** A slow client needs several event loop ticks to resume a transfer, so a probe uses several round trips. */
   probeRoundTrips: 3,
-  /** For how long the result of a probe is valid. */
+  /** How long a probe result stays valid. */
   probeValidMs: 2000,
 } as const;
 
 export const { silentMs } = limits;
 
+/** See `ConnectionEvents` for a description of each callback. */
 export interface Http2SocketEvents {
-  /** The same as in ConnectionEvents. */
   opened(stream: ServerStream, fields: RequestFields): void;
-  /** The same as in ConnectionEvents. */
   settingsReceived(): void;
-  /** The same as in ConnectionEvents. */
   readonly unaskedBytesMax: () => number;
 }
 
-/** Says whether a connection is served at once, or after others (pacer/crowd.ts). */
+/** Decides whether a connection is served immediately or queued behind others (see pacer/crowd.ts). */
 interface Turns {
   mayStep(): boolean;
   later(step: () => void): void;
 }
 
 /**
- * Serves a socket from which nothing has been read: moves bytes between it and a
- * `ServerConnection`, and sets the timers. All output of one turn of the event loop leaves in one
- * write.
+ * Connects a socket to a `ServerConnection` and manages its timers. The socket must not have been read from. Output is
+ * batched into one write per event loop tick.
  */
 export class Http2Socket {
   readonly #socket: Socket;
@@ -53,7 +50,7 @@ export class Http2Socket {
   #lingerTimer: NodeJS.Timeout | undefined;
   #unansweredPings = 0;
   #isEnding = false;
-  /** While a probe is in progress: the value of `answeredPings` that completes it. */
+  /** The `answeredPings` value that completes the current probe, if one is in progress. */
   #probeGoal: number | undefined;
   #probedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -62,7 +59,7 @@ export class Http2Socket {
     this.#connection = new ServerConnection({
       ...events,
       hasOutput: () => {
-        // TLS never has written at once, so this is asked before the next output.
+        // TLS writes never complete synchronously, so check for reusable buffers just before the next output.
         if (socket.writableLength === 0) this.#connection.outputWritten();
         setImmediate(flush, this);
       },
@@ -80,22 +77,19 @@ export class Http2Socket {
     this.#connection.start();
   }
 
-  /** The same as in ServerConnection. */
   get openRequests(): number {
     return this.#connection.openRequests;
   }
 
-  /** The same as in ServerConnection. */
   get isIdle(): boolean {
     return this.#connection.isIdle;
   }
 
-  /** The same as in ServerConnection. */
   limitStreams(max: number): void {
     this.#connection.limitStreams(max);
   }
 
-  /** Whether the client has just answered a series of PINGs. If not, this starts one. */
+  /** Returns whether the client recently acknowledged a series of PINGs. If not, starts a new series. */
   probe(): boolean {
     if (performance.now() - this.#probedAtMs < limits.probeValidMs) return true;
     if (this.#probeGoal !== undefined) return false;
@@ -104,18 +98,18 @@ export class Http2Socket {
     return false;
   }
 
-  /** Asks the client to disconnect. Open calls may end normally. */
+  /** Starts a graceful shutdown, allowing in-flight calls to finish. */
   close(): void {
     this.#connection.close();
     this.#endIfFinished();
   }
 
-  /** Like `close`, but without waiting for the client to agree. */
+  /** Like `close`, but does not wait for the client's acknowledgment. */
   dismiss(): void {
     this.#connection.acceptNoMore();
   }
 
-  /** Writes the output of the connection. */
+  /** Writes the connection's pending output to the socket. */
   flush(): void {
     const socket = this.#socket;
     const pieces = this.#connection.takeOutput();

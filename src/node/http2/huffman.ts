@@ -1,9 +1,6 @@
 import { ConnectionError, errorCode } from './protocol.ts';
 
-/**
- * The length of the code of each byte, and at last that of the end of string, which never occurs
- * (RFC 7541 appendix B).
- */
+/** Code lengths in bits for each byte value, followed by EOS, which must never appear (RFC 7541 appendix B). */
 const codeBits = [
   13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28,
   28, 28, 28, 28, 28, 28, 28, 28, 6, 10, 10, 12, 13, 6, 8, 11, 10, 10, 8, 11, 8, 6, 6, 6, 5, 5, 5,
@@ -20,7 +17,7 @@ const codeBits = [
 const bitsMax = 30;
 const endOfString = 256;
 
-/** The symbols in the order of their codes. The code is canonical, so the lengths determine it. */
+/** Symbols sorted by code. The Huffman code is canonical, so it can be derived from the code lengths. */
 const symbols = [...codeBits.keys()].sort(
   (a, b) => (codeBits[a] ?? 0) - (codeBits[b] ?? 0) || a - b,
 );
@@ -32,8 +29,8 @@ const symbols = [...codeBits.keys()].sort(
 const lengths = lengthsOf(codeBits);
 
 /**
- * Decodes a Huffman-coded string into latin1.
- * @throws ConnectionError for an end of string or wrong padding (RFC 7541 §5.2)
+ * Decodes a Huffman-coded string as latin1.
+ * @throws ConnectionError on an EOS symbol or invalid padding (RFC 7541 §5.2)
  */
 export function huffmanDecoded(bytes: Buffer, start: number, end: number): string {
   const text = Buffer.allocUnsafe(Math.ceil(((end - start) * 8) / 5));
@@ -83,5 +80,5 @@ function lengthsOf(
 }
 
 function damaged(): ConnectionError {
-  return new ConnectionError(errorCode.compressionError, 'a Huffman code is damaged');
+  return new ConnectionError(errorCode.compressionError, 'invalid Huffman code');
 }

@@ -16,7 +16,7 @@ import { Http2Socket } from './http2-socket.ts';
 const pingMs = 25_000;
 const hourMs = 3_600_000;
 
-describe('Http2Socket in the course of time', () => {
+describe('Http2Socket keepalive', () => {
   let server: Server;
   let port: number;
   let settled: Promise<Socket>;
@@ -25,7 +25,7 @@ describe('Http2Socket in the course of time', () => {
     const { promise, resolve } = Promise.withResolvers<Socket>();
     settled = promise;
     server = createServer((socket) => {
-      socket.on('error', () => {}); // clients that are cut off
+      socket.on('error', () => {}); // expected when clients are disconnected
       new Http2Socket(socket, new Crowd(), {
         opened: () => {},
         unaskedBytesMax: () => 2 ** 24,
@@ -43,7 +43,7 @@ describe('Http2Socket in the course of time', () => {
     server.close();
   });
 
-  it('waits two hours for a client that is held up and answers no ping', async () => {
+  it('waits two hours for a stalled client that does not acknowledge pings', async () => {
     const client = connectTcp(port, '127.0.0.1');
     client.resume();
     client.write(greeting);
@@ -55,7 +55,7 @@ describe('Http2Socket in the course of time', () => {
     await once(client, 'close');
   });
 
-  it('leaves no timer when a connection closes while a ping is not answered', async () => {
+  it('clears its timers when a connection closes with a ping outstanding', async () => {
     const client = connectTcp(port, '127.0.0.1');
     client.write(greeting);
     const socket = await settled;
@@ -66,7 +66,7 @@ describe('Http2Socket in the course of time', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('keeps the connection and the call of a client that answers, for days', async () => {
+  it("keeps a responsive client's connection and call open for days", async () => {
     const session = connect(`http://127.0.0.1:${port}`);
     const goAway = vi.fn();
     session.on('goaway', goAway);

@@ -1,4 +1,4 @@
-/** The numbers of HTTP/2 (RFC 9113 §6, §7). */
+/** HTTP/2 protocol constants (RFC 9113 §6, §7). */
 export const frameType = {
   data: 0,
   headers: 1,
@@ -40,7 +40,7 @@ export const clientPreface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'la
 
 export const frameHeaderBytes = 9;
 
-/** The default, and smallest, maximum for the payload of a frame. This server never changes it. */
+/** The default (and lowest allowed) SETTINGS_MAX_FRAME_SIZE, which this server never changes. */
 export const payloadBytesMax = 16_384;
 
 /** The default window of a connection and of each stream. */
@@ -50,7 +50,7 @@ export const windowBytesMax = 2 ** 31 - 1;
 
 export const streamIdMax = 2 ** 31 - 1;
 
-/** The peer broke a rule of the whole connection, which ends with GOAWAY (RFC 9113 §5.4.1). */
+/** A connection-level protocol violation by the peer. Closes the connection with GOAWAY (RFC 9113 §5.4.1). */
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError';
   readonly code: ErrorCode;
@@ -66,7 +66,7 @@ export function protocolError(rule: string): ConnectionError {
 }
 
 export function frameSizeError(what: string): ConnectionError {
-  return new ConnectionError(errorCode.frameSizeError, `${what} is of the wrong size`);
+  return new ConnectionError(errorCode.frameSizeError, `invalid ${what} frame size`);
 }
 
 export function enhanceYourCalm(what: string): ConnectionError {

@@ -1,15 +1,15 @@
 import type { HeaderField } from './header-field.ts';
 
 const limits = {
-  /** The size of all fields, as SETTINGS_MAX_HEADER_LIST_SIZE counts it. */
+  /** Maximum total size of a request's headers, as defined for SETTINGS_MAX_HEADER_LIST_SIZE. */
   listBytesMax: 16 * 1024,
 } as const;
 
 export const { listBytesMax } = limits;
 
 /**
- * The header fields that this server uses. A connection has one object for all requests: it is
- * valid until the next request arrives.
+ * The request headers that this server uses. Each connection reuses a single instance, so the values are valid only
+ * until the next request arrives.
  */
 export class RequestFields {
   method: string | undefined;
@@ -20,12 +20,12 @@ export class RequestFields {
   timeout: string | undefined;
   encoding: string | undefined;
   clusterId: string | undefined;
-  /** What the caller shows in place of a certificate, as it stands in the header. */
+  /** The raw header value of the token that the caller presents instead of a certificate. */
   token: string | undefined;
   asksToForward = false;
   requiresLeader = false;
   isMonitoring = false;
-  /** Undefined if there is none, as in gRPC. */
+  /** Headers specific to non-gRPC requests, or undefined if there are none. */
   plain: Record<string, string> | undefined;
   authority: string | undefined;
   #hasPseudo = false;
@@ -54,10 +54,7 @@ export class RequestFields {
     this.#sizeBytes = 0;
   }
 
-  /**
-   * Adds a field. If a field repeats, its first value counts. A repeated pseudo-header is
-   * malformed.
-   */
+  /** Adds a field. For repeated fields, the first value wins. A repeated pseudo-header is malformed. */
   add(field: HeaderField): void {
     this.#sizeBytes += field.sizeBytes;
     switch (field.kind) {
@@ -117,14 +114,14 @@ export class RequestFields {
     return this.#sizeBytes > limits.listBytesMax;
   }
 
-  /** Whether the fields can begin a request (RFC 9113 §8.3.1). */
+  /** Whether the fields are valid request headers (RFC 9113 §8.3.1). */
   get isRequest(): boolean {
     if (this.#isMalformed || this.method === undefined) return false;
     if (this.method === 'CONNECT') return this.scheme === undefined && this.path === undefined;
     return this.scheme !== undefined && this.path !== undefined && this.path !== '';
   }
 
-  /** Whether the fields can be the trailers of a request (RFC 9113 §8.1). */
+  /** Whether the fields are valid request trailers (RFC 9113 §8.1). */
   get isTrailers(): boolean {
     return !this.#isMalformed && !this.#hasPseudo;
   }

@@ -1,6 +1,6 @@
 import { ReceiveState, type SendingStream, type SendState } from './flow-control.ts';
 
-/** Receives what arrives on a stream. */
+/** Receives a stream's inbound data and events. */
 export interface StreamReader {
   /** The bytes count as unread until `ServerStream.read` is called for them. */
   received(bytes: Buffer): void;
@@ -13,7 +13,7 @@ export interface StreamReader {
   aborted(): void;
 }
 
-/** What a stream needs of its connection. */
+/** The connection interface that a stream depends on. */
 export interface StreamHost {
   sendHead(stream: ServerStream, block: Uint8Array): void;
   sendData(stream: ServerStream, bytes: Uint8Array, sent: (() => void) | undefined): void;
@@ -28,11 +28,11 @@ export class ServerStream implements SendingStream {
   readonly id: number;
   readonly send: SendState;
   readonly receive = new ReceiveState();
-  /** Undefined when nobody wants the data. */
+  /** If undefined, incoming data is discarded. */
   reader: StreamReader | undefined;
-  /** How many bytes of the declared content length are still to come. */
+  /** Bytes still expected according to the content-length header. */
   declaredBytes: number | undefined;
-  /** Whether the response is complete. It may not be sent yet. */
+  /** Whether the response is complete, although part of it may still be queued. */
   isAnswered = false;
   readonly #host: StreamHost;
   #isClosed = false;
@@ -49,24 +49,24 @@ export class ServerStream implements SendingStream {
     return this.#isClosed;
   }
 
-  /** Calls the listener when the stream is closed, at once if it is. There is only one listener. */
+  /** Sets the stream's only close listener. Calls it immediately if the stream is already closed. */
   onClosed(listener: () => void): void {
     if (this.isClosed) listener();
     else this.#closed = listener;
   }
 
-  /** For the host, which has forgotten the stream. */
+  /** Called by the `StreamHost` when it removes the stream. */
   close(): void {
     this.#isClosed = true;
     this.#closed?.();
   }
 
-  /** @param block the header block of the response, or of an interim one before it */
+  /** @param block the header block of an interim or final response */
   sendHead(block: Uint8Array): void {
     if (!this.isClosed) this.#host.sendHead(this, block);
   }
 
-  /** @param sent is called when the bytes are handed to the socket, or never will be */
+  /** @param sent called once the bytes have been handed to the socket or discarded */
   sendData(bytes: Uint8Array, sent?: () => void): void {
     if (this.isClosed || this.isAnswered) sent?.();
     else this.#host.sendData(this, bytes, sent);
@@ -79,7 +79,7 @@ export class ServerStream implements SendingStream {
     this.#host.sendEnd(this, block);
   }
 
-  /** Resets the stream, and drops what it has not sent. */
+  /** Resets the stream and discards any unsent data. */
   giveUp(): void {
     if (!this.isClosed) this.#host.giveUp(this);
   }
@@ -88,7 +88,7 @@ export class ServerStream implements SendingStream {
     this.#host.sendingEnded(this);
   }
 
-  /** The reader has room for this many more bytes, which may have arrived or not. */
+  /** Signals that the reader can accept `bytes` more bytes, whether or not they have arrived. */
   read(bytes: number): void {
     if (!this.isClosed) this.#host.read(this, bytes);
   }

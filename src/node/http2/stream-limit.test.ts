@@ -5,7 +5,7 @@ import { flag, frameType } from './protocol.ts';
 
 const ack = frame(frameType.settings, flag.ack, 0);
 
-it('announces one limit of streams at a time, and then the latest', () => {
+it('announces one stream limit at a time, skipping to the latest value', () => {
   const connection = TestConnection.settled();
   connection.core.limitStreams(0x180);
   connection.receive(ack);

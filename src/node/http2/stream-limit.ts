@@ -2,22 +2,22 @@ import type { FrameWriter } from './frame-writer.ts';
 import { setting } from './protocol.ts';
 
 const limits = {
-  /** What a connection begins with. Its client queues further requests, which cost the server nothing there. */
+  /** The initial concurrent stream limit. Clients queue any further requests, at no cost to the server. */
   initialStreamsMax: 256,
 } as const;
 
 export const { initialStreamsMax } = limits;
 
 /**
- * How many streams the peer may have open (RFC 9113 §5.1.2). A higher limit counts at once, and a
- * lower one when the peer has acknowledged it, so that a correct peer is never refused a stream.
+ * Tracks the peer's concurrent stream limit (RFC 9113 §5.1.2). An increase applies immediately and a decrease only once
+ * acknowledged, so a conforming peer never has a stream rejected.
  */
 export class StreamLimit {
   readonly #writer: FrameWriter;
   #wanted: number = initialStreamsMax;
   #announced: number = initialStreamsMax;
   #acknowledged: number = initialStreamsMax;
-  /** A limit is announced when no SETTINGS are under way. The first is that of the server's preface. */
+  /** SETTINGS frames awaiting an ACK, starting with the server preface. A new limit is sent only when this is 0. */
   #unacknowledged = 1;
 
   constructor(writer: FrameWriter) {
@@ -33,7 +33,7 @@ export class StreamLimit {
     this.#announce();
   }
 
-  /** Other settings pass here too, because an acknowledgement does not say what it is for. */
+  /** Sends a setting. All settings must be counted here, because an ACK does not identify its SETTINGS frame. */
   send(id: number, value: number): void {
     this.#unacknowledged += 1;
     this.#writer.settings([[id, value]]);

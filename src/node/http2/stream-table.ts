@@ -1,29 +1,26 @@
 import { ChurningMap } from '../../shared/churning-map.ts';
 import type { ServerStream } from './server-stream.ts';
 
-/** Why there is no stream with a given id. */
+/** The state of a stream ID that has no open stream. */
 export type Absence =
-  /** The peer has not opened it yet. */
+  /** The peer has not opened the stream yet. */
   | 'idle'
-  /**
-   * This server may have reset it, or never accepted it. The peer may still send frames that it
-   * sent before it knew.
-   */
+  /** The server may have reset or never accepted the stream. Frames from the peer may still be in flight. */
   | 'ignored'
-  /** The peer skipped this id when it opened a later stream (RFC 9113 §5.1.1). */
+  /** The peer skipped this ID by opening a higher one (RFC 9113 §5.1.1). */
   | 'skipped'
   | 'closed';
 
-/** The open streams of a connection, and the state of all other ids (RFC 9113 §5.1). */
+/** Tracks a connection's open streams and the state of all other stream IDs (RFC 9113 §5.1). */
 export class StreamTable {
   readonly #open = new ChurningMap<number, ServerStream>();
   #lastId = 0;
-  /** Any number of streams may be reset at once, so all closed ones up to the highest count as reset. */
+  /** The highest reset stream ID. Resets are unbounded in number, so all closed IDs up to it count as reset. */
   #lastResetId = 0;
   #skippedFrom = 0;
   #acceptedMax = Number.POSITIVE_INFINITY;
 
-  /** The highest id that was accepted. */
+  /** The highest accepted stream ID. */
   get lastAcceptedId(): number {
     return Math.min(this.#lastId, this.#acceptedMax);
   }
@@ -46,7 +43,7 @@ export class StreamTable {
     return id >= this.#skippedFrom && id < this.#lastId ? 'skipped' : 'closed';
   }
 
-  /** The peer opens an idle stream. */
+  /** Records that the peer opened an idle stream. */
   noteOpened(id: number): void {
     this.#skippedFrom = this.#lastId + 1;
     this.#lastId = id;
@@ -60,12 +57,12 @@ export class StreamTable {
     this.#open.delete(id);
   }
 
-  /** The stream was reset or never accepted. Late frames of the peer are ignored. */
+  /** Marks a stream as reset or never accepted, so late frames from the peer are ignored. */
   ignore(id: number): void {
     this.#lastResetId = Math.max(this.#lastResetId, id);
   }
 
-  /** Streams that the peer opens after this are not accepted. */
+  /** Stops accepting new streams from the peer. */
   acceptNoMore(): void {
     this.#acceptedMax = this.lastAcceptedId;
   }

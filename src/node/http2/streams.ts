@@ -17,21 +17,18 @@ import { ServerStream, type StreamHost } from './server-stream.ts';
 import { StreamLimit } from './stream-limit.ts';
 import { StreamTable } from './stream-table.ts';
 
-/** The stream of a header block, and whether the peer's side of it ends. */
+/** A header block's stream ID and END_STREAM flag. */
 interface Block {
   readonly streamId: number;
   readonly endsStream: boolean;
 }
 
-/**
- * A request has begun. The fields are valid only during this call, which must set the reader of the
- * stream.
- */
+/** Called when a request starts. Must set the stream's reader. `fields` is valid only during the call. */
 export type StreamOpened = (stream: ServerStream, fields: RequestFields) => void;
 
 /**
- * The streams of a connection and the frames that concern them (RFC 9113 §5.1). An error on a
- * stream resets that stream. Any other error ends the connection.
+ * Manages a connection's streams and handles stream-level frames (RFC 9113 §5.1). A stream error resets only that
+ * stream; any other error closes the connection.
  */
 export class Streams implements StreamHost, ReceivingConnection {
   readonly unaskedBytesMax: () => number;
@@ -42,7 +39,7 @@ export class Streams implements StreamHost, ReceivingConnection {
   readonly #writer: FrameWriter;
   readonly #abuse: AbuseLimits;
   readonly #opened: StreamOpened;
-  /** Streams with a complete response. If their client still sends, they are reset. */
+  /** Streams whose response is complete. They are reset if the client is still sending. */
   #answered: ServerStream[] = [];
   #acceptsMore = true;
 
@@ -73,7 +70,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     return this.#streams.all();
   }
 
-  /** The same as in ReceiveFlow. */
+  /** Updates the receive windows. Call after delivering data to readers. */
   regulate(): void {
     this.#receiveFlow.regulate(this.#abuse.nowMs);
   }
@@ -82,21 +79,17 @@ export class Streams implements StreamHost, ReceivingConnection {
     this.limit.send(setting.initialWindowSize, bytes);
   }
 
-  /** Streams that the peer opens after this are ignored. */
+  /** Ignores any streams that the peer opens from now on. */
   acceptNoMore(): void {
     this.#acceptsMore = false;
     this.#streams.acceptNoMore();
   }
 
-  /** Ends every stream. */
   abortAll(): void {
     for (const stream of this.#streams.all()) this.#abort(stream);
   }
 
-  /**
-   * Resets streams whose client still sends after the response (RFC 9113 §8.1). This makes room for
-   * others.
-   */
+  /** Resets streams whose client is still sending after the response (RFC 9113 §8.1), freeing their slots. */
   resetAnswered(): void {
     if (this.#answered.length === 0) return;
     const answered = this.#answered;
@@ -155,7 +148,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     const stream = this.#streams.get(streamId);
     if (stream === undefined) this.#checkAbsent(streamId, frameType.rstStream);
     else this.#abort(stream);
-    this.#abuse.countIdleFrame(); // the stream may have been answered meanwhile
+    this.#abuse.countIdleFrame(); // counted either way, since the reset may have raced with the response
   }
 
   /** Handles WINDOW_UPDATE. */
@@ -163,7 +156,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     if (end - start !== 4) throw frameSizeError('WINDOW_UPDATE');
     const increment = uint32At(bytes, start) & 0x7fff_ffff;
     if (streamId === 0) {
-      if (increment === 0) throw protocolError('a window grows by nothing');
+      if (increment === 0) throw protocolError('WINDOW_UPDATE increment must not be 0');
       this.sendFlow.widen(increment);
       return;
     }
@@ -212,7 +205,7 @@ export class Streams implements StreamHost, ReceivingConnection {
   #refuse(streamId: number, code: ErrorCode): void {
     this.#writer.reset(streamId, code);
     this.#streams.ignore(streamId);
-    // An honest client may open too many streams before it has received the limit.
+    // A well-behaved client may exceed the stream limit before it receives our SETTINGS.
     if (code !== errorCode.refusedStream) this.#abuse.countFault();
   }
 
@@ -259,24 +252,21 @@ export class Streams implements StreamHost, ReceivingConnection {
 
   /**
    * Handles a frame for a stream that is not open.
-   * @throws ConnectionError when no correct peer would send it
+   * @throws ConnectionError if a conforming peer could not have sent the frame
    */
   #checkAbsent(streamId: number, type: number): void {
     const isLate = type === frameType.rstStream || type === frameType.windowUpdate;
     switch (this.#streams.absence(streamId)) {
       case 'idle':
-        throw protocolError('a frame is about a stream that is not open');
+        throw protocolError('received a frame for an idle stream');
       case 'ignored':
         return;
       case 'skipped':
         if (isLate) return;
-        throw protocolError('a stream is opened after a later one');
+        throw protocolError('stream IDs must increase');
       case 'closed':
         if (isLate) return;
-        throw new ConnectionError(
-          errorCode.streamClosed,
-          'a frame is about a stream that is closed',
-        );
+        throw new ConnectionError(errorCode.streamClosed, 'received a frame for a closed stream');
     }
   }
 
