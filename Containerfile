@@ -1,8 +1,8 @@
-# The image of mokv: the executable and its libraries, and no shell. See docs/running/containers.md.
+# A minimal mokv image with the executable and its libraries, but no shell. See docs/running/containers.md.
 #   npm run package && podman build --format docker -t mokv .
 #   npm run package && docker build -f Containerfile -t mokv .
 
-# Nothing runs in this image: it only gives its C and C++ libraries.
+# This stage only provides the C and C++ libraries; no commands run in it.
 ARG LIBRARIES=debian:12-slim
 FROM ${LIBRARIES} AS libraries
 
@@ -19,7 +19,7 @@ COPY --from=libraries \
 COPY --from=libraries /usr/share/doc/libc6/copyright /usr/share/doc/libc6/
 COPY --from=libraries /usr/share/doc/gcc-*-base/copyright /usr/share/doc/gcc/
 COPY --from=libraries /usr/share/common-licenses/GPL-3 /usr/share/common-licenses/LGPL-2.1 /usr/share/common-licenses/
-# Without a shell, a directory is made by copying an empty one.
+# There is no shell to run mkdir, so create the directory by copying an empty one.
 COPY --from=libraries --chown=65532:65532 /srv /var/lib/mokv
 COPY release/mokv_*_linux_amd64/bin/mokv /usr/bin/
 COPY release/mokv_*_linux_amd64/lib/mokv/classic-level.node /usr/lib/mokv/
@@ -33,7 +33,7 @@ LABEL org.opencontainers.image.title="mokv" \
   org.opencontainers.image.version="0.4.0" \
   org.opencontainers.image.licenses="MIT"
 
-# The heap may take three quarters of the container's memory limit. The rest is for buffers and the program.
+# Limit the heap to 75% of the container's memory limit, leaving the rest for buffers and code.
 ENV HOME=/var/lib/mokv \
   TMPDIR=/var/lib/mokv \
   MOKV_BIND_ADDR=0.0.0.0:8401 \

@@ -5,14 +5,14 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const realProcesses = {
   testTimeout: 120_000,
   hookTimeout: 180_000,
-  // A rare failure may be known only by its message, which .ci/run repeats at its end.
+  // Keep assertion messages long: the summary from .ci/run may be the only record of a rare failure.
   chaiConfig: { truncateThreshold: 4000 },
   globalSetup: 'test/support/processes/build-once.ts',
 };
 
 /**
- * The files of a worker share its modules: to load these anew for every file takes longer than the tests. The time
- * limit is for a busy machine.
+ * Test files in a worker share modules, because reloading them per file takes longer than the tests themselves. The
+ * timeouts allow for a busy machine.
  */
 const oneProcess = {
   isolate: false,
@@ -21,7 +21,7 @@ const oneProcess = {
   setupFiles: 'test/support/compare-buffers.ts',
 };
 
-/** .ci/run gives it only the time that other tests leave. */
+/** Simulations need a long timeout, because .ci/run runs them at low CPU priority. */
 const simulation = { ...oneProcess, testTimeout: 1_200_000 };
 
 const onOldestNode = {
@@ -30,12 +30,12 @@ const onOldestNode = {
   setupFiles: 'test/node-20/use-oldest-node.ts',
 };
 
-/** Tests of one module that need another program, such as openssl or zsh. */
+/** Single-module tests that need an external program, such as openssl or zsh. */
 const besideTheCode = 'src/**/*.interop.test.ts';
 
 const withEtcd = 'test/interop/{etcd*,fleet,from-etcd}.test.ts';
 
-/** Long files start first, so that no worker is alone at the end. */
+/** The slowest files start first, so that all workers finish at about the same time. */
 const firstFiles = [
   ...['debian', 'container-image', 'helm-chart', 'manual', 'prometheus'].map(
     (name) => `/test/interop/${name}.`,
@@ -56,21 +56,21 @@ class LongFilesFirst extends BaseSequencer {
 }
 
 export default defineConfig({
-  // As a program imports it, and from the source.
+  // Lets tests import 'mokv' as an application would, but resolves it to the source.
   resolve: {
     alias: [{ find: /^mokv$/, replacement: `${import.meta.dirname}/src/client/index.ts` }],
   },
   test: {
-    // grpc-js causes DEP0123 for every endpoint that is an IP address.
+    // grpc-js triggers the DEP0123 warning for every endpoint that is an IP address.
     execArgv: ['--no-deprecation'],
-    // Vitest leaves one processor idle by default, which is half of a machine with two. Many tests of `npm test`
-    // wait, and none of them is heavy, so more workers fill the gaps.
+    // By default, Vitest leaves one CPU idle, which is half of a two-core machine. The `npm test` suites are light and
+    // often wait, so extra workers improve utilization.
     maxWorkers: process.env.npm_lifecycle_event === 'test' ? 4 : '100%',
     sequence: { sequencer: LongFilesFirst },
-    // The default limit of a poll is one second, for which a busy machine may hold a process up.
+    // Raise the poll timeout, because a busy machine can stall a process for longer than the 1 s default.
     expect: { requireAssertions: true, poll: { timeout: 20_000, interval: 20 } },
     projects: [
-      // `npm test` runs these. They need only Node, and must take less than five minutes on two cores.
+      // Projects run by `npm test`. They need only Node and must finish within five minutes on two cores.
       project(
         'unit',
         oneProcess,
@@ -81,11 +81,11 @@ export default defineConfig({
       project('contract', oneProcess, ['test/contract/**/*.test.ts']),
       project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
-      // `.ci/run` adds these.
+      // Additional projects run by `.ci/run`.
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
       project('system', realProcesses, ['test/system/**/*.test.ts', besideTheCode]),
       project('etcd', realProcesses, [withEtcd]),
-      // `.ci/run --full` adds these.
+      // Additional projects run by `.ci/run --full`.
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
       project('node-20', onOldestNode, [
         'test/node-20/*.test.ts',

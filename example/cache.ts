@@ -1,10 +1,10 @@
-// Caches a slow result for a minute, for all processes:  node example/cache.ts
+// Caches an expensive result for one minute, shared across processes:  node example/cache.ts
 import { connect } from 'mokv';
 
 await using kv = await connect();
 const cache = kv.json<number>('cache/');
 
-/** Reads from the nearest server, which may lag a little. That is good enough for a cache. */
+/** Reads from the nearest server. Its data may be slightly stale, which is fine for a cache. */
 async function cached(key: string, find: () => Promise<number>): Promise<number> {
   const known = await cache.get(key, { consistency: 'stale', maxLagMs: 5000 });
   if (known !== undefined) return known;

@@ -1,5 +1,5 @@
-// Configuration that a running program follows:  node example/config.ts
-// Change it meanwhile:  mokv set config/web '{"greeting":"good evening"}'
+// Keeps a running program's configuration up to date:  node example/config.ts
+// To change it while the program runs:  mokv set config/web '{"greeting":"good evening"}'
 import { once } from 'node:events';
 import { connect } from 'mokv';
 

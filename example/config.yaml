@@ -1,10 +1,11 @@
-# The keys are mökv's; `mokv serve --check-config --config-file example/config.yaml` shows and checks them.
-# Certificates: `mokv cert init`, then `mokv cert peer node1`. example/start_nodes.sh makes them and runs three nodes.
+# Uses the same setting names as mökv. To validate: `mokv serve --check-config --config-file example/config.yaml`.
+# Create certificates with `mokv cert init` and `mokv cert peer node1`, or run example/start_nodes.sh, which creates
+# them and starts three nodes.
 data-dir: /tmp/mokv-data
 node-name: node1
 bind-addr: 127.0.0.1:8401
 rpc-port: 8400
-# In a container: bind-addr: 0.0.0.0:8401, and where it is reached from outside, each as host or host:port.
+# In a container, set bind-addr to 0.0.0.0:8401 and advertise externally reachable addresses (host or host:port):
 # advertise-addr: n1.lan
 # advertise-client-addr: kv.example.com:18400
 start-join-addrs: []

@@ -1,4 +1,4 @@
-# Joins the cluster that example/config.yaml founds: it finds that node by gossip, with the same gossip key.
+# Joins the cluster bootstrapped by example/config.yaml via gossip. All nodes must share the gossip key.
 data-dir: /tmp/mokv-data3
 node-name: node3
 bind-addr: 127.0.0.1:8421

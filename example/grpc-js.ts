@@ -1,4 +1,4 @@
-// Stubs of grpc-js, made from proto/kv.proto, on a channel that finds the servers and the leader:
+// Uses grpc-js stubs loaded from proto/kv.proto over a channel that discovers the servers and the leader:
 //   node example/grpc-js.ts 127.0.0.1:8400,127.0.0.1:8410 ~/.mokv
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,9 +18,9 @@ const proto = loadSync(fileURLToPath(import.meta.resolve('mokv/proto/kv.proto'))
 const { KV } = loadPackageDefinition(proto).api as { readonly KV: ServiceClientConstructor };
 const kv = new KV(`mokv:///${servers}`, tls);
 
-// A write goes to the leader.
+// Writes are routed to the leader.
 await call('Set', { key: 'greeting', value: Buffer.from('hello') });
-// A read goes to one of the followers.
+// Reads are routed to a follower.
 const { value } = await call('Get', { key: 'greeting' });
 process.stdout.write(`${value}\n`);
 kv.close();

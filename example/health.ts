@@ -1,4 +1,4 @@
-// A service that says whether it can work, for a load balancer or Kubernetes:
+// Serves a readiness endpoint for a load balancer or Kubernetes:
 //   node example/health.ts 8080 & curl -i localhost:8080/ready
 import { createServer } from 'node:http';
 import { connect, MokvError } from 'mokv';
@@ -9,7 +9,7 @@ await using kv = await connect({
 
 const server = createServer(async (_request, response) => {
   try {
-    // This read needs the leader: when it is answered, writes work, too.
+    // This read requires a leader, so success means the cluster can also process writes.
     await kv.find('health', { timeoutMs: 500 });
     response.end('ready\n');
   } catch (error) {

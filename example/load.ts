@@ -1,4 +1,4 @@
-// Loads a large file of lines such as `name,value`, as fast as the cluster takes them:
+// Bulk-loads a large file of `name,value` lines, with backpressure from the cluster:
 //   node example/load.ts < prices.csv
 import { createInterface } from 'node:readline';
 import { connect, type ImportedItem } from 'mokv';

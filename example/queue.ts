@@ -1,4 +1,4 @@
-// Jobs that several workers share; those of a worker that dies are done by another:  node example/queue.ts
+// A shared work queue. If a worker dies, another worker picks up its jobs:  node example/queue.ts
 import { connect, type KvClient } from 'mokv';
 
 interface Job {
@@ -11,14 +11,14 @@ for (const name of ['a.png', 'b.png', 'c.png', 'd.png']) {
   await jobs.set(`${Date.now()}-${name}`, { resize: name });
 }
 
-/** Works until no job is left. When a worker crashes, its lease ends after 10 s, and its claims are free again. */
+/** Processes jobs until none remain. If the worker crashes, its lease expires after 10 s, releasing its claims. */
 async function work(client: KvClient, done: string[]): Promise<void> {
   const ended = new AbortController();
   const { id: leaseId } = await client.grantLease(10_000);
   const kept = client.keepLeaseAlive(leaseId, ended.signal);
   for await (const [name, job] of jobs.entries()) {
     if (!(await client.text('claims/').create(name, 'taken', { leaseId }))) continue;
-    // Another worker may have done it since this list was read.
+    // Another worker may have finished the job since the list was read.
     if ((await jobs.get(name)) === undefined) continue;
     done.push(job.resize);
     await jobs.delete(name);

@@ -1,4 +1,4 @@
-// Limits the requests of a user in a minute, across all processes:  node example/rate-limit.ts
+// Limits each user's requests per minute across all processes:  node example/rate-limit.ts
 import { connect } from 'mokv';
 
 const limit = 3;

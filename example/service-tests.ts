@@ -1,11 +1,11 @@
-// A small service that keeps its state in mokv, and its tests, with a node inside the process:
+// A small service that stores its state in mokv, tested against an embedded node:
 //   node --test example/service-tests.ts
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type KvClient, MokvError } from 'mokv';
 import { type EmbeddedNode, startNode } from 'mokv/node';
 
-/** Gives each seat to one guest, whoever is first. */
+/** Assigns each seat to the first guest who requests it. */
 class Seats {
   readonly #kv: KvClient;
 
@@ -37,7 +37,7 @@ test('a free seat can be taken', async () => {
   assert.equal(await seats.take('1a', 'Ada'), true);
 });
 
-test('of many guests who want the same seat one gets it', async () => {
+test('only one of several competing guests gets a seat', async () => {
   const taken = await Promise.all(['Ada', 'Bo', 'Cy'].map((guest) => seats.take('2b', guest)));
   assert.equal(taken.filter(Boolean).length, 1);
 });

@@ -1,4 +1,4 @@
-// Sessions that end when they are not used, and that any server of a web site knows:  node example/sessions.ts
+// Stores web sessions that are shared by all servers and expire when idle:  node example/sessions.ts
 import { randomUUID } from 'node:crypto';
 import { connect } from 'mokv';
 
@@ -18,7 +18,7 @@ async function login(user: string): Promise<string> {
   return id;
 }
 
-/** Undefined when there is no session with this id, or it has ended. */
+/** Returns undefined if the session does not exist or has expired. */
 function visit(id: string): Promise<Session | undefined> {
   return sessions.update(id, (old) => old && { ...old, visits: old.visits + 1 }, { ttlMs });
 }

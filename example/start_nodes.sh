@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Three nodes on this machine, from config.yaml, config2.yaml and config3.yaml, that find each other by gossip.
-# Makes the certificates and the gossip key that are missing under ~/.mokv. Ctrl-C stops the nodes; their data stays, and the next start goes
-# on with it.
+# Starts three local nodes from config.yaml, config2.yaml and config3.yaml. The nodes discover each other via gossip.
+# Creates the certificates and gossip key in ~/.mokv if they are missing. Ctrl-C stops the nodes and keeps their data
+# for the next run.
 set -euo pipefail
 
 example=$(cd "$(dirname "$0")" && pwd)
@@ -22,7 +22,7 @@ stop() {
   fi
 }
 
-# Each in a process group of its own, so that Ctrl-C reaches them through stop() alone.
+# Starts a node in its own process group, so Ctrl-C reaches it only through stop().
 start() {
   set -m
   node "$example/../dist/mokv.js" serve --config-file "$example/$1" >"$logs/$2.log" 2>&1 &
@@ -30,11 +30,11 @@ start() {
   set +m
 }
 
-# Waits until the node knows a leader and has caught up; one that ended has said why in its log.
+# Waits until the node has a leader and has caught up. If the node exits, prints the end of its log.
 await_ready() {
   until [ "$(curl -s -o /dev/null -w '%{http_code}' "http://127.0.0.1:$2/readyz")" = 200 ]; do
     if ! kill -0 "$3" 2>/dev/null; then
-      echo "$1 ended:" >&2
+      echo "$1 exited:" >&2
       tail -n 5 "$logs/$1.log" >&2
       exit 1
     fi
@@ -68,7 +68,7 @@ Three nodes are running; their logs are in $logs.
   mokv set greeting hello
   mokv get greeting
   mokv leader transfer node2
-  kill -9 ${pids[0]}                      # node1; the others go on
+  kill -9 ${pids[0]}                      # node1; the others keep serving
   curl -s http://127.0.0.1:4001/readyz
 
 Ctrl-C stops them.

@@ -1,6 +1,6 @@
-// Builds into dist/ the command line (mokv.js), the node for embedding (node.js) and the client library (client.js).
-//   node scripts/build.ts --types    also what the package needs: types, manual pages and checksums
-//   node scripts/build.ts --types --pack    for `npm pack`, whose `postpack` puts package.json back
+// Builds the CLI (mokv.js), the embeddable node (node.js) and the client library (client.js) into dist/.
+//   node scripts/build.ts --types    also generate the package's type declarations, man pages and checksums
+//   node scripts/build.ts --types --pack    for `npm pack`; the `postpack` script restores package.json
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { bundleLibraries } from './build/bundle-libraries.ts';
@@ -14,7 +14,7 @@ writePackageLists([...(await bundleProgram()), ...(await bundleLibraries())]);
 if (process.argv.includes('--types')) {
   await declareTypes();
   await writeManPages();
-  // A tarball is built already, and npm would warn of a script that it never runs.
+  // Remove the `prepare` script: the tarball is prebuilt, and npm would warn about a script it never runs.
   if (process.argv.includes('--pack')) execFileSync('npm', ['pkg', 'delete', 'scripts.prepare']);
   writeChecksums();
 }

@@ -1,4 +1,5 @@
-// Runs `mokv top` on three real nodes under load, kills the leader, and draws its screen as docs/top/*.svg. It takes a minute and a half.
+// Runs `mokv top` against three real nodes under load, kills the leader, and saves screenshots to docs/top/*.svg. Takes
+// about 90 seconds.
 //   node scripts/build.ts && node scripts/capture-top.ts
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -34,7 +35,7 @@ const load = makeLoad(client, ending.signal);
 try {
   await using top = new RealDashboard(cluster, { columns: 120, rows: 38 });
   const save = async (name: string): Promise<void> => {
-    // The frame that matched may not have arrived whole.
+    // Wait for the rest of the frame, which may be only partly rendered.
     await delay(300);
     mkdirSync('docs/top', { recursive: true });
     writeFileSync(`docs/top/${name}.svg`, svgOf(top.screen));
@@ -58,7 +59,7 @@ try {
   await load;
 }
 
-/** Writes and reads in waves, so that the charts have something to show. */
+/** Generates a fluctuating read and write load so that the charts are not flat. */
 async function makeLoad(to: KvClient, signal: AbortSignal): Promise<void> {
   for (let turn = 0; !signal.aborted; turn += 1) {
     const writes = Math.round(30 + 20 * Math.sin(turn / 40) + 8 * Math.sin(turn / 9));

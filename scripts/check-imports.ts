@@ -1,4 +1,4 @@
-// Fails when a source in src/ imports what its layer may not, or when folders import each other. Tests are exempt.
+// Fails if a file in src/ violates the layer rules or if directories form an import cycle. Tests are exempt.
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { importFaults } from './imports/import-faults.ts';

@@ -1,6 +1,6 @@
-// Prints the end of the log of .ci/run, and exits with 1 if anything failed.
+// Prints the final summary for .ci/run, and exits with 1 if anything failed.
 //   node scripts/ci-summary.ts DIRECTORY
-// DIRECTORY/steps has a line "NAME EXIT_CODE SECONDS" for each step. NAME.log is its output, and NAME.json its report.
+// DIRECTORY/steps has one "NAME EXIT_CODE SECONDS" line per step. NAME.log is the output and NAME.json the report.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Step, summarize } from './ci/summary.ts';

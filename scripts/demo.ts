@@ -1,6 +1,6 @@
-// The main job in half a minute: three nodes in a temporary home find each other by gossip, keep keys,
-// answer over mutual TLS, deny who has no right, and lose nothing when the leader is killed. Ends with
-// exit code 0 only when each step gave what it says.
+// A 30-second demo: three nodes in a temporary directory discover each other via gossip, serve keys over mutual TLS,
+// reject an unauthorized user, and fail over without data loss. Exits with 0 only if every step produces the expected
+// result.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ try {
 }
 
 async function demo(): Promise<void> {
-  say('Three nodes start. n2 and n3 find n1 by gossip, and it makes them voters.');
+  say('Starting three nodes. n2 and n3 discover n1 via gossip and join as voters.');
   for (const node of nodes) node.spawn();
   await untilReady(nodes);
   await untilVoters(nodes[0], names);
@@ -33,32 +33,35 @@ async function demo(): Promise<void> {
   const [follower = '', other = ''] = names.filter((name) => name !== leader);
   expectOutput(await show(follower, ['member', 'list', '-o', 'table']), '3 voters');
 
-  say(`A write through ${follower} goes on to the leader ${leader}; ${other} reads it at once.`);
+  say(
+    `${follower} forwards a write to the leader (${leader}). The value is immediately visible on ${other}.`,
+  );
   expectOutput(await show(follower, ['set', 'greeting', 'hello']), 'OK');
   expectOutput(await show(other, ['get', 'greeting']), 'hello');
 
-  say('The user "nobody" has a valid certificate and no rights.');
+  say('The user "nobody" has a valid certificate but no permissions.');
   const denied = await show(other, ['get', 'greeting'], 'nobody');
   if (denied.code !== 5) throw new Error(`expected exit code 5, got ${denied.code}`);
 
-  say(`The leader ${leader} is killed with SIGKILL. The others elect another, and go on.`);
+  say(`Killing the leader (${leader}) with SIGKILL. The other two nodes elect a new leader.`);
   await nodeOf(leader).end('SIGKILL');
   const survivors = [nodeOf(follower), nodeOf(other)];
   const next = await leaderName(survivors, leader);
-  say(`${next} leads.`);
+  say(`${next} is the new leader.`);
   expectOutput(await show(follower, ['get', 'greeting']), 'hello');
   expectOutput(await show(other, ['set', 'meanwhile', 'still-here']), 'OK');
 
-  say(`${leader} starts again, follows, and has everything.`);
+  say(`Restarting ${leader}. It rejoins as a follower and catches up.`);
   await nodeOf(leader).start();
   expectOutput(await show(leader, ['list', '--values']), 'still-here');
   const roles = await rolesOf(nodeOf(leader));
-  if (roles[leader] !== 'voter') throw new Error(`${leader} should follow: ${roles[leader]}`);
+  if (roles[leader] !== 'voter')
+    throw new Error(`expected ${leader} to be a follower, got ${roles[leader]}`);
 
-  say('Nothing that was acknowledged is lost. Next: README.md, or: bin/mokv dev');
+  say('No acknowledged writes were lost. Next, read README.md or run bin/mokv dev');
 }
 
-/** The leader that all of them know, and that is not `gone`. */
+/** Waits until all given nodes agree on a leader other than the previous one. */
 function leaderName(asked: readonly NodeProcess[], gone = ''): Promise<string> {
   return until('a leader', async () => {
     const known = await Promise.all(asked.map((node) => node.run(['leader', 'show', '-j'])));
@@ -70,7 +73,7 @@ function leaderName(asked: readonly NodeProcess[], gone = ''): Promise<string> {
 
 function nodeOf(name: string): NodeProcess {
   const node = nodes[names.indexOf(name)];
-  if (node === undefined) throw new Error(`there is no node ${name}`);
+  if (node === undefined) throw new Error(`unknown node ${name}`);
   return node;
 }
 

@@ -1,5 +1,5 @@
-// Turns proto/**/*.proto into src/api/gen/{messages,etcd}.{js,d.ts}. With --check it writes nothing and
-// fails when the committed files are not what the protos say.
+// Generates src/api/gen/{messages,etcd}.{js,d.ts} from proto/**/*.proto. With --check, writes nothing and fails if the
+// committed files are out of date.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ const protos = [
   'proto/grpc/reflection/v1/reflection.proto',
   'proto/google/rpc/status.proto',
 ];
-/** These have a module of their own, which only a node loads. */
+/** The etcd protos compile to a separate module that only the server loads. */
 const etcdProtos = readdirSync('proto/etcd')
   .sort()
   .map((file) => `proto/etcd/${file}`);
@@ -36,10 +36,10 @@ function generateModule(path: string, args: string[], adapt: (code: string) => s
   const pbjsFlags =
     '-t static-module -w es6 --es6 --dependency protobufjs/minimal.js --force-number --no-delimited --no-verify --no-convert --no-typeurl --no-service';
   run('pbjs', [...pbjsFlags.split(' '), '-p', 'proto', '-o', js, ...args]);
-  // protobufjs is CommonJS: Node gives its exports as the default import only.
+  // protobufjs is CommonJS, so Node exposes its exports only through the default import.
   const code = readFileSync(js, 'utf8')
     .replace('import * as $protobuf', 'import $protobuf')
-    // The default of a 64-bit field would be an object, and true, wherever a dependency brings the package `long`.
+    // Default 64-bit fields to 0. Otherwise, the default is a truthy object whenever `long` is installed.
     .replaceAll(/\$util\.Long \? \$util\.Long\.fromBits\(0, ?0, ?(true|false)\) : 0/g, '0');
   writeFileSync(js, notice + adapt(code));
   run('pbts', ['-o', dts, js]);
@@ -47,7 +47,10 @@ function generateModule(path: string, args: string[], adapt: (code: string) => s
   writeFileSync(dts, notice + types);
 }
 
-/** The ids of etcd use all 64 bits, and protobufjs knows no bigint. Its other integers stay numbers. */
+/**
+ * Patches etcd's ID fields to use bigint, which protobufjs does not support, because IDs use all 64 bits. Other integer
+ * fields remain numbers.
+ */
 function withExactIds(code: string): string {
   const id = '(?:ID|lease|watchId|clusterId|memberId|memberID|targetID|leader)\\b';
   const all = (pattern: string): RegExp => new RegExp(pattern, 'g');

@@ -1,5 +1,5 @@
-// Packs dist/ for Linux machines without Node, into release/: a directory to install under /usr/local, the same as
-// .tar.gz, and a .deb.
+// Packages dist/ for Linux hosts without Node. Writes an install tree for /usr/local, a .tar.gz of that tree, and a
+// .deb to release/.
 //   node scripts/package.ts [amd64] [arm64]    amd64 by default
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -16,11 +16,11 @@ const chosen = process.argv.length > 2 ? process.argv.slice(2) : ['amd64'];
 const unknown = chosen.find((name) => !Object.hasOwn(architectures, name));
 if (unknown !== undefined) {
   const known = Object.keys(architectures).join(', ');
-  process.stderr.write(`there is no package for "${unknown}": name any of ${known}\n`);
+  process.stderr.write(`unsupported architecture "${unknown}": expected one of ${known}\n`);
   process.exit(2);
 }
 
-// What is installed must be readable for everybody, whoever has built it.
+// Installed files must be world-readable, regardless of the build user's umask.
 process.umask(0o022);
 rmSync('release', { recursive: true, force: true });
 mkdirSync('release');

@@ -6,7 +6,7 @@ const margin = 12;
 
 const background = '#16181d';
 const foreground = '#d7dae0';
-/** The first eight colours of a terminal. */
+/** The eight basic ANSI colors. */
 const palette = [
   '#3b4048',
   '#ef6b73',
@@ -18,7 +18,7 @@ const palette = [
   foreground,
 ];
 
-/** The arms of each border character: left, right, up, down. */
+/** The directions in which each box-drawing character extends: left, right, up, down. */
 const arms: Readonly<Record<string, string>> = {
   '─': 'lr',
   '│': 'ud',
@@ -41,7 +41,7 @@ interface Run {
   text: string;
 }
 
-/** Draws the screen of a terminal. Borders and bars are shapes, because fonts leave gaps between them. */
+/** Renders a terminal screen as SVG. Borders and bars are drawn as shapes, because font glyphs leave gaps. */
 export function svgOf(screen: Terminal): string {
   const { rows } = screen;
   const shapes = Array.from({ length: rows }, (_, row) =>
@@ -60,7 +60,7 @@ export function svgOf(screen: Terminal): string {
   ].join('\n');
 }
 
-/** Joins neighbours of one style and kind. */
+/** Groups adjacent cells of the same style and kind into runs. */
 function runsOf(screen: Terminal, row: number): readonly Run[] {
   const runs: Run[] = [];
   const styleOf = (one: IBufferCell): string => {

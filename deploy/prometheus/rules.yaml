@@ -1,11 +1,12 @@
-# Recording and alert rules for mokv. docs/running/monitoring.md has the scrape configuration, docs/running/alerts.md the remedies.
+# Recording and alerting rules for mokv. See docs/running/monitoring.md for the scrape configuration and
+# docs/running/alerts.md for the runbooks.
 #
-# A cluster is all targets with the same labels `job` and `namespace`; the second may be missing. The name of the job
-# must contain "mokv". The rules need a scrape at least once a minute.
+# Targets with the same `job` and (optional) `namespace` labels form one cluster. The job name must contain "mokv",
+# and the scrape interval must be one minute or less.
 groups:
   - name: mokv-recording
     rules:
-      # A watch is counted when it ends, which says nothing about load or health.
+      # Exclude watches: they are counted only when they close, so they do not reflect load or health.
       - record: job_outcome:mokv_operations:rate5m
         expr: sum by (job, namespace, outcome) (rate(mokv_operations_total{operation!="watch"}[5m]))
 
@@ -14,7 +15,7 @@ groups:
           sum by (job, namespace) (job_outcome:mokv_operations:rate5m{outcome="failed"})
             / (sum by (job, namespace) (job_outcome:mokv_operations:rate5m) > 0)
 
-      # A range takes as long as its caller reads.
+      # Exclude range reads, whose duration depends on how fast the client consumes them.
       - record: instance:mokv_operation_duration_seconds:p99_5m
         expr: |
           histogram_quantile(0.99,
@@ -33,17 +34,17 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No node of {{ $labels.job }} answers and knows a leader, so nothing is read or written.
+          summary: No reachable node in {{ $labels.job }} has a leader, so reads and writes are unavailable.
           runbook: docs/running/alerts.md#mokvquorumlost
 
-      # One or two voters never tolerate a failure.
+      # Skip clusters with one or two voters, which can never tolerate a failure.
       - alert: MokvQuorumAtRisk
         expr: max by (job, namespace) (mokv_raft_failure_tolerance and mokv_raft_voters >= 3) == 0
         for: 10m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} stops if one more voter fails."
+          summary: "{{ $labels.job }} will lose quorum if one more voter fails."
           runbook: docs/running/alerts.md#mokvquorumatrisk
 
       - alert: MokvNodeDown
@@ -52,7 +53,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.job }}.
+          summary: Prometheus cannot scrape {{ $labels.instance }} in {{ $labels.job }}.
           runbook: docs/running/alerts.md#mokvnodedown
 
       - alert: MokvMemberUnreachable
@@ -61,7 +62,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The leader of {{ $labels.job }} gets no answer from the member {{ $labels.peer }}.
+          summary: The leader of {{ $labels.job }} cannot reach member {{ $labels.peer }}.
           runbook: docs/running/alerts.md#mokvmemberunreachable
 
       - alert: MokvNoLeader
@@ -70,7 +71,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} knows no leader, although {{ $labels.job }} has one."
+          summary: "{{ $labels.instance }} has no leader, but other nodes in {{ $labels.job }} do."
           runbook: docs/running/alerts.md#mokvnoleader
 
       - alert: MokvFrequentFailovers
@@ -88,22 +89,22 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} knows the leader of {{ $labels.job }}, and is behind."
+          summary: "{{ $labels.instance }} is lagging behind the leader of {{ $labels.job }}."
           runbook: docs/running/alerts.md#mokvmemberlagging
 
-      # The severity is that of the alarm.
+      # The severity label is inherited from the alarm.
       - alert: MokvNoProgress
         expr: mokv_alarms{kind=~"nothing-committed|disk-hangs|entries-not-delivered"} > 0
         for: 1m
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} has the alarm {{ $labels.kind }}."
+          summary: "{{ $labels.instance }} in {{ $labels.job }} has raised the {{ $labels.kind }} alarm."
           runbook: docs/running/alerts.md#mokvnoprogress
 
-      # The severity is that of the alarm.
+      # The severity label is inherited from the alarm.
       - alert: MokvDamageFound
         expr: mokv_alarms{kind=~"contents-differ|damaged-file|mended-file"} > 0
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} has the alarm {{ $labels.kind }}."
+          summary: "{{ $labels.instance }} in {{ $labels.job }} has raised the {{ $labels.kind }} alarm."
           runbook: docs/running/alerts.md#mokvdamagefound
 
   - name: mokv-service
@@ -114,7 +115,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the operations of {{ $labels.job }} fail by the fault of the cluster."
+          summary: "{{ $value | humanizePercentage }} of operations in {{ $labels.job }} are failing with server errors."
           runbook: docs/running/alerts.md#mokvoperationsfailing
 
       - alert: MokvOperationsSlow
@@ -123,7 +124,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: One operation in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}.
+          summary: The p99 operation latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}.
           runbook: docs/running/alerts.md#mokvoperationsslow
 
       - alert: MokvDiskSlow
@@ -132,7 +133,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: One write to the log in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}.
+          summary: The p99 log fsync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}.
           runbook: docs/running/alerts.md#mokvdiskslow
 
   - name: mokv-limits
@@ -143,7 +144,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The store of {{ $labels.job }} holds {{ $value | humanizePercentage }} of its limit.
+          summary: The {{ $labels.job }} store is at {{ $value | humanizePercentage }} of its size limit.
           runbook: docs/running/alerts.md#mokvstorenearlyfull
 
       - alert: MokvStoreFull
@@ -152,10 +153,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The store of {{ $labels.job }} has reached its limit, and nothing more can be set.
+          summary: The {{ $labels.job }} store has reached its size limit and is rejecting new data.
           runbook: docs/running/alerts.md#mokvstorefull
 
-      # The lowest value is the one with the least garbage.
+      # Use the 5-minute minimum, which includes the least uncollected garbage.
       - alert: MokvHeapNearlyFull
         expr: |
           min_over_time(nodejs_heap_size_used_bytes[5m]) / mokv_heap_max_bytes > 0.75
@@ -165,10 +166,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap or its memory."
+          summary: "{{ $labels.instance }} is using {{ $value | humanizePercentage }} of its heap or memory limit."
           runbook: docs/running/alerts.md#mokvheapnearlyfull
 
-      # Less than a tenth of the disk and less than 5 GiB, or too little for a snapshot and the log until then.
+      # Fires if free space is below both 10% and 5 GiB, or cannot hold the next snapshot and the log leading up to it.
       - alert: MokvDiskNearlyFull
         expr: |
           mokv_disk_available_bytes < clamp_max(mokv_disk_size_bytes / 10, 5 * 1024 ^ 3)
@@ -177,7 +178,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left for its data, and stops when a write fails."
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk space left and will shut down if a write fails."
           runbook: docs/running/alerts.md#mokvdisknearlyfull
 
       - alert: MokvConnectionsNearLimit
@@ -186,7 +187,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of {{ $labels.limit }} open."
+          summary: "{{ $labels.instance }} is at {{ $value | humanizePercentage }} of its {{ $labels.limit }} limit."
           runbook: docs/running/alerts.md#mokvconnectionsnearlimit
 
       - alert: MokvOpenFilesNearLimit
@@ -195,19 +196,19 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files that it may."
+          summary: "{{ $labels.instance }} is at {{ $value | humanizePercentage }} of its open file limit."
           runbook: docs/running/alerts.md#mokvopenfilesnearlimit
 
   - name: mokv-access
     rules:
-      # Certificates are usually renewed when a third of their life is left, whether that is days or years.
+      # The threshold scales with the lifetime, because certificates are usually renewed with a third of it remaining.
       - alert: MokvCertificateExpiring
         expr: mokv_tls_expiry_timestamp_seconds - time() < clamp_max(mokv_tls_lifetime_seconds / 4, 30 * 86400)
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
+          summary: The {{ $labels.certificate }} certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           runbook: docs/running/alerts.md#mokvcertificateexpiring
 
       - alert: MokvCertificateAboutToExpire
@@ -216,7 +217,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
+          summary: The {{ $labels.certificate }} certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           runbook: docs/running/alerts.md#mokvcertificateabouttoexpire
 
       - alert: MokvCertificateRefused
@@ -225,7 +226,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} refuses the files of its {{ $labels.certificate }} certificate, and a restart would fail or put them in force."
+          summary: "{{ $labels.instance }} rejected its new {{ $labels.certificate }} certificate files. A restart would either fail or activate them."
           runbook: docs/running/alerts.md#mokvcertificaterefused
 
       - alert: MokvRevocationListOverdue
@@ -234,7 +235,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A new revocation list was due on {{ $labels.instance }} {{ $value | humanizeDuration }} ago.
+          summary: The CRL update on {{ $labels.instance }} is overdue by {{ $value | humanizeDuration }}.
           runbook: docs/running/alerts.md#mokvrevocationlistoverdue
 
       - alert: MokvAccessRulesDiffer
@@ -243,7 +244,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The nodes of {{ $labels.job }} decide by different access rules.
+          summary: Nodes in {{ $labels.job }} are enforcing different access rules.
           runbook: docs/running/alerts.md#mokvaccessrulesdiffer
 
       - alert: MokvAccessRulesRefused
@@ -252,7 +253,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} refuses the access rules on its disk, and a restart would fail or put them in force."
+          summary: "{{ $labels.instance }} rejected the access rules on disk. A restart would either fail or activate them."
           runbook: docs/running/alerts.md#mokvaccessrulesrefused
 
       - alert: MokvAuditRecordsLost
@@ -263,15 +264,15 @@ groups:
           summary: '{{ $labels.instance }} lost about {{ $value | printf "%.0f" }} audit records in 15 minutes.'
           runbook: docs/running/alerts.md#mokvauditrecordslost
 
-      # The severity is that of the alarm.
+      # The severity label is inherited from the alarm.
       - alert: MokvFileFails
         expr: mokv_alarms{kind=~"file-hangs|log-not-written"} > 0
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} has the alarm {{ $labels.kind }}."
+          summary: "{{ $labels.instance }} in {{ $labels.job }} has raised the {{ $labels.kind }} alarm."
           runbook: docs/running/alerts.md#mokvfilefails
 
-  # Any node may make the next backup, so the cluster is judged by the newest one.
+  # Any node may take the next backup, so backup age is based on the newest backup in the cluster.
   - name: mokv-backups
     rules:
       - alert: MokvBackupFailing
@@ -280,7 +281,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The last backup of {{ $labels.instance }} has failed.
+          summary: The last backup on {{ $labels.instance }} failed.
           runbook: docs/running/alerts.md#mokvbackupfailing
 
       - alert: MokvBackupTooOld
@@ -300,5 +301,5 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} is set to make backups, and has none."
+          summary: "{{ $labels.job }} has scheduled backups enabled, but no backup exists."
           runbook: docs/running/alerts.md#mokvbackupmissing

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Saves a snapshot, makes sure that it is whole, and keeps the newest ones:
+# Saves and verifies a snapshot, then deletes all but the newest snapshots:
 #   backup.sh DIRECTORY [HOW-MANY]
-# For a machine outside the cluster. With backup-dir the nodes do this by themselves (docs/running/backups.md).
+# Intended for a machine outside the cluster. For built-in backups, set backup-dir (see docs/running/backups.md).
 set -euo pipefail
 directory=${1:?usage: backup.sh DIRECTORY [HOW-MANY]}
 keep=${2:-7}
@@ -13,7 +13,7 @@ trap 'rm -f "$partial"' EXIT
 
 mokv snapshot save "$partial" -q
 mokv snapshot verify "$partial" -q
-# Whatever has this name is verified.
+# Rename last, so that every .snap file has been verified.
 mv "$partial" "$directory/$name.snap"
 
 mapfile -t snapshots < <(find "$directory" -maxdepth 1 -name '*.snap' | sort -r)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Copies the keys under a prefix from one cluster to another, with their times to live, and compares.
-# The clusters are contexts of 'mokv context add'.
+# Copies the keys under a prefix, with their TTLs, from one cluster to another and verifies the result.
+# FROM and TO are contexts created with 'mokv context add'.
 #   migrate-keys.sh FROM TO PREFIX
 set -euo pipefail
 from=${1:?usage: migrate-keys.sh FROM TO PREFIX}
@@ -11,8 +11,8 @@ file=$(mktemp --suffix .ndjson)
 trap 'rm -f "$file"' EXIT
 
 mokv -c "$from" export "$prefix" -q >"$file"
-# A file that is wrong is refused before anything is written, and keys of the other cluster stay.
+# The dry run rejects an invalid file before anything is written. --if-absent preserves existing keys in the target.
 mokv -c "$to" import "$file" --if-absent --dry-run
 mokv -c "$to" import "$file" --if-absent
-# Exit code 4 and the keys that differ: there were others under their names.
+# Lists any keys that already existed in the target with different values, and exits with 4 if there are any.
 mokv -c "$to" diff "$file" -q

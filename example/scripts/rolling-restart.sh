@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Restarts every node of a cluster, one at a time, the leader last:
+# Restarts all nodes in a cluster one at a time, finishing with the leader:
 #   rolling-restart.sh ./restart-node
-# ./restart-node gets the name of a node and returns when it was started again, for instance
+# ./restart-node receives a node name and must return once that node has restarted. For example:
 #   ssh "$1" systemctl restart mokv
 set -euo pipefail
 restart=${1:?usage: rolling-restart.sh COMMAND}
@@ -11,7 +11,7 @@ voters=$(mokv member list -o plain | cut -f2 | grep -cxE 'leader|voter')
 leader=$(mokv leader show | cut -f1)
 
 restart_node() {
-  # Fails, and says why, when the others would be no quorum.
+  # Fails with an explanation if stopping this node would lose quorum.
   mokv node ok-to-stop "$1"
   "$restart" "$1"
   mokv wait --nodes "$voters" --timeout 2m -q

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Makes the keys under a prefix what the files of a directory say, and counts the version of the
-# configuration up. Whoever changes something at the same time is not overwritten: the plan is made anew.
+# Syncs the keys under a prefix with the files in a directory, then increments the configuration version.
+# If a concurrent write causes a conflict, the plan is recomputed and retried.
 #   rollout-config.sh DIRECTORY PREFIX
 set -euo pipefail
 directory=${1:?usage: rollout-config.sh DIRECTORY PREFIX}
@@ -15,8 +15,8 @@ case $changed in
   *) exit "$changed" ;;
 esac
 
-# Runs a command again as long as it ends with 4: somebody was faster.
-again() {
+# Retries a command while it exits with 4, which indicates a conflicting concurrent write.
+retry() {
   local code attempt
   for ((attempt = 0; attempt < attempts; attempt++)); do
     code=0
@@ -26,7 +26,7 @@ again() {
   return 4
 }
 
-count_up() {
+increment_version() {
   local revision version
   if mokv exists "version/$prefix"; then
     IFS=$'\t' read -r _ revision _ < <(mokv list "version/$prefix" --meta --limit 1)
@@ -37,6 +37,6 @@ count_up() {
   fi
 }
 
-again mokv apply "$directory" --prefix "$prefix" --prune -y -q
-again count_up
+retry mokv apply "$directory" --prefix "$prefix" --prune -y -q
+retry increment_version
 echo "version $(mokv get "version/$prefix")"

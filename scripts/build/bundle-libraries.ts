@@ -3,18 +3,18 @@ import { transform } from './transform.ts';
 import { usedMessages } from './used-messages.ts';
 import { withoutUnused } from './without-unused.ts';
 
-/** What other programs import, by the name of its file in dist/. */
+/** Library entry points, keyed by file name in dist/. */
 export const libraries = {
   client: 'src/client/index.ts',
   'grpc-js': 'src/grpc-js/index.ts',
 } as const;
 
-/** The parser of contexts is loaded only for those who have such a file, because it is half as large as the client. */
+/** The context parser is half the size of the client, so it is loaded only if a contexts file exists. */
 const contexts = { name: 'client-contexts', source: 'src/client/contexts/parse-contexts.ts' };
 
 /**
- * One file for each library and module system, in plain code: a program reads it whole, a bundler takes it as it
- * is, and an error that nobody catches shows the line that threw it.
+ * Builds one unminified file per library and module format. A single file loads in one read and is easy to rebundle,
+ * and unminified code keeps the source line of an uncaught error readable.
  */
 export async function bundleLibraries(): Promise<OutputChunk[]> {
   const entries = [...Object.entries(libraries), [contexts.name, contexts.source] as const];
@@ -32,7 +32,7 @@ async function bundleLibrary(
   const bundle = await rolldown({
     input: source,
     platform: 'node',
-    // mokv/grpc-js must register its target with the copy of grpc-js that the program uses.
+    // mokv/grpc-js must register its resolver with the application's own copy of grpc-js.
     external: ['@grpc/grpc-js'],
     transform,
     plugins: [withoutUnused, usedMessages(source), contextsBeside(extension)],
@@ -43,7 +43,7 @@ async function bundleLibrary(
     exports: 'named',
     comments: false,
     codeSplitting: false,
-    // Jest has no import() in CommonJS.
+    // Jest does not support import() in CommonJS.
     dynamicImportInCjs: false,
   });
   return output[0];

@@ -14,8 +14,8 @@ import { transform } from './transform.ts';
 import { withoutUnused } from './without-unused.ts';
 
 /**
- * The modules that every command loads, with all that they import, are in three files: to find, open and compile a
- * file costs about half a millisecond. What else is loaded lazily has files of its own.
+ * Groups the modules that every command loads, and their dependencies, into three chunks, because each file takes about
+ * 0.5 ms to resolve, open and compile. Other lazily loaded modules get their own chunks.
  */
 const groups = [
   { name: 'base', test: /\/src\/cli\/start\.ts$/, priority: 3 },
@@ -31,7 +31,7 @@ const groups = [
   },
 ] as const;
 
-/** dist/mokv.js and dist/node.js, with the files that they load in dist/chunks and dist/node. */
+/** Builds dist/mokv.js and dist/node.js, along with their chunks in dist/chunks and dist/node. */
 export async function bundleProgram(): Promise<OutputChunk[]> {
   const built = await Promise.all([bundleCommands(), bundleEmbeddedNode(), bundleEntry()]);
   return built.flatMap(({ output }) => output.filter((file) => file.type === 'chunk'));
@@ -39,12 +39,15 @@ export async function bundleProgram(): Promise<OutputChunk[]> {
 
 const input = {
   platform: 'node',
-  // classic-level looks for its native module beside its own code. The client library is a file of this package.
+  // classic-level locates its native addon relative to its own code. The client library is bundled separately.
   external: ['classic-level', 'mokv'],
   transform,
 } satisfies InputOptions;
 
-/** CommonJS, because V8 gives the code of a module only before it has run (src/cli/bundle/code-cache.ts). */
+/**
+ * Emits CommonJS, because V8 can create an ES module's code cache only before the module runs (see
+ * src/cli/bundle/code-cache.ts).
+ */
 async function bundleCommands(): Promise<RolldownOutput> {
   const plugins = [withoutUnused, builtinsOnDemand, inkWithoutAwait];
   const bundle = await rolldown({ ...input, input: 'src/cli/start.ts', plugins });
@@ -67,13 +70,13 @@ async function bundleEmbeddedNode(): Promise<RolldownOutput> {
     ...input,
     input: { node: 'src/node/embed.ts' },
     plugins,
-    // What it imports lazily is lazy for the command line.
+    // The dynamic imports exist for the CLI, so do not warn when they have no effect in this bundle.
     checks: { ineffectiveDynamicImport: false },
   });
   return bundle.write({
     dir: 'dist',
     format: 'es',
-    // Node prints the line of an error that a program with an embedded node does not catch, so lines stay short.
+    // Keep line breaks: Node prints the entire source line when the host application hits an uncaught error.
     minify: { mangle: { keepNames: true }, codegen: { removeWhitespace: false } },
     comments: false,
     chunkFileNames: 'node/[name]-[hash].js',
@@ -87,12 +90,12 @@ async function bundleEntry(): Promise<RolldownOutput> {
   return built;
 }
 
-/** The entry of the command line, with this file in the place of src/cli/start.ts. */
+/** Bundles the CLI entry point, substituting `start` for src/cli/start.ts. */
 export function entryWith(start: string): Promise<RolldownBuild> {
   return rolldown({
     input: 'src/cli/main.ts',
     platform: 'node',
-    // Old versions of Node must reach the check of the version.
+    // Old Node versions must be able to parse this file to reach the version check.
     transform: { target: 'node14' },
     plugins: [
       { name: 'start', resolveId: (id) => (id === './start.ts' ? resolve(start) : undefined) },
@@ -104,10 +107,10 @@ export function entryWith(start: string): Promise<RolldownBuild> {
 const builtinPrefix = '\0builtin:';
 
 /**
- * An `import` of a module of Node's has Node read everything that the module exports, and so load all that
- * those would load only when used: undici for `node:http`, workers and more for `node:process`. What
- * getBuiltinModule gives is loaded piece by piece, as long as nobody looks at the descriptors of its
- * properties: the bundler would, to copy them, but it leaves alone what an object inherits.
+ * Replaces imports of Node built-ins with getBuiltinModule. An `import` reads every export, which triggers lazy getters
+ * and loads their dependencies: undici for `node:http`, workers and more for `node:process`. With getBuiltinModule,
+ * exports stay lazy unless their property descriptors are inspected. The bundler inspects own properties to copy them,
+ * so the shim exposes the module through its prototype.
  */
 const builtinsOnDemand: Plugin = {
   name: 'builtins-on-demand',
@@ -122,7 +125,7 @@ const builtinsOnDemand: Plugin = {
 function contentsOf(name: string): string {
   if (name === 'process') return 'module.exports = process;';
   const builtin = `process.getBuiltinModule('node:${name}')`;
-  // Some are functions or classes, and must stay what they are.
+  // Some built-ins are functions or classes, which must stay callable and cannot be wrapped.
   const isObject = typeof process.getBuiltinModule(name) === 'object';
   return `module.exports = ${isObject ? `Object.create(${builtin})` : builtin};`;
 }

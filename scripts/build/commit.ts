@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
-/** `git archive` fills this in (.gitattributes), and so do the downloads of forges. */
+/** Expanded by `git archive` (see .gitattributes), including in source downloads from Git hosts. */
 const archived = '$Format:%H$';
 
-/** The commit of this checkout, with `-dirty` if a file differs from it. Empty in a bare copy of the files. */
+/** Returns the current commit, suffixed with `-dirty` if there are local changes, or '' if it is unknown. */
 export function commitOfCheckout(): string {
-  // Without a repository of its own, git would answer for one further up.
+  // Without a .git here, git would report the commit of an enclosing repository.
   if (!existsSync('.git')) return archived.startsWith('$') ? '' : archived.slice(0, 7);
   try {
     const git = (...args: string[]): string =>
@@ -14,6 +14,6 @@ export function commitOfCheckout(): string {
     const isDirty = git('status', '--porcelain', '--untracked-files=no') !== '';
     return git('rev-parse', 'HEAD').slice(0, 7) + (isDirty ? '-dirty' : '');
   } catch {
-    return ''; // git is not installed, or refuses the checkout of another user
+    return ''; // git is not installed, or the checkout is owned by another user
   }
 }

@@ -7,14 +7,14 @@ import { libraries } from './bundle-libraries.ts';
 const directory = './dist/declarations';
 
 /**
- * Writes one file of declarations for each entry, which needs only Node's own types. CommonJS gets a copy, because a
- * .d.ts here describes an ES module.
+ * Writes one declaration file per entry point, depending only on Node's types. CommonJS needs a .d.cts copy, because a
+ * .d.ts in this package describes an ES module.
  */
 export async function declareTypes(): Promise<void> {
   const entries = { ...libraries, node: 'src/node/embed.ts' };
   emitDeclarations(Object.values(entries));
   for (const file of globSync(`${directory}/client/**/*.d.ts`)) {
-    // Clients come from connect(). Their constructors would bring along the types of everything inside.
+    // Hide the constructors, which would pull in all internal types. Clients are created with connect().
     const code = readFileSync(file, 'utf8');
     writeFileSync(
       file,
@@ -36,7 +36,7 @@ export async function declareTypes(): Promise<void> {
   rmSync(directory, { recursive: true });
 }
 
-/** The generated messages have their declarations already. */
+/** Emits declarations with tsc, and copies the existing ones for the generated protobuf messages. */
 function emitDeclarations(sources: readonly string[]): void {
   const config = 'dist/tsconfig.types.json';
   const compilerOptions = {
@@ -60,13 +60,13 @@ function emitDeclarations(sources: readonly string[]): void {
 
 /** Matches the functions that create, encode and decode a message. */
 const codecs = /^ *\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n *(?:constructor|public static)\b.*\n/gm;
-/** A message or an enumeration in its namespace, with the line of comment before it. */
+/** Matches a message or enum declaration in a namespace, including its one-line doc comment. */
 const shape = /^( +)\/\*\* .* \*\/\n\1(?:interface|enum) (\w+) \{\n[\s\S]*?^\1\}\n/gm;
 const emptyNamespace = /^ *(?:declare )?namespace \w+ \{\s*\}\n/gm;
 
 /**
- * Declares the generated messages as plain data, which is what a caller gets of them, and only those that
- * something names.
+ * Reduces the generated message classes to plain interfaces, matching what callers receive, and removes any that are
+ * unreferenced.
  */
 function usedShapes(declarations: string): string {
   let rest = declarations

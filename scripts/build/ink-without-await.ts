@@ -4,12 +4,12 @@ import type { Plugin } from 'rolldown';
 const yoga = '\0yoga';
 const screen = '\0screen';
 
-/** What Ink does for the developer tools of React, where the environment has DEV=true. */
+/** Matches the block in which Ink loads React DevTools when DEV=true. */
 const forDevelopers = /^if \(process\.env\['DEV'\] === 'true'\) \{$[\s\S]*?^\}$/gm;
 
 /**
- * Ink awaits while it is imported, which CommonJS cannot: for the developer tools, which are left out, and for the
- * WebAssembly of its layout engine Yoga, which `runScreen` loads before Ink instead.
+ * Removes Ink's two uses of top-level await, which CommonJS does not support. The DevTools import is dropped, and
+ * `runScreen` loads the WebAssembly for the Yoga layout engine before importing Ink.
  */
 export const inkWithoutAwait: Plugin = {
   name: 'ink-without-await',

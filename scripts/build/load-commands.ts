@@ -7,7 +7,7 @@ import { loadProgram } from '../../src/cli/program.ts';
 /** The commands that `mokv help` lists. */
 export const shownEntries = shownCommands({ commands: commandTable });
 
-/** Loads those commands with their subcommands and flags, so that they can be described. */
+/** Loads the visible commands, with their subcommands and flags, for generating documentation. */
 export async function loadCommands(): Promise<readonly Command[]> {
   const context: CommandContext = {
     argv: [],

@@ -4,7 +4,7 @@ import { manPages } from './man-pages.ts';
 
 const pages = await manPages();
 
-it('package.json names the page of every command', () => {
+it('package.json lists a man page for every command', () => {
   expect(packageJson.man).toEqual([...pages.keys()].map((name) => `dist/man/${name}.1`).sort());
 });
 

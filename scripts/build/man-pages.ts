@@ -8,13 +8,13 @@ import { topicNames } from '../../src/cli/help-topics.ts';
 import { commandPaths } from '../../src/cli/program.ts';
 import { loadCommands, shownEntries } from './load-commands.ts';
 
-/** Writes dist/man: a manual page for mokv and one for each command with its subcommands, made of their help. */
+/** Generates dist/man from the help text: one man page for mokv and one per top-level command. */
 export async function writeManPages(): Promise<void> {
   mkdirSync('dist/man', { recursive: true });
   for (const [name, page] of await manPages()) writeFileSync(`dist/man/${name}.1`, page);
 }
 
-/** The pages by their names, such as "mokv-get". */
+/** Returns the man pages keyed by name, such as "mokv-get". */
 export async function manPages(): Promise<ReadonlyMap<string, string>> {
   const commands = await loadCommands();
   return new Map([
@@ -54,12 +54,12 @@ function commandPage(command: Command): string {
   ].join('');
 }
 
-/** The description of a command: one sentence, then the examples. */
+/** Returns a command's one-sentence description, without the examples that follow it. */
 function sentenceOf(command: Command): string {
   return command.description().split('\n\n')[0] ?? '';
 }
 
-/** Everything but the name and the sentence. The request is that of the headings: `.SH`, or `.SS` below one. */
+/** Renders the sections after the name and summary. `request` is the heading macro: `.SH`, or `.SS` if nested. */
 function sections(command: Command, path: string, request: '.SH' | '.SS'): string {
   const [, examples = ''] = command.description().split('\n\nExamples:\n');
   const parts = [
@@ -76,7 +76,7 @@ function sections(command: Command, path: string, request: '.SH' | '.SS'): strin
     .join('');
 }
 
-/** Unlike --help, a manual page has the full meaning of each exit code. */
+/** Renders the NOTES section, which describes each exit code in full, unlike --help. */
 function notesOf(command: Command): string {
   if (!(command instanceof DeclaredCommand)) return '';
   const { declaration } = command;
@@ -119,12 +119,12 @@ function head(name: string, sentence: string): string {
   return `.TH ${name.toUpperCase()} 1 "" mokv\n.SH NAME\n${text(name)} \\- ${text(sentence)}\n`;
 }
 
-/** Text whose line breaks are kept. */
+/** Renders preformatted text, preserving line breaks. */
 function block(lines: string): string {
   return `.nf\n${lines.split('\n').map(text).join('\n')}\n.fi\n`;
 }
 
-/** Escapes what troff would interpret. */
+/** Escapes troff's special characters. */
 function text(line: string): string {
   return line.replaceAll('\\', '\\e').replaceAll('-', '\\-').replace(/^[.']/, '\\&$&');
 }

@@ -1,5 +1,5 @@
-// What the language has gained since Node 20, as far as mokv and its libraries use it. The bundler calls these in
-// place of the methods of the same names, so that the library changes no global of the program that imports it.
+// Fallbacks for built-in methods that mokv and its dependencies use but Node 20 does not provide. The bundler
+// substitutes them at each call site, so the library never patches the host application's globals.
 
 export function withResolvers<Value>(): PromiseWithResolvers<Value> {
   const settlers = {} as PromiseWithResolvers<Value>;

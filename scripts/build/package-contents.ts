@@ -24,13 +24,13 @@ interface Manifest {
   readonly files: readonly string[];
 }
 
-/** Which packages dist/ holds, with their licences, and which npm installs beside it. */
+/** Writes the third-party license file and the SBOM. */
 export function writePackageLists(chunks: readonly OutputChunk[]): void {
   writeFileSync('dist/THIRD-PARTY-LICENSES.txt', joinLicenses(licensesOf(chunks)));
   writeBillOfMaterials(bundledPackages(chunks));
 }
 
-/** The licences of the packages whose code these chunks hold. */
+/** Returns the license texts of the packages bundled into these chunks. */
 export function licensesOf(chunks: readonly OutputChunk[]): string[] {
   return bundledPackages(chunks).map(licenseOf);
 }
@@ -53,21 +53,21 @@ function bundledPackages(chunks: readonly OutputChunk[]): BundledPackage[] {
 }
 
 function licenseOf({ directory, name, version, license }: BundledPackage): string {
-  // scripts/build/licenses/ has the texts that packages leave out of their tarballs.
+  // scripts/build/licenses/ holds the license texts that packages omit from their tarballs.
   const patterns = [
     `${directory}/{LICEN[CS]E,licen[cs]e,NOTICE}*`,
     `scripts/build/licenses/${name}.txt`,
   ];
   const files = globSync(patterns).sort();
   if (files.length === 0 && license === undefined) {
-    throw new Error(`${directory} does not say under which licence it is`);
+    throw new Error(`${directory} does not declare a license`);
   }
   const texts = files.map((file) => readFileSync(file, 'utf8').trim());
   return `${[`${name} ${version} (${license})`, ...texts].join('\n\n')}\n`;
 }
 
 /**
- * dist/sbom.cdx.json: the packages whose code is in dist/, and those that npm installs beside it, as CycloneDX 1.5.
+ * Writes dist/sbom.cdx.json, which lists bundled packages and runtime dependencies in CycloneDX 1.5 format.
  * https://cyclonedx.org/docs/1.5/json/
  */
 function writeBillOfMaterials(bundled: readonly BundledPackage[]): void {
@@ -93,7 +93,7 @@ function writeBillOfMaterials(bundled: readonly BundledPackage[]): void {
 
 const checksumsFile = 'dist/SHA256SUMS';
 
-/** Writes the checksums of all other files of the package, for `sha256sum -c dist/SHA256SUMS` where it is installed. */
+/** Writes checksums for the package's files, so `sha256sum -c dist/SHA256SUMS` can verify an installation. */
 export function writeChecksums(): void {
   const paths = manifest()
     .files.flatMap((directory) => globSync(`${directory}/**/*`))

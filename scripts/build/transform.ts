@@ -4,7 +4,7 @@ import { commitOfCheckout } from './commit.ts';
 
 const standIns = fileURLToPath(new URL('node-20.ts', import.meta.url));
 
-/** What every bundle of the package makes of the source. */
+/** Transform options shared by all bundles. */
 export const transform = {
   target: 'node20.19',
   inject: {

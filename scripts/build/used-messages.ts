@@ -1,8 +1,8 @@
 import { type Plugin, rolldown } from 'rolldown';
 
 /**
- * A client writes requests and reads answers: it takes along only these halves of the generated code. A bundler
- * cannot tell them apart, for they are properties of one object.
+ * Strips unused generated codecs, since a client only encodes requests and decodes responses. The bundler cannot
+ * tree-shake them, because they are properties of a single object.
  */
 export function usedMessages(entry: string): Plugin {
   return {
@@ -16,14 +16,14 @@ export function usedMessages(entry: string): Plugin {
 
 const messagesFile = /\/gen\/messages\.js$/;
 
-/** E.g. `api.GetRequest.encode`. */
+/** Matches a codec reference such as `api.GetRequest.encode`. */
 const codecName = /\b(?:api|mokv|google|grpc)(?:\.\w+)+\.(?:encode|decode)\b/g;
 
-/** Matches a codec in the generated code, with the comment that names its message. */
+/** Matches a generated codec, including the doc comment that identifies its message type. */
 const codec =
   /^ *\/\*\*(?:(?!\*\/)[\s\S])*@memberof (\S+)\n(?:(?!\*\/)[\s\S])*\*\/\n( *)\w+\.(encode|decode|create) = function[\s\S]*?^\2\};\n/gm;
 
-/** Matches a whole message, with its enumerations. */
+/** Matches an entire message definition, including its enums. */
 const message =
   /^( *)\w+\.\w+ = \(function\(\) \{\n\n *\/\*\*\n *\* Properties of [\s\S]*?^\1\}\)\(\);\n/gm;
 
@@ -32,7 +32,7 @@ function withoutUnused(code: string, asked: readonly string[]): string {
     [...code.matchAll(codec)].map(([text, type, , name]) => [`${type}.${name}`, text]),
   );
   const used = new Set(asked);
-  // The loop also visits the names that it adds to the set.
+  // Iteration includes names added along the way, so transitive dependencies are found too.
   for (const name of used) {
     for (const [inner] of codecs.get(name)?.matchAll(codecName) ?? []) used.add(inner);
   }
@@ -45,7 +45,7 @@ function withoutUnused(code: string, asked: readonly string[]): string {
     );
 }
 
-/** Finds the codecs that the bundled code of this entry names, directly or in a table of methods. */
+/** Finds the codecs that an entry point's bundle references, directly or through a method table. */
 async function codecsOf(entry: string): Promise<string[]> {
   const bundle = await rolldown({
     input: entry,

@@ -1,13 +1,13 @@
 import type { Plugin } from 'rolldown';
 
-/** Parts of dependencies that nothing here uses, and what stands in their place. */
+/** Unused imports in dependencies, and the stubs that replace them. */
 const unused = [
-  // Commander runs subcommands that are programs of their own with it; ours are functions.
+  // Commander uses child_process only for executable subcommands; ours are functions.
   { import: 'node:child_process', by: /\/commander\//, contents: 'module.exports = {};' },
-  // Without the package `long`, protobufjs makes a number of a 64-bit field, which is what all of ours are
-  // (StrictReader). It brings along WebAssembly too, which takes 2 ms to compile.
+  // Without `long`, protobufjs decodes 64-bit fields as numbers, which is what we need (see StrictReader). `long` also
+  // includes WebAssembly that takes 2 ms to compile.
   { import: 'long', by: /\/protobufjs\//, contents: 'module.exports = undefined;' },
-  // grpc-js loads it only for the channelz and ORCA services.
+  // grpc-js needs proto-loader only for the channelz and ORCA services.
   { import: '@grpc/proto-loader', by: /\/@grpc\/grpc-js\//, contents: 'module.exports = {};' },
 ] as const;
 

@@ -1,6 +1,6 @@
 import type { JsonAssertionResult, JsonTestResult } from 'vitest/node';
 
-/** A command of .ci/run. */
+/** The result of one step in .ci/run. */
 export interface Step {
   readonly name: string;
   readonly exitCode: number;
@@ -40,7 +40,7 @@ function listStepFailures({ name, exitCode, output, files }: Step): string[] {
   return [`FAILED step "${name}" with exit code ${exitCode}\n${lastOutput}`];
 }
 
-/** A file can fail without a failed test while it loads, or in a hook. */
+/** A file can fail during import or in a hook, even if none of its tests failed. */
 function listFileFailures({ name, status, message, assertionResults }: JsonTestResult): string[] {
   const failures = assertionResults
     .filter((test) => test.status === 'failed' || wasRetried(test))
@@ -52,7 +52,7 @@ function listFileFailures({ name, status, message, assertionResults }: JsonTestR
   return [`FAILED ${name}\n${shorten([message])}`];
 }
 
-/** Vitest keeps the errors of the attempts before the one that passed. */
+/** Detects retries: Vitest keeps the errors from earlier attempts when a test finally passes. */
 function wasRetried({ status, failureMessages }: JsonAssertionResult): boolean {
   return status === 'passed' && (failureMessages?.length ?? 0) > 0;
 }

@@ -18,7 +18,7 @@ it.each([
   ['node/server/store/a.ts', '../grpc/rpc.ts'],
   ['node/server/watch/a.ts', '../../../api/b.ts'],
   ['unlisted/a.ts', '../api/b.ts'],
-])('refuses that %s imports %s', (file, specifier) => {
+])('rejects %s importing %s', (file, specifier) => {
   expect(faultsOf({ [file]: importing(specifier) })).toEqual([
     expect.stringContaining('does not allow'),
   ]);
@@ -30,30 +30,30 @@ it.each([
   "export { x } from 'zod';",
   "import 'zod';",
   "const x = await import(\n  'zod'\n);",
-])('sees the import in %j', (source) => {
+])('detects the import in %j', (source) => {
   expect(faultsOf({ 'pki/a.ts': source })).toEqual([
     'src/pki/a.ts imports npm:zod, which scripts/imports/layers.ts does not allow',
   ]);
 });
 
-it('names the imports by which two folders need each other, also from folders inside them', () => {
+it('reports the imports that form a cycle between two directories, including subdirectories', () => {
   expect(
     faultsOf({
       'node/a/deep/x.ts': importing('../../b/x.ts'),
       'node/b/y.ts': importing('../a/y.ts'),
     }),
   ).toEqual([
-    'folders import each other:\n  src/node/a/deep/x.ts imports node/b/x.ts\n  src/node/b/y.ts imports node/a/y.ts',
+    'import cycle between directories:\n  src/node/a/deep/x.ts imports node/b/x.ts\n  src/node/b/y.ts imports node/a/y.ts',
   ]);
 });
 
-it('finds a longer circle once', () => {
+it('reports a longer cycle once', () => {
   const chain = { 'node/a/x.ts': importing('../b/y.ts'), 'node/b/x.ts': importing('../c/y.ts') };
   expect(faultsOf(chain)).toEqual([]);
   expect(faultsOf({ ...chain, 'node/c/x.ts': importing('../a/y.ts') })).toHaveLength(1);
 });
 
-it('lets a folder and one inside it import each other', () => {
+it('allows a directory and its subdirectory to import each other', () => {
   expect(
     faultsOf({ 'node/a/x.ts': importing('./b/x.ts'), 'node/a/b/y.ts': importing('../y.ts') }),
   ).toEqual([]);

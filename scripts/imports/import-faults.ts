@@ -3,21 +3,21 @@ import { layers } from './layers.ts';
 
 interface Import {
   readonly file: string;
-  /** A path below src/, or a name such as `node:fs` or `npm:zod`. */
+  /** A path relative to src/, or a module name such as `node:fs` or `npm:zod`. */
   readonly target: string;
 }
 
-/** For each folder, the neighbours that it imports, each with one import that shows it. */
+/** Maps each directory to the sibling directories it imports, with one example import per edge. */
 type FolderGraph = Map<string, Map<string, Import>>;
 
-/** Describes each import that the layers forbid, and each circle of folders. `sources` are by their path below src/. */
+/** Reports layer violations and import cycles between directories. `sources` is keyed by path relative to src/. */
 export function importFaults(sources: ReadonlyMap<string, string>): string[] {
   const imports = [...sources].flatMap(([file, source]) => importsOf(file, source));
   const forbidden = imports.filter((one) => !isAllowed(one));
   return [
     ...forbidden.map((one) => `${describe(one)}, which scripts/imports/layers.ts does not allow`),
     ...circlesOf(folderGraph(imports)).map((circle) =>
-      ['folders import each other:', ...circle.map(describe)].join('\n  '),
+      ['import cycle between directories:', ...circle.map(describe)].join('\n  '),
     ),
   ];
 }
@@ -26,7 +26,7 @@ function describe({ file, target }: Import): string {
   return `src/${file} imports ${target}`;
 }
 
-/** The formatter leaves no other way to write an import. Those of types count too. */
+/** Matches every import form that the formatter allows, including type imports. */
 const importPattern =
   /(?:^(?:import|export|\}).* from |^import |\b(?:import|require)\(\s*)'([^']+)'/gm;
 
@@ -47,7 +47,10 @@ function isAllowed({ file, target }: Import): boolean {
   return target.startsWith(path) || globs.some((glob) => posix.matchesGlob(target, glob));
 }
 
-/** An import counts for the two folders at which the paths part. A folder and one inside it may import each other. */
+/**
+ * Each import adds an edge between the two sibling directories where its paths diverge. Imports between a directory and
+ * its own subdirectories are ignored.
+ */
 function folderGraph(imports: readonly Import[]): FolderGraph {
   const graph: FolderGraph = new Map();
   for (const one of imports) {
@@ -62,7 +65,7 @@ function folderGraph(imports: readonly Import[]): FolderGraph {
   return graph;
 }
 
-/** Finds the shortest circle through each folder, and then takes the folder out, so that no circle is found twice. */
+/** Finds the shortest cycle through each directory, then removes that directory to avoid duplicate reports. */
 function circlesOf(graph: FolderGraph): Import[][] {
   const circles: Import[][] = [];
   for (const start of graph.keys()) {
@@ -74,7 +77,7 @@ function circlesOf(graph: FolderGraph): Import[][] {
 }
 
 function shortestCircle(graph: FolderGraph, start: string): Import[] | undefined {
-  // The loop also visits what it adds to the map, so the search is breadth-first.
+  // Breadth-first search: iterating over a Map also visits entries added along the way.
   const ways = new Map<string, Import[]>([[start, []]]);
   for (const [folder, way] of ways) {
     for (const [next, step] of graph.get(folder) ?? []) {

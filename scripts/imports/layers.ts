@@ -1,4 +1,4 @@
-/** What every part of server/ may use. It sees the rest of the node only through the interfaces that it declares. */
+/** Imports allowed throughout server/, which accesses the rest of the node only through its own interfaces. */
 const belowServer = [
   'node/{kv,memory,observability,pacer,runtime}/**',
   'node/raft/{output,status,voter-health}.ts',
@@ -6,8 +6,8 @@ const belowServer = [
 ];
 
 /**
- * What the sources in a folder of src/ may import, besides that folder itself. The longest path that fits a file
- * decides. The patterns are globs for files below src/, modules of Node (`node:`) and packages (`npm:`).
+ * The imports allowed for each directory in src/, in addition to its own files. The longest matching path wins.
+ * Patterns are globs that match files under src/, Node built-ins (`node:`) or packages (`npm:`).
  */
 export const layers: Readonly<Record<string, readonly string[]>> = {
   'shared/': ['node:*', 'npm:{fastest-levenshtein,yaml}'],
@@ -15,12 +15,12 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'api/': ['shared/**', 'node:*', 'npm:{@grpc/grpc-js,protobufjs}'],
   'pki/': ['shared/**', 'node:*', 'npm:{@peculiar/x509,reflect-metadata}'],
   'client/': ['{shared,api}/**', 'node:*', 'npm:{yaml,zod}'],
-  // Only `mokv from-etcd` uses it, so grpc-js stays out of the client library.
+  // Only `mokv from-etcd` uses client/etcd/, so grpc-js stays out of the client library.
   'client/etcd/': ['{shared,api,client}/**', 'node:*', 'npm:@grpc/grpc-js'],
   'grpc-js/': ['{shared,api}/**', 'npm:@grpc/grpc-js'],
 
-  // The dashboard and the command line reach a cluster only through client/. The dashboard gets the shell as a
-  // terminal/command-shell.ts. Only `serve` starts a node, and only `data` reads its files.
+  // The dashboard and CLI access a cluster only through client/. The dashboard uses the REPL through the interface in
+  // terminal/command-shell.ts. Only `serve` starts a node, and only `data` reads a node's files.
   'terminal/': ['{shared,api,client}/**', 'node:*', 'npm:{*,*/*}'],
   'tui/': ['{shared,api,client,terminal}/**', 'node:*', 'npm:{*,*/*}'],
   'cli/': ['{shared,api,client,grpc-js,pki,terminal,tui}/**', 'node:*', 'npm:{*,*/*}'],
@@ -28,7 +28,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'cli/nodes/serve/': ['**'],
   'cli/nodes/data/': ['**'],
 
-  // The pure cores. biome.json keeps clocks, timers and promises out of them.
+  // Deterministic core modules. Lint rules in biome.json ban clocks, timers and promises here.
   'node/raft/': ['shared/**'],
   'node/kv/': ['{shared,api}/**', 'node:buffer', 'npm:sorted-btree'],
   'node/gossip/core/': ['shared/**', 'node:buffer', 'npm:re2js'],
@@ -55,7 +55,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'npm:{casbin,prom-client,protobufjs}',
   ],
 
-  // The store service and the watch engine know no API.
+  // The store service and the watch engine are independent of any wire API.
   'node/server/store/': [
     'shared/**',
     ...belowServer,
@@ -64,7 +64,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/server/watch/': ['shared/**', 'node/{kv,memory,pacer,runtime}/**', 'node/server/*'],
 
-  // These know nothing of Raft or the state machine.
+  // The directories below must not depend on Raft or the state machine.
   'node/audit/': [
     'shared/**',
     'node/{observability,runtime,server}/**',

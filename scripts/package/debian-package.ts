@@ -7,23 +7,23 @@ import { gzipSync } from 'node:zlib';
 import { version } from '../../src/shared/version.ts';
 import type { Architecture } from './executable.ts';
 
-/** Packs the install tree into release/. Returns the name of the package, or nothing on a machine without dpkg. */
+/** Builds a .deb in release/ from the install tree. Returns its file name, or an empty list if dpkg is missing. */
 export async function writeDebianPackage(
   tree: string,
   architecture: Architecture,
   scratch: string,
 ): Promise<string[]> {
   if (spawnSync('dpkg-deb', ['--version']).error !== undefined) {
-    process.stderr.write('the .deb is left out: it needs the command dpkg-deb\n');
+    process.stderr.write('skipping the .deb package: dpkg-deb is not installed\n');
     return [];
   }
   const root = join(scratch, 'deb');
   const at = (path: string): string => join(root, path);
   cpSync(tree, at('usr'), { recursive: true });
-  // Debian's zsh looks into site-functions only below /usr/local.
+  // Debian's zsh searches site-functions only under /usr/local.
   renameSync(at('usr/share/zsh/site-functions'), at('usr/share/zsh/vendor-completions'));
   cpSync(at('usr/share/mokv/mokv.yaml'), at('etc/mokv/mokv.yaml'));
-  // By its name alone, systemd would prefer a mokv in /usr/local to that of this package.
+  // Use an absolute path, or systemd would prefer a mokv binary in /usr/local over the packaged one.
   const unit = at('usr/lib/systemd/system/mokv.service');
   writeFileSync(unit, readFileSync(unit, 'utf8').replaceAll('=mokv serve', '=/usr/bin/mokv serve'));
   const control = readFileSync('deploy/debian/control', 'utf8');
@@ -51,7 +51,7 @@ export async function writeDebianPackage(
   return [name];
 }
 
-/** Debian asks for a changelog in its own format. */
+/** Debian requires a changelog in its own format. */
 function changelog(control: string): string {
   const [, maintainer] = /^Maintainer: (.*)/m.exec(control) ?? [];
   const date = new Date().toUTCString().replace('GMT', '+0000');

@@ -5,7 +5,7 @@ import { completionScripts } from '../../src/cli/completion/completion-scripts.t
 import { manPages } from '../build/man-pages.ts';
 import { type Architecture, addonOf, writeExecutable } from './executable.ts';
 
-/** Files of the repository, by their places in the tree. */
+/** Maps each destination in the install tree to its source file in the repository. */
 const copies = {
   'lib/systemd/system/mokv.service': 'deploy/systemd/mokv.service',
   'lib/sysusers.d/mokv.conf': 'deploy/systemd/sysusers.conf',
@@ -16,7 +16,7 @@ const copies = {
   'share/doc/mokv/copyright': 'LICENSE',
 } as const;
 
-/** Writes all that is installed, laid out as under /usr or /usr/local. `scratch` is an empty directory. */
+/** Writes the install tree, laid out for /usr or /usr/local. `scratch` must be an empty directory. */
 export async function writeInstallTree(
   tree: string,
   architecture: Architecture,

@@ -1,19 +1,19 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** A part of the executable that is no npm package. */
+/** A component of the executable that is not an npm package. */
 export interface NativeComponent {
   readonly name: string;
-  /** Undefined if its sources do not state it. */
+  /** Undefined if the component's source does not specify a version. */
   readonly version: string | undefined;
   /** An SPDX expression. */
   readonly license: string;
-  /** The vendor and product of its CPE name, by which vulnerability scanners find it. */
+  /** The CPE vendor and product, which vulnerability scanners use to identify the component. */
   readonly product: string;
   readonly licenseText: string;
 }
 
-/** `node` is the directory of the Node.js that is packaged, which has the version that runs this script. */
+/** `node` is the directory of the packaged Node.js, whose version matches the one running this script. */
 export function nativeComponents(node: string): NativeComponent[] {
   const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
   const deps = 'node_modules/classic-level/deps';
@@ -33,7 +33,7 @@ export function nativeComponents(node: string): NativeComponent[] {
       license: 'Apache-2.0',
       product: 'openssl:openssl',
       licenseText:
-        'It is linked into Node.js, whose license above includes the license of OpenSSL.\n',
+        'OpenSSL is linked into Node.js. Its license is included in the Node.js license above.\n',
     },
     {
       name: 'LevelDB',
@@ -44,7 +44,7 @@ export function nativeComponents(node: string): NativeComponent[] {
     },
     {
       name: 'Snappy',
-      // The version in classic-level's generated headers is older than the sources beside them.
+      // Unknown: the version in classic-level's generated headers is older than the vendored source.
       version: undefined,
       license: 'BSD-3-Clause',
       product: 'google:snappy',
@@ -57,7 +57,7 @@ export function licenseSection({ name, version, license, licenseText }: NativeCo
   return `${version === undefined ? name : `${name} ${version}`} (${license})\n\n${licenseText}`;
 }
 
-/** The SBOM of the npm package, extended by these components. */
+/** Returns the npm package's SBOM with the native components added. */
 export function billOfMaterials(native: readonly NativeComponent[]): string {
   const bill: { readonly components: readonly object[] } = JSON.parse(
     readFileSync('dist/sbom.cdx.json', 'utf8'),

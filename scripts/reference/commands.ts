@@ -9,26 +9,26 @@ export async function commandsPage(): Promise<string> {
   const commands = await loadCommands();
   const sections = [...Map.groupBy(shownEntries, ({ group }) => group)].map(([group, entries]) => {
     const rows = entries.flatMap((entry) => rowsOf(entry, commands));
-    return `## ${group}\n\n${table(['Command', 'What it does'], rows)}`;
+    return `## ${group}\n\n${table(['Command', 'Description'], rows)}`;
   });
   const topicRows = Object.entries(topics).map(([name, text]) => [code(`mokv help ${name}`), text]);
   return `# Commands
 
-This page lists every command of \`mokv\`. Run \`mokv COMMAND --help\` for the flags, examples and
-[exit codes](exit-codes.md) of one command.
+This page lists all \`mokv\` commands. Run \`mokv COMMAND --help\` for a command's flags, examples and
+[exit codes](exit-codes.md).
 
 ${sections.join('\n\n')}
 
 ## Help topics
 
-${table(['Command', 'What it explains'], topicRows)}
+${table(['Command', 'Description'], topicRows)}
 `;
 }
 
-/** The row of a command, and those of its subcommands. */
+/** Builds the table rows for a command and its subcommands. */
 function rowsOf(entry: CommandEntry, commands: readonly Command[]): string[][] {
   const command = commands.find((one) => one.name() === entry.name);
-  if (command === undefined) throw new Error(`${entry.name} registers no command of its name`);
+  if (command === undefined) throw new Error(`command ${entry.name} is not registered`);
   return [
     row(entry.name, entry.summary, entry.aliases ?? []),
     ...commandPaths(command).map(([path, below]) =>
@@ -38,6 +38,6 @@ function rowsOf(entry: CommandEntry, commands: readonly Command[]): string[][] {
 }
 
 function row(path: string, summary: string, aliases: readonly string[]): string[] {
-  const also = aliases.length === 0 ? '' : ` (also ${aliases.map(code).join(', ')})`;
+  const also = aliases.length === 0 ? '' : ` (alias: ${aliases.map(code).join(', ')})`;
   return [code(`mokv ${path}`) + also, inline(summary.replace(/\.$/, ''))];
 }

@@ -11,47 +11,47 @@ import { code, inline, table } from './markdown.ts';
 
 const introduction = `# Configuration
 
-This page lists every setting of a node, and the environment variables of [clients](#clients).
+This page lists all node settings and the [client environment variables](#clients).
 
 ## Setting a key
 
-You can set each key in three ways. A flag overrides a variable, a variable overrides the file, and the file overrides
-the default.
+Each setting can be specified in three ways, listed from highest to lowest precedence:
 
 ${table(
-  ['Where', 'Example'],
+  ['Source', 'Example'],
   [
-    ['a flag of `mokv serve`', '`--rpc-port 8500`'],
-    ['an environment variable', '`MOKV_RPC_PORT=8500`'],
-    ['a line of the YAML file', '`rpc-port: 8500`'],
+    ['Command-line flag', '`--rpc-port 8500`'],
+    ['Environment variable', '`MOKV_RPC_PORT=8500`'],
+    ['YAML config file', '`rpc-port: 8500`'],
   ],
 )}
 
-- A node reads a file only if \`--config-file\` or \`MOKV_CONFIG_FILE\` names it.
-  [\`example/config.yaml\`](../../example/config.yaml) is such a file.
-- An empty variable counts as unset.
-- Separate the items of a list with commas. In the file, you can also write a YAML list.
-- A flag for a key that is true or false means true if you give it no value.
-- A relative path in the file starts from the directory of the file. Other relative paths start from the working
-  directory. \`~\` and \`$HOME\` stand for the home directory.
+- \`mokv serve\` reads a config file only if you set \`--config-file\` or \`MOKV_CONFIG_FILE\`. See
+  [\`example/config.yaml\`](../../example/config.yaml) for a sample.
+- Empty environment variables are treated as unset.
+- Lists are comma-separated. The config file also accepts YAML lists.
+- A boolean flag without a value means \`true\`.
+- Relative paths in the config file are resolved against the file's directory, and other relative paths against the
+  working directory. \`~\` and \`$HOME\` expand to the home directory.
 
 ## Checking a configuration
 
-\`mokv serve --check-config\` prints each value and where it comes from. It reports the errors that a start would report,
-and changes nothing. You can run it while the node runs, so it accepts a port or a data directory that is in use. It
-does not read the Raft log or the snapshots.
+\`mokv serve --check-config\` prints each value with its source and reports startup errors without changing anything. It
+is safe to run while the node is up, and does not treat a port or data directory in use as an error. It does not read
+the Raft log or snapshots.
 
 ## Changing a running node
 
-On \`SIGHUP\`, a node reads its certificates, its access rules and \`log-level\` again. If a file has an error, the node
-logs it and keeps what it had. The node also notices new certificates and access rules by itself, within seconds.
+On \`SIGHUP\`, a node reloads its certificates, access rules and \`log-level\`. If a file is invalid, the node logs the
+error and keeps the previous configuration. Changes to certificates and access rules are also detected automatically
+within seconds.
 
-A change of any other key needs a restart. After \`SIGHUP\`, the log names the changed keys that are waiting for one.`;
+All other settings require a restart. After \`SIGHUP\`, the node logs any changed settings that are pending a restart.`;
 
 export function configurationPage(): string {
   const sections = Object.entries(configTopics).map(([topic, heading]) => {
     const rows = configKeyNames.filter((key) => configKeys[key].topic === topic).map(keyRow);
-    return `## ${heading}\n\n${table(['Key', 'Meaning', 'Values', 'Default'], rows)}`;
+    return `## ${heading}\n\n${table(['Setting', 'Description', 'Values', 'Default'], rows)}`;
   });
   const variables = Object.entries(variableMeanings).map(([key, meaning]) => [
     code(variableNames[key as VariableKey]),
@@ -63,13 +63,13 @@ ${sections.join('\n\n')}
 
 ## Clients
 
-The other commands of \`mokv\` read the variables below. An empty variable counts as unset.
+All other \`mokv\` commands read the environment variables below. Empty variables are treated as unset.
 
-A flag overrides a variable, a variable overrides the current context, and the context overrides the defaults. A context
-that you name with \`--context\` counts as a flag, so it overrides the variables. \`mokv context show --resolved\` prints
-the values in use and where they come from.
+The order of precedence is flags, environment variables, the current context, then defaults. A context selected with
+\`--context\` has the precedence of a flag, so it overrides environment variables. Run \`mokv context show --resolved\` to
+see the effective values and their sources.
 
-${table(['Variable', 'Meaning'], variables)}
+${table(['Variable', 'Description'], variables)}
 `;
 }
 

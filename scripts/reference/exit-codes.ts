@@ -18,35 +18,35 @@ export function exitCodesPage(): string {
   ]);
   return `# Exit codes
 
-This page lists the exit codes of \`mokv\`. Each error code links to its cause and its remedy.
+This page lists the \`mokv\` exit codes. Each error code links to its cause and fix.
 
 ## Commands
 
 ${codeTable('client', [0, ...ofCommands])}
 
-Only 7 leaves open whether a write happened. After 6, the write did not happen and you can send it again. After 7, find
-out first whether it was applied.
+Exit code 7 is the only one that leaves a write's outcome unknown, so check whether the write was applied before
+retrying. After exit code 6, the write was not applied and is safe to retry.
 
-A list without results is a success, and so is deleting a key that does not exist. A command that does several things
-exits with the code of the first one that failed. What it did before that stays done.
+An empty listing counts as success, as does deleting a key that does not exist. A command that performs several
+operations exits with the code of the first failure, and does not roll back earlier operations.
 
-Two commands use other codes. \`mokv lock\` exits with the code of the program that it runs. With \`--format nagios\`,
-\`mokv check\` exits with the codes of a Nagios plugin, 0 to 3.
+There are two exceptions: \`mokv lock\` returns the exit code of the command it runs, and \`mokv check --format nagios\`
+uses the Nagios plugin codes 0 to 3.
 
 ## \`mokv serve\`
 
-A node uses the codes of \`sysexits.h\`, which service managers know. An error that is not listed here has the same exit
-code as above.
+\`mokv serve\` uses the \`sysexits.h\` codes, which service managers recognize. Errors not listed here use the exit codes
+above.
 
 ${codeTable('daemon', [0, exitCodeOf('USAGE', 'daemon'), ...onlyOfServe])}
 
 ## Signals
 
-A command that a signal interrupts exits with 128 plus the number of the signal.
+A command interrupted by a signal exits with 128 plus the signal number.
 
 ${table(['Exit code', 'Signal'], signals)}
 
-\`mokv serve\` shuts down cleanly on \`SIGTERM\` and \`SIGINT\`, and exits with 0. On \`SIGHUP\` it
+\`mokv serve\` shuts down gracefully on \`SIGTERM\` and \`SIGINT\`, and exits with 0. On \`SIGHUP\` it
 [reloads its files](configuration.md#changing-a-running-node).
 `;
 }

@@ -1,6 +1,6 @@
 import { configKeyNames } from '../../src/node/config/config-keys.ts';
 
-/** A table with padded columns, as biome formats it. */
+/** Renders a Markdown table with padded columns, matching Biome's formatting. */
 export function table(head: readonly string[], body: readonly (readonly string[])[]): string {
   const rows = [head, ...body].map((row) => row.map((cell) => cell.replaceAll('|', '\\|')));
   const widths = head.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
@@ -18,7 +18,7 @@ export function code(text: string): string {
   return `\`${text}\``;
 }
 
-/** What is typed as it stands: quoted commands, flags, variables, paths, addresses and the names of keys. */
+/** Matches text to format as code: quoted commands, flags, variables, paths, addresses and setting names. */
 const literal = new RegExp(
   [
     "`[^`]+`|'mokv [^']+'",
@@ -32,7 +32,7 @@ const literal = new RegExp(
   'g',
 );
 
-/** Turns help text, which is written for a terminal, into Markdown. */
+/** Converts terminal help text to Markdown. */
 export function inline(text: string): string {
   return text.replaceAll(literal, (found) => code(found.replaceAll(/['`]/g, '')));
 }

@@ -326,7 +326,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     );
     expect(purged).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('/var/lib/mokv is kept'),
+      stdout: expect.stringContaining('not removing /var/lib/mokv'),
     });
     cpSync(release.archive, join(first().root, 'root', basename(release.archive)));
     await read('install.md#Archive', first());

@@ -111,12 +111,15 @@ describe.skipIf(!hasHelm)('the chart', () => {
   });
 
   it.each([
-    ['image.repository=', 'image.repository: name the image'],
+    ['image.repository=', 'image.repository: a value is required'],
     ['replica=3', "'replica' not allowed"],
     ['replicas=8', 'maximum: got 8, want 7'],
     ['memory=128Mi', 'a node needs at least 512Mi'],
-    ['config.bootstrap=true', 'config.bootstrap: the chart decides this key'],
-    ['certificates.issuedBy=cert-manager', 'certificates.issuerRef.name: name the issuer'],
+    ['config.bootstrap=true', 'config.bootstrap: this setting is managed by the chart'],
+    [
+      'certificates.issuedBy=cert-manager',
+      'certificates.issuerRef.name: a cert-manager issuer is required',
+    ],
   ])('refuses %s', (value, reason) => {
     expect(helm(`template kv ${chart} ${image} --set=${value}`)).toMatchObject({
       status: 1,

@@ -1,56 +1,56 @@
-# docs/running/kubernetes.md explains the chart. values.schema.json refuses unknown keys.
+# See docs/running/kubernetes.md for a guide to this chart. values.schema.json rejects unknown keys.
 
-# 1 to 7; an odd number survives the most failures for its size. 0 pauses the cluster.
+# Number of nodes, from 1 to 7. Odd numbers give the best fault tolerance for their size. 0 pauses the cluster.
 replicas: 3
 
 image:
-  # Required: where you have pushed the image of the Containerfile.
+  # Required. The repository to which you pushed the image built from the Containerfile.
   repository: ""
-  # By default the version of the chart's mokv.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Request and limit of each node, 512Mi or more, in Mi or Gi. The limits of the node follow from it.
+# Memory request and limit per node, in Mi or Gi (minimum 512Mi). The node derives its internal limits from this value.
 memory: 1Gi
-# A request only. A node that is throttled misses heartbeats.
+# CPU request per node. No limit is set, because a throttled node misses heartbeats.
 cpu: 250m
 
-# Kubernetes does not let an upgrade change these two.
+# Data volume settings. Kubernetes does not allow changing them in an upgrade.
 storage:
   size: 8Gi
-  # By default that of the cluster.
+  # Leave empty to use the cluster's default StorageClass.
   className: ""
 
 certificates:
-  # job: a Job makes a CA and the certificates, and a CronJob renews them.
-  # cert-manager: Certificates for issuerRef.
+  # job: a Job creates a CA and issues the certificates, and a CronJob renews them.
+  # cert-manager: cert-manager issues the certificates using issuerRef.
   issuedBy: job
-  # For example {kind: Issuer, name: mokv-ca}. Whoever gets a certificate for "root" from it is the administrator.
+  # For example {kind: Issuer, name: mokv-ca}. Anyone who can get a "root" certificate from the issuer has admin access.
   issuerRef: {}
-  # The CA of an issuer must outlive them.
+  # Certificate lifetime in days. The issuer's CA must outlive the certificates.
   days: 365
-  # More names of the servers, beside those of the Service.
+  # Additional names for the server certificates. The Service names are always included.
   hosts: []
-  # More users beside root. Each gets the Secret <name>-user-<user>, and needs lines in `policy`.
+  # Users in addition to root. Each gets a Secret named <name>-user-<user> and needs rules in `policy`.
   users: []
 
-# The access rules. The nodes read a change without a restart.
+# Access rules. Nodes pick up changes without a restart.
 policy: |
   p, root, *, produce
   p, root, *, consume
   p, root, cluster, admin
   p, root, cluster, observe
 
-# More keys of `mokv serve`, for example {log-level: debug}. A change restarts the pods, one by one.
+# Additional `mokv serve` settings, for example {log-level: debug}. Changes trigger a rolling restart.
 config: {}
 
 backup:
   enabled: false
   every: 24h
   keep: 7
-  # A volume that all pods can write, for example {persistentVolumeClaim: {claimName: backups}}.
-  # Without one, a backup lies on the data volume of the pod that has saved it.
+  # A volume writable by all pods, for example {persistentVolumeClaim: {claimName: backups}}.
+  # If unset, each backup is stored on the data volume of the pod that created it.
   volume: {}
 
 service:
@@ -59,25 +59,25 @@ service:
 
 networkPolicy:
   enabled: true
-  # Who may call the client port and the metrics port, as `from` of a NetworkPolicy. Empty: everybody.
+  # Sources allowed to reach the client and metrics ports, in NetworkPolicy `from` format. An empty list allows all.
   clients:
     - podSelector: {}
   metrics: []
 
 monitoring:
-  # Both need the Prometheus operator.
+  # podMonitor and rules both require the Prometheus Operator.
   podMonitor: false
   rules: false
-  # Labels by which your Prometheus selects them.
+  # Labels that your Prometheus uses to select the PodMonitor and PrometheusRule.
   labels: {}
 
-# required: never two pods on one machine. preferred: only if there are too few machines.
+# required: never schedule two pods on the same machine. preferred: allow it only if there are too few machines.
 antiAffinity: preferred
 
-# How long a pod may wait until the cluster can spare it. Then it is killed, even if that costs the quorum.
+# How long a terminating pod may wait until it is safe to stop. After that it is killed, even if quorum is lost.
 terminationGracePeriodSeconds: 3600
 
-# null where the platform chooses the user, as OpenShift does.
+# Set to null on platforms that assign the user ID, such as OpenShift.
 runAsUser: 65532
 
 # kubernetes.io/arch defaults to amd64, which the Containerfile builds. Set it to "" for a multi-architecture image.

@@ -1,10 +1,10 @@
-{{/* 40 characters leave room for the suffixes. */}}
+{{/* Truncated to 40 characters to leave room for suffixes. */}}
 {{- define "mokv.name" -}}
 {{- $name := ternary .Release.Name (print .Release.Name "-mokv") (contains "mokv" .Release.Name) -}}
 {{- .Values.fullnameOverride | default $name | trunc 40 | trimSuffix "-" -}}
 {{- end }}
 
-{{/* Certificates exist for the largest cluster, so that scaling changes no pod that stays. */}}
+{{/* Certificates are issued for the maximum cluster size, so scaling does not affect existing pods. */}}
 {{- define "mokv.podsMax" -}}7{{- end }}
 
 {{- define "mokv.instanceLabels" -}}
@@ -24,7 +24,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{/* Takes the root context and the suffix of the name. */}}
+{{/* Arguments: the root context and a name suffix. */}}
 {{- define "mokv.metadata" -}}
 {{- $root := first . -}}
 name: {{ include "mokv.name" $root }}{{ last . }}
@@ -33,7 +33,7 @@ labels:
   {{- include "mokv.labels" $root | nindent 2 }}
 {{- end }}
 
-{{/* The names at which clients call the servers, separated by commas. */}}
+{{/* Comma-separated host names that clients use to reach the servers. */}}
 {{- define "mokv.hosts" -}}
 {{- $name := include "mokv.name" . -}}
 {{- $service := printf "%s.%s.svc" $name .Release.Namespace -}}
@@ -47,7 +47,7 @@ labels:
 {{- prepend .Values.certificates.users "root" | uniq | join "," -}}
 {{- end }}
 
-{{/* These are variables, because a pod of an older release that restarts during an upgrade refuses unknown keys. */}}
+{{/* Uses environment variables, because an older pod restarting mid-upgrade would reject unknown config keys. */}}
 {{- define "mokv.memoryVariables" -}}
 {{- $mebibytes := mul (regexFind "^[0-9]+" .Values.memory) (ternary 1024 1 (hasSuffix "Gi" .Values.memory)) -}}
 {{- if lt $mebibytes 512 }}{{ fail "memory: a node needs at least 512Mi" }}{{ end -}}
@@ -76,15 +76,15 @@ labels:
 -}}
 {{- $taken := concat (keys $fixed) (list "node-name" "bind-addr" "rpc-port" "advertise-addr" "metrics-addr" "metrics-port" "bootstrap" "founders" "leave-on-terminate" "non-voter" "insecure") -}}
 {{- range $key, $value := .Values.config -}}
-  {{- if has $key $taken }}{{ fail (printf "config.%s: the chart decides this key; leave it out" $key) }}{{ end -}}
+  {{- if has $key $taken }}{{ fail (printf "config.%s: this setting is managed by the chart; remove it" $key) }}{{ end -}}
   {{- $_ := set $config $key $value -}}
 {{- end -}}
 {{- merge $config $fixed | toYaml -}}
 {{- end }}
 
-{{/* What all pods have in common. They meet the Pod Security Standard "restricted". */}}
+{{/* Settings shared by all pods. Complies with the "restricted" Pod Security Standard. */}}
 {{- define "mokv.podSpec" -}}
-{{- /* The Service "mokv" would set variables such as MOKV_PORT. */ -}}
+{{- /* Service links would inject variables such as MOKV_PORT for a Service named "mokv". */ -}}
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
@@ -101,7 +101,7 @@ imagePullSecrets:
   - name: {{ . | quote }}
   {{- end }}
 {{- end }}
-{{- /* The default is here, because --reuse-values ignores the defaults of a newer values.yaml. */}}
+{{- /* Apply the default here, because --reuse-values ignores the defaults of a newer values.yaml. */}}
 {{- if kindIs "map" .Values.nodeSelector }}
 {{- $arch := "kubernetes.io/arch" }}
 {{- $selector := omit .Values.nodeSelector $arch }}
@@ -119,7 +119,7 @@ tolerations: {{ toJson . }}
 
 {{- define "mokv.container" -}}
 name: mokv
-image: "{{ required "image.repository: name the image, for example --set image.repository=registry.example.com/mokv" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+image: "{{ required "image.repository: a value is required, for example --set image.repository=registry.example.com/mokv" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
@@ -134,7 +134,7 @@ resources:
   limits: {memory: 128Mi}
 {{- end }}
 
-{{/* Commands in a pod call the cluster as root. Takes the directory of that user's Secret. */}}
+{{/* Authenticates commands in a pod as the mokv root user. Argument: the mount path of that user's Secret. */}}
 {{- define "mokv.rootVariables" -}}
 - {name: MOKV_CACERT, value: {{ . }}/ca.crt}
 - {name: MOKV_CERT, value: {{ . }}/tls.crt}

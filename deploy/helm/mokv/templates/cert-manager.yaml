@@ -1,7 +1,7 @@
 {{- if eq .Values.certificates.issuedBy "cert-manager" -}}
-{{- $_ := required "certificates.issuerRef.name: name the issuer of cert-manager" .Values.certificates.issuerRef.name -}}
+{{- $_ := required "certificates.issuerRef.name: a cert-manager issuer is required" .Values.certificates.issuerRef.name -}}
 {{- $name := include "mokv.name" . -}}
-{{- /* Clients of mokv check the name server.mokv.internal, whatever address they call. */ -}}
+{{- /* mokv clients verify the name server.mokv.internal, regardless of the address they connect to. */ -}}
 {{- $names := list "server.mokv.internal" "localhost" -}}
 {{- $addresses := list "127.0.0.1" "::1" -}}
 {{- range include "mokv.hosts" . | splitList "," -}}

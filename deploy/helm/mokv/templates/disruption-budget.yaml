@@ -1,11 +1,11 @@
-{{- /* Fewer than three voters can never spare one, and a budget would block the drain of a machine for ever. */ -}}
+{{- /* With fewer than three voters, no pod can be evicted safely, so a budget would block node drains forever. */ -}}
 {{- if ge (int .Values.replicas) 3 -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   {{- include "mokv.metadata" (list . "") | nindent 2 }}
 spec:
-  # Kubernetes rounds up, so this is the quorum of any number of replicas, also after `kubectl scale`.
+  # Kubernetes rounds up, so 51% is a quorum for any replica count, even after `kubectl scale`.
   minAvailable: 51%
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:

@@ -6,7 +6,7 @@ metadata:
   {{- include "mokv.metadata" (list . "") | nindent 2 }}
     {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
-  # The rules take the targets of one job and namespace for one cluster.
+  # The alerting rules treat targets with the same job and namespace as one cluster.
   selector:
     matchLabels:
       {{- include "mokv.nodeLabels" . | nindent 6 }}
@@ -15,7 +15,7 @@ spec:
       interval: 15s
       relabelings:
         - {action: replace, targetLabel: job, replacement: mokv/{{ include "mokv.name" . }}}
-        # The address of a pod changes at every restart, and its name does not.
+        # Use the pod name as the instance label, because the pod's address changes on every restart.
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
 {{- end }}
 {{- if .Values.monitoring.rules }}

@@ -9,7 +9,7 @@ spec:
       {{- include "mokv.nodeLabels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    # The other nodes, and the pod of `helm test`.
+    # Allow traffic from the other nodes and the `helm test` pod.
     - from:
         - podSelector:
             matchLabels:

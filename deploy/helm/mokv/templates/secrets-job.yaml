@@ -25,7 +25,7 @@ template:
           {{- end }}
 {{- end -}}
 
-{{- /* A Job cannot be changed, so each revision has one of another name. The pods of the nodes wait for its Secrets. */ -}}
+{{- /* Jobs are immutable, so each revision uses a new name. The node pods wait for the Secrets that the Job creates. */ -}}
 {{- $job := include "mokv.secretsJob" . -}}
 apiVersion: batch/v1
 kind: Job

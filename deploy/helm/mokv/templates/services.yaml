@@ -12,7 +12,7 @@ spec:
   ports:
     - {name: client, port: 8400, targetPort: client}
 ---
-# The nodes find each other by this name, before any of them is ready.
+# Headless Service that the nodes use to discover each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:

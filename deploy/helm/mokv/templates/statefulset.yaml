@@ -5,10 +5,10 @@ kind: StatefulSet
 metadata:
   {{- include "mokv.metadata" (list . "") | nindent 2 }}
 spec:
-  # The nodes read this number themselves. Nothing in the template depends on it, so scaling restarts no pod.
+  # Nodes read the replica count at runtime. The pod template does not depend on it, so scaling restarts no pods.
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
-  # No pod is ready before a majority runs.
+  # Start pods in parallel, because none becomes ready until a majority is running.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -61,20 +61,20 @@ spec:
             - {name: gossip-tcp, containerPort: 8401}
             - {name: gossip-udp, containerPort: 8401, protocol: UDP}
             - {name: metrics, containerPort: 4000}
-          # The port opens when the store is loaded, which may take minutes.
+          # The port opens only after the store has loaded, which can take minutes.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 2
             failureThreshold: 450
             terminationGracePeriodSeconds: 30
-          # A node without a quorum is live: a restart would not help it.
+          # A node without quorum still passes this probe, because restarting it would not help.
           livenessProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
             terminationGracePeriodSeconds: 30
-          # An election is over before the third failure.
+          # A leader election finishes before the third failed probe, so pods stay ready during a failover.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
             periodSeconds: 2
