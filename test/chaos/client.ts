@@ -1,5 +1,5 @@
-// Readers and writers through one client of a cluster of three, while its leader is killed again and again.
-// Every call has 5 s. At the end every acknowledged write is there once.
+// Runs readers and writers through one client while repeatedly killing the leader of a three-node cluster. Each call
+// has a 5 s timeout. Verifies that every acknowledged write was applied exactly once.
 //   node test/chaos/client.ts --kills 20
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -23,10 +23,10 @@ export interface ClientReport {
   readonly watched: number;
   /** Calls that failed, and why. */
   readonly failures: readonly string[];
-  /** Reads, conditions, versions and watch events that must not be. */
+  /** Consistency violations found in reads, conditions, versions and watch events. */
   readonly wrong: readonly string[];
   readonly longestCallMs: number;
-  /** Sets a second of 128 callers, before anything is killed. */
+  /** Sets per second from 128 callers, measured before the first kill. */
   readonly unaryPerSecond: number;
   readonly pipelinedPerSecond: number;
 }
@@ -41,7 +41,7 @@ export async function clientChaos(kills: number): Promise<ClientReport> {
     const load = new Load(client);
     await load.start();
     for (let count = 0; count < kills; count += 1) {
-      // The fault itself, not a wait for something; and it has learned who the others are by then.
+      // This delay paces the kills. It also gives the client time to discover the other nodes.
       await delay(settings.pauseMs);
       await killLeader(nodes, client);
     }
@@ -55,7 +55,7 @@ export async function clientChaos(kills: number): Promise<ClientReport> {
   }
 }
 
-/** Makes clients that know one address. */
+/** Returns a factory for clients that are seeded with only the first node's address. */
 async function clientsOf(
   home: string,
   [first]: readonly NodeProcess[],
@@ -70,7 +70,7 @@ async function clientsOf(
   return (options) => new KvClient(endpoints, credentials, options);
 }
 
-/** Kills the leader, and starts it again once another one leads. */
+/** Kills the leader and restarts it after a new leader is elected. */
 async function killLeader(nodes: readonly NodeProcess[], client: KvClient): Promise<void> {
   const leader = await until('a leader', async () => {
     const servers = await client.getServers();
@@ -103,7 +103,7 @@ class Load {
   }
 
   async start(): Promise<void> {
-    // What came before may be more than a node remembers.
+    // Watch from the current revision, since earlier history may have been compacted.
     const { revision } = await this.#client.range({ prefix: 'w/' }, { limit: 1 });
     const writers = Array.from({ length: settings.writers }, (_, index) => this.#write(index));
     const readers = Array.from({ length: settings.readers }, () => this.#read());
@@ -144,7 +144,7 @@ class Load {
     };
   }
 
-  /** Half of the writers say which revision they change: a write that is applied twice fails there. */
+  /** Runs a writer. Half of the writers use a revision condition, which fails if a write is applied twice. */
   async #write(index: number): Promise<void> {
     const key = `w/${index}`;
     let revision: number | undefined;
@@ -167,7 +167,7 @@ class Load {
     }
   }
 
-  /** Half of the reads go through the pipeline, and half, which name a revision (0: now), to followers. */
+  /** Runs a reader. Half of the reads use the pipeline; the rest pass revision 0 (latest) and go to followers. */
   async #read(): Promise<void> {
     for (let turn = 0; !this.#end.signal.aborted; turn += 1) {
       const key = `w/${turn % settings.writers}`;
@@ -188,7 +188,7 @@ class Load {
     }
   }
 
-  /** Each change of each key once, in order. */
+  /** Checks that the watch delivers every change to each key exactly once, in order. */
   async #watch(fromRevision: number): Promise<void> {
     try {
       for await (const message of this.#client.watch({ prefix: 'w/' }, { fromRevision })) {
@@ -222,7 +222,7 @@ class Load {
   }
 }
 
-/** Sets of random keys, by 128 callers that each wait for their own. */
+/** Measures sets per second on random keys, using 128 closed-loop callers. */
 async function rateOf(client: KvClient): Promise<number> {
   const value = Buffer.alloc(128);
   let count = 0;

@@ -1,6 +1,6 @@
-// Measures how long a cluster of three is without a leader: after SIGKILL of the leader, and when leadership
-// is handed over; whether paused followers disturb it; and how long writers wait while the leader ends, once killed
-// and once stopped in order. Every acknowledged write is checked at the end.
+// Measures failover in a three-node cluster: downtime after a leader SIGKILL or a leadership transfer, elections caused
+// by paused followers, and write latency when the leader is killed versus shut down gracefully. Verifies every
+// acknowledged write at the end.
 //   node test/chaos/failover.ts --kills 50 --transfers 20 --pauses 20 --ends 20
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -28,12 +28,12 @@ export interface FailoverReport {
   readonly killMs: readonly number[];
   /** Milliseconds between the last write acknowledged by the old leader and the first by the new one. */
   readonly transferMs: readonly number[];
-  /** Terms that passed while followers were paused for half a second and came back. */
+  /** How far the term advanced while followers were paused for 500 ms and resumed. */
   readonly termsDuringPauses: number;
-  /** The longest wait of a write while the leader is killed, and while it is stopped, each sorted. */
+  /** Peak write latency for each SIGKILL of the leader, sorted. `waitAtStopMs` is the same for SIGTERM. */
   readonly waitAtKillMs: readonly number[];
   readonly waitAtStopMs: readonly number[];
-  /** The median at a stop, as a share of that at a kill; undefined when nothing was measured. */
+  /** Ratio of the median wait on SIGTERM to the median on SIGKILL. Undefined if nothing was measured. */
   readonly stopToKill: number | undefined;
   readonly acknowledged: number;
   readonly lost: readonly string[];
@@ -54,7 +54,7 @@ export async function failover(counts: FailoverCounts): Promise<FailoverReport> 
     const termsDuringPauses = (await cluster.term()) - term;
     const waitAtKillMs: number[] = [];
     const waitAtStopMs: number[] = [];
-    // By turns, because the machine is not equally fast at all times.
+    // Alternate the two cases so that variations in machine speed affect both equally.
     for (let count = 0; count < counts.ends; count += 1) {
       waitAtKillMs.push(await cluster.endLeader('SIGKILL'));
       waitAtStopMs.push(await cluster.endLeader('SIGTERM'));
@@ -106,7 +106,7 @@ class Cluster {
     }));
   }
 
-  /** Kills the leader, measures, and brings it back. */
+  /** Kills the leader, measures the time until the next acknowledged write, and restarts the node. */
   async killLeader(): Promise<number> {
     const leader = await this.#leader();
     const others = this.#members.filter((member) => member !== leader);
@@ -119,7 +119,7 @@ class Cluster {
     return gap;
   }
 
-  /** Ends the leader under writers with the client library and without, and gives the longest wait of one. */
+  /** Terminates the leader while library and raw gRPC clients are writing. Returns the highest write latency. */
   async endLeader(signal: 'SIGKILL' | 'SIGTERM'): Promise<number> {
     const leader = await this.#leader();
     const clients = this.#members.map(({ client }) => client);
@@ -149,7 +149,7 @@ class Cluster {
     return Math.max(...writers.map(({ longestMs }) => longestMs));
   }
 
-  /** Hands leadership over while a client writes without a pause; gives its longest wait. */
+  /** Transfers leadership while a client writes continuously. Returns the highest write latency. */
   async transfer(): Promise<number> {
     const leader = await this.#leader();
     let longest = 0;
@@ -172,7 +172,7 @@ class Cluster {
     const follower = followers[count % followers.length];
     if (follower?.node.pid === undefined) throw new Error('a follower is not running');
     process.kill(follower.node.pid, 'SIGSTOP');
-    await delay(500); // the fault itself, not a wait for something
+    await delay(500); // duration of the injected pause
     process.kill(follower.node.pid, 'SIGCONT');
     await this.#writeTo(this.#members);
     await this.#caughtUp(follower);
@@ -203,7 +203,7 @@ class Cluster {
     await this.#caughtUp(member);
   }
 
-  /** One write that somebody acknowledges; whoever refuses has written nothing. */
+  /** Writes a new key, trying each member until one acknowledges it. A rejected attempt has no effect. */
   async #writeTo(members: readonly Member[]): Promise<void> {
     this.#writes += 1;
     const key = `key/${this.#writes}`;

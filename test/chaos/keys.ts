@@ -1,6 +1,6 @@
-// Clients set, delete, compare and count under request ids, with keys that end, while nodes of a cluster of
-// three are killed and stopped and leadership is handed over. At the end every change, as one watch told it,
-// is compared with what the clients asked for and saw.
+// Runs a mixed workload (sets, deletes, compare-and-sets, counters with request IDs, expiring keys) on three nodes
+// while killing and pausing nodes and transferring leadership. At the end, checks the clients' requests and responses
+// against the changes reported by a watch.
 //   node test/chaos/keys.ts --seconds 120 --seed 1
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -39,7 +39,7 @@ export async function keysChaos(seconds: number, seed: number): Promise<KeysRepo
     const done: Record<string, number> = {};
     const end = Date.now() + seconds * 1000;
     while (Date.now() < end) {
-      // The pace of the faults, not a wait for something.
+      // Random delay between faults.
       await delay(random() * settings.pauseMsMax);
       const fault = faults[Math.floor(random() * faults.length)] ?? 'transfer';
       await inject(cluster, fault, random);

@@ -1,5 +1,5 @@
-// Kills a node with SIGKILL at random moments under write load, again and again. After each restart every
-// acknowledged write must be there. Run it long with
+// Repeatedly kills a node with SIGKILL at random times under write load, and verifies that every acknowledged write
+// survives each restart. For a long run:
 //   node test/chaos/kill-loop.ts --rounds 1000
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,12 +15,12 @@ import { RawClient } from '../support/raw-client.ts';
 export interface KillLoopResult {
   readonly rounds: number;
   readonly acknowledged: number;
-  /** Acknowledged writes that a restart did not bring back; must be empty. */
+  /** Acknowledged writes that were missing after a restart. Must be empty. */
   readonly lost: readonly string[];
 }
 
 const writers = 16;
-/** Writers overwrite this many keys, and add a new key now and then. */
+/** The number of keys each writer overwrites. Writers also add new keys occasionally. */
 const hotKeys = 8;
 
 export async function killLoop(rounds: number, seed: number): Promise<KillLoopResult> {
@@ -33,7 +33,7 @@ export async function killLoop(rounds: number, seed: number): Promise<KillLoopRe
       await load.verify(node);
       const before = load.acknowledged;
       const writing = load.run(node);
-      // On a busy machine the writers need longer to connect than the node would live.
+      // Wait for a first write: on a busy machine, the node could otherwise be killed before the writers connect.
       await until('a first write', () => load.acknowledged > before || undefined);
       await killSoon(node, load.random);
       await writing;
@@ -57,7 +57,7 @@ interface KeyHistory {
   attempted: number;
 }
 
-/** Every value is the number of its write, so a value that is too old is a lost write. */
+/** A write workload. Each value is a per-key sequence number, so an outdated value reveals a lost write. */
 class Load {
   readonly random: Random;
   readonly lost: string[] = [];
@@ -87,7 +87,7 @@ class Load {
     }
   }
 
-  /** One writer owns its keys, so that their writes have an order. */
+  /** Runs a writer. Each key has a single writer, so its writes are totally ordered. */
   async #write(client: RawClient, writer: number): Promise<void> {
     for (let count = 0; ; count += 1) {
       const fresh = this.random() < 0.2;
@@ -98,7 +98,7 @@ class Load {
       try {
         await client.set(key, `${history.attempted}`);
       } catch {
-        return; // the node is gone; what became of this write may be either
+        return; // the node was killed, so this write's outcome is unknown
       }
       history.acknowledged = history.attempted;
       this.acknowledged += 1;

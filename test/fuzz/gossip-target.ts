@@ -32,10 +32,10 @@ interface Vector {
 
 const limits = { mutationsMax: 6, insertedMax: 40, decompressedBytesMax: 4 * 1024 * 1024 } as const;
 
-/** Numbers at which lengths, counts and signs turn. */
+/** Boundary byte values for lengths, counts and signs. */
 const interesting = [0, 1, 0x7f, 0x80, 0x90, 0xa0, 0xc0, 0xc1, 0xcf, 0xd9, 0xdb, 0xdd, 0xdf, 0xff];
 
-/** Everything that real agents sent, as packets and streams and with their layers taken off. */
+/** Builds the corpus from packets and streams captured from real agents, both raw and unwrapped. */
 export function corpusOf(vectorsFile: URL): FuzzInput[] {
   const vectors: readonly Vector[] = JSON.parse(readFileSync(vectorsFile, 'utf8'));
   const inputs = vectors.flatMap(({ transport, hex, inner_messages_hex = [], plain_hex = '' }) => {
@@ -49,7 +49,7 @@ export function corpusOf(vectorsFile: URL): FuzzInput[] {
   return inputs.filter(({ bytes }) => bytes.length > 0);
 }
 
-/** Another input, made from one or two of the corpus by a few random changes. */
+/** Generates an input by randomly mutating a corpus entry, possibly splicing in another. */
 export function mutated(corpus: readonly FuzzInput[], random: Random): FuzzInput {
   const below = (count: number) => Math.floor(random() * count);
   const { kind, bytes } = pick(corpus, random);
@@ -81,8 +81,8 @@ export function mutated(corpus: readonly FuzzInput[], random: Random): FuzzInput
 }
 
 /**
- * Decodes as a node does, and checks that whatever is accepted means the same when it is encoded again.
- * Throws when something else than CORRUPT comes out.
+ * Decodes the input as a node would and checks that accepted messages survive a round trip. Throws on any error other
+ * than CORRUPT.
  */
 export function decodeAll({ kind, bytes }: FuzzInput): void {
   if (kind === 'packet') {

@@ -3,8 +3,8 @@ import { seededRandom } from '../../src/shared/random.ts';
 import { corpusOf, decodeAll, mutated } from './gossip-target.ts';
 
 /**
- * Mutates what real agents sent and feeds it to the gossip decoders. Stops at the first failure, with
- * the input that causes it.
+ * Fuzzes the gossip decoders with mutated traffic from real agents. Stops at the first failure and prints the input
+ * that caused it.
  *
  *     node test/fuzz/gossip.ts --rounds 10000000 --seed 1
  */
@@ -40,7 +40,7 @@ for (let round = 1; round <= rounds; round += 1) {
 process.stdout.write(`slowest: ${slowest.text.slice(0, 200)}\n`);
 if (slow > 0) process.exitCode = 1;
 
-/** A pause of the collector or of the machine does not come twice. */
+/** Reruns a slow input to rule out a one-off GC or scheduling pause. */
 function isSlowAgain(input: Parameters<typeof decodeAll>[0]): boolean {
   const times = Array.from({ length: 5 }, () => {
     const start = performance.now();

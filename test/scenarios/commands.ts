@@ -9,13 +9,13 @@ type Command = (world: World, ...words: string[]) => void;
 export const commands: Readonly<Record<string, Command>> = {
   nodes: (world, ...names) => world.create(names),
   set(world, name, value) {
-    invariant(name in world.settings, `there is no setting ${name}`);
+    invariant(name in world.settings, `unknown setting ${name}`);
     world.settings = { ...world.settings, [name as string]: JSON.parse(value as string) };
   },
   advance: (world, ms, ...ids) => world.advance(Number(ms), ids),
   run: (world, ms, ...ids) => world.elapse(Number(ms), ids),
   pause: (world, ms, ...ids) => world.pause(Number(ms), ids),
-  /** Every running node is paused for `pauseMs` and then runs for `runMs`, `count` times over. */
+  /** Repeats `count` times: pause every running node for `pauseMs`, then run for `runMs`. */
   throttle(world, count, pauseMs, runMs) {
     for (let round = 0; round < Number(count); round += 1) {
       world.pause(Number(pauseMs), []);
@@ -47,7 +47,7 @@ export const commands: Readonly<Record<string, Command>> = {
   install: (world, version, ...ids) => {
     for (const id of ids) world.install(id, Number(version));
   },
-  /** `c@there` is c at another address than its own. */
+  /** Bootstraps a cluster. An argument such as `c@there` gives node c a non-default address. */
   bootstrap(world, id, ...others) {
     const servers = [id as string, ...others].map((word) => {
       const [name = '', address = addressOf(name)] = word.split('@');

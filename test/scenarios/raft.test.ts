@@ -5,12 +5,12 @@ import { replay } from './replay.ts';
 const directory = new URL('./raft/', import.meta.url);
 
 /**
- * Each file is a transcript: comments, commands after `>`, and after each command what the nodes
- * did. `vitest -u` replaces that by what they do. A person must then judge the difference.
+ * Each file is a transcript of comments, commands (prefixed with `>`) and the nodes' expected output. `vitest -u`
+ * regenerates the output; review the diff before committing it.
  */
 describe('Raft', () => {
   it.each(readdirSync(directory).filter((name) => name.endsWith('.txt')))(
-    'behaves as %s says',
+    'matches the transcript %s',
     async (name) => {
       const file = new URL(name, directory);
       await expect(replay(readFileSync(file, 'utf8'))).toMatchFileSnapshot(file.pathname);

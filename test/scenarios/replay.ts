@@ -2,7 +2,7 @@ import { invariant } from '../../src/shared/invariant.ts';
 import { commands } from './commands.ts';
 import { World } from './world.ts';
 
-/** Runs the commands of a transcript, and returns it with what the nodes do. */
+/** Runs a transcript's commands and returns the transcript with the nodes' actual output. */
 export function replay(transcript: string): string {
   const world = new World();
   const lines: string[] = [];
@@ -17,7 +17,7 @@ export function replay(transcript: string): string {
 function run(world: World, line: string): readonly string[] {
   const [, name = '', ...words] = line.split(/\s+/);
   const command = commands[name];
-  invariant(command !== undefined, `there is no command ${name}`);
+  invariant(command !== undefined, `no command specified ${name}`);
   command(world, ...words);
   return world.lines.splice(0);
 }

@@ -14,7 +14,7 @@ import type { Write } from '../../src/node/raft/persistence.ts';
 import type { Currency, RaftStatus } from '../../src/node/raft/status.ts';
 import { decodeClusterIdentity } from '../../src/shared/cluster/cluster-identity.ts';
 
-/** Returns one line for each part of a node's output, in the words of the Raft paper. */
+/** Formats a node's output as transcript lines, using the Raft paper's terminology. */
 export function linesOfOutput(id: string, output: Output): string[] {
   const { events, messages, restore, committed, reads } = output;
   return [
@@ -62,7 +62,7 @@ export function peerLines(status: RaftStatus): string[] {
   );
 }
 
-/** Whether the node is current, what its alarms say, and what it thinks of its peers. */
+/** Formats whether the node and its peers are up to date, followed by the node's alarms. */
 export function progressLines(id: string, status: RaftStatus): string[] {
   const wordOf = ({ isCurrent }: Currency) => (isCurrent ? 'current' : 'behind');
   const peers = status.peers.map((peer) => `, ${peer.id} ${wordOf(peer)}`).join('');

@@ -15,9 +15,9 @@ interface Node {
   readonly id: string;
   disk: RaftDisk;
   raft: Raft | undefined;
-  /** While the disk is slow, a write continues until the scenario finishes it. */
+  /** If true, writes stay in flight until the scenario completes them. */
   slow: boolean;
-  /** Otherwise each write takes this long. */
+  /** Write latency when `slow` is false. */
   writeMs: number;
   writing: Write | undefined;
   writingSince: number;
@@ -26,8 +26,8 @@ interface Node {
 }
 
 /**
- * A cluster that does nothing by itself. The scenario decides when time passes, which messages
- * arrive and when a write is finished. The reactions of the nodes are recorded line by line.
+ * A manually driven Raft cluster. The scenario controls when time passes, which messages arrive and when writes
+ * complete. Node output is recorded line by line.
  */
 export class World {
   readonly lines: string[] = [];
@@ -35,11 +35,11 @@ export class World {
   readonly #nodes = new Map<string, Node>();
   #network: RaftMessage[] = [];
   readonly #cut = new Set<string>();
-  /** Links, as 'a b' and 'b a'. */
+  /** Severed links, stored in both directions as 'a b' and 'b a'. */
   readonly #severed = new Set<string>();
-  /** Nodes whose links lose every snapshot, and every message with a command in it. */
+  /** Nodes whose links drop large messages: snapshots and anything that carries a command. */
   readonly #narrow = new Set<string>();
-  /** The cluster version that each program can follow. The default is the first one. */
+  /** The highest cluster version each node supports. Defaults to 1. */
   readonly #versions = new Map<string, number>();
   /** Requests that were lost. Their senders are notified at the next tick. */
   #refused: RaftMessage[] = [];
@@ -48,10 +48,7 @@ export class World {
   #holdsCommits = false;
   #holdsHedges = false;
 
-  /**
-   * Creates a cluster of these voters. Names in parentheses are non-voters, and a leading + stands
-   * for a blank node.
-   */
+  /** Creates a cluster. `a` is a voter, `(a)` a non-voter, and `+a` a non-member with an empty disk. */
   create(names: readonly string[]): void {
     const members = names.filter((name) => !name.startsWith('+'));
     const write = bootstrapWrite({ servers: members.map(serverNamed) });
@@ -77,7 +74,7 @@ export class World {
     node.appliedIndex = node.disk.snapshot?.index ?? 0;
   }
 
-  /** Stops the node and starts a program that can follow this cluster version. */
+  /** Restarts the node on a release that supports the given cluster version. */
   install(id: string, version: number): void {
     this.crash(id);
     this.#versions.set(id, version);
@@ -91,14 +88,14 @@ export class World {
     this.#network = this.#network.filter(({ from, to }) => from !== id && to !== id);
   }
 
-  /** Starts the node again with an empty disk. */
+  /** Restarts the node with an empty disk. */
   wipe(id: string): void {
     this.crash(id);
     this.#node(id).disk = new RaftDisk();
     this.restart(id);
   }
 
-  /** Lets time pass for these nodes, in small ticks. No message is delivered. */
+  /** Advances time for the given nodes in small ticks, without delivering messages. */
   advance(ms: number, ids: readonly string[]): void {
     const running = ids.length > 0 ? ids : [...this.#nodes.keys()];
     for (const end = this.#now + ms; this.#now < end; ) {
@@ -115,7 +112,7 @@ export class World {
     if (node.writing !== undefined && isDone) this.finishWrite(node.id);
   }
 
-  /** Lets time pass while the network delivers at once. Records the same events as `settle`. */
+  /** Advances time, delivering messages immediately. Records the same events as `settle`. */
   elapse(ms: number, ids: readonly string[]): void {
     for (let passed = 0; passed < ms; passed += limits.tickMs) {
       this.#quiet = true;
@@ -124,7 +121,7 @@ export class World {
     }
   }
 
-  /** Lets time pass while no node runs. Then each of these nodes gets one tick. */
+  /** Advances time with all nodes paused, then ticks each of the given nodes once. */
   pause(ms: number, ids: readonly string[]): void {
     this.#now += ms;
     for (const id of ids) this.run(id, (raft, now) => raft.tick(now));
@@ -139,18 +136,18 @@ export class World {
     return answer;
   }
 
-  /** Delivers the messages under way, or only those whose lines contain `pattern`. */
+  /** Delivers the in-flight messages whose transcript lines contain `pattern`. */
   deliver(pattern: string): void {
     const chosen = this.#take(pattern);
     for (const message of chosen) this.#receive(message);
   }
 
-  /** Loses the messages under way, and notifies the senders of requests. */
+  /** Drops matching in-flight messages and reports the RPC failures to the callers. */
   lose(pattern: string): void {
     for (const message of this.#take(pattern)) this.#report(message);
   }
 
-  /** Loses messages without notifying anybody. */
+  /** Silently drops matching in-flight messages. */
   drop(pattern: string): void {
     this.#take(pattern);
   }
@@ -160,10 +157,7 @@ export class World {
     this.#network.push(...copies);
   }
 
-  /**
-   * Delivers until no message is under way. Records only changes of roles, applied entries and
-   * results of reads.
-   */
+  /** Delivers messages until none are in flight. Records only events, applied entries and read results. */
   settle(): void {
     this.#quiet = true;
     for (let round = 0; this.#network.length > 0; round += 1) {
@@ -195,10 +189,7 @@ export class World {
     this.#node(id).writeMs = ms;
   }
 
-  /**
-   * After this call, a commit index waits for entries or for `sendCommit`. Otherwise it is sent at
-   * once.
-   */
+  /** Delays commit index updates until the next entries or `sendCommit`. By default they are sent immediately. */
   holdCommits(): void {
     this.#holdsCommits = true;
   }
@@ -207,7 +198,7 @@ export class World {
     this.run(id, sendCommit);
   }
 
-  /** After this call, a read round asks only a quorum until `hedgeRead`. Otherwise it asks all voters. */
+  /** Limits read rounds to a quorum until `hedgeRead` is called. By default they go to all voters. */
   holdHedges(): void {
     this.#holdsHedges = true;
   }
@@ -220,7 +211,7 @@ export class World {
     this.#node(id).slow = true;
   }
 
-  /** Finishes the write under way. While the disk is slow, the next write waits again. */
+  /** Completes the in-flight write. If the disk is still slow, the next write blocks too. */
   finishWrite(id: string): void {
     const node = this.#node(id);
     const { writing: write } = node;
@@ -251,7 +242,7 @@ export class World {
 
   #node(id: string): Node {
     const node = this.#nodes.get(id);
-    invariant(node !== undefined, `there is no node ${id}`);
+    invariant(node !== undefined, `unknown node ${id}`);
     return node;
   }
 
@@ -316,7 +307,7 @@ export class World {
   }
 }
 
-/** A node whose name begins with "old" runs a release that says nothing of its disk. */
+/** Nodes whose names start with "old" emulate an older release that does not report disk latency. */
 function asSent(message: RaftMessage): RaftMessage {
   if (message.type !== 'appendEntriesResponse' || !message.from.startsWith('old')) return message;
   return { ...message, writingMs: undefined, lastWriteMs: undefined };

@@ -10,8 +10,8 @@ import { divertNode } from './system/divert-node.ts';
 import { Directory } from './system/files.ts';
 import { currentSystem, type System } from './system/system.ts';
 
-// Kills a node at each sync of its first life, and cuts the power at each sync of its next start. The third start must
-// succeed. Seeds seldom reach such a pair. Prints the number of pairs.
+// Tests double crashes exhaustively, since random seeds rarely reach them. Kills a node at each sync of its first run,
+// then cuts power at each sync of the restart. The third start must succeed. Prints the number of pairs tested.
 
 const limits = { powerFailuresPerPair: 5 } as const;
 
@@ -27,7 +27,7 @@ async function firstLife({ storage }: OpenedStorage): Promise<void> {
   await storage.write({ sequence: 3, resetTo: snapshot, entries: [] });
 }
 
-/** Returns whether the process got to its end with so many syncs. */
+/** Runs a process that crashes after `syncs` syncs. Returns whether it finished first. */
 async function live(root: Directory, syncs: number, work = async (_: OpenedStorage) => {}) {
   const scheduler = new Scheduler();
   let left = syncs;

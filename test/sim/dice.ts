@@ -12,17 +12,17 @@ export class Dice {
     return this.random() < probability;
   }
 
-  /** In [low, high). */
+  /** Returns a uniform random number in [low, high). */
   between(low: number, high: number): number {
     return low + (high - low) * this.random();
   }
 
-  /** Returns an integer from low to high, both included. */
+  /** Returns an integer from `low` to `high`, inclusive. */
   integer(low: number, high: number): number {
     return low + Math.floor(this.random() * (high - low + 1));
   }
 
-  /** Returns mostly small and seldom large numbers: the logarithm is uniform. */
+  /** Returns a log-uniform random number, so small values are more likely than large ones. */
   magnitude(low: number, high: number): number {
     return low * (high / low) ** this.random();
   }
@@ -39,9 +39,8 @@ export class Dice {
 }
 
 /**
- * Returns an independent stream of random numbers for each purpose, all from one seed. When a fault
- * or a message is left out, the other streams stay the same. This makes it possible to shrink a
- * failing run.
+ * Derives an independent random stream for each concern from one seed. Omitting a fault or message leaves the other
+ * streams unchanged, which makes it possible to shrink a failing run.
  */
 export function diceOf(seed: number, concern: string): Dice {
   let hash = 0x811c9dc5 ^ (seed | 0);

@@ -2,8 +2,8 @@ import { parseArgs } from 'node:util';
 import { runWithStalls, type StallsRun } from './stalling-pool.ts';
 
 /**
- * Counts false failures of a gossip pool with loss and stalls over many virtual hours, in runs of
- * `--hours-per-seed`, one line each; a line names the seed that repeats it.
+ * Counts false positives in gossip failure detection under packet loss and stalls, over many virtual hours. Prints one
+ * line per run of `--hours-per-seed`, with the seed that reproduces it.
  * `node test/sim/gossip-hours.ts --hours 500 --seed 1`
  */
 const { values } = parseArgs({

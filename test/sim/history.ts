@@ -1,8 +1,8 @@
 import type { Item } from '../../src/node/kv/tree/items.ts';
 
 /**
- * What a client requested, and the answer. The times are positions among the calls and answers of
- * all clients, so that they are unique. For an operation without an answer, `returned` is infinity.
+ * A client request and its response. Times are unique logical timestamps shared by all clients. `returned` is Infinity
+ * if there was no response.
  */
 export interface Operation {
   readonly id: number;
@@ -14,13 +14,13 @@ export interface Operation {
   readonly answer: Answer;
 }
 
-/** What a client learns of an item. */
+/** The item fields that a client observes. */
 export type ReadItem = Pick<Item, 'modRevision'> & { readonly value: string };
 
-/** The prefix of keys that no history covers. Only the log shows what happens to them. */
+/** Operations on keys with this prefix are not recorded in the history and are checked only against the log. */
 export const unrecordedPrefix = 'x';
 
-/** Every set writes a value that is never written again. */
+/** A client request. Every set writes a unique value. */
 export type Call =
   | {
       readonly type: 'set';
@@ -38,10 +38,7 @@ export type Call =
   | { readonly type: 'delete'; readonly key: string }
   | { readonly type: 'get'; readonly key: string };
 
-/**
- * The item that the key must hold: its revision and value as they were read. Revision 0 means that
- * it must be absent.
- */
+/** The revision and value that a compare-and-set expects. Revision 0 means that the key must not exist. */
 export interface Expected {
   readonly revision: number;
   readonly value: string | undefined;
@@ -56,9 +53,9 @@ export type Answer =
       readonly revision: number;
       readonly current: ReadItem | undefined;
     }
-  /** The node answered that the operation had no effect and never will have one. */
+  /** The node reported that the operation did not and will not take effect. */
   | { readonly type: 'notApplied' }
-  /** There was no answer, or one that does not show the outcome. */
+  /** There was no response, or the response left the outcome unknown. */
   | { readonly type: 'unknown' };
 
 export class History {
@@ -84,9 +81,7 @@ export class History {
     return operation;
   }
 
-  /**
-   * An unknown outcome is not recorded as an answer, because the operation may still take effect.
-   */
+  /** Records the response. An operation with an unknown outcome stays open, because it may still take effect. */
   settle(operation: Operation, answer: Answer): void {
     this.#moment += 1;
     const returned = answer.type === 'unknown' ? Number.POSITIVE_INFINITY : this.#moment;

@@ -1,7 +1,4 @@
-/**
- * Rare events by name. If one of them never happens in a run of enough seeds, the run has tested
- * less than it claims, and fails.
- */
+/** Coverage marks for rare events. With `--marks`, a run fails if any of them is never hit. */
 export const markNames = [
   'ackedWrite',
   'ackedDelete',

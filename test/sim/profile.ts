@@ -13,40 +13,35 @@ import {
   lastingFault,
 } from './faults/fault-classes.ts';
 
-/** Everything that a seed decides before a run starts. */
+/** The parameters of a run, derived from its seed. */
 export interface Profile {
   readonly seed: number;
   readonly voters: number;
   readonly nonvoters: number;
-  /**
-   * Whether all first servers start with the first configuration. If not, one does, and the others
-   * are added.
-   */
+  /** Whether all initial servers bootstrap together. Otherwise, one bootstraps and the rest are added. */
   readonly bootstrapAll: boolean;
   readonly settings: RaftSettings;
   readonly snapshotEntriesMax: number;
-  /** No received snapshot fits next to the store, so a node drops its store first. */
+  /** Whether memory is too tight for two stores, so a node must drop its store before loading a snapshot. */
   readonly holdsOneStore: boolean;
-  /** What views may pin. With little, applying pauses during snapshots. */
+  /** The limit on memory pinned by views. A low limit pauses applying during snapshots. */
   readonly pinnedBytesMax: number;
   readonly tickMs: number;
-  /** The average times of a message and of a sync without faults. */
+  /** Mean message latency and mean sync time in the absence of faults. */
   readonly latencyMeanMs: number;
   readonly syncMeanMs: number;
   readonly segmentBytes: number;
-  /**
-   * Whether each entry holds a single command, as long as a node of mökv belongs to the cluster.
-   */
+  /** Whether each entry holds a single command, as required while a mökv node is in the cluster. */
   readonly singleCommands: boolean;
-  /** The cluster version that the programs of all servers can follow at first. */
+  /** The cluster version that all servers initially support. */
   readonly clusterVersion: number;
   readonly workload: WorkloadProfile;
   readonly sessions: SessionProfile;
   /** How often each kind of fault happens, relative to its full rate. 0 turns it off. */
   readonly intensity: ReadonlyMap<FaultClassName, number>;
-  /** The duration of the phase with faults. */
+  /** The duration of the safety phase, during which random faults are injected. */
   readonly safetyMs: number;
-  /** How often the healed cluster gets faults that last. */
+  /** The number of liveness trials, each of which injects persistent faults into the healed cluster. */
   readonly trials: number;
 }
 
@@ -60,17 +55,17 @@ export interface WorkloadProfile {
   readonly valueBytesMax: number;
 }
 
-/** Clients in addition to the normal ones. */
+/** Specialized clients that run alongside the basic workload. */
 interface SessionProfile {
-  /** Clients that repeat their requests under the same request id. */
+  /** Clients that retry requests with the same request ID. */
   readonly retrying: number;
-  /** Whether some of their keys expire. */
+  /** Whether retrying clients write some keys with a TTL or lease. */
   readonly expiring: boolean;
   readonly staleReaders: number;
   readonly watchers: number;
   /** Clients that write thousands of keys. */
   readonly bulk: number;
-  /** Clients that fill the queues of watches, and compact the history. */
+  /** Clients that fill watch queues and compact the history. */
   readonly history: number;
 }
 
@@ -103,14 +98,17 @@ export function profileOf(seed: number, minutes: number): Profile {
     sessions,
     intensity: swarmOf(diceOf(seed, 'swarm')),
     safetyMs: minutes * 60_000,
-    // No node runs without pre-votes. A candidate with a fast disk would never wait for a voter with a slow one.
+    // Trials need pre-vote, as in production. Without it, a fast candidate never waits for a voter with a slow disk.
     trials: preVote ? Math.ceil(minutes * 8) : 0,
   };
   const hastens = sessions.watchers > 0 && diceOf(seed, 'snapshots').chance(0.3);
   return hastens ? withEarlySnapshots(profile) : profile;
 }
 
-/** A watch outlives a snapshot only if that has the history, and comes before its node is out of touch. */
+/**
+ * Makes snapshot installs more likely to happen early. A watch survives an install only if the snapshot includes
+ * history and arrives before the node becomes stale.
+ */
 function withEarlySnapshots(profile: Profile): Profile {
   const { settings, sessions, snapshotEntriesMax, intensity } = profile;
   return {
@@ -122,7 +120,9 @@ function withEarlySnapshots(profile: Profile): Profile {
   };
 }
 
-/** Each snapshot of a large store or history takes as long as hundreds of entries. */
+/**
+ * Limits snapshot frequency for large stores and histories, where one snapshot costs as much as hundreds of entries.
+ */
 function snapshotEntriesMin({ bulk, history }: SessionProfile): number {
   return bulk + history > 0 ? 150 : 5;
 }
@@ -135,7 +135,7 @@ export function scheduleOf(profile: Profile): readonly ScheduledFault[] {
   return all.map((scheduled, id) => ({ ...scheduled, id }));
 }
 
-/** A later fault may strike while the cluster is still dealing with the one before. */
+/** Generates one to three faults for a trial, staggered so that they can interrupt recovery from the previous one. */
 function trialOf(trial: number, { seed, settings }: Profile): readonly ScheduledFault[] {
   const faultClass = `trial ${trial}`;
   const dice = diceOf(seed, faultClass);
@@ -160,8 +160,8 @@ function faultsOf(faultClass: FaultClassName, profile: Profile): readonly Schedu
 }
 
 /**
- * The numbers are small, so that limits are reached often. But an operator could use them: the
- * lease is longer than slow responses of a healthy network, and a follower that lags can catch up.
+ * Picks Raft settings that are small enough to hit limits often but still workable: the leader lease outlasts slow
+ * responses on a healthy network, and a lagging follower can catch up.
  */
 function settingsOf(
   dice: Dice,
@@ -195,19 +195,19 @@ function workloadOf(dice: Dice): WorkloadProfile {
     timeoutMs: dice.magnitude(200, 3000),
     reads: dice.between(0.2, 0.7),
     deletes: dice.chance(0.7) ? 0.1 : 0,
-    // Some values are larger than a request to a peer may be. They are sent alone.
+    // Some values exceed the append size limit, so each is replicated in its own request.
     valueBytesMax: dice.chance(0.1) ? dice.pick([2000, 6000, 20_000]) : 60,
   };
 }
 
-/** Nodes of mökv know neither request ids nor keys that expire. */
+/** Picks the specialized clients. Some are disabled with mökv nodes, which support neither request IDs nor TTLs. */
 function sessionsOf(dice: Dice, singleCommands: boolean): SessionProfile {
   const retrying = dice.chance(0.4) ? dice.integer(1, 2) : 0;
   const expiring = dice.chance(0.4);
   const staleReaders = dice.chance(0.3) ? dice.integer(1, 2) : 0;
   const drawn = dice.chance(0.35) ? dice.integer(2, 6) : 0;
   const bulk = dice.chance(0.12) ? 1 : 0;
-  // Only a bulk client makes large revisions.
+  // Always pair a bulk client with watchers, since nothing else produces large revisions.
   const watchers = Math.max(drawn, 3 * bulk);
   const history = watchers > 0 && dice.chance(0.5) ? 1 : 0;
   const sessions = { retrying, expiring, staleReaders, watchers, bulk, history };
@@ -215,8 +215,7 @@ function sessionsOf(dice: Dice, singleCommands: boolean): SessionProfile {
 }
 
 /**
- * A profile with all faults at once hides bugs that need only some of them. Most seeds therefore
- * have a few kinds of faults, some at a low rate and some at a high one.
+ * Swarm testing: enabling every fault at once can mask bugs, so most seeds enable only a few kinds, at varying rates.
  */
 function swarmOf(dice: Dice): ReadonlyMap<FaultClassName, number> {
   const share = dice.pick([0, 0.1, 0.2, 0.3, 0.5]);

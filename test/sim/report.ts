@@ -5,7 +5,7 @@ import type { RunResult } from './run.ts';
 
 const limits = { recentShown: 60 } as const;
 
-/** Returns what a person needs to reproduce and understand a failure. */
+/** Formats a failure report, including the command that reproduces it. */
 export function explain(
   result: RunResult,
   profile: Profile,
@@ -40,7 +40,7 @@ function replayCommand({ seed, safetyMs }: Profile, faults: readonly ScheduledFa
   return `npm run simulate -- --seed ${seed} --seeds 1 --minutes ${minutes} --faults ${numbers}`;
 }
 
-/** Adds up the runs of one call. */
+/** Aggregates results across seeds. */
 export class Summary {
   readonly marks = new Marks();
   #runs = 0;

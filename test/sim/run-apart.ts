@@ -5,8 +5,8 @@ import type { RunResult } from './run.ts';
 import { runInWorkers } from './run-seeds.ts';
 
 /**
- * Runs seeds for a test, in a process of their own: the simulator diverts functions of Node, and vitest loads modules
- * in its own way. One process leaves the other processors to the tests that run meanwhile.
+ * Runs seeds in a subprocess, because the simulator patches Node.js built-ins and Vitest has its own module loader.
+ * Uses a single process to leave CPU for concurrent tests.
  */
 export async function runApart(seeds: readonly number[], minutes = 0.25) {
   const marks = new Marks();

@@ -12,7 +12,7 @@ export function seedsFrom(first: number, count: number): readonly number[] {
   return Array.from({ length: count }, (_, position) => first + position);
 }
 
-/** Runs all seeds, or until `onResult` returns that it has seen enough. */
+/** Runs all seeds, stopping early if `onResult` returns 'enough'. */
 export async function runSeeds(
   range: SeedRange,
   onResult: (result: RunResult) => 'goOn' | 'enough',
@@ -30,9 +30,8 @@ export async function runSeeds(
 }
 
 /**
- * Turns the stacks of errors off. Many operations end with an error, and these stacks are never
- * read: a failing seed is run again to explain it. Returns a function that turns the stacks on
- * again.
+ * Disables stack trace capture and returns a function that restores it. Many operations fail with errors whose stacks
+ * are never read, and a failing seed is rerun for its report.
  */
 export function withoutStacks(): () => void {
   const before = Error.stackTraceLimit;
@@ -42,7 +41,7 @@ export function withoutStacks(): () => void {
   };
 }
 
-/** @param worker a seed-worker.ts of this tree or of a copy */
+/** @param worker The URL of seed-worker.ts, in this checkout or a mutated copy. */
 export async function runInWorkers(
   worker: URL,
   { seeds, minutes, jobs }: SeedRange,

@@ -41,7 +41,7 @@ export interface RunResult {
 }
 
 export interface Failure {
-  /** I1 to I30, or 'code' for an invariant of the code itself or any other exception. */
+  /** An invariant number such as I1, 'code' for a failed internal assertion, or 'exception' for any other error. */
   readonly invariant: string;
   readonly message: string;
   readonly stack: string;
@@ -50,11 +50,11 @@ export interface Failure {
 }
 
 const limits = {
-  /** The time that Raft needs to elect a leader and commit when nothing disturbs it. */
+  /** Election timeouts allowed for electing a leader and committing once faults have stopped. */
   electionTimeoutsToCommit: 10,
   electionTimeoutsToConverge: 20,
   electionTimeoutsUndisturbed: 10,
-  /** The time that the operator has to replace lost servers before the cluster must be quiet. */
+  /** The time allowed for the operator to replace lost servers before the cluster must be stable. */
   repairMs: 20_000,
 } as const;
 
@@ -64,10 +64,7 @@ interface KnownServers {
   readonly members: readonly Machine[];
 }
 
-/**
- * Runs one cluster from its first start to its last check. Only the profile and these faults decide
- * what happens.
- */
+/** Runs one simulation from bootstrap to the final checks. The result depends only on the profile and the faults. */
 export async function run(
   profile: Profile,
   faults: readonly ScheduledFault[] = scheduleOf(profile),
@@ -169,7 +166,7 @@ class Simulation {
     await this.#scheduler.runUntil(this.#profile.safetyMs);
   }
 
-  /** I19: all faults have ended, so the cluster must work. */
+  /** I19: heals all faults and checks that the cluster makes progress again. */
   async calmDown(): Promise<void> {
     this.#nemesis.stop();
     this.#heal();
@@ -188,7 +185,7 @@ class Simulation {
     for (const client of [...this.#clients, ...this.#sessions]) client.stop();
   }
 
-  /** The liveness phase: each trial begins with a cluster that is well, and its faults last to its end. */
+  /** The liveness phase: each trial starts with a healthy cluster and injects faults that persist until it ends. */
   async holdTrials(faults: readonly ScheduledFault[]): Promise<void> {
     const dice = diceOf(this.#profile.seed, 'trials');
     const parts = { world: this.#world, watch: this.#watch, machines: this.#machines, dice };
@@ -208,9 +205,7 @@ class Simulation {
     await this.#stayCalm(electionTimeoutMs * limits.electionTimeoutsUndisturbed);
   }
 
-  /**
-   * I11: no node, and in particular no removed server, disturbs a leader that all nodes can reach.
-   */
+  /** I11: a leader that all nodes can reach is never disrupted, in particular not by a removed server. */
   async #stayCalm(durationMs: number): Promise<void> {
     const before = this.#watch.leaderOf();
     await this.#runFor(durationMs);
@@ -300,7 +295,7 @@ class Simulation {
     for (const machine of this.#machines.slice(founders.length)) machine.start();
   }
 
-  /** Servers that were not there at the bootstrap are added in the normal way. */
+  /** Adds the servers that were not part of the bootstrap through normal membership changes. */
   #admitOthers(): void {
     if (this.#profile.bootstrapAll) return;
     for (const machine of this.#machines.slice(1)) {
@@ -318,10 +313,7 @@ class Simulation {
     return machine;
   }
 
-  /**
-   * The new server runs the newest program of any member, because an older one may be unable to
-   * follow.
-   */
+  /** Starts a new server on the newest version in use, since an older one may not support the cluster version. */
   #newServer(): Machine {
     const machine = this.#newMachine();
     machine.install(Math.max(...this.#machines.map(({ clusterVersion }) => clusterVersion)));
@@ -346,7 +338,7 @@ class Simulation {
     }));
   }
 
-  /** Every call of a client uses this. */
+  /** Returns the current members. Cached because it runs on every client call. */
   #knownServers(): readonly Machine[] {
     const { latestConfiguration } = this.#watch.committedLog;
     if (latestConfiguration === undefined) return this.#machines;
@@ -358,7 +350,7 @@ class Simulation {
     return this.#known.members.length > 0 ? this.#known.members : this.#machines;
   }
 
-  /** I18: all members have the same state, which equals that of the committed log. */
+  /** I18: every member's state matches the committed log. */
   #checkConvergence(): void {
     const { committedLog } = this.#watch;
     for (const { id } of committedLog.latestConfiguration?.servers ?? []) {
@@ -375,7 +367,7 @@ class Simulation {
     }
   }
 
-  /** A time in which some client almost certainly writes: twenty writes are expected. */
+  /** A period long enough that a write is almost certain: 20 writes are expected in it. */
   #writingMs(): number {
     const { timeoutMs, thinkMeanMs, clients, reads } = this.#profile.workload;
     return timeoutMs + (20 * thinkMeanMs) / (clients * (1 - reads));

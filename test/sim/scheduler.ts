@@ -1,4 +1,4 @@
-/** A scheduled function. Undefined once it was cancelled. */
+/** A scheduled callback. `run` is undefined once the event is canceled. */
 export interface Event {
   readonly time: number;
   readonly sequence: number;
@@ -6,28 +6,22 @@ export interface Event {
 }
 
 const limits = {
-  /**
-   * The delay of things that happen "soon": in the next turn of the event loop, or after bytes in a
-   * socket. In milliseconds.
-   */
+  /** The delay for `soon` events, in ms. Models the next event loop iteration or pending socket data. */
   soonMs: 0.01,
-  /** How many used positions at the start of the queue are freed together. */
+  /** How many consumed slots may accumulate at the head of the queue before they are freed. */
   usedMax: 1024,
 } as const;
 
 /**
- * Virtual time in milliseconds. Events run in the order of their time and, at equal times, in the
- * order in which they were scheduled. Nothing else determines an order in the simulator.
+ * A discrete-event scheduler with virtual time in milliseconds. Events run in time order, with ties broken by
+ * scheduling order. This is the simulator's only source of ordering.
  */
 export class Scheduler {
   #now = 0;
   #sequence = 0;
   #executed = 0;
   readonly #heap: Event[] = [];
-  /**
-   * These events all have the same delay, so they are in order without a heap. They are half of all
-   * events.
-   */
+  /** A FIFO fast path for `soon` events, which are half of all events. They share one delay, so no heap is needed. */
   readonly #soon: Event[] = [];
   #soonDone = 0;
   #expectsReactions = false;
@@ -58,12 +52,12 @@ export class Scheduler {
     event.run = undefined;
   }
 
-  /** The present event has settled a promise or made one. All that follows from it runs before the next event. */
+  /** Signals that the current event created or settled a promise, so microtasks must drain before the next event. */
   expectReactions(): void {
     this.#expectsReactions = true;
   }
 
-  /** Ends the run if this work rejects, as an event does that throws. */
+  /** Fails the run if `work` rejects, just as if an event had thrown. */
   follow(work: Promise<unknown>): void {
     this.expectReactions();
     work.catch((error: unknown) => {
@@ -71,9 +65,9 @@ export class Scheduler {
     });
   }
 
-  /** Runs all events up to this time, which is the present time afterwards. */
+  /** Runs all events due by `time`, then advances the clock to it. */
   async runUntil(time: number): Promise<void> {
-    // Only within a reaction does the next tick wait for all other reactions.
+    // Enter a microtask first: only from there does `nextTick` wait for the microtask queue to drain.
     await Promise.resolve();
     do {
       await new Promise((resolve) => process.nextTick(resolve));
@@ -83,7 +77,7 @@ export class Scheduler {
     this.#now = time;
   }
 
-  /** Returns false when no event is left that is due by then. */
+  /** Runs events until one needs microtasks drained. Returns false if no more events are due by `time`. */
   #runToReactions(time: number): boolean {
     for (let next = this.#take(time); next !== undefined; next = this.#take(time)) {
       if (next.run === undefined) continue;
@@ -95,7 +89,7 @@ export class Scheduler {
     return false;
   }
 
-  /** Returns the next event if it is due by then. */
+  /** Dequeues the next event if it is due by `time`. */
   #take(time: number): Event | undefined {
     const timed = this.#heap.length > 0 ? this.#heap[0] : undefined;
     const soon = this.#soonDone < this.#soon.length ? this.#soon[this.#soonDone] : undefined;

@@ -3,14 +3,13 @@ import type { Profile } from './profile.ts';
 import { run } from './run.ts';
 
 const limits = {
-  /** The number of runs that one search may take. */
+  /** The maximum number of runs per shrink. */
   runsMax: 150,
 } as const;
 
 /**
- * Finds fewer faults that still violate the same invariant. First it leaves out whole kinds of
- * faults, and then it uses delta debugging (Zeller 1999). The rest of the run changes with every
- * fault that is left out, so the result is smaller but not necessarily the smallest.
+ * Finds a smaller set of faults that violates the same invariant, by dropping whole fault classes and then using delta
+ * debugging (Zeller 1999). Removing a fault changes the rest of the run, so the result may not be minimal.
  */
 export async function shrink(
   profile: Profile,

@@ -7,14 +7,14 @@ import { runApart } from './run-apart.ts';
 import { Scheduler } from './scheduler.ts';
 
 describe('the simulator', () => {
-  it('finds nothing wrong in the first seeds, and does the same again with the same seed', async () => {
+  it('finds no violations in the first seeds and is deterministic', async () => {
     const { results, ...found } = await runApart([1, 2, 3, 4, 5, 2]);
     expect(found).toMatchObject({ problems: [], seedsWithoutWrites: [] });
     expect(results[5]).toEqual(results[1]);
     expect(new Set(results.map(({ hash }) => hash)).size).toBe(5);
   });
 
-  it('can leave faults out without shifting the others', () => {
+  it('can omit faults without affecting the others', () => {
     const all = profileOf(3, 1);
     const one = { ...all, intensity: new Map([...all.intensity].slice(0, 1)) };
     const [faultClass] = one.intensity.keys();
@@ -45,7 +45,7 @@ function kindOf(fault: Readonly<Record<string, unknown>>): string {
 }
 
 describe('Scheduler', () => {
-  it('runs events by their time, and by their order where that is equal', async () => {
+  it('runs events in time order, breaking ties by insertion order', async () => {
     const scheduler = new Scheduler();
     const order: string[] = [];
     const dice = diceOf(1, 'scheduler');
@@ -63,7 +63,7 @@ describe('Scheduler', () => {
     expect([order.length, scheduler.executed, scheduler.now]).toEqual([500, 500, 50]);
   });
 
-  it('runs all that follows from a promise before the next event', async () => {
+  it('drains promise continuations before the next event', async () => {
     const scheduler = new Scheduler();
     const order: string[] = [];
     const work = async () => {
@@ -85,7 +85,7 @@ describe('blockedWays', () => {
       .map(([from, to]) => `${from}${to}`)
       .sort();
 
-  it('leaves each node of a ring a majority with itself, and no two the same one', () => {
+  it('gives each node in a ring a different majority that includes itself', () => {
     const blocked = waysOf('ring');
     const heard = [0, 1, 2, 3, 4].map((to) =>
       [0, 1, 2, 3, 4].filter((from) => !blocked.includes(`${from}${to}`)),
@@ -103,12 +103,12 @@ describe('blockedWays', () => {
     expect(waysOf('isolateLeader')).toEqual(['03', '13', '23', '30', '31', '32', '34', '43']);
   });
 
-  it('cuts one direction only for those that are deaf or mute', () => {
+  it('blocks only one direction for deaf and mute nodes', () => {
     expect(waysOf('deaf')).toEqual(['10', '20', '30', '40']);
     expect(waysOf('mute')).toEqual(['01', '02', '03', '04']);
   });
 
-  it('leaves one node that hears both sides of a bridge', () => {
+  it('keeps one node connected to both sides of a bridge', () => {
     const blocked = waysOf('bridge');
     expect(blocked.filter((way) => way.includes('0'))).toEqual([]);
     expect(blocked.length).toBe(8);

@@ -9,19 +9,19 @@ import { type RunResult, run } from './run.ts';
 import { runSeeds, seedsFrom } from './run-seeds.ts';
 import { shrink } from './shrink.ts';
 
-const usage = `Runs simulated clusters, each decided by its seed alone.
+const usage = `Runs deterministic cluster simulations, one per seed.
 
   npm run simulate -- [options]
 
-  --seed S       the first seed (1)
-  --seeds N      how many (100)
-  --minutes M    virtual minutes with faults for each (1)
-  --jobs J       processes (1)
+  --seed S       first seed (default: 1)
+  --seeds N      number of seeds (default: 100)
+  --minutes M    virtual minutes of fault injection per seed (default: 1)
+  --jobs J       number of worker processes (default: 1)
   --faults LIST  replay the first seed with only these faults, by number, or 'none'
-  --no-shrink    report a failure without looking for fewer faults
-  --marks        print how often each rare event happened; one that never did fails the run
-  --mutants      instead, plant known bugs one by one; each must be found within --seeds
-  --only TEXT    with --mutants: only those whose name contains this
+  --no-shrink    report a failure without minimizing its faults
+  --marks        print counts of rare events, and fail if any never occurred
+  --mutants      run mutation tests; each injected bug must be detected within --seeds
+  --only TEXT    with --mutants, run only mutants whose name contains TEXT
 `;
 
 const { values } = orUsageError(() =>

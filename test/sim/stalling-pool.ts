@@ -14,16 +14,13 @@ const minuteMs = 60_000;
 
 export interface StallsRun {
   readonly hours: number;
-  /** Each of these is wrong: no process ever ends, or is paused for longer than `stallMsMax`. */
+  /** Reported member failures. All are false positives, since no process exits or stalls longer than `stallMsMax`. */
   readonly failures: readonly PoolEvent[];
   readonly stalls: number;
   readonly isConverged: boolean;
 }
 
-/**
- * Runs a pool that loses 1 % of its packets, and whose processes are paused for up to 300 ms again
- * and again.
- */
+/** Runs a gossip pool with 1% packet loss and repeated process stalls of up to 300 ms. */
 export function runWithStalls(seed: number, hours: number): StallsRun {
   const pool = new GossipPool({ seed, loss: limits.loss });
   const random = seededRandom(seed + 1000);

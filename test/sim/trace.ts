@@ -11,14 +11,14 @@ interface Traced {
 }
 
 /**
- * What happened, as a running hash and as the last events for a reader. The same seed must give the
- * same hash.
+ * Records a running hash of all events, plus the latest events for failure reports. A seed must always yield the same
+ * hash.
  */
 export class Trace {
   #low = 0x811c9dc5 | 0;
   #high = 0x1b873593 | 0;
   readonly #kinds = new Map<string, number>();
-  /** The objects are reused, because one object for each event would cause most of the garbage. */
+  /** A ring buffer of reused objects. Allocating one per event would produce most of the simulator's garbage. */
   readonly #recent: readonly Traced[] = Array.from({ length: limits.recentMax }, () => ({
     time: -1,
     kind: '',
@@ -41,7 +41,7 @@ export class Trace {
     this.#position = (this.#position + 1) % limits.recentMax;
   }
 
-  /** 53 bits. */
+  /** A 53-bit hash of all events so far, in hex. */
   get hash(): string {
     const value = (this.#high >>> 11) * 2 ** 32 + (this.#low >>> 0);
     return value.toString(16).padStart(14, '0');

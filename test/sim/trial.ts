@@ -8,7 +8,7 @@ import type { Machine } from './machine/machine.ts';
 import type { RunningProcess, World } from './world.ts';
 
 const limits = {
-  /** A trial lasts so many election timeouts at least, and until each writer has had so many successes. */
+  /** A trial runs for at least this many election timeouts, and until each writer has completed `successes` writes. */
   electionTimeouts: 12,
   successes: 4,
   looksPerTimeout: 4,
@@ -23,8 +23,8 @@ export interface TrialOptions {
 }
 
 /**
- * I19: waits until the healed cluster is well, and returns its leader. Until a node writes again, it takes its disk for
- * what it was in the last trial.
+ * I19: waits until the healed cluster is healthy and returns its leader. Issues writes because a node keeps its disk
+ * latency estimate from the previous trial until it writes again.
  */
 export async function settle(options: TrialOptions): Promise<RunningProcess> {
   const { scheduler, profile } = options.world;
@@ -40,7 +40,7 @@ export async function settle(options: TrialOptions): Promise<RunningProcess> {
   throw new Violation('I19', `the healed cluster is not well after ${writer.successes} writes`);
 }
 
-/** Whether the leader knows that all members with a disk have its log, and they have applied it. */
+/** Whether every member with an intact disk has acknowledged and applied the leader's entire log. */
 function areLevel(leader: RunningProcess, { machines }: TrialOptions): boolean {
   const { lastIndex, peers, configuration } = leader.replica.status();
   return machines.every(({ id, condition, process }) => {
@@ -50,13 +50,13 @@ function areLevel(leader: RunningProcess, { machines }: TrialOptions): boolean {
   });
 }
 
-/** Writes to a cluster whose faults last, and holds it to what `Liveness` expects of it. `leader` led before them. */
+/** Writes to a cluster under persistent faults and checks `Liveness`. `leader` was the leader before the faults. */
 export async function runTrial(options: TrialOptions, leader: RunningProcess): Promise<void> {
   const { world, watch, dice } = options;
   const { scheduler, profile, marks } = world;
   const { electionTimeoutMs, uncommittedBytesMax } = profile.settings;
   const liveness = new Liveness(situationOf(options, leader), profile);
-  // A leader with little room would refuse a second writer, and rightly so.
+  // With a low limit on uncommitted bytes, the leader would legitimately reject a second writer.
   const count = uncommittedBytesMax < 100_000 ? 1 : dice.integer(1, 3);
   const writers = Array.from({ length: count }, () => new PatientWriter(options));
   const endMs = scheduler.now + limits.electionTimeouts * electionTimeoutMs;

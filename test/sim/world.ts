@@ -23,7 +23,7 @@ import type { Scheduler } from './scheduler.ts';
 import type { Directory } from './system/files.ts';
 import type { Trace } from './trace.ts';
 
-/** What the parts of one run share. */
+/** State shared by all components of a simulation run. */
 export interface World {
   readonly profile: Profile;
   readonly scheduler: Scheduler;
@@ -35,7 +35,7 @@ export interface World {
   /** All machines, including the removed ones. */
   readonly machines: readonly SimMachine[];
   readonly knownAddresses: KnownAddresses;
-  /** Returns an address that no machine has had. */
+  /** Allocates a previously unused address. */
   newAddress(): string;
   machineAt(address: string): SimMachine | undefined;
 }
@@ -48,16 +48,16 @@ export interface World {
  */
 export type Condition = 'down' | 'up' | 'damaged' | 'retired' | 'displaced';
 
-/** Faults of the disk. Times are virtual. */
+/** Active disk faults. Times are virtual. */
 export interface DiskFaults {
   slowMs: number;
   slowUntil: number;
   stalledUntil: number;
-  /** The error that the next write to the log, or to a snapshot, meets. */
+  /** The error to inject into the next log or snapshot write. */
   failure: DiskFailure | undefined;
 }
 
-/** What a node finds when it starts. */
+/** The state that a node recovers from disk at startup. */
 export interface Found {
   readonly durable: DurableState;
   readonly store: Store;
@@ -66,27 +66,27 @@ export interface Found {
 export interface SimMachine {
   readonly id: string;
   readonly address: string;
-  /** The machines of a run are numbered from 0. */
+  /** The machine's zero-based index in the run. */
   readonly number: number;
   readonly clock: Clock;
   readonly faults: DiskFaults;
-  /** The content of its disk. */
+  /** The root directory of the machine's disk. */
   readonly root: Directory;
   readonly process: RunningProcess | undefined;
   readonly condition: Condition;
-  /** Its data was damaged, so it may refuse to start. */
+  /** Whether a fault has corrupted the disk, in which case the node may refuse to start. */
   readonly isRotten: boolean;
   readonly isBlank: boolean;
   readonly clusterVersion: number;
   lateTimersMs(): number;
-  /** Returns whether the machine has just crashed at this point. */
+  /** Crashes the machine if a crash is armed at this point. Returns whether it crashed. */
   reached(point: CrashPoint): boolean;
   failed(process: RunningProcess, error: unknown): void;
 }
 
 export interface RunningProcess {
   readonly machine: SimMachine;
-  /** The newest cluster version that its program can follow. */
+  /** The highest cluster version that this process supports. */
   readonly clusterVersion: number;
   readonly raft: Raft;
   readonly replica: Replica;
@@ -94,32 +94,29 @@ export interface RunningProcess {
   readonly node: LocalNode;
   readonly reads: StoreReads;
   readonly watchHub: WatchHub & { watchOf(encoder: WatchEncoder): Watch | undefined };
-  /** Whether it has applied everything that was acknowledged before it started, as far as it knows. */
+  /** Whether the node considers itself caught up with all writes acknowledged before it started. */
   readonly hasCaughtUp: boolean;
-  /** The changes of this process's store, for watchers. */
+  /** The store's change feed, for watchers. */
   readonly changes: ChangeFeed;
-  /** Responses to the received requests, by the ids that these got when they arrived. */
+  /** Response callbacks for inbound requests, keyed by the RPC ID assigned on arrival. */
   readonly inbound: Map<number, (response: RaftResponse) => void>;
   readonly isAlive: boolean;
   readonly isPaused: boolean;
-  /** When its last pause ended, in virtual time. */
+  /** When the process last resumed from a pause, in virtual time. */
   readonly awakeSinceMs: number;
   run(work: () => void): void;
-  /** The same for production code that settles promises or sets timers. */
+  /** Like `run`, but for production code that settles promises or sets timers. */
   enter(work: () => void): void;
-  /** Runs production code that has promises. Only a MokvError reaches `done`: any other ends the run. */
+  /** Runs async production code. A MokvError is passed to `done`; any other error fails the run. */
   call<Result>(work: () => Promise<Result | undefined>, done: Done<Result>): void;
   receive(message: RaftRequest | RaftResponse): void;
   nextInboundId(): number;
 }
 
 export interface SnapshotReceivingDisk extends ReplicaDisk {
-  /** How long the last write took by the clock of the machine, or the one under way if that is longer. */
+  /** The duration of the last write or of the write in flight, whichever is longer, by the machine's clock. */
   readonly writeMs: number;
-  /**
-   * A peer sends a snapshot, which is complete in memory. `done` is called when the file is
-   * durable.
-   */
+  /** Saves a fully received snapshot from a peer. Calls `done` once the file is durable. */
   receiveSnapshot(meta: SnapshotMeta, payload: Buffer, done: Done<void>): void;
   readSnapshot(meta: SnapshotMeta, done: Done<Buffer>): void;
 }
@@ -133,27 +130,27 @@ export interface SimNetwork {
   closed(connection: Connection): void;
   /** Whether the machine still has a connection to the process. */
   connects(dialer: SimMachine, process: RunningProcess): boolean;
-  /** Something waits for a blocked link. It is called whenever a link may have opened. */
+  /** Registers a stream that is waiting on a blocked link, to be resumed when a link may have reopened. */
   hold(waiting: { resumeHeld(): void }): void;
 }
 
-/** What the network must know of a stream to break it. */
+/** The parts of a stream that the network needs to inject faults. */
 export interface Connection {
   readonly dialer: SimMachine;
   readonly acceptor: SimMachine;
-  /** The process that serves the connection. Undefined until something has arrived. */
+  /** The process that serves the connection. Undefined until the first bytes arrive. */
   readonly process: RunningProcess | undefined;
   reset(): void;
   endSilence(): void;
-  /** Responses are dropped after this call. Requests under way still arrive. */
+  /** Drops responses from now on. In-flight requests are still delivered. */
   dialerGone(): void;
 }
 
-/** Sees everything that happens, and throws a Violation when an invariant is violated. */
+/** Receives every simulation event and throws a Violation if an invariant is broken. */
 export interface Observer {
   started(machine: SimMachine, found: Found): void;
   refusedToStart(machine: SimMachine, error: Error): void;
-  /** The disk has lost everything. */
+  /** Called when the machine's disk is wiped. */
   wiped(machine: SimMachine): void;
   diskOf(machine: SimMachine): LogView;
   died(process: RunningProcess): void;
@@ -161,7 +158,7 @@ export interface Observer {
   received(process: RunningProcess, message: RaftMessage): void;
   sent(process: RunningProcess, message: RaftMessage): void;
   outputTaken(process: RunningProcess, output: Output): void;
-  /** The core handles a message. */
+  /** Called before the Raft core handles a message. */
   stepped(process: RunningProcess, message: RaftMessage): void;
   readAsked(process: RunningProcess, id: number): void;
   writeStarted(process: RunningProcess, write: Write): void;
@@ -169,7 +166,7 @@ export interface Observer {
   snapshotWritten(process: RunningProcess, meta: SnapshotMeta, store: Store): void;
   snapshotLoaded(process: RunningProcess, meta: SnapshotMeta, store: Store): void;
   leads(process: RunningProcess): boolean;
-  /** The process has handled an event. */
+  /** Called after the process has handled an event. */
   processRan(process: RunningProcess): void;
   observerOf(process: RunningProcess): ReplicaObserver;
 }

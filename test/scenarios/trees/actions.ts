@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '../../../src/shared/random.ts';
 
-// Random commands, each with what its user expects of it. Nothing here uses the planners of the command line.
+// Generates random CLI commands and their expected results, independently of the CLI's own planners.
 
 export interface Entry {
   readonly value: string;
@@ -13,20 +13,20 @@ export type Keys = Readonly<Record<string, Entry>>;
 export interface Moment {
   readonly keys: Keys;
   readonly revision: number;
-  /** By a clock that never jumps. */
+  /** Real time, unaffected by the test's clock jumps. */
   readonly timeMs: number;
 }
 
 export interface Action {
   readonly line: string;
   readonly stdin?: string;
-  /** The trees and keys that it may change. */
+  /** The prefixes and keys that the command is allowed to change. */
   readonly named: readonly string[];
-  /** The keys after it succeeds with full permissions. Undefined if only its plan says so. */
+  /** The expected keys after a successful run with full permissions. If undefined, only the plan is checked. */
   readonly expected?: Keys;
-  /** The refusals that the model allows, apart from missing permissions. */
+  /** Errors that the model allows, other than permission errors. */
   readonly refusals?: RegExp;
-  /** Keys that it may leave as they are, if it reports that. */
+  /** Keys that the command may skip, as long as it reports them. */
   readonly mayLeave?: readonly string[];
 }
 
@@ -75,7 +75,7 @@ export class Actions {
     ])();
   }
 
-  /** Users forget the separator. */
+  /** Returns the prefix as a user might type it, sometimes without the trailing separator. */
   #typed(tree: string): string {
     return this.chance(0.3) ? tree.replace(/[/:]$/, '') : tree;
   }
@@ -154,7 +154,10 @@ export class Actions {
   }
 }
 
-/** Retained versions have no times of leased keys. One that precedes the tree's next change may have existed then. */
+/**
+ * Returns the keys leased between `then` and the tree's next change. Retained versions have no timestamps for leased
+ * keys, so a revert cannot tell whether they already existed at `then`.
+ */
 function leasedRightAfter(then: Moment, past: readonly Moment[], tree: string): string[] {
   const keysOf = ({ keys }: Moment, isLeased: boolean) =>
     select(keys, (key, { expiry }) => key.startsWith(tree) && (expiry === 'lease') === isLeased);

@@ -16,7 +16,7 @@ import {
 
 let clockOffsetMs = 0;
 
-// A node keeps the `Date.now` that it started with, so this hook comes first.
+// A node captures `Date.now` at startup, so this hook must run first.
 beforeEach(() => {
   const { now } = Date;
   Date.now = () => now() + clockOffsetMs;
@@ -38,7 +38,7 @@ it.each(seeds)(
   { timeout: 180_000 },
   async (seed) => {
     const actions = new Actions(seededRandom(seed));
-    // Every other seed loses its history now and then, and continues from retained versions.
+    // Even seeds occasionally clear the history, so that commands must rely on retained versions.
     const forgets = seed % 2 === 0;
     if (forgets) await node.kv.retention.set('', { versions: 1000 });
     for (const tree of [...trees, ...trees]) await node.kv.set(actions.key(tree), actions.value());
@@ -62,7 +62,7 @@ it.each(seeds)(
   },
 );
 
-/** What other programs and the machine do between two commands. */
+/** Simulates other clients' writes and clock jumps between commands. */
 async function disturb(actions: Actions): Promise<void> {
   if (actions.chance(0.1)) await node.kv.set(actions.key(), actions.value(), { ttlMs: 30 * dayMs });
   if (actions.chance(0.1)) {
@@ -71,7 +71,7 @@ async function disturb(actions: Actions): Promise<void> {
   }
   if (actions.chance(0.1)) {
     const key = actions.key();
-    // Much further back, the certificates would not be valid yet.
+    // Keep backward jumps small, or the certificates would not be valid yet.
     clockOffsetMs = actions.pick([-4, 120]) * 60_000;
     const shiftedMs = Date.now();
     await node.kv.set(key, actions.value()).finally(() => {
@@ -90,7 +90,7 @@ async function observe(): Promise<Moment> {
     keys[key] = { value: Buffer.from(value).toString(), ...(expiry && { expiry }) };
   }
   const timeMs = Date.now();
-  // No later change may have the same timestamp.
+  // Wait for the clock to advance, so that later changes get a different timestamp.
   while (Date.now() === timeMs) await nextTurn();
   return { keys, revision, timeMs };
 }
@@ -115,7 +115,7 @@ async function checkAction(
     if (!(readable && exit === 5)) expect(refusals?.test(stderr), context).toBe(true);
     return after;
   }
-  // Timestamps follow the wall clock, whatever it showed earlier. They absorb a second of skew.
+  // Timestamps must track the wall clock even after a jump, with up to a second of skew.
   for (const timeMs of await timestampsSince(before)) {
     expect(timeMs, context).toBeGreaterThanOrEqual(before.timeMs);
     expect(timeMs, context).toBeLessThanOrEqual(after.timeMs + 1000);
@@ -139,7 +139,7 @@ async function checkAction(
   return after;
 }
 
-/** Undoes the action by its revision, or as the last change of its tree. */
+/** Reverts the action, either by revision or as the latest change under its prefix, and checks the result. */
 async function checkUndo(
   { line, named }: Action,
   before: Moment,
@@ -160,7 +160,7 @@ async function checkUndo(
   expect((await observe()).keys, context).toEqual(restored);
 }
 
-/** Retained versions have no trace of a revision that only deleted a leased key. */
+/** Returns the last revision in the history. Retained versions omit revisions that only deleted a leased key. */
 async function lastKnownRevision({ revision }: Moment): Promise<number> {
   let last = 0;
   for await (const message of node.kv.history({}, { fromRevision: revision + 1 }))
@@ -181,7 +181,7 @@ function differences(before: Keys, after: Keys) {
   );
 }
 
-/** From the history, so that a write of an equal value counts too. */
+/** Reads the writes from the history, so that rewriting an unchanged value also counts. */
 async function writesSince({ revision }: Moment): Promise<Set<object>> {
   const writes = new Set<object>();
   for await (const message of node.kv.history({}, { fromRevision: revision + 1 })) {

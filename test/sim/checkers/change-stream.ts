@@ -9,25 +9,25 @@ import { check } from './violation.ts';
 const { Kind } = mokv.v1.WatchResponse;
 const { Type } = mokv.v1.WatchEvent;
 
-/** What a watch has asked for. */
+/** A watch's filter and options. */
 export interface Wanted {
-  /** Whether the key is in its range, and its user may read it. */
+  /** Whether the key is in the watched range and readable by the user. */
   has(key: string): boolean;
   readonly keysOnly: boolean;
   readonly previous: boolean;
 }
 
 /**
- * I17, for the responses of one watch: they have every wanted change of the log once and in order, and nothing else.
- * They say truly where a revision is cut and how far the watch has come.
+ * Checks I17 for one watch: its responses contain every matching change in the log exactly once, in order, and nothing
+ * else. Partial-revision flags and progress notifications must be accurate.
  */
 export class ChangeStream {
   readonly #name: string;
   readonly #log: StateHistory;
   readonly #wanted: Wanted;
-  /** All changes up to this revision are sent. */
+  /** All changes up to this revision have been sent. */
   #revision: number;
-  /** The next wanted events, the first one last. They are all of `#readRevision`. */
+  /** The remaining expected events from `#readRevision`, in reverse order. */
   #due: KeyEvent[] = [];
   #readRevision: number;
   readonly #initial: mokv.v1.IWatchEvent[] = [];
@@ -41,7 +41,7 @@ export class ChangeStream {
     this.#readRevision = revision;
   }
 
-  /** The first committed revision with a wanted change that is not sent. */
+  /** The first committed revision with a matching change that has not been sent. */
   get dueRevision(): number | undefined {
     while (this.#due.length === 0 && this.#readRevision < this.#log.revision) {
       this.#readRevision += 1;
@@ -62,13 +62,13 @@ export class ChangeStream {
     }
   }
 
-  /** The reader has room, so a watch of quiet keys keeps up with its node without a response. */
+  /** Advances past revisions with no matching changes, as an unblocked watch does without sending a response. */
   passed(revision: number): void {
     const isSent = (this.dueRevision ?? Number.POSITIVE_INFINITY) > revision;
     if (isSent) this.#revision = Math.max(this.#revision, revision);
   }
 
-  /** The watch has ended with COMPACTED, at a node that need not remember the changes up to this revision. */
+  /** Checks that a COMPACTED error is justified, given that the node may have compacted up to `forgottenRevision`. */
   compacted(forgottenRevision: number): void {
     this.#check(
       this.#revision < forgottenRevision,

@@ -50,14 +50,14 @@ function logOf(...terms: number[]): LogView {
 const nobody = { term: 0, votedFor: '', votedForAddress: '' };
 
 describe('Elections', () => {
-  it('notices two leaders of one term (I1)', () => {
+  it('detects two leaders in one term (I1)', () => {
     const elections = new Elections();
     elections.led('n1', 2);
     elections.led('n2', 3);
     expect(() => elections.led('n3', 3)).toThrow('I1: n2 and n3 both lead in term 3');
   });
 
-  it('notices a second vote of one voter in one term (I7)', () => {
+  it('detects a voter that votes twice in one term (I7)', () => {
     const elections = new Elections();
     elections.voted('n3', 2, 'n1');
     elections.voted('n3', 2, 'n1');
@@ -66,7 +66,7 @@ describe('Elections', () => {
     );
   });
 
-  it('counts the votes of distinct voters of the configuration (I7, I11)', () => {
+  it('counts only distinct voters in the configuration (I7, I11)', () => {
     const elections = new Elections();
     elections.voted('n1', 2, 'n1');
     elections.voted('n4', 2, 'n1');
@@ -78,14 +78,14 @@ describe('Elections', () => {
 });
 
 describe('LogMatching (I3)', () => {
-  it('notices other bytes under the same index and term', () => {
+  it('detects different data at the same index and term', () => {
     const matching = new LogMatching();
     matching.wrote('n1', entry(5, 2, 'a'), 1);
     matching.wrote('n2', entry(5, 3, 'b'), 1);
     expect(() => matching.wrote('n2', entry(5, 2, 'b'), 1)).toThrow(/I3: .* other bytes/);
   });
 
-  it('notices the same entry behind another one', () => {
+  it('detects the same entry with a different predecessor', () => {
     const matching = new LogMatching();
     matching.wrote('n1', entry(5, 3, 'a'), 1);
     matching.wrote('n2', entry(5, 3, 'a'), undefined);
@@ -96,7 +96,7 @@ describe('LogMatching (I3)', () => {
 describe('Promises (I8)', () => {
   const envelope = { rpcId: 1, from: 'n1', fromAddress: '', to: 'n2', toAddress: '', term: 2 };
 
-  it('notices a vote that leaves before term and vote are on disk', () => {
+  it('detects a vote sent before the term and vote are durable', () => {
     const message: RaftMessage = { ...envelope, type: 'requestVoteResponse', granted: true };
     const disk = new LogView();
     const promises = new Promises('n1');
@@ -107,7 +107,7 @@ describe('Promises (I8)', () => {
     expect(() => promises.leaves(message, disk)).not.toThrow();
   });
 
-  it('notices a candidate that names a log that is not on disk', () => {
+  it('detects a candidate that advertises entries that are not durable', () => {
     const log = { lastLogIndex: 2, lastLogTerm: 1, leadershipTransfer: false };
     const message: RaftMessage = { ...envelope, ...log, type: 'requestVote' };
     const promises = new Promises('n1');
@@ -115,7 +115,7 @@ describe('Promises (I8)', () => {
     expect(() => promises.leaves(message, logOf(1, 1))).not.toThrow();
   });
 
-  it('notices an acknowledged entry that is not on disk', () => {
+  it('detects an acknowledged entry that is not durable', () => {
     const request: AppendEntries = {
       ...envelope,
       type: 'appendEntries',
@@ -146,7 +146,7 @@ describe('Promises (I8)', () => {
 describe('Commits', () => {
   const three = voters('n1', 'n2', 'n3');
 
-  it('wants synced copies on a quorum of voters (I9)', () => {
+  it('requires synced copies on a quorum of voters (I9)', () => {
     const disks = new Map([
       ['n1', logOf(1, 2)],
       ['n2', logOf(1)],
@@ -159,7 +159,7 @@ describe('Commits', () => {
     expect(() => commits.committed(commit)).not.toThrow();
   });
 
-  it('does not let entries of older terms commit by counting (I10)', () => {
+  it('rejects committing entries from older terms by counting replicas (I10)', () => {
     const commits = new Commits(
       new Map([
         ['n1', logOf(1, 1)],
@@ -170,12 +170,12 @@ describe('Commits', () => {
     expect(() => commits.committed(commit)).toThrow(/I9: n1 commits entry 2 in term 2/);
   });
 
-  it('notices a follower that applies what no leader committed (I9)', () => {
+  it('detects a follower that applies an uncommitted entry (I9)', () => {
     const commits = new Commits(new Map());
     expect(() => commits.learned('n2', 1)).toThrow('I9: n2 applies entry 1');
   });
 
-  it('notices a leader without a committed entry (I4)', () => {
+  it('detects a leader that is missing a committed entry (I4)', () => {
     const commits = new Commits(
       new Map([
         ['n1', logOf(1, 1)],
@@ -189,7 +189,7 @@ describe('Commits', () => {
 });
 
 describe('CommittedLog', () => {
-  it('notices another entry at an index that was applied before (I5)', () => {
+  it('detects a different entry at an already applied index (I5)', () => {
     const log = new CommittedLog();
     log.applied('n1', set(1, 'k', 'a'));
     log.applied('n2', set(1, 'k', 'a'));
@@ -197,7 +197,7 @@ describe('CommittedLog', () => {
     expect(() => log.applied('n2', set(3, 'k', 'b'))).toThrow('I5: n2 applies another entry 3');
   });
 
-  it('notices a store that is not what the log makes (I18)', () => {
+  it('detects a store that diverges from the log (I18)', () => {
     const log = new CommittedLog();
     log.applied('n1', set(1, 'k', 'a'));
     const right = new Store();
@@ -208,7 +208,7 @@ describe('CommittedLog', () => {
     expect(() => log.compare('n1', wrong.view())).toThrow(/I18/);
   });
 
-  it('notices a snapshot with another term, configuration or content (I12)', () => {
+  it('detects a snapshot with the wrong term, configuration or contents (I12)', () => {
     const log = new CommittedLog();
     const store = new Store();
     const configuration = voters('n1');
@@ -226,7 +226,7 @@ describe('CommittedLog', () => {
     expect(compare({ index: 1, term: 1 })).toThrow(/I12: .* is not the state/);
   });
 
-  it('notices two changed voters at once (I11)', () => {
+  it('detects a configuration that changes two voters (I11)', () => {
     const log = new CommittedLog();
     log.applied('n1', configurationEntry(1, voters('n1', 'n2', 'n3')));
     log.applied('n1', configurationEntry(2, voters('n1', 'n2', 'n3', 'n4')));
@@ -236,14 +236,14 @@ describe('CommittedLog', () => {
 });
 
 describe('ProcessView', () => {
-  it('notices entries that are applied twice or out of order (I5)', () => {
+  it('detects entries applied twice or out of order (I5)', () => {
     const view = new ProcessView('n1', new LogView());
     view.applies(entry(4, 1));
     expect(() => view.applies(entry(4, 1))).toThrow('I5: n1 applies entry 4 after entry 4');
     expect(() => view.applies(entry(6, 1))).toThrow('I5: n1 applies entry 6 after entry 4');
   });
 
-  it('notices what goes back: snapshot, commit index and term (I6, I12)', () => {
+  it('detects a snapshot, commit index or term that moves backward (I6, I12)', () => {
     const view = new ProcessView('n1', new LogView());
     view.restores(10);
     expect(() => view.restores(9)).toThrow('I12: n1 goes back from 10 to snapshot 9');
@@ -255,7 +255,7 @@ describe('ProcessView', () => {
     expect(() => view.adopts(other)).toThrow('I7: n1 votes for n1 after n2 in term 3');
   });
 
-  it('remembers what was answered before a read was asked for (I21)', () => {
+  it('records the highest index acknowledged before a read (I21)', () => {
     const view = new ProcessView('n1', new LogView());
     view.readAsked(1, 7);
     expect([view.readAnswered(1), view.readAnswered(1)]).toEqual([7, 0]);
@@ -263,7 +263,7 @@ describe('ProcessView', () => {
 });
 
 describe('LogView', () => {
-  it('follows truncation, compaction and reset with their configurations', () => {
+  it('tracks configurations through truncation, compaction and reset', () => {
     const view = new LogView();
     view.apply({ entries: [configurationEntry(1, voters('n1')), entry(2, 1), entry(3, 1)] });
     view.apply({ truncateFrom: 3, entries: [configurationEntry(3, voters('n1', 'n2'))] });

@@ -4,7 +4,7 @@ import { check } from './violation.ts';
 
 interface Commit {
   readonly index: number;
-  /** The term of the leader that committed, which is also that of the entry. */
+  /** The term of both the entry and the leader that committed it. */
   readonly term: number;
 }
 
@@ -23,7 +23,7 @@ export class Commits {
   readonly #commits: Commit[] = [];
   readonly #terms = new Map<number, number>();
   readonly #disks: ReadonlyMap<string, LogView>;
-  /** The content of lost disks. It was acknowledged before, and still counts. */
+  /** The contents of lost disks. Entries they acknowledged still count toward a quorum. */
   readonly #lost = new Map<string, LogView[]>();
 
   constructor(disks: ReadonlyMap<string, LogView>) {
@@ -35,8 +35,8 @@ export class Commits {
   }
 
   /**
-   * I24: a blank voter votes again because this entry was committed without it. No disk that it has
-   * lost may have held the entry.
+   * I24: a wiped voter resumes voting once an entry has been committed without it. Checks that none of its lost disks
+   * held that entry.
    */
   committedWithout(node: string, index: number): void {
     const commit = this.#commits.find((one) => one.index >= index);
@@ -67,7 +67,7 @@ export class Commits {
     this.#terms.set(commitIndex, term);
   }
 
-  /** A follower considers these entries committed. */
+  /** Checks that a node applies only entries that a leader has committed. */
   learned(node: string, index: number): void {
     check(
       index <= this.index,
@@ -76,7 +76,7 @@ export class Commits {
     );
   }
 
-  /** A new leader is about to write the first entry of its own term after this log. */
+  /** Checks that a new leader's log has all committed entries before it appends the first entry of its term. */
   leads(node: string, term: number, log: LogView): void {
     const earlier = this.#commits.findLast((commit) => commit.term < term);
     if (earlier === undefined) return;
@@ -87,7 +87,7 @@ export class Commits {
     );
   }
 
-  /** Returns the term of the entry if a commit ended exactly there. */
+  /** Returns the entry's term if a leader's commit index ever stopped at exactly this index. */
   termAt(index: number): number | undefined {
     return this.#terms.get(index);
   }

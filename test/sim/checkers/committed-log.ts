@@ -21,20 +21,19 @@ import { RequestsOnce } from './requests-once.ts';
 import { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 
-/** So many entries lie between two snapshots whose state is backed up and restored. */
+/** Minimum number of entries between backup-and-restore checks. */
 const backupEntries = 200;
 
-/** The state of a store as numbers that two stores with the same content share. */
+/** Checksums that are equal for stores with the same contents. */
 interface Digest {
   readonly appliedHash: number;
-  /** A number for all keys with their items, their retention, and the users. It does not depend on their order. */
+  /** An order-independent checksum of all items, retention state and users. */
   readonly content: number;
 }
 
 /**
- * The log as it was committed. Each entry comes from the node that applied it first, and a store
- * applies each entry once (I5). The states and snapshots of the nodes are compared with this store
- * (I12, I18).
+ * The authoritative committed log. Each entry is taken from the first node to apply it and is applied once to a
+ * reference store (I5). Node stores and snapshots are compared with the reference store (I12, I18).
  */
 export class CommittedLog {
   readonly mutations: Mutation[] = [];
@@ -43,7 +42,7 @@ export class CommittedLog {
   readonly #entries: Entry[] = [];
   readonly #digests: Digest[] = [{ appliedHash: emptyHash, content: 0 }];
   readonly #store = new Store();
-  /** Of its history, after index 0, 1, ... */
+  /** The reference store's compacted revision at each log index. */
   readonly #compactedRevisions: number[] = [0];
   readonly #keys = new KeyMap();
   readonly #past = new PastModel();
@@ -67,7 +66,7 @@ export class CommittedLog {
     return raised?.version ?? clusterVersions.first;
   }
 
-  /** The last revision whose changes a node need not remember. Older cluster versions keep none in snapshots. */
+  /** The latest revision that a node may have compacted. Snapshots from older cluster versions have no history. */
   forgottenRevision(appliedIndex: number, snapshotIndex: number): number {
     const raised = this.#versions.find(({ version }) => version >= clusterVersions.etcd);
     const unshared = this.history.revisionAt(
@@ -97,9 +96,7 @@ export class CommittedLog {
     );
   }
 
-  /**
-   * The store of a node must equal the result of applying the log up to there to an empty store.
-   */
+  /** Checks that a node's store equals the result of replaying the log up to its applied index. */
   compare(node: string, view: StoreView): void {
     const expected = this.#digests[view.appliedIndex];
     const hash = Number(view.appliedHash);
@@ -196,7 +193,7 @@ export class CommittedLog {
   }
 }
 
-/** A timestamp stands still while the clock is slightly behind the last one. */
+/** Checks a batch's timestamp. It may be slightly ahead, because timestamps do not follow small backward steps. */
 function checkTimestamp({ timeMs, aheadMs = 0 }: BatchTimes, store: Store): void {
   const followsWallClock = store.clusterVersion >= clusterVersions.wallClock;
   const errorMs = store.wallMs - (followsWallClock ? timeMs - aheadMs : store.timeMs);
@@ -204,7 +201,7 @@ function checkTimestamp({ timeMs, aheadMs = 0 }: BatchTimes, store: Store): void
   check(isRight, 'I31', () => `a timestamp is off by ${errorMs} ms`);
 }
 
-/** The time of the state machine decides. A key with a lease has no expiry of its own. */
+/** Checks that a key did not expire early by the state machine's clock. Leased keys have no expiry of their own. */
 function checkEnd({ key, previous }: KeyEvent, timeMs: number): void {
   const isOver = previous !== undefined && previous.expiresAtMs <= timeMs;
   check(isOver, 'I5', () => `${key} ends ${(previous?.expiresAtMs ?? 0) - timeMs} ms too early`);
@@ -231,7 +228,7 @@ function membersOf({ servers }: Configuration): readonly string[] {
   return servers.map(({ id, address, suffrage }) => `${id} ${address} ${suffrage}`).sort();
 }
 
-/** I31: authors, counters and kept versions are as the commands of the log ask. */
+/** I31: authors, counters and retained versions match the commands in the log. */
 function checkPast(work: () => void): void {
   try {
     work();
@@ -255,7 +252,7 @@ function contentOf(view: StoreView): number {
   return content;
 }
 
-/** Returns an integer of 32 bits, so that sums stay exact. */
+/** Hashes an item to a 32-bit integer, so that sums of hashes stay exact. */
 function digestOf(key: string, item: Item | undefined): number {
   if (item === undefined) return 0;
   const { value, createRevision, modRevision, version, expiresAtMs, leaseId } = item;

@@ -1,22 +1,18 @@
 import type { Configuration } from '../../../src/node/raft/membership/configuration.ts';
 import { check } from './violation.ts';
 
-/**
- * I1 and I7: each term has at most one leader, which got one vote from each of a quorum of voters.
- */
+/** I1 and I7: each term has at most one leader, elected by a quorum of voters that each voted once. */
 export class Elections {
   readonly #leaders = new Map<number, string>();
   readonly #votes = new Map<number, Map<string, string>>();
-  /**
-   * How often each voter has lost its disk. Its earlier votes still count, but it may vote again.
-   */
+  /** How many times each voter has lost its disk. Its earlier votes still count, but it may vote again. */
   readonly #losses = new Map<string, number>();
 
   wiped(voter: string): void {
     this.#losses.set(voter, this.#lossesOf(voter) + 1);
   }
 
-  /** A vote was granted: the response leaves, or a candidate's own vote is durable. */
+  /** Records a vote when the response is sent, or when a candidate's own vote becomes durable. */
   voted(voter: string, term: number, candidate: string): void {
     const votes = this.#votes.get(term) ?? new Map<string, string>();
     this.#votes.set(term, votes);
@@ -46,7 +42,7 @@ export class Elections {
     );
   }
 
-  /** The node acts as the leader of this term. */
+  /** Records that the node acted as leader in this term, and checks that no other node did. */
   led(node: string, term: number): void {
     const leader = this.#leaders.get(term) ?? node;
     check(leader === node, 'I1', () => `${leader} and ${node} both lead in term ${term}`);
@@ -57,7 +53,7 @@ export class Elections {
     return this.#leaders.get(term) === node;
   }
 
-  /** Whether the voter voted before or after any loss of its disk. */
+  /** Whether the voter voted for the candidate in this term, including before a disk loss. */
   #hasVoted(voter: string, term: number, candidate: string): boolean {
     const votes = this.#votes.get(term);
     for (let losses = this.#lossesOf(voter); losses >= 0; losses -= 1) {

@@ -8,8 +8,8 @@ import { changesByCommand } from '../../support/kv/command-changes.ts';
 import { check } from './violation.ts';
 
 /**
- * I25: the store behaves like a plain map. All nodes would share a bug of the tree, and so would the store of the
- * committed log. This map is made of the events alone.
+ * I25: the store behaves like a plain map. A bug in the tree would affect every node and the reference store equally,
+ * so this map is built independently, from events alone.
  */
 export class KeyMap {
   readonly #items = new Map<string, Item>();
@@ -51,7 +51,7 @@ export class KeyMap {
   }
 
   #checkRange(command: LoggedCommand, { type }: CommandOutcome): void {
-    // A repeated request gets its first answer, and deletes nothing.
+    // Skip commands with a request ID: a retry returns the original outcome and deletes nothing.
     if (command.type !== 'deleteRange' || type !== 'deleteRange' || command.request) return;
     const { start, end } = command;
     for (const key of this.#items.keys()) {

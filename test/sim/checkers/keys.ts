@@ -4,13 +4,13 @@ import { Violation } from './violation.ts';
 import { zoneProblem } from './zones.ts';
 
 const limits = {
-  /** Longer histories of one key are not searched. The replayed log checks them. */
+  /** Keys with more operations than this skip the search and are checked only by log replay. */
   searchedMax: 1500,
 } as const;
 
 /**
- * I14 as clients see it: the calls and answers of each key have a sequential order, whatever the
- * log contains. Returns how many keys could not be decided.
+ * I14 from the clients' perspective: each key's operations are linearizable, regardless of what the log contains.
+ * Returns the number of keys for which the check was inconclusive.
  */
 export function checkKeys(operations: readonly Operation[]): number {
   const keys = Map.groupBy(operations, ({ call }) => call.key);
@@ -22,7 +22,7 @@ export function checkKeys(operations: readonly Operation[]): number {
 }
 
 function isDecided(key: string, history: readonly Operation[]): boolean {
-  // No client ended this key. Only the log shows when it expired.
+  // Skip keys that expire: no client deletes them, so only the log shows when they disappeared.
   if (history.some(({ call }) => call.type === 'set' && call.ends === true)) return true;
   if (history.every(({ call }) => call.type === 'set' || call.type === 'get')) {
     const problem = zoneProblem(history);

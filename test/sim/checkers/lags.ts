@@ -8,37 +8,37 @@ import { check } from './violation.ts';
 
 const limits = {
   looksPerTimeout: 4,
-  /** One in which a deposed leader may go on, three of lag, and one to spare. */
+  /** Allowed lag in election timeouts: one for a deposed leader to notice, three for lag, and one for margin. */
   lagTimeouts: 5,
-  /** A node looks at its watches so often. */
+  /** The interval at which a node checks its watches. */
   watchLookMs: 500,
-  /** A slow disk adds so many of its writes, but no more than so many timeouts. */
+  /** A slow disk extends the bound by this many writes, capped at `writesTimeoutsMax` election timeouts. */
   writes: 3,
   writesTimeoutsMax: 15,
-  /** The slowest clock that a fault makes. */
+  /** The lowest clock rate that a fault can set. */
   clockRateMin: 0.5,
-  /** A cluster is calm so long after it was healed, and a node so long after it was last seen to lag. */
+  /** Election timeouts until a healed cluster is considered stable. `wellTimeouts` is the same for a node. */
   calmTimeouts: 10,
   wellTimeouts: 5,
 } as const;
 
-/** What the observer knows. */
+/** The observer's view of the cluster. */
 interface Cluster {
   readonly committedLog: CommittedLog;
   leaderOf(): RunningProcess | undefined;
   viewOf(process: RunningProcess): ProcessView;
 }
 
-/** Times are virtual. */
+/** Per-process observations, in virtual time. */
 interface Seen {
-  /** When it last heard of a commit index that was out of date. It cannot know that. */
+  /** When the node last received an outdated commit index, which it has no way to detect. */
   misledAtMs: number;
   wellSinceMs: number;
 }
 
 /**
- * Judges from outside how far nodes lag, and never asks them. I29: no node passes for current while it lacks an old
- * change. I30: in a calm cluster no node that keeps up says that it is behind.
+ * Measures node lag externally, without relying on the nodes' own reports. I29: a node that is missing an old change
+ * never appears up to date. I30: in a stable cluster, a node that keeps up never reports being behind.
  */
 export class Lags {
   readonly #cluster: Cluster;
@@ -47,7 +47,7 @@ export class Lags {
   readonly #indexTimes: number[] = [];
   readonly #revisionTimes: number[] = [];
   readonly #seen = new WeakMap<RunningProcess, Seen>();
-  /** The slowest write that counts, at each look. */
+  /** The slowest relevant disk write at each poll. */
   readonly #paces: { readonly atMs: number; readonly writeMs: number }[] = [];
   #leader: RunningProcess | undefined;
   #calmFromMs = 0;
@@ -75,7 +75,7 @@ export class Lags {
     this.#doFaultsLast = false;
   }
 
-  /** Faults that come and go deliver old messages. Faults that last do not, so then nothing misleads a node. */
+  /** Records when a delayed message misleads a node. Only transient faults deliver such messages. */
   stepped(process: RunningProcess, message: RaftMessage): void {
     if (this.#doFaultsLast) return;
     const isConfirmed = !isRequest(message) && this.#cluster.viewOf(process).leaderTerm > 0;
@@ -84,7 +84,7 @@ export class Lags {
     if (index !== undefined && this.#isOld(index + 1)) this.#seenOf(process).misledAtMs = this.#now;
   }
 
-  /** The process has left a client without this revision since `sinceMs`, and `what` is the name for that. */
+  /** Checks I29 for a client that has been missing `revision` since `sinceMs`. `what` describes the symptom. */
   lacks(process: RunningProcess, revision: number, sinceMs: number, what: () => string): void {
     const committedMs = this.#revisionTimes[revision];
     if (committedMs === undefined) return;
@@ -101,7 +101,7 @@ export class Lags {
     );
   }
 
-  /** The process has ended or refused a watch, or has told it that it is behind. */
+  /** Checks I30 when the process closes or rejects a watch, or reports that it is behind. */
   disturbs(process: RunningProcess, what: () => string): void {
     const wellFromMs = this.#seenOf(process).wellSinceMs + this.#timeouts(limits.wellTimeouts);
     check(
@@ -125,7 +125,10 @@ export class Lags {
     this.#leader = this.#cluster.leaderOf();
   }
 
-  /** Only while faults last is it known whom the leader reaches. At other times it may need any disk. */
+  /**
+   * Returns the reachable majority with the fastest disks. Reachability is known only during persistent faults; at
+   * other times the leader may depend on any disk.
+   */
   #fastestMajority(processes: readonly RunningProcess[]): readonly RunningProcess[] | undefined {
     const leader = this.#cluster.leaderOf();
     if (leader === undefined || leader !== this.#leader) return undefined;
@@ -144,7 +147,7 @@ export class Lags {
     return reached.sort((a, b) => a.disk.writeMs - b.disk.writeMs).slice(0, count);
   }
 
-  /** What slow disks add to a bound. A node that is cut off keeps the pace of which it has heard last. */
+  /** Extra lag allowed for slow disks. A partitioned node keeps using the last disk latency it received. */
   #diskMsFrom(startMs: number): number {
     const addedMsMax = this.#timeouts(limits.writesTimeoutsMax);
     return this.#paces.reduce((mostMs, { atMs, writeMs }) => {
@@ -153,7 +156,7 @@ export class Lags {
     }, 0);
   }
 
-  /** It is a member under the leader of the last look, and less than an election timeout behind. */
+  /** Whether the node is a member less than an election timeout behind, with no leader change since the last poll. */
   #isWell(process: RunningProcess): boolean {
     const { machine, replica } = process;
     const leader = this.#cluster.leaderOf();

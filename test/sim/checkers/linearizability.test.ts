@@ -6,10 +6,10 @@ import { checkKeys } from './keys.ts';
 import { linearizability } from './linearizable.ts';
 import { zoneProblem } from './zones.ts';
 
-/** [call, answer, invoked, returned]; a set is 's:v', a get 'g', a delete 'd'. */
+/** [call, response, invoked, returned]. Calls are 's:v' for set, 'g' for get and 'd' for delete. */
 type Row = readonly [string, string, number, number?];
 
-/** Neither expiry nor lease. */
+/** Item fields for a key with no TTL or lease. */
 const unending = { expiresAtMs: 0, leaseId: 0 };
 
 function historyOf(rows: readonly Row[]): readonly Operation[] {
@@ -131,7 +131,7 @@ describe('the zone check and the search', () => {
 });
 
 describe('the zone check', () => {
-  it('agrees with trying all orders on random histories of sets and gets', () => {
+  it('matches brute force on random histories of sets and gets', () => {
     const verdicts = randomHistories('sets and gets', ['set', 'get']).map((history) => {
       const expected = someOrderFits(history, () => true);
       expect(zoneProblem(history) === undefined, JSON.stringify(history)).toBe(expected);
@@ -142,7 +142,7 @@ describe('the zone check', () => {
 });
 
 describe('the search', () => {
-  it('agrees with trying all orders on random histories with deletes', () => {
+  it('matches brute force on random histories with deletes', () => {
     for (const history of randomHistories('with deletes', ['set', 'get', 'delete'])) {
       const isCreatedRight = (created: boolean, state: string | undefined) =>
         created === (state === undefined);
@@ -151,7 +151,7 @@ describe('the search', () => {
     }
   });
 
-  it('knows that a delete finds what was set', () => {
+  it('requires a delete to see the preceding set', () => {
     const rows: Row[] = [
       ['s:a', 'created', 1, 2],
       ['d', 'absent', 3, 4],
@@ -201,7 +201,7 @@ describe('conditional sets', () => {
     );
   });
 
-  it('may have had no effect when they were not answered', () => {
+  it('may have had no effect if there was no response', () => {
     const read = (value: string, moment: number): Operation => ({
       ...moments(moment, moment + 1),
       call: { type: 'get', key: 'k' },
@@ -215,7 +215,7 @@ describe('conditional sets', () => {
 });
 
 describe('checkKeys', () => {
-  it('names the key whose history has no order', () => {
+  it('reports the key whose history is not linearizable', () => {
     const stale = historyOf(bad[0]?.[1] ?? []);
     expect(() => checkKeys(stale)).toThrow(/I14: key k: the value b was set within/);
     const withDelete = [...stale, ...historyOf([['d', '?', 50]])];
@@ -263,7 +263,7 @@ function randomHistory(dice: Dice, types: readonly PlainType[]): Operation[] {
   });
 }
 
-/** Tries everything: which open operations take effect, and every order that keeps to real time. */
+/** Brute-force oracle: tries every subset of pending operations in every order consistent with real time. */
 function someOrderFits(
   operations: readonly Operation[],
   isCreatedRight: (created: boolean, state: string | undefined) => boolean,

@@ -1,16 +1,16 @@
 import type { Answer, Call, Operation } from '../history.ts';
 
 const limits = {
-  /** Steps of the search for one key. A search that needs more is given up. */
+  /** Maximum search steps per key before the result is declared undecided. */
   stepsMax: 300_000,
 } as const;
 
 export type Verdict = 'linearizable' | 'not linearizable' | 'undecided';
 
 /**
- * Whether the sets, conditional sets, deletes and gets of one key are linearizable. Searches for an
- * order (Wing and Gong 1993, with Lowe's memory of visited states). An operation without an answer
- * may take effect at any time after its call, or never.
+ * Checks whether one key's sets, conditional sets, deletes and gets are linearizable by searching for a valid order
+ * (Wing and Gong 1993, with Lowe's memoization). An operation without a response may take effect at any time after its
+ * invocation, or never.
  */
 export function linearizability(operations: readonly Operation[]): Verdict {
   const search = new Search(operations);
@@ -20,7 +20,7 @@ export function linearizability(operations: readonly Operation[]): Verdict {
 interface Step {
   readonly operation: number;
   readonly stateBefore: string | undefined;
-  /** The candidates to try if this one leads to no order. */
+  /** The candidates to resume from when backtracking. */
   readonly candidatesBefore: readonly number[];
   readonly nextCandidate: number;
 }
@@ -65,10 +65,7 @@ class Search {
     return 'linearizable';
   }
 
-  /**
-   * Returns the operations that may come next: they were called before any open operation has
-   * returned.
-   */
+  /** Returns the operations that can be linearized next: those invoked before any remaining operation returned. */
   #candidates(): readonly number[] {
     let earliestReturn = Number.POSITIVE_INFINITY;
     const open: number[] = [];
@@ -162,7 +159,7 @@ function stateAfterCompareAndSet(
   return value;
 }
 
-/** A read without an answer shows nothing. */
+/** A read without a response places no constraint on the order. */
 function isOpenRead(call: string, answer: string): boolean {
   return call === 'get' && answer === 'unknown';
 }

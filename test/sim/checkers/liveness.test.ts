@@ -6,7 +6,7 @@ const hangs = Number.POSITIVE_INFINITY;
 const ordinary = (ms: number) => ({ ms, mayBeThrottled: false });
 const throttled = (ms: number) => ({ ms, mayBeThrottled: true });
 
-/** Three voters, of which a led. `lost` are the links that drop large messages, such as 'ab'. */
+/** Three voters, with node 'a' as the previous leader. `lost` lists links that drop large messages, such as 'ab'. */
 function livenessOf(disks: Readonly<Record<string, number>>, lost: readonly string[] = []) {
   const up = Object.entries(disks).map(([id, slowMs]) => {
     const reached = Object.keys(disks).filter((to) => !lost.includes(id + to));
@@ -22,7 +22,7 @@ describe('Liveness (I26 to I28)', () => {
     ['the disk of the leader hangs', livenessOf({ a: hangs, b: 0, c: 0 }), 30_000],
     ['the leader reaches nobody', livenessOf({ a: 0, b: 0, c: 0 }, ['ab', 'ac']), 30_000],
     ['the only majority has a slow disk', livenessOf({ b: 0, c: 1000 }), 70_000],
-  ])('bounds a write when %s', (_, liveness, boundMs) => {
+  ])('bounds write latency when %s', (_, liveness, boundMs) => {
     expect(() => liveness.waited(ordinary(boundMs))).not.toThrow();
     expect(() => liveness.waited(ordinary(boundMs + 1))).toThrow(/I26/);
     expect(() => liveness.leaderChanged('b')).not.toThrow();
@@ -31,11 +31,11 @@ describe('Liveness (I26 to I28)', () => {
   it.each([
     ['two disks hang', livenessOf({ a: 0, b: hangs, c: hangs })],
     ['the link between the last two drops in one direction', livenessOf({ a: 0, b: 0 }, ['ba'])],
-  ])('expects nothing when %s', (_, liveness) => {
+  ])('requires no progress when %s', (_, liveness) => {
     expect(() => liveness.waited(ordinary(1e9))).not.toThrow();
   });
 
-  it('lets a slow follower cost nothing', () => {
+  it('allows no extra latency for a slow follower', () => {
     const liveness = livenessOf({ a: 0, b: 0, c: 5000 });
     expect(() => liveness.waited(ordinary(100))).toThrow(/I27/);
     expect(() => liveness.leaderChanged('a')).toThrow(/I27/);
@@ -49,7 +49,7 @@ describe('Liveness (I26 to I28)', () => {
     expect(() => livenessOf({ a: 0, b: 0, c: 0 }, ['ac']).waited(throttled(100))).toThrow(/I27/);
   });
 
-  it('notices a change of leaders among equally slow disks', () => {
+  it('detects a leader change when all disks are equally slow', () => {
     expect(() => livenessOf({ a: 900, b: 900, c: 900 }).leaderChanged('a')).toThrow(/I28/);
   });
 });

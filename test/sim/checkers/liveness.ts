@@ -4,27 +4,27 @@ import type { Profile } from '../profile.ts';
 import { check } from './violation.ts';
 
 const limits = {
-  /** A write succeeds within so many election timeouts and so many syncs. */
+  /** A write must succeed within this many election timeouts plus `syncs` disk syncs. */
   electionTimeouts: 30,
   syncs: 40,
-  /** An undisturbed write takes less than so many times the mean of a message and a sync. */
+  /** The latency bound for an unaffected write, as a multiple of mean message latency plus mean sync time. */
   undisturbedMeans: 30,
 } as const;
 
 /** A voter whose node is up. */
 export interface Voter {
   readonly id: string;
-  /** How long its disk takes for a sync beyond the usual. Infinite if it hangs. */
+  /** Extra latency per disk sync, or Infinity if the disk hangs. */
   readonly slowMs: number;
-  /** The voters that its messages of every size reach. */
+  /** The voters it can reach with messages of any size. */
   readonly reaches: ReadonlySet<string>;
 }
 
-/** The state of a cluster while its faults last. */
+/** The state of a cluster under persistent faults. */
 export interface Situation {
   readonly voters: number;
   readonly up: readonly Voter[];
-  /** Who led before the faults. */
+  /** The leader before the faults were injected. */
   readonly leader: string;
   /** Whether any member, voter or not, has a disk that is slow but does not hang. */
   readonly hasSlowMember: boolean;
@@ -32,14 +32,14 @@ export interface Situation {
 
 export interface Wait {
   readonly ms: number;
-  /** It is a large write, and the leader's log was short of room. */
+  /** Whether this was a large write while the leader's log was nearly full. */
   readonly mayBeThrottled: boolean;
 }
 
 /**
- * I26: while a majority can commit, each write succeeds within a bound. I27: faults that spare the leader and a majority
- * cost a write nothing, except for backpressure from a nearly full log. I28: among equally slow disks, a leader that has
- * committed a write stays.
+ * I26: while a majority can commit, every write succeeds within a time bound. I27: faults that spare the leader and a
+ * majority add no write latency, except for backpressure from a nearly full log. I28: when all disks are equally slow,
+ * a leader that has committed a write keeps its leadership.
  */
 export class Liveness {
   readonly canCommit: boolean;
@@ -58,7 +58,7 @@ export class Liveness {
     const majorities = groupsOf(up, majorityOf(situation.voters));
     const paceMs = Math.min(...majorities.map(paceOf));
     this.canCommit = Number.isFinite(paceMs);
-    // Where an ordinary write may take an election timeout, a leader may give way without any fault.
+    // If normal writes can take a full election timeout, the leader may step down even without a fault.
     const areDisksWell = limits.undisturbedMeans * syncMeanMs < settings.electionTimeoutMs;
     this.isLeaderSpared =
       areDisksWell &&
@@ -72,7 +72,7 @@ export class Liveness {
       : limits.electionTimeouts * settings.electionTimeoutMs + limits.syncs * (paceMs + syncMeanMs);
   }
 
-  /** A write has been tried for this long, whether it has succeeded by now or not. */
+  /** Checks the latency of a write, whether completed or still in flight. */
   waited({ ms, mayBeThrottled }: Wait): void {
     const why = this.isLeaderSpared
       ? 'the leader and a majority are well'
@@ -84,7 +84,7 @@ export class Liveness {
     );
   }
 
-  /** Another node leads than the one that acknowledged the last write, or none does. */
+  /** Called when the node that acknowledged the last write is no longer the leader. */
   leaderChanged(from: string): void {
     check(
       !this.isLeaderSpared,
@@ -103,7 +103,7 @@ function paceOf(group: readonly Voter[]): number {
   return Math.max(...group.map(({ slowMs }) => slowMs));
 }
 
-/** The groups of this size in which each voter reaches all others. */
+/** Returns all fully connected groups of `size` voters. */
 function groupsOf(voters: readonly Voter[], size: number): readonly (readonly Voter[])[] {
   if (size === 0) return [[]];
   return voters.flatMap((voter, place) => {

@@ -12,10 +12,10 @@ interface Known {
  * therefore the same log before them.
  */
 export class LogMatching {
-  /** By term, then by index. */
+  /** Entries seen so far, keyed by term and then by index. */
   readonly #terms = new Map<number, Map<number, Known>>();
 
-  /** @param previousTerm undefined when the writer does not know it */
+  /** @param previousTerm The preceding entry's term, or undefined if unknown. */
   wrote(node: string, entry: Entry, previousTerm: number | undefined): void {
     const known = this.#terms.get(entry.term)?.get(entry.index);
     if (known === undefined) {

@@ -64,12 +64,12 @@ export class LogView {
     return view;
   }
 
-  /** Returns undefined for entries that the log does not hold, or not any more. */
+  /** Returns undefined if the entry is not in the log or has been compacted. */
   termAt(index: number): number | undefined {
     return this.#terms[index - this.#baseIndex - 1];
   }
 
-  /** A snapshot counts as all entries that it covers. */
+  /** Whether the log has this entry. Entries covered by a snapshot count as present. */
   has(index: number, term: number): boolean {
     return index <= this.#baseIndex || this.termAt(index) === term;
   }

@@ -1,6 +1,6 @@
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
 
-/** A table, because building these texts for each message costs more than the rest of tracing. */
+/** Precomputed trace labels. Building them per message would cost more than the rest of tracing. */
 export const arrivals = namesWith('<');
 export const departures = namesWith('>');
 

@@ -5,25 +5,22 @@ import type { LogView } from './log-view.ts';
 import { Promises } from './promises.ts';
 import { check } from './violation.ts';
 
-/**
- * What one process has done since it started. I5: it applies entries in order and once. I6: nothing
- * goes back.
- */
+/** Tracks a process since startup. I5: entries are applied once, in order. I6: term and commit index never regress. */
 export class ProcessView {
   readonly node: string;
   readonly promises: Promises;
   /** Everything that was passed to the disk, durable or not. */
   readonly issued: LogView;
-  /** 0 while the process does not lead. */
+  /** The term in which this process is leader, or 0 if it is not the leader. */
   leaderTerm = 0;
   isCandidate = false;
   hasWrittenOwn = false;
   comparedIndex = 0;
-  /** The last entry of the snapshot that its store started with, or 0. */
+  /** The index of the snapshot that the store was loaded from, or 0. */
   snapshotIndex = 0;
-  /** The highest index whose effect a client had seen when it started. */
+  /** The highest index observed by any client when the process started. */
   answeredAtStart = 0;
-  /** When it last heard from a leader, or led, by its own clock. */
+  /** When the process last had leader contact or was the leader, by its own clock. */
   leaderSignMs = Number.NEGATIVE_INFINITY;
   #appliedIndex = 0;
   #isFirst = true;
@@ -94,7 +91,7 @@ export class ProcessView {
     this.#reads.set(id, floor);
   }
 
-  /** Returns what clients had been answered when this read was requested. */
+  /** Returns the highest index that clients had observed when this read was requested. */
   readAnswered(id: number): number {
     const floor = this.#reads.get(id) ?? 0;
     this.#reads.delete(id);

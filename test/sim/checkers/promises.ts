@@ -8,10 +8,7 @@ interface Proof {
   readonly term: number;
 }
 
-/**
- * I8: what a node promises is on its disk before the message leaves. There is one object for each
- * process.
- */
+/** I8: terms, votes and acknowledged entries are durable before a message relies on them. One instance per process. */
 export class Promises {
   readonly #node: string;
   readonly #proofs = new Map<number, Proof>();
@@ -27,7 +24,7 @@ export class Promises {
     }
   }
 
-  /** @param durable what the node's disk holds when the message leaves */
+  /** @param durable The node's durable state at the time the message is sent. */
   leaves(message: RaftMessage, durable: LogView): void {
     const { hardState } = durable;
     const what = (): string => `${this.#node} sends ${message.type} of term ${message.term}`;
@@ -62,7 +59,7 @@ export class Promises {
     }
   }
 
-  /** Whether the message leads, votes or acknowledges in its term. */
+  /** Whether the message needs a durable term: it asserts leadership, grants a vote or acknowledges entries. */
   #restsOnTerm(message: RaftMessage): boolean {
     if (message.type === 'appendEntries' || message.type === 'installSnapshot') return true;
     if (message.type === 'requestVoteResponse') return message.granted;

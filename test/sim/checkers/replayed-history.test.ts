@@ -16,7 +16,7 @@ const ok = (revision: number, created: boolean): Answer => ({ type: 'set', revis
 const get: Call = { type: 'get', key: 'k' };
 const absent: Answer = { type: 'get', item: undefined };
 
-/** Neither expiry nor lease. */
+/** Item fields for a key with no TTL or lease. */
 const unending = { expiresAtMs: 0, leaseId: 0 };
 
 function found(value: string, modRevision: number): Answer & { type: 'get' } {
@@ -30,7 +30,7 @@ function found(value: string, modRevision: number): Answer & { type: 'get' } {
   return { type: 'get', item };
 }
 
-/** Operations one after the other. `undefined` leaves an operation open. */
+/** Builds a history of sequential operations. An `undefined` response leaves the operation pending. */
 function sequential(...steps: readonly (readonly [Call, Answer | undefined])[]): History {
   const history = new History();
   for (const [call, answer] of steps) {
@@ -50,7 +50,7 @@ function problemOf(history: History): string {
 }
 
 describe('checkHistory', () => {
-  it('accepts what the log explains', () => {
+  it('accepts a history consistent with the log', () => {
     const history = sequential(
       [get, absent],
       [setOf('k', 'a'), ok(1, true)],
@@ -134,7 +134,7 @@ describe('checkHistory', () => {
     expected: { revision, value: undefined },
   });
 
-  it('accepts conditional sets that the log explains', () => {
+  it('accepts conditional sets consistent with the log', () => {
     const { item } = found('a', 1);
     const history = sequential(
       [ifIt('a', 0), ok(1, true)],
@@ -163,11 +163,11 @@ describe('checkHistory', () => {
       'I5: read otherwise than',
       [ifIt('y', 3), { type: 'conditionFailed', revision: 1, current: found('a', 2).item }],
     ],
-  ] as const)('refuses conditional sets: %s', (problem, step) => {
+  ] as const)('rejects conditional sets: %s', (problem, step) => {
     expect(problemOf(sequential(step))).toContain(problem.slice(0, 30));
   });
 
-  it('refuses a log that holds a write twice (I22)', () => {
+  it('rejects a log that contains a write twice (I22)', () => {
     const twice = [...log, { key: 'k', value: 'a', revision: 6, flag: false }];
     expect(() => checkHistory([], twice)).toThrow('I22: a was applied twice');
   });

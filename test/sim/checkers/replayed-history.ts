@@ -1,10 +1,10 @@
 import { type Call, describeOperation, type Operation, type ReadItem } from '../history.ts';
 import { check } from './violation.ts';
 
-/** One change of a key in the committed log. */
+/** A change to one key in the committed log. */
 export interface Mutation {
   readonly key: string;
-  /** What the key holds afterwards. */
+  /** The key's new value, or undefined if it was deleted. */
   readonly value: string | undefined;
   readonly revision: number;
   /** For a set: whether it created the key. For a delete or an expiry: whether the key existed. */
@@ -12,12 +12,12 @@ export interface Mutation {
 }
 
 /**
- * Compares every answer with the committed log, and the order of the log with real time, for all
- * keys together (I13, I14, I15).
+ * Checks every response against the committed log, and the log order against real time, across all keys (I13, I14,
+ * I15).
  *
- * A write has the position of its entry. A read gets the earliest position at which it is right and
- * which comes after everything that was answered before the read began. If even that position is
- * too late for a write that began afterwards, no order explains the history. O(n log n).
+ * A write is placed at its log position. A read is placed at the earliest position that matches its result and follows
+ * every operation completed before the read began. If even that position comes after a write that began later, the
+ * history is not linearizable. O(n log n).
  */
 export function checkHistory(
   operations: readonly Operation[],
@@ -153,7 +153,7 @@ class ReplayedLog {
     return this.#placeOfRead(operation, { key, item }, floor);
   }
 
-  /** The operation read this item. */
+  /** Returns the earliest valid position for an operation that read `item`. */
   #placeOfRead(
     operation: Operation,
     { key, item }: { readonly key: string; readonly item: ReadItem | undefined },
@@ -186,7 +186,7 @@ class ReplayedLog {
     return floor;
   }
 
-  /** Without a position, the key has no mutation yet. */
+  /** Whether the key is absent after the mutation at `place`. Undefined means that it has not been written yet. */
   #isAbsentBehind(place: number | undefined): boolean {
     return place === undefined || this.#mutations[place - 1]?.value === undefined;
   }

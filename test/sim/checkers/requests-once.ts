@@ -17,7 +17,7 @@ interface AppliedCommands {
 }
 
 interface Remembered {
-  /** As text, to be compared. */
+  /** The outcome, serialized for comparison. */
   readonly answer: string;
   readonly index: number;
   readonly term: number;
@@ -28,24 +28,23 @@ interface ClientRequests {
   readonly remembered: Map<number, Remembered>;
 }
 
-/** Where a request was in the log when it was applied before. */
+/** Where a retried request was first applied in the log. */
 interface Repetition {
   readonly firstIndex: number;
   readonly isOfNewerTerm: boolean;
 }
 
 /**
- * I22: the log applies each request of a client once, and gives later commands with the same
- * request the same answer. It applies no request that is older than the client's first open one,
- * and answers that it was forgotten. The simulation stays far below the limits at which more is
- * forgotten.
+ * I22: each client request is applied once, and retries get the same outcome. Requests older than the client's first
+ * open request are not applied and return `requestForgotten`. The simulation stays far below the limits at which other
+ * outcomes are evicted.
  */
 export class RequestsOnce {
   readonly #clients = new Map<string, ClientRequests>();
-  /** By index, in ascending order. */
+  /** Retries by log index, in ascending order. */
   readonly #repetitions = new Map<number, Repetition>();
 
-  /** Returns the request that the entry repeats, if it repeats one. */
+  /** If the entry at `index` contains a retry, returns where the request was first applied. */
   repetitionAt(index: number): Repetition | undefined {
     return this.#repetitions.get(index);
   }
@@ -67,7 +66,7 @@ export class RequestsOnce {
     });
   }
 
-  /** A node must give a client the same answer as the log. */
+  /** Checks that a node's response to a client matches the outcome in the log. */
   answered(node: string, request: RequestKey, outcome: CommandOutcome): void {
     const { client, sequence } = request;
     const known = this.#clients.get(client);

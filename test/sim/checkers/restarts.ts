@@ -2,14 +2,14 @@ import type { DurableState } from '../../../src/node/raft/persistence.ts';
 import { LogView } from './log-view.ts';
 import { Violation } from './violation.ts';
 
-/** What the disk of a stopped node may hold. */
+/** The two possible states of a stopped node's disk. */
 export interface StoppedDisk {
   readonly synced: LogView;
-  /** With the write that was under way, which a crash leaves whole or not at all. */
+  /** Includes the in-flight write, which a crash either keeps in full or drops. */
   readonly issued: LogView;
 }
 
-/** I6 and I20: a start finds exactly what was written. Returns which of the two it found. */
+/** I6 and I20: a restart recovers exactly what was written. Returns whether that is the synced or the issued state. */
 export function checkRestart(
   node: string,
   durable: DurableState,
@@ -24,7 +24,7 @@ export function checkRestart(
 function differenceOf(node: string, durable: DurableState, disk: LogView): Violation | undefined {
   const { snapshot, hardState } = durable;
   const { term, votedFor } = hardState;
-  // A snapshot of a later term proves that term.
+  // The term may also be recovered from a snapshot with a later term.
   const isOfSnapshot = term > disk.hardState.term && term === snapshot?.term && votedFor === '';
   if (!isOfSnapshot && (term !== disk.hardState.term || votedFor !== disk.hardState.votedFor)) {
     const had = `term ${disk.hardState.term} and '${disk.hardState.votedFor}'`;
@@ -33,7 +33,7 @@ function differenceOf(node: string, durable: DurableState, disk: LogView): Viola
       `${node} starts in term ${term}, voted for '${votedFor}', and had ${had}`,
     );
   }
-  // Entries that conflict with a snapshot are not committed and may be deleted, with all after them (Raft paper §7).
+  // Entries that conflict with a snapshot are uncommitted, so the log may be truncated there (Raft paper §7).
   if (snapshot !== undefined && !disk.has(snapshot.index, snapshot.term)) return undefined;
   const found = LogView.of(durable);
   if (found.lastIndex !== disk.lastIndex) {

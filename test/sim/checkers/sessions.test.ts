@@ -52,7 +52,7 @@ describe('RequestsOnce (I22)', () => {
   };
   const first: Step = [setOf(1), wrote(1), changeOf(1)];
 
-  it('accepts a request that comes again and is answered as it was then', () => {
+  it('accepts a retry that returns the original outcome', () => {
     const requests = log(first, [setOf(2), wrote(2), changeOf(2)], [setOf(1), wrote(1)]);
     expect(requests.repetitionAt(2)).toBeUndefined();
     expect(requests.repetitionAt(3)).toEqual({ firstIndex: 1, isOfNewerTerm: true });
@@ -61,13 +61,13 @@ describe('RequestsOnce (I22)', () => {
     expect(() => requests.answered('n1', key, wrote(2))).toThrow(/I22: n1 answers request r0:1/);
   });
 
-  it('notices a request that is applied twice, or answered otherwise', () => {
+  it('detects a retry that is applied twice or returns a different outcome', () => {
     const twice = 'I22: request r0:1 was applied at 1 and at 2';
     expect(() => log(first, [setOf(1), wrote(2), changeOf(2)])).toThrow(twice);
     expect(() => log(first, [setOf(1), wrote(7)])).toThrow('I22: request r0:1 was answered with');
   });
 
-  it('notices that a request below the first open one is done, or one above it is not', () => {
+  it('detects an applied request below firstOpen, or a forgotten request above it', () => {
     const second: Step = [setOf(2, 2), wrote(2), changeOf(2)];
     const forgotten: CommandOutcome = { type: 'requestForgotten' };
     expect(() => log(first, second, [setOf(1), forgotten])).not.toThrow();
@@ -75,7 +75,7 @@ describe('RequestsOnce (I22)', () => {
     expect(() => log(first, [setOf(2), forgotten])).toThrow('I22: request r0:2 is new');
   });
 
-  it('notices changes that no command of the entry made', () => {
+  it('detects changes not caused by any command in the entry', () => {
     const problem = 'I22: entry 1 made 2 changes, 1 of them by its commands';
     expect(() => log([setOf(1), wrote(1), changeOf(1), changeOf(2)])).toThrow(problem);
   });
@@ -93,7 +93,7 @@ describe('StaleReads (I16)', () => {
   const good = { appliedIndex: 2, revision: 1, key: 'k', item: itemOf('v1', 1) };
   const read = { ...good, ageMs: 20, silenceMs: 20, floor: 2 };
 
-  it('accepts states that the log had, and their true age', () => {
+  it('accepts committed states with an accurate age', () => {
     const reads = new StaleReads('n1', historyOfThree());
     expect(() => reads.answered(read)).not.toThrow();
     const later = { ...read, appliedIndex: 3, revision: 3, item: itemOf('v3', 3) };
@@ -127,7 +127,7 @@ describe('ChangeStream (I17)', () => {
   const changes = (revision: number, more: mokv.v1.IWatchResponse = {}) =>
     response(Kind.CHANGES, revision, { events: eventsOf(revision), ...more });
 
-  it('accepts the initial keys, every later change, and progress up to there', () => {
+  it('accepts the initial keys, all later changes and matching progress', () => {
     const stream = streamAfter(1);
     stream.sent(response(Kind.CREATED, 1));
     stream.sent(response(Kind.INITIAL, 1, { events: eventsOf(1) }));
@@ -153,11 +153,11 @@ describe('ChangeStream (I17)', () => {
     expect(() => streamAfter(1).sent(wrong)).toThrow(`I17: watcher 0, at revision 1, ${problem}`);
   });
 
-  it('notices a key that is not wanted', () => {
+  it('detects a key outside the watch filter', () => {
     expect(() => streamAfter(1, () => false).sent(changes(2))).toThrow('due is nothing');
   });
 
-  it('accepts COMPACTED only if the node may lack a revision that the watch has not passed', () => {
+  it('accepts COMPACTED only if the watch needs a revision that may have been compacted', () => {
     const [busy, quiet] = [streamAfter(1), streamAfter(1, () => false)];
     for (const stream of [busy, quiet]) stream.passed(2);
     expect(() => busy.compacted(2)).not.toThrow();

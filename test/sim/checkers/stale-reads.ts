@@ -4,28 +4,23 @@ import type { ReadItem } from '../history.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 
-/** What a node answered from its own store, without contacting another node. */
+/** A read served from a node's local store, without contacting other nodes. */
 interface StaleRead {
   readonly appliedIndex: number;
   readonly revision: number;
   readonly key: string;
   readonly item: ReadItem | undefined;
-  /** The age that the answer reports. */
+  /** The age reported in the response. */
   readonly ageMs: number;
-  /**
-   * Time since the node last heard from a leader, or led, by its own clock. It cannot know of
-   * anything newer.
-   */
+  /** Time since the node last had leader contact or was the leader, by its own clock. A lower bound for `ageMs`. */
   readonly silenceMs: number;
-  /**
-   * What had been acknowledged before the node caught up. It must include this before it answers.
-   */
+  /** The highest index acknowledged before the node caught up. The read must reflect at least this index. */
   readonly floor: number;
 }
 
 /**
- * I16, for one process: its reads never go back, return a state that the log had, are not older
- * than the state with which the node caught up, and report an age that is not too low.
+ * I16, for one process: stale reads are monotonic, return a committed state no older than the one the node caught up
+ * to, and never underreport their age.
  */
 export class StaleReads {
   readonly #node: string;

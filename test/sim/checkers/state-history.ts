@@ -9,9 +9,9 @@ interface Version {
 
 /** The keys at every index and revision of the committed log. */
 export class StateHistory {
-  /** Of revision 1, 2, ... */
+  /** Changes in revision order, starting at revision 1. */
   readonly #changes: RevisionChange[] = [];
-  /** After index 0, 1, ... */
+  /** The store revision at each log index. */
   readonly #revisions: number[] = [0];
   readonly #versions = new Map<string, Version[]>();
 
@@ -41,7 +41,7 @@ export class StateHistory {
     return this.#changes[revision - 1];
   }
 
-  /** In byte order. */
+  /** Returns the keys that existed at `revision`, in byte order. */
   keysAt(revision: number): readonly string[] {
     return [...this.#versions.keys()].filter((key) => this.itemAt(key, revision)).sort();
   }

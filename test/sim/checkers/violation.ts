@@ -1,7 +1,7 @@
 /** An invariant that the simulator checks was violated. */
 export class Violation extends Error {
   override readonly name = 'Violation';
-  /** Its number in docs/internals/simulator.md. */
+  /** The invariant's number in docs/internals/simulator.md. */
   readonly invariant: string;
 
   constructor(invariant: string, message: string) {

@@ -20,7 +20,7 @@ import { checkRestart } from './restarts.ts';
 import { check } from './violation.ts';
 
 const limits = {
-  /** After this many more entries, a store is compared with the log again. */
+  /** The number of applied entries between comparisons of a store with the log. */
   entriesBetweenComparisons: 64,
 } as const;
 
@@ -32,19 +32,19 @@ export class Watch implements Observer {
   readonly lags: Lags;
   /** The highest index whose effect a client has seen. */
   answeredIndex = 0;
-  /** Lost disks stay here, because what they acknowledged was synced and counted. */
+  /** Each node's durable state. Lost disks are kept, since their acknowledged entries counted toward commits. */
   readonly #disks = new Map<string, LogView>();
-  /** The same with the write that was under way when the node died. Its next start shows what became of it. */
+  /** Each dead node's disk including its in-flight write. The next start reveals whether that write survived. */
   readonly #issued = new Map<string, LogView>();
   /** The snapshot from which each node last started. */
   readonly #snapshots = new Map<string, number>();
   readonly #matching = new LogMatching();
   readonly #processes = new Map<RunningProcess, ProcessView>();
-  /** The newest cluster version that a program of each server could follow. */
+  /** The highest cluster version that each server has ever supported. */
   readonly #programs = new Map<string, number>();
   readonly #world: () => World;
 
-  /** A function, because the world does not exist yet while its parts are created. */
+  /** `world` is a getter because this object is constructed before the world. */
   constructor(world: () => World) {
     this.#world = world;
     this.commits = new Commits(this.#disks);
@@ -59,7 +59,7 @@ export class Watch implements Observer {
     return empty;
   }
 
-  /** The newest configurations that its disk has, or may have. */
+  /** The latest configuration on the machine's disk, with and without a write interrupted by a crash. */
   configurationsOf(machine: SimMachine): readonly ConfigurationEntry[] {
     const logs = [this.diskOf(machine), this.#issued.get(machine.id)];
     return logs.flatMap((log) => log?.latestConfiguration ?? []);
@@ -162,7 +162,7 @@ export class Watch implements Observer {
     this.#record(departures[message.type], id, [message.term, numberOf(message.to)]);
   }
 
-  /** A program may have been replaced by an older one after it had reported its version. */
+  /** I23: every server supported the new version at some point. It may have been downgraded after reporting it. */
   #raised({ index }: Entry): void {
     this.#hit('versionRaised');
     const { lastIndex, latestConfiguration } = this.committedLog;
@@ -181,9 +181,8 @@ export class Watch implements Observer {
   outputTaken(process: RunningProcess, output: Output): void {
     const view = this.viewOf(process);
     const { committed, reads, restore, events } = output;
-    // This comes before the events, because a leader that removed itself commits and steps down in
-    // one turn. It is done in each turn, because peers may learn of a commit and apply it when
-    // another configuration is in force.
+    // Record commits before events: a leader that removes itself commits and steps down in the same iteration. Do so on
+    // every iteration, because peers may learn of a commit and apply it under a different configuration.
     this.#leads(process, view);
     for (const event of events) this.#event(process, view, event);
     if (restore !== undefined) view.restores(restore.index);
@@ -353,7 +352,7 @@ export class Watch implements Observer {
     this.elections.won(node, term, configuration);
   }
 
-  /** After a handover, the cause of the event is the new term, and not the disk. */
+  /** Inspects the disk directly, since after a leadership transfer the event's cause is the new term. */
   #steppedDown({ replica }: RunningProcess): void {
     this.#hit('leaderSteppedDown');
     const { electionTimeoutMs } = this.#world().profile.settings;
@@ -388,7 +387,7 @@ export class Watch implements Observer {
     issued.apply({ entries: [entry] });
   }
 
-  /** I11: one change at a time. */
+  /** I11: at most one configuration change is uncommitted at a time. */
   #configures(view: ProcessView, previousIndex: number): void {
     check(
       previousIndex <= this.commits.index,
@@ -418,7 +417,7 @@ const marksOfPoints: Readonly<Record<CrashPoint, MarkName>> = {
   whileStarting: 'crashDuringStart',
 };
 
-/** A leader that steps down counts from the last responses that it got. */
+/** Messages that count as leader contact. A leader that steps down measures from the last responses it received. */
 const signsOfLeader: ReadonlySet<RaftMessage['type']> = new Set([
   'appendEntries',
   'installSnapshot',

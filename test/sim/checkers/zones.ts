@@ -1,13 +1,11 @@
 import { describeOperation, type Operation } from '../history.ts';
 
 /**
- * Returns why the sets and gets of one key are not linearizable, or undefined. Only calls and
- * answers are used (Gibbons and Korach, "Testing shared memories", 1997). `operations` must contain
- * no delete.
+ * Returns why one key's sets and gets are not linearizable, or undefined if they are. Uses only calls and responses
+ * (Gibbons and Korach, "Testing shared memories", 1997). `operations` must not contain deletes.
  *
- * Every value is written once, so the reads of a value form a cluster with its write. A cluster
- * whose operations do not all overlap spans a forward zone. Forward zones must not overlap, and no
- * backward zone may lie within one. O(n log n).
+ * Every value is written once, so a write and its reads form a cluster. A cluster whose operations do not all overlap
+ * spans a forward zone. Forward zones must not overlap or contain a backward zone. O(n log n).
  */
 export function zoneProblem(operations: readonly Operation[]): string | undefined {
   const clusters = clustersOf(operations);
@@ -61,7 +59,7 @@ function clustersOf(operations: readonly Operation[]): Map<string, Cluster> | st
   return problem ?? clusters;
 }
 
-/** A value that was never read may never have been written. */
+/** Adds each read to its value's cluster. Drops unacknowledged writes that were never read, as they may have failed. */
 function addReads(
   operations: readonly Operation[],
   clusters: Map<string, Cluster>,
@@ -99,7 +97,7 @@ function zoneOf({ value, operations }: Cluster): Zone {
     : { value, isForward: false, start: lastInvoke, end: firstReturn };
 }
 
-/** `zones` are sorted by their start, and the forward ones among them do not overlap. */
+/** Finds a backward zone inside a forward zone. Requires `zones` sorted by start, with disjoint forward zones. */
 function enclosedZone(zones: readonly Zone[]): string | undefined {
   let forward: Zone | undefined;
   for (const zone of zones) {

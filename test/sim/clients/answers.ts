@@ -13,7 +13,7 @@ import type { Answer, ReadItem } from '../history.ts';
 import type { Marks } from '../marks.ts';
 import type { RunningProcess } from '../world.ts';
 
-/** Returns what a client learns about an operation that ended with an error. */
+/** Classifies an error as either definitely not applied or an unknown outcome. */
 export function answerOfError(error: Error, marks: Marks): Answer {
   if (!(error instanceof MokvError)) throw error;
   if (error.code === 'RESOURCE_EXHAUSTED') marks.hit('overloadedRefusal');
@@ -23,7 +23,7 @@ export function answerOfError(error: Error, marks: Marks): Answer {
   return { type: 'unknown' };
 }
 
-/** Reads a key as the service does. The answer for an absent key has nothing. */
+/** Reads a key as the gRPC service does. For a missing key, `done` gets neither an error nor a result. */
 export function get(
   process: RunningProcess,
   request: api.IGetRequest,
@@ -46,7 +46,7 @@ export function itemOf(found: api.IGetResponse | undefined): ReadItem | undefine
   };
 }
 
-/** Returns the leader, if the error names one. */
+/** Returns the leader hint from an error, if any. */
 export function leaderOf(error: Error): string | undefined {
   return error instanceof MokvError ? error.metadata.leader_id : undefined;
 }
@@ -68,7 +68,7 @@ export function keyOf(text: string): ByteString {
 
 const keys = new Map<string, ByteString>();
 
-/** Checks that a node answers each call only once. */
+/** Returns a guard that throws if a node responds to the same call twice. */
 export function onlyOnce({ machine }: RunningProcess): () => void {
   let isAnswered = false;
   return () => {

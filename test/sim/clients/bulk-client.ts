@@ -11,11 +11,11 @@ import { TreeMarks } from './tree-marks.ts';
 
 const limits = {
   /**
-   * A branch splits at 65 leaves, which is at 3,600 keys at the latest. A lease is large from 1,025 keys on, and its end
-   * is a large revision for watches from 2,049 on.
+   * Enough keys to reach every size threshold: a branch splits at 65 leaves (at most 3,600 keys), a lease counts as
+   * large at 1,025 keys, and its expiry is a large revision for watches at 2,049 keys.
    */
   keys: 4096,
-  /** The lease ends soon after the last write, so that the end of a run is quiet. */
+  /** Short enough that the lease expires soon after the last write, so the cluster is idle when the run ends. */
   ttlMs: 1500,
   thinkMeanMs: 60,
   restMs: 20_000,
@@ -25,12 +25,12 @@ const limits = {
   listedMax: 200,
 } as const;
 
-/** Commands that are sent together. The story gets the outcome of the last one, if there was one. */
+/** Yields batches of commands, and receives the outcome of each batch's last command, if known. */
 type Story = Generator<readonly Command[], void, CommandOutcome | undefined>;
 
 /**
- * Fills the store until its tree has three levels, lets a large lease end, and thins the keys out again. Between the
- * steps it lists a range on some node, at the present revision or an earlier one.
+ * Fills the store until its tree has three levels, revokes or expires a large lease, then deletes most keys. Between
+ * steps, lists a range on a random node at the current or an earlier revision.
  */
 export class BulkClient {
   readonly #options: ClientOptions;
@@ -51,14 +51,14 @@ export class BulkClient {
 
   *#story(): Story {
     const { dice } = this.#options;
-    // An odd stride meets every key. Keys that come in order split a node at its end.
+    // Any odd stride visits every key. A stride of 1 exercises splits at the end of a tree node.
     const stride = dice.chance(0.3) ? 1 : 2 * dice.integer(1, limits.keys / 2) + 1;
     const numbers = Array.from({ length: limits.keys }, (_, at) => (at * stride) % limits.keys);
     const lasting = numbers.filter((number) => number % 5 < 2);
     for (const part of partsOf(lasting, 1024)) yield this.#sets(part);
     const granted = yield [{ type: 'grantLease', ttlMs: limits.ttlMs, owner: keyOf('bulk') }];
     if (granted?.type === 'lease') {
-      // Its keys lie between the others, so they are picked from their leaves when it ends.
+      // Interleave leased keys with the others, so that dropping the lease removes only part of each leaf.
       const { leaseId } = granted;
       const leased = numbers.filter((number) => number % 5 >= 2);
       yield this.#sets(leased, { leaseId });
@@ -93,7 +93,7 @@ export class BulkClient {
     else this.#send(step.value, limits.attemptsMax, (next) => this.#goOn(story, next));
   }
 
-  /** It does no harm when commands are applied twice. */
+  /** Sends the commands with retries. Applying them twice is harmless. */
   #send(
     commands: readonly Command[],
     attempts: number,
@@ -157,7 +157,7 @@ export class BulkClient {
     );
   }
 
-  /** I25: a range has the keys that the events have made, in order. */
+  /** I25: a range returns, in order, exactly the keys implied by the committed events. */
   #checkRange(node: string, view: StoreView): void {
     const { dice, watch } = this.#options;
     const first = dice.integer(0, limits.keys - 1);

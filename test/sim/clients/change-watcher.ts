@@ -7,19 +7,19 @@ import { ServedWatch, type users } from './served-watch.ts';
 const { Kind } = mokv.v1.WatchResponse;
 
 const limits = {
-  /** The average time until the client notices that its watch has ended, and dials again. */
+  /** Mean time for the client to notice that its watch has closed and reconnect. */
   noticeMs: 100,
-  /** The chance, at each such look, that the client changes to another server without need. */
+  /** Probability, on each poll, that the client switches servers for no reason. */
   leaveChance: 0.005,
-  /** How far back a watch begins, and how far ahead. */
+  /** How many revisions in the past or future a watch may start. */
   pastRevisionsMax: 1000,
   futureRevisionsMax: 20,
   pauseMsMin: 100,
-  /** A node calls a reader stalled after 30 s. */
+  /** Longer than the 30 s after which a node considers a reader stalled. */
   pauseMsMax: 60_000,
 } as const;
 
-/** Most watchers have the same range, so that they meet in one group. The keys are those of the other clients. */
+/** Ranges over the other clients' keys. Most watchers use the same range so that they share a watch group. */
 const ranges: readonly mokv.v1.IKeyRange[] = [
   ...Array.from({ length: 6 }, () => ({})),
   { prefix: 'k' },
@@ -40,14 +40,14 @@ const readers = [
 ] as const;
 
 /**
- * Watches a range, and reads fast, slowly or with long pauses. When its watch ends, it goes on at any server after the
- * last revision that it has read. After COMPACTED it begins anew.
+ * Watches a range, reading quickly, slowly or with long pauses. When the watch closes, resumes on a random server after
+ * the last revision read. Starts over after COMPACTED.
  */
 export class ChangeWatcher {
   readonly #options: ClientOptions;
   readonly #user: keyof typeof users;
   readonly #request: mokv.v1.IWatchRequest;
-  /** Undefined until a watch has begun. */
+  /** The last fully received revision, or undefined until a watch has started. */
   #revision: number | undefined;
   #watch: ServedWatch | undefined;
   #last: { readonly node: string; wasTold: boolean } | undefined;
@@ -64,7 +64,7 @@ export class ChangeWatcher {
     };
   }
 
-  /** It watches until the run ends. */
+  /** Keeps a watch open until the run ends. */
   start(): void {
     const { world, dice, servers } = this.#options;
     world.scheduler.after(dice.exponential(limits.noticeMs), () => {
@@ -85,7 +85,7 @@ export class ChangeWatcher {
     const { scheduler } = world;
     let readAtMs = 0;
     let pauseAtMs = scheduler.now + pausesAfterMs;
-    /** What the server sends arrives in order, and only while the client has not left. */
+    /** Deliver server messages in order, and only while this watch is still the active one. */
     const arrive = (work: () => void): void => {
       readAtMs = Math.max(readAtMs, scheduler.now) + dice.exponential(readMeanMs);
       if (readAtMs >= pauseAtMs) {

@@ -18,15 +18,15 @@ export interface ClientOptions {
 }
 
 const limits = {
-  /** From client to server or back. */
+  /** Mean one-way latency between client and server. */
   latencyMeanMs: 0.3,
 } as const;
 
 type PlainCall = Exclude<Call, { readonly type: 'compareAndSet' }>;
 
 /**
- * Performs one operation at a time, each on some node, until it is stopped. An operation that was
- * refused or got no answer is not repeated. The next one is a new operation with a new value.
+ * Runs one operation at a time against random nodes until stopped. Rejected or timed-out operations are not retried;
+ * the next operation uses a new value.
  */
 export class Client {
   readonly #options: ClientOptions;
@@ -43,9 +43,7 @@ export class Client {
     this.#isStopped = true;
   }
 
-  /**
-   * Writes many keys at once, in addition to the normal operations. These keys are never deleted.
-   */
+  /** Issues many concurrent writes on top of the normal workload, to a key that is never deleted. */
   burst(writes: number): void {
     for (let count = 0; count < writes; count += 1) {
       this.#invoke(this.#set('k0'), () => {});
@@ -114,7 +112,7 @@ export class Client {
     return hinted !== undefined && dice.chance(0.7) ? hinted : dice.pick(known);
   }
 
-  /** Uses the node as the gRPC services do. */
+  /** Executes the call on the node, as the gRPC services do. */
   #serve(process: RunningProcess, call: PlainCall, answer: (answer: Answer) => void): void {
     const once = onlyOnce(process);
     const key = keyOf(call.key);
@@ -157,7 +155,7 @@ export class Client {
   ): Answer {
     if (error !== undefined) return this.#failure(error);
     if (outcome?.type !== 'set' && outcome?.type !== 'delete') {
-      throw new Violation('I5', 'a command was answered with neither an error nor an outcome');
+      throw new Violation('I5', 'expected a command outcome, got neither an error nor an outcome');
     }
     this.#leaderHint = process.machine.id;
     this.#answered(process.replica.summary.appliedIndex);

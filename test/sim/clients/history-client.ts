@@ -4,7 +4,7 @@ import { keyOf } from './answers.ts';
 import type { ClientOptions } from './client.ts';
 
 const limits = {
-  /** An event counts with its value and the previous one, so 32 touches fill the queue of a watch. */
+  /** An event's size includes both the new and the previous value, so 32 touches fill a watch's queue. */
   valueBytes: 64 * 1024,
   touches: 10,
   rounds: 4,
@@ -16,7 +16,7 @@ const limits = {
 
 const key = keyOf(`${unrecordedPrefix}+`);
 
-/** Makes megabytes of events with few bytes in the log, and compacts the history. It does not wait for answers. */
+/** Generates megabytes of events from small log entries, and compacts the history. Does not wait for responses. */
 export class HistoryClient {
   readonly #options: ClientOptions;
   #isStopped = false;

@@ -14,7 +14,7 @@ interface OpenWrite {
   mayBeThrottled: boolean;
 }
 
-/** Makes one write after the other, small or large, and tries each on the newest leader until it succeeds. */
+/** Issues small and large writes one at a time, retrying each on the latest leader until it succeeds. */
 export class PatientWriter {
   successes = 0;
   /** The process that acknowledged the last write. */
@@ -39,7 +39,7 @@ export class PatientWriter {
     this.#successesMax = 0;
   }
 
-  /** Sends the open write, unless the newest leader is at work on it. */
+  /** Sends the pending write, unless the latest leader is already processing it. */
   retry(): void {
     const open = this.#open;
     const process = this.#options.watch.leaderOf();

@@ -7,7 +7,7 @@ import { keyOf } from './answers.ts';
 import { unrecordedCommand } from './unrecorded-command.ts';
 
 const limits = {
-  /** All keys expire soon after the last write, so that the end of a run is quiet. */
+  /** Short enough that all keys expire soon after the last write, so the cluster is idle when the run ends. */
   ttlMsMax: 1500,
 } as const;
 
@@ -17,7 +17,7 @@ const endingKeys = ['t0', 't1', 't2'] as const;
 
 const nothing: Expected = { revision: 0, value: undefined };
 
-/** A write, and its entry in the history. Undefined if the history does not contain it. */
+/** A write and its history entry. `call` is undefined for writes that are not recorded in the history. */
 interface RetriedWrite {
   readonly command: Command;
   readonly call: Call | undefined;
@@ -27,7 +27,7 @@ interface RetriedWrite {
 export class RetriedWrites {
   readonly #dice: Dice;
   readonly #profile: Profile;
-  /** The compared keys as last seen. */
+  /** The last observed state of each compare-and-set key. */
   readonly #seen = new Map<string, Expected>();
   #leaseId: number | undefined;
 
@@ -56,7 +56,7 @@ export class RetriedWrites {
     return { command, call: { type: 'set', key, value } };
   }
 
-  /** Remembers the item, from which the next conditions are made. */
+  /** Records the key's observed state, for use in later conditions. */
   learn(call: Call, answer: Answer): void {
     if (call.type !== 'compareAndSet') return;
     const { key, value } = call;
@@ -71,7 +71,7 @@ export class RetriedWrites {
     return Math.round(this.#dice.magnitude(100, limits.ttlMsMax));
   }
 
-  /** After this call, some keys get this lease. */
+  /** Records a granted lease, which some later writes will use. */
   granted(leaseId: number): void {
     this.#leaseId = leaseId;
   }

@@ -12,23 +12,23 @@ import { RetriedWrites } from './retried-writes.ts';
 import { retentionCommand } from './unrecorded-command.ts';
 
 const limits = {
-  /** From client to server or back. */
+  /** Mean one-way latency between client and server. */
   latencyMeanMs: 0.3,
-  /** The chance that a call takes so long that its repetitions arrive first. */
+  /** Probability that a call is delayed so long that its retries overtake it. */
   strayChance: 0.03,
   strayMsMax: 8000,
-  /** The chance that an answer is lost although the write took effect. */
+  /** Probability that a response is lost even though the write took effect. */
   lostAnswerChance: 0.15,
   pauseMsMax: 2000,
   attemptsMax: 6,
-  /** How many requests may stay open while the client continues. */
+  /** Maximum number of requests deferred for a later retry while the client moves on. */
   asideMax: 3,
   asideMsMax: 15_000,
 } as const;
 
-/** One request, from its first attempt to its answer. */
+/** The state of one request across all its attempts. */
 interface Request {
-  /** Undefined for an operation that no history contains. */
+  /** Undefined if the operation is not recorded in the history. */
   readonly operation: Operation | undefined;
   readonly command: Command;
   readonly key: RequestKey;
@@ -39,8 +39,8 @@ interface Request {
 }
 
 /**
- * Repeats requests that were refused or got no answer, under the same request id and on any server.
- * It gives up requests without success, or leaves them open for later, and continues.
+ * Retries rejected or timed-out requests on random servers with the same request ID. Requests that keep failing are
+ * abandoned or deferred, and the client moves on.
  */
 export class RetryingClient {
   readonly #options: ClientOptions;
@@ -71,7 +71,7 @@ export class RetryingClient {
     const { history, number, dice, world } = this.#options;
     if (world.profile.sessions.expiring && dice.chance(0.05)) this.#grantLease();
     if (dice.chance(0.05)) this.#sendOnce(retentionCommand(dice));
-    // Several clients try each version, and one of them wins.
+    // Several clients race to update each version of the user list, and only one wins.
     if (this.#sequence % 16 === 15) this.#sendOnce(setUser(this.#sequence >> 5, this.#name));
     this.#sequence += 1;
     const sequence = this.#sequence;
@@ -125,7 +125,7 @@ export class RetryingClient {
   #serve(process: RunningProcess, request: Request, answer: (answer: Answer) => void): void {
     const once = onlyOnce(process);
     const { command, key } = request;
-    // The request may have been under way, or held by a paused process, when the run ended.
+    // The request may have been in flight, or queued in a paused process, when the run ended.
     if (this.#isStopped) return;
     const note = key.sequence % 7 === 0 ? byteStringOfText(`note ${key.sequence}`) : undefined;
     process.replica.propose(
@@ -159,7 +159,7 @@ export class RetryingClient {
         return { ...outcome, current: current && { ...current, value: stringOf(current.value) } };
       }
       case 'notFound':
-        // The lease of the key has expired.
+        // The key's lease has expired.
         return { type: 'notApplied' };
       case 'deleteRange':
       case 'touch':
@@ -171,7 +171,7 @@ export class RetryingClient {
         if (request.isSettled) return { type: 'unknown' };
         throw new Violation('I22', `an open request of ${this.#name} is forgotten`);
       default:
-        throw new Violation('I5', `a write was answered with ${outcome.type}`);
+        throw new Violation('I5', `expected a write outcome, got ${outcome.type}`);
     }
   }
 
@@ -214,7 +214,7 @@ export class RetryingClient {
     this.#sendOnce({ type: 'grantLease', ttlMs, owner: byteStringOfText(this.#name) });
   }
 
-  /** This request has no id. If a lease is granted, it is used. */
+  /** Sends a command once, without a request ID. If it grants a lease, later writes use that lease. */
   #sendOnce(command: Command): void {
     const { process } = this.#chooseServer();
     process?.run(() => {

@@ -18,13 +18,13 @@ import type { ClientOptions } from './client.ts';
 const { Kind } = mokv.v1.WatchResponse;
 
 const limits = {
-  /** As in src/node/server/watch/watch-hub.ts. Only a mark depends on it. */
+  /** Mirrors the limit in src/node/server/watch/watch-hub.ts. Used only for a coverage mark. */
   eventsAtOnceMax: 2048,
-  /** Several turns of the event loop. */
+  /** Long enough for several event loop iterations. */
   turnsMs: 100,
 } as const;
 
-/** The beginnings of the keys that each user may read. */
+/** The key prefixes that each user can read. */
 export const users = { root: [''], limited: ['k0', 'k2', 'quiet', 'x0', 'x/1', 'x/30'] } as const;
 
 const policy = await compilePolicy({
@@ -36,13 +36,13 @@ const policy = await compilePolicy({
     .join(''),
 });
 
-/** The responses that some watch has written. */
+/** Response buffers already written, used to detect sharing between watches. */
 const written = new WeakSet<Buffer>();
 
 interface Caller {
   readonly user: keyof typeof users;
   readonly request: mokv.v1.WatchRequest;
-  /** The reader has no room while so many responses are unread. */
+  /** The number of unread responses at which the reader applies backpressure. */
   readonly unreadMax: number;
   sent(response: mokv.v1.WatchResponse, read: () => void): void;
   ended(error: Error): void;
@@ -56,13 +56,13 @@ export class ServedWatch {
   readonly #name: string;
   readonly #connection: Connection;
   readonly #call: WatchCall;
-  /** What clients had been answered when the call was made. */
+  /** The highest revision that clients had observed when the call started. */
   readonly #answeredRevision: number;
-  /** Undefined until it is known where the watch begins. */
+  /** Undefined until the watch's start revision is known. */
   #changes: ChangeStream | undefined;
-  /** Of the node, when the watch was created. */
+  /** The node's revision and snapshot index when the watch was created. */
   #created: { readonly revision: number; readonly snapshotIndex: number } | undefined;
-  /** The revision of the node at an earlier look. */
+  /** The node's revision at an earlier poll. */
   #had: { readonly revision: number; readonly atMs: number } | undefined;
   #roomSinceMs: number;
   #isOver = false;
@@ -93,7 +93,7 @@ export class ServedWatch {
     this.process.enter(() => this.#connection.cancel());
   }
 
-  /** I29: a watch whose reader has room gets each change, or is ended. */
+  /** I29: unless its reader applies backpressure, a watch either receives every change or is closed. */
   look(): void {
     const { process } = this;
     if (this.#isOver || process.isPaused || !this.#connection.stream.isReady) return;
@@ -108,7 +108,7 @@ export class ServedWatch {
     );
   }
 
-  /** A watch has dealt with what its node had a while ago, if nothing has held it up since. */
+  /** Treats the node's revision at the previous poll as processed, unless the watch has been blocked since. */
   #notePassed(): void {
     const { now } = this.#options.world.scheduler;
     const { node, awakeSinceMs } = this.process;
@@ -171,7 +171,7 @@ export class ServedWatch {
     if (revision > process.node.revision) world.marks.hit('watchBeganInFuture');
   }
 
-  /** A client takes CREATED and PROGRESS without `behind` for a sign that the node is current. */
+  /** Clients treat CREATED or PROGRESS without `behind` as proof that the node is up to date, so verify that. */
   #checkCurrency({ kind, behind }: mokv.v1.WatchResponse): void {
     const { process } = this;
     const { lags } = this.#options.watch;
@@ -191,7 +191,7 @@ export class ServedWatch {
     if (partial) marks.hit('watchedRevisionInParts');
     if (events.some(({ expired }) => expired)) marks.hit('watchedKeyExpired');
     if (this.#created === undefined || revision <= this.#created.revision) return;
-    // These are the three reasons for a replay of what came after the start of a watch.
+    // Live changes are replayed for three reasons: a large revision, a snapshot install or a full queue.
     const { snapshotIndex } = watch.viewOf(process);
     const replayRevision = process.watchHub.watchOf(this.#call)?.replayRevision;
     if (isLarge(revision)) marks.hit('watchedLargeRevision');
@@ -227,7 +227,7 @@ export class ServedWatch {
   }
 }
 
-/** Stands for the stream of HTTP/2 below a call. */
+/** A fake of the HTTP/2 stream underlying a call. */
 class Connection extends EventEmitter {
   readonly transport = {
     memory: callMemory().connect('app'),
@@ -247,7 +247,7 @@ class Connection extends EventEmitter {
     this.#send = send;
     const hasRoom = (): boolean => this.#unread < unreadMax;
     const isStalled = (): boolean => this.#unread > 0 && performance.now() - this.#readAt >= 30_000;
-    // Most values here are too small to fill the bytes that a stream lets wait, so it also counts responses.
+    // Most simulated values are too small to fill the stream's buffer, so also apply backpressure by response count.
     this.stream = new (class extends ResponseStream<Buffer> {
       override get isReady(): boolean {
         return super.isReady && hasRoom();

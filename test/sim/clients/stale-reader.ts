@@ -6,7 +6,7 @@ import type { ClientOptions } from './client.ts';
 
 type StaleReaderOptions = Pick<ClientOptions, 'dice' | 'world' | 'watch' | 'servers'>;
 
-/** Reads from any node, and accepts a stale answer. */
+/** Issues stale reads against random nodes. */
 export class StaleReader {
   readonly #options: StaleReaderOptions;
   readonly #checkers = new WeakMap<RunningProcess, StaleReads>();
@@ -43,7 +43,7 @@ export class StaleReader {
     const { appliedIndex, revision } = process.replica.summary;
     const { hasCaughtUp } = process;
     const { leaderSignMs, answeredAtStart } = watch.viewOf(process);
-    // Until it has caught up, the age depends on wall clocks, which mean nothing here.
+    // Until the node has caught up, the reported age is based on wall clocks, which are unreliable in the simulation.
     const hasAge = hasCaughtUp && !watch.leads(process);
     const silenceMs = hasAge ? process.machine.clock.now() - leaderSignMs : 0;
     get(process, { key, consistency: api.Consistency.CONSISTENCY_STALE }, (error, found) => {

@@ -4,17 +4,17 @@ import { keyOf } from '../../../src/node/kv/tree/packed-item.ts';
 import { childAt, isLeaf, type TreeNode } from '../../../src/node/kv/tree/tree-node.ts';
 import type { Marks } from '../marks.ts';
 
-/** The first and the last key of a node. */
+/** The first and last key under a tree node. */
 type Span = readonly [string, string];
 
 interface Shape {
   readonly leaves: readonly Span[];
-  /** Those right above the leaves. */
+  /** The branches directly above the leaves. */
   readonly branches: readonly Span[];
   readonly keys: number;
 }
 
-/** Tells from two looks at the same store what has happened to its tree in between. */
+/** Detects tree splits and merges by comparing successive samples of the same store. */
 export class TreeMarks {
   readonly #marks: Marks;
   readonly #shapes = new WeakMap<Store, Shape>();
@@ -37,7 +37,7 @@ export class TreeMarks {
   }
 }
 
-/** Whether a node reaches across what was the border of two. */
+/** Whether a tree node now spans a former boundary between two nodes. */
 function haveJoined(before: readonly Span[], now: readonly Span[]): boolean {
   return before
     .slice(1)

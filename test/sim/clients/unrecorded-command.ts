@@ -11,8 +11,8 @@ const { EQUAL, LESS, GREATER } = mokv.v1.Compare.Relation;
 const limits = { keysMax: 5, operationsMax: 4 } as const;
 
 /**
- * Transactions, range deletes, touches and increments, on a few keys of their own. No history covers them.
- * All nodes, snapshots and watchers must agree with the log, and each command must be applied once.
+ * Generates transactions, range deletes, touches and increments on a few dedicated keys. They are not recorded in the
+ * history, but nodes, snapshots and watchers must still agree with the log, and each must be applied once.
  */
 export function unrecordedCommand(dice: Dice, value: string): Command {
   if (dice.chance(0.3)) {
@@ -30,11 +30,11 @@ export function unrecordedCommand(dice: Dice, value: string): Command {
   };
 }
 
-/** Sets or removes a rule for the keys of some clients, or purges them. */
+/** Generates a command that sets or removes a retention rule, or purges retained versions. */
 export function retentionCommand(dice: Dice): Command {
   const prefix = keyOf(dice.pick(['k', 'k1', 't', `${unrecordedPrefix}1`, `${unrecordedPrefix}n`]));
   if (dice.chance(0.1)) return { type: 'purge', ...dice.pick([rangeOfKey, rangeOfPrefix])(prefix) };
-  // Everything ages out soon after the last write, so that the end of a run is quiet.
+  // Versions age out soon after the last write, so the cluster is idle when the run ends.
   return {
     type: 'setRetention',
     prefix,

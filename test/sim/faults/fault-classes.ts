@@ -9,10 +9,7 @@ import type {
   Victim,
 } from './fault.ts';
 
-/**
- * How one kind of fault is chosen. `everyMs` is the mean time between two of them at full
- * intensity.
- */
+/** A generator for one kind of fault. `everyMs` is the mean interval between faults at full intensity. */
 interface FaultClass {
   readonly everyMs: number;
   draw(dice: Dice): Fault;
@@ -218,7 +215,7 @@ export type FaultClassName = keyof typeof faultClasses;
 
 export const faultClassNames = Object.keys(faultClasses) as readonly FaultClassName[];
 
-/** Returns a fault for a trial, which lasts until the cluster is healed. */
+/** Generates a fault for a liveness trial. It persists until the cluster is healed. */
 export function lastingFault(dice: Dice): Fault {
   const forMs = Number.MAX_SAFE_INTEGER;
   if (dice.chance(0.15)) return { type: 'crash', victim: leaderOrFollower(dice), downMs: forMs };

@@ -1,7 +1,4 @@
-/**
- * Which machine a fault hits. This is decided when it happens: by a role, or by a position in [0,
- * 1) among all machines.
- */
+/** Selects a fault's target machine at injection time, by role or by a position in [0, 1) among all machines. */
 export type Victim =
   | {
       readonly by: 'role';
@@ -10,7 +7,7 @@ export type Victim =
     }
   | { readonly by: 'place'; readonly place: number };
 
-/** Whether a fault hits its victim alone, half of the machines with it, or all. */
+/** Whether a fault affects only the victim, half of the machines including the victim, or all of them. */
 export type Spread = 'one' | 'some' | 'all';
 
 export type PartitionShape =
@@ -20,17 +17,15 @@ export type PartitionShape =
   | 'oneWay'
   | 'isolateOne'
   | 'isolateLeader'
-  /** One node can only send, or can only receive. */
+  /** One node can only send (`deaf`) or only receive (`mute`). */
   | 'deaf'
   | 'mute'
-  /** Every node reaches a majority, and no two nodes reach the same one. */
+  /** Every node can reach a majority, but no two nodes reach the same majority. */
   | 'ring'
   /** Two halves, and one node that reaches both. */
   | 'bridge';
 
-/**
- * One event of the schedule. A fault that lasts contains its duration in milliseconds, and its end.
- */
+/** One event in the fault schedule. Temporary faults include their duration in ms and heal themselves. */
 export type Fault =
   | {
       readonly type: 'partition';
@@ -53,7 +48,7 @@ export type Fault =
       readonly forMs: number;
     }
   | { readonly type: 'dropConnections'; readonly victim: Victim }
-  /** Links of the victim drop large packets: those to or from one other machine, or all of them. */
+  /** The victim's links drop large packets, either to or from one machine or on every link. */
   | {
       readonly type: 'dropLarge';
       readonly victim: Victim;
@@ -110,22 +105,22 @@ export type Fault =
     }
   | ({ readonly type: 'diskError'; readonly victim: Victim } & DiskFailure)
   | ({ readonly type: 'rot'; readonly victim: Victim } & Damage)
-  /** The node replaces the files of its log while it runs. */
+  /** The node replaces its log files while running. */
   | { readonly type: 'renewLog'; readonly victim: Victim }
   | { readonly type: 'loseDisk'; readonly victim: Victim }
-  /** The node starts again at once, under its name, with an empty directory. */
+  /** The node restarts immediately with the same name and an empty data directory. */
   | { readonly type: 'wipeDisk'; readonly victim: Victim }
-  /** The same, but it bootstraps a cluster of its own before its old cluster reaches it. */
+  /** Like `wipeDisk`, but the node bootstraps a new cluster before the old one reaches it. */
   | { readonly type: 'foundAgain'; readonly victim: Victim; readonly forMs: number }
-  /** A copy of its disk runs at another address, under the same name. */
+  /** A second node with the same name runs on a copy of the victim's disk, at another address. */
   | { readonly type: 'copyDisk'; readonly victim: Victim; readonly forMs: number }
-  /** A cluster is recovered from a copy of its disk, although the other nodes are not lost. */
+  /** A new cluster is recovered from a copy of the victim's disk while the original is still running. */
   | { readonly type: 'recover'; readonly victim: Victim; readonly forMs: number }
   /** The machine gets another address. */
   | { readonly type: 'move'; readonly victim: Victim; readonly downMs: number }
-  /** All machines get other addresses, either new ones or those of each other. */
+  /** All machines change address, either to new addresses or by swapping. */
   | { readonly type: 'moveAll'; readonly downMs: number; readonly exchangeAddresses: boolean }
-  /** Another program takes over its disk: a newer one, or that of the previous release. */
+  /** The node is upgraded or downgraded, keeping its disk. */
   | { readonly type: 'install'; readonly victim: Victim; readonly clusterVersion: number }
   | { readonly type: 'membership'; readonly change: MembershipChange; readonly place: number }
   | { readonly type: 'returnRemoved'; readonly place: number; readonly forMs: number }
@@ -148,18 +143,18 @@ export type CrashPoint =
   | 'whileStarting';
 
 export interface DiskFailure {
-  /** A write is cut short; a sync fails and writes nothing; a sync fails although it has written. */
+  /** Respectively: a short write, a failed sync that persists nothing, and a failed sync that persists the data. */
   readonly error: 'noSpace' | 'readWriteError' | 'syncError';
   readonly of: 'log' | 'snapshot';
 }
 
 export interface Damage {
   readonly what: 'segment' | 'database' | 'snapshot' | 'highWaterMark';
-  /** One bit changes, the end of the file is lost, or all of it. */
+  /** Whether to flip a bit, truncate the file or delete it. */
   readonly how: 'flip' | 'cut' | 'remove';
-  /** Only the high-water mark tells that the newest file of the log has lost its end. */
+  /** Targets the newest file. Truncation of the newest log file is detectable only through the high-water mark. */
   readonly isNewest: boolean;
-  /** Otherwise which file of the kind, and where in it, in [0, 1). */
+  /** A number in [0, 1) that selects the offset and, unless `isNewest` is set, the file. */
   readonly place: number;
 }
 
@@ -177,17 +172,15 @@ export type MembershipChange =
 export interface NetworkQuality {
   /** The chance that a message is lost together with its connection. */
   readonly breakChance: number;
-  /**
-   * The chance that a connection becomes silent without an error. Nothing on it arrives any more.
-   */
+  /** The chance that a connection silently stops delivering data. */
   readonly stallChance: number;
   /** The chance that a connection ends in the middle of a frame. */
   readonly truncateChance: number;
-  /** The chance that a request arrives once more later, on a connection of its own. */
+  /** The chance that a request is delivered again later, on a separate connection. */
   readonly replayChance: number;
   /** Added to the latency in the profile. */
   readonly delayMeanMs: number;
-  /** Now and then a message takes up to this long. */
+  /** The maximum delay of an occasional latency spike. */
   readonly delayPeakMs: number;
   readonly delayPeakChance: number;
 }
@@ -203,10 +196,10 @@ export const goodNetwork: NetworkQuality = {
 };
 
 export interface ScheduledFault {
-  /** The position in the schedule of the seed. It stays the same when other faults are left out. */
+  /** The position in the seed's full schedule. Stable when other faults are omitted. */
   readonly id: number;
   readonly faultClass: string;
-  /** The trial that it belongs to. Its time counts from the start of that trial. */
+  /** The liveness trial this fault belongs to. If set, `timeMs` is relative to the start of the trial. */
   readonly trial?: number;
   readonly timeMs: number;
   readonly fault: Fault;

@@ -18,7 +18,7 @@ export interface MachineFaultContext {
   readonly watch: Watch;
   readonly operator: Operator;
   readonly outsiders: Outsiders;
-  /** The cluster was healed, so faults that repeat must stop. */
+  /** Whether the cluster has been healed, in which case repeating faults must stop. */
   isOver(): boolean;
 }
 
@@ -109,8 +109,8 @@ function strikeDisk(fault: DiskFault, context: MachineFaultContext): void {
 }
 
 /**
- * The damage shows at the next start, which follows at once. The storage is closed in order first: damage to a write
- * that the high-water mark does not know yet looks like a write that a crash has interrupted.
+ * Corrupts a file and restarts the node. The storage is closed cleanly first, because corruption beyond the high-water
+ * mark is indistinguishable from a write torn by a crash.
  */
 function rot(fault: Fault & { type: 'rot' }, { machine, operator }: MachineFaultContext): void {
   if (!machine.isUp || !operator.mayDamage(machine)) return;

@@ -20,10 +20,10 @@ export interface NemesisOptions {
   readonly outsiders: Outsiders;
 }
 
-/** Causes the faults. The state of the cluster at that moment decides what they hit. */
+/** Injects faults, choosing their targets from the cluster's state at that moment. */
 export class Nemesis {
   readonly #options: NemesisOptions;
-  /** Once the cluster is healed, earlier faults do not continue. */
+  /** Set once the cluster is healed, to stop ongoing faults. */
   #isOver = false;
 
   constructor(options: NemesisOptions) {

@@ -10,20 +10,17 @@ import type { MembershipChange } from './fault.ts';
 const limits = {
   pollMsMin: 50,
   pollMsMax: 400,
-  /** A change that is not accepted within this time is given up. */
+  /** A change is abandoned if it is not accepted within this time. */
   patienceMs: 30_000,
   machinesMax: 24,
   /** The average time that a removed server continues to run. */
   switchOffMs: 4000,
-  /**
-   * The chance, at each check, to remove and add a blank voter again. After some seconds this has
-   * happened to most of them.
-   */
+  /** Probability, on each poll, of re-adding a wiped voter. Most are re-added within a few seconds. */
   readdChance: 0.05,
   votersMax: 7,
 } as const;
 
-/** One change of the configuration, and its preconditions. */
+/** A configuration change and its preconditions. */
 interface Step {
   readonly change: ServerChange;
   /** A non-voter is promoted only when it has nearly caught up. */
@@ -40,9 +37,8 @@ export interface OperatorOptions {
 }
 
 /**
- * A person or a program that changes the configuration. It sends requests to the present leader,
- * and repeats them. It also follows the rule for operators: a quorum of the voters must stay
- * undamaged.
+ * Simulates an operator or controller that changes membership by sending requests to the current leader, with retries.
+ * Always keeps a quorum of voters intact, as real operators must.
  */
 export class Operator {
   readonly #options: OperatorOptions;
@@ -62,7 +58,7 @@ export class Operator {
     this.#isStopped = true;
   }
 
-  /** Adds a server to a new cluster whose founder did not know it. */
+  /** Adds a server that was not in a new cluster's bootstrap configuration. */
   admit({ id, address }: Machine, suffrage: Server['suffrage']): void {
     const steps = this.#stepsToAdd(id, address);
     this.#tasks.push(suffrage === 'voter' ? steps : steps.slice(0, 1));
@@ -104,7 +100,7 @@ export class Operator {
     }
   }
 
-  /** Whether one more voter may lose its data, whichever configuration turns out to be in force. */
+  /** Whether a quorum survives this machine losing its data, in every configuration that could take effect. */
   mayDamage(machine: Machine): boolean {
     const { watch, machines } = this.#options;
     const onDisk = machines
@@ -148,8 +144,8 @@ export class Operator {
   }
 
   /**
-   * Does what the leader of a gossip pool does with a blank voter that joins: demotes it, or as up
-   * to 0.3.0 removes it and adds it as a non-voter, and then promotes it.
+   * Mimics how the leader handles a wiped voter that rejoins through gossip: demotes it (or, as in 0.3.0 and earlier,
+   * removes it and re-adds it as a non-voter), then promotes it.
    */
   #readdBlank(): void {
     const { machines, world, dice } = this.#options;
@@ -164,7 +160,7 @@ export class Operator {
     }
   }
 
-  /** Does what the leader of a gossip pool does with members that have moved. */
+  /** Updates the addresses of relocated members, as the leader does from gossip. */
   #followMoves(): void {
     const { machines, world } = this.#options;
     const leader = this.#leader();
@@ -199,8 +195,8 @@ export class Operator {
       if (members.has(id)) this.#knownMembers.add(id);
       if (members.has(id) || this.#isProposed(id)) {
         this.#switchOffAt.delete(id);
-        // Its removal was lost with the leader that had proposed it, or it shall come back. The
-        // only voter may need its vote then.
+        // Restart the server if its removal was lost in a leader change or it is being re-added. A sole voter may need
+        // its vote.
         if (condition === 'retired') machine.start();
       } else if (this.#knownMembers.has(id) && (condition === 'up' || condition === 'down')) {
         this.#switchOffInTime(machine);
@@ -248,8 +244,7 @@ export class Operator {
     if (machines.length >= limits.machinesMax) return;
     if (this.#configuration().servers.length >= limits.votersMax) return;
     const { id, address } = newMachine();
-    // The only voter would need the vote of the new one as soon as it has appended the
-    // configuration.
+    // Add in two steps if there is only one voter, which would otherwise depend on the new voter immediately.
     const isTwoStep = type === 'addVoter' && this.#voters().length < 2;
     if (isTwoStep) this.#tasks.push(this.#stepsToAdd(id, address));
     else this.#ask({ type, id, address });
@@ -330,7 +325,7 @@ export class Operator {
     }
   }
 
-  /** Whether its votes do not count, as far as anybody knows. */
+  /** Whether the machine cannot vote because its disk is corrupted or was wiped. */
   #isLost(id: string): boolean {
     const machine = this.#options.machines.find((one) => one.id === id);
     return machine?.condition === 'damaged' || machine?.isBlank === true;

@@ -16,20 +16,20 @@ import { Machine, type MachinePlace } from '../machine/machine.ts';
 import type { Observer, RunningProcess, SimMachine, World } from '../world.ts';
 
 const limits = {
-  /** How long the operator takes to read why the node has stopped. */
+  /** How long the operator takes to react after the node stops. */
   reactionMs: 300,
-  /** Machines of the cluster have lower numbers. */
+  /** The first outsider's machine number, above those of all cluster machines. */
   firstNumber: 1000,
 } as const;
 
-/** Nodes that have the name of a member but do not belong to the cluster. */
+/** Nodes that share a member's name but are not part of the cluster. */
 export class Outsiders {
   readonly #worldOf: () => World;
-  /** The running nodes, each with the function that ends it. */
+  /** The running outsiders and their cleanup callbacks. */
   readonly #running = new Map<Machine, () => void>();
   #count = 0;
 
-  /** A function, because the world does not exist yet while its parts are created. */
+  /** `worldOf` is a getter because this object is constructed before the world. */
   constructor(worldOf: () => World) {
     this.#worldOf = worldOf;
   }
@@ -38,10 +38,7 @@ export class Outsiders {
     return [...this.#running.keys()].find((machine) => machine.address === address);
   }
 
-  /**
-   * The member loses its disk and, because of its settings, bootstraps a cluster before another
-   * node reaches it.
-   */
+  /** Wipes the member, which is configured to bootstrap and so starts a new cluster before any peer reaches it. */
   foundAgain(member: Machine, forMs: number): void {
     if (!member.makeRoom()) return;
     const { id, address } = member;
@@ -64,13 +61,13 @@ export class Outsiders {
     scheduler.after(forMs, () => this.#end(outsider));
   }
 
-  /** A copy of its disk is started while the member runs. */
+  /** Starts a node on a copy of the member's disk while the member is still running. */
   copy(member: Machine, forMs: number): void {
     this.#startBeside(member, 'copy', forMs);
     this.#worldOf().marks.hit('diskCopied');
   }
 
-  /** A new cluster is made of its data, although the old majority still exists. */
+  /** Recovers a new cluster from the member's data while the original majority still exists. */
   recover(member: Machine, forMs: number): void {
     const { dice, marks, watch } = this.#worldOf();
     if (watch.diskOf(member).lastIndex === 0) return;
@@ -92,7 +89,7 @@ export class Outsiders {
     );
   }
 
-  /** The node has the name of the member, so that some nodes take it for the member. */
+  /** Starts a clone under the member's name, so that some peers mistake it for the member. */
   #startBeside({ id, root }: Machine, kind: 'copy' | 'recovered', forMs: number): Machine {
     const { knownAddresses, scheduler } = this.#worldOf();
     const address = `10.1.0.${this.#count + 1}:8400`;
@@ -103,7 +100,7 @@ export class Outsiders {
     return outsider;
   }
 
-  /** The operator ends all of them. */
+  /** Shuts down all outsiders. */
   stop(): void {
     for (const outsider of [...this.#running.keys()]) this.#end(outsider);
   }
@@ -120,8 +117,7 @@ export class Outsiders {
     const outsider = new Machine(number, { ...this.#worldOf(), watch }, place);
     this.#count += 1;
     this.#running.set(outsider, ended ?? (() => undefined));
-    // The previous release does not know cluster ids, and would bootstrap a second cluster
-    // unnoticed.
+    // Use the current version: the previous release has no cluster IDs, so a second cluster would go undetected.
     outsider.install(clusterVersions.current);
     outsider.start();
     return outsider;
@@ -139,17 +135,15 @@ export class Outsiders {
 export type Outsider = 'secondCluster' | 'copy' | 'recovered';
 
 /**
- * Watches a node outside of the cluster that the checkers follow. It has bootstrapped a cluster of
- * its own under the name of a member, or runs on a copy of a member's disk, or was recovered from
- * such a copy.
- *
- * I23: the first accepts no entry of the other cluster. The second grants and requests no vote, and
- * acknowledges only what is committed without it. The third accepts nothing from anybody.
+ * Observes an outsider node and checks I23:
+ * - A node that bootstrapped a second cluster under a member's name accepts no entries from the original.
+ * - A node on a copy of a member's disk never votes or campaigns, and acknowledges only already committed entries.
+ * - A node recovered from such a copy accepts no requests at all.
  */
 class Bystander implements Observer {
   readonly #kind: Outsider;
   readonly #onEvent: (event: RaftEvent) => void;
-  /** Requests whose success would count for entries or for a leader. */
+  /** IDs of requests for which a success response would count toward a commit or leadership quorum. */
   readonly #countable = new Set<number>();
   readonly #disk = new LogView();
 
@@ -166,7 +160,7 @@ class Bystander implements Observer {
       'I23',
       () => `${machine.id} was recovered and says yes to a ${message.type} of the old cluster`,
     );
-    // A server that was removed does not count for anybody.
+    // A removed server counts toward no quorum, so its copy is harmless.
     if (this.#kind !== 'copy' || serverOf(raft.configuration, machine.id) === undefined) return;
     const isVote =
       message.type === 'requestVote' ||

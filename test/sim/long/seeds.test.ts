@@ -21,8 +21,8 @@ const expectedMarks: MarkName[] = [
 ];
 
 describe('the simulator', () => {
-  it('finds nothing wrong in more seeds, and rare events in them', async () => {
-    // In the last seed a watch outlives a snapshot, which few have.
+  it('finds no violations in additional seeds and reaches rare events', async () => {
+    // Seed 39 covers the rare case of a watch that survives a snapshot install.
     const { problems, seedsWithoutWrites, marks } = await runApart([...seedsFrom(6, 16), 39]);
     expect(problems).toEqual([]);
     expect(seedsWithoutWrites).toEqual([]);
@@ -30,7 +30,7 @@ describe('the simulator', () => {
     expect([...marks.counts.keys()]).toEqual(expect.arrayContaining(expectedMarks));
   });
 
-  it('starts after a kill and a power failure, wherever the two strike', () => {
+  it('recovers from a kill followed by a power failure at every pair of crash points', () => {
     const program = fileURLToPath(new URL('../crash-twice.ts', import.meta.url));
     const pairs = execFileSync(process.execPath, [program], { encoding: 'utf8' });
     expect(Number(pairs)).toBeGreaterThan(100);

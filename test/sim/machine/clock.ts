@@ -1,9 +1,6 @@
 import type { Scheduler } from '../scheduler.ts';
 
-/**
- * The clocks of one machine. The monotonic one may run too fast or too slow, and the wall clock may
- * also jump.
- */
+/** A machine's clocks. The monotonic clock can run fast or slow, and the wall clock can jump. */
 export class Clock {
   readonly #scheduler: Scheduler;
   #rate = 1;

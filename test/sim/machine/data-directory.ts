@@ -16,7 +16,7 @@ export function partOf(path: string): 'log' | 'snapshot' | 'other' {
   return path.startsWith(snapshotsDir) ? 'snapshot' : 'other';
 }
 
-/** The cluster version that a program must know to start on this disk. */
+/** The minimum cluster version that a binary must support to start on this disk. */
 export function formatOf(root: Directory): number {
   const file = root.find(nodeFileIn(dataDir));
   return file instanceof File ? JSON.parse(file.bytes.toString()).format : clusterVersions.first;
@@ -28,7 +28,7 @@ export function segmentNumbersOf(root: Directory): readonly number[] {
   return names.flatMap((name) => segmentNumberOf(name) ?? []);
 }
 
-/** Damages a file of this kind, if there is one. */
+/** Corrupts a file of the given kind, if one exists. */
 export function damageFile(root: Directory, { what, how, isNewest, place }: Damage): void {
   const [path, isOfKind] = kinds[what];
   const directory = root.find(path);

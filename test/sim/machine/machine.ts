@@ -14,21 +14,18 @@ import { SimProcess } from './sim-process.ts';
 const limits = {
   startMs: 5,
   downAfterDiskErrorMs: 500,
-  /** Other crashes end only the process, and the kernel keeps what it was given. */
+  /** The fraction of crashes that are power failures. The rest kill only the process, so the page cache survives. */
   powerFailureChance: 0.6,
 } as const;
 
 export interface MachinePlace {
   readonly id: string;
   readonly address: string;
-  /** The content of a new disk. */
+  /** The initial disk contents. */
   readonly root?: Directory;
 }
 
-/**
- * A server with its name, address, disk and clock, and the process that runs on it, if there is
- * one.
- */
+/** A simulated machine: its name, address, disk, clock and running process, if any. */
 export class Machine implements SimMachine {
   readonly id: string;
   readonly number: number;
@@ -42,16 +39,16 @@ export class Machine implements SimMachine {
   root: Directory;
   #address: string;
   #process: SimProcess | undefined;
-  /** Of the process, or of one that is starting. */
+  /** The simulated OS of the running or starting process. */
   #system: ProcessSystem | undefined;
   #condition: Condition = 'down';
   isRotten = false;
   #armed: { readonly point: CrashPoint; readonly downMs: number } | undefined;
   #late = { untilMs: 0, byMs: 0 };
-  /** Only the latest start that was requested counts. */
+  /** Incremented to cancel pending starts, so that only the latest one runs. */
   #startToken = 0;
   readonly #world: World;
-  /** The newest cluster version that the installed program can follow. */
+  /** The highest cluster version that the installed binary supports. */
   #clusterVersion: number;
 
   constructor(
@@ -87,10 +84,7 @@ export class Machine implements SimMachine {
     return this.#condition;
   }
 
-  /**
-   * Whether the disk is empty, or was empty at the start. The votes of the node do not count yet
-   * then.
-   */
+  /** Whether the disk is empty, or the node started with an empty disk and cannot vote yet. */
   get isBlank(): boolean {
     const { blank, term } = this.#world.watch.diskOf(this).hardState;
     return blank === true || term === 0;
@@ -100,7 +94,7 @@ export class Machine implements SimMachine {
     return this.#condition === 'up';
   }
 
-  /** The node is up before the next event, unless it refuses its disk. */
+  /** Starts the node. It is up before the next event, unless it rejects its data directory. */
   start(): void {
     if (this.#condition === 'up') return;
     this.#cancelStart();
@@ -117,7 +111,7 @@ export class Machine implements SimMachine {
     });
   }
 
-  /** Opens and closes the data of the stopped node, as `mokv data` does. */
+  /** Opens the stopped node's storage, runs `work` and closes it again, as `mokv data` does. */
   openStopped(work: (opened: OpenedStorage) => Promise<void>, afterwards: () => void): void {
     this.#cancelStart();
     this.#armed = undefined;
@@ -128,7 +122,7 @@ export class Machine implements SimMachine {
     });
   }
 
-  /** Starts with the first entry of a new cluster on its empty disk. */
+  /** Writes a new cluster's first entry to the empty disk, then starts the node. */
   bootstrap(write: Write): void {
     this.#world.watch.writeDurable(this, write);
     this.openStopped(
@@ -145,14 +139,14 @@ export class Machine implements SimMachine {
     });
   }
 
-  /** Crashes at once, whatever it does, and starts again later. */
+  /** Crashes the node immediately and restarts it after `downMs`. */
   crash(downMs: number): void {
     if (!this.#stopProcess()) return;
     this.#condition = 'down';
     this.startAfter(downMs + limits.startMs);
   }
 
-  /** Starts again at another address, with its disk. */
+  /** Restarts the node at a new address, keeping its disk. */
   move(address: string, downMs: number): void {
     if (!this.#stopProcess()) return;
     this.#condition = 'down';
@@ -162,14 +156,14 @@ export class Machine implements SimMachine {
     this.startAfter(downMs + limits.startMs);
   }
 
-  /** The operator switches the machine off for good. */
+  /** Decommissions the machine, with no automatic restart. */
   retire(): void {
     this.#stopProcess();
     this.#cancelStart();
     this.#condition = 'retired';
   }
 
-  /** The node has stopped itself. Only a fault of the disk may cause this. */
+  /** Handles a fatal error in the node. Anything other than an injected disk fault fails the run. */
   failed(process: RunningProcess, error: unknown): void {
     if (process !== this.#process) return;
     const isDisk = error instanceof MokvError && error.code === 'DISK';
@@ -178,7 +172,7 @@ export class Machine implements SimMachine {
     this.crash(limits.downAfterDiskErrorMs);
   }
 
-  /** This machine never runs again under this name while it is a member. */
+  /** Destroys the disk. The machine stays down for as long as it is a member. */
   loseDisk(): void {
     this.#stopProcess();
     this.#cancelStart();
@@ -186,15 +180,12 @@ export class Machine implements SimMachine {
     this.root = new Directory();
   }
 
-  /** Starts again as the same server, with an empty disk. */
+  /** Restarts the node with the same identity and an empty disk. */
   wipe(): void {
     if (this.makeRoom()) this.startEmpty();
   }
 
-  /**
-   * Loses its disk and stays off while another node runs in its place. Returns whether it was
-   * running.
-   */
+  /** Wipes the disk and stays down while another node runs in its place. Returns whether the node was running. */
   makeRoom(): boolean {
     if (!this.#stopProcess()) return false;
     this.#condition = 'displaced';
@@ -211,7 +202,7 @@ export class Machine implements SimMachine {
     this.startAfter(limits.startMs);
   }
 
-  /** Stops the node and starts another program on its disk. */
+  /** Restarts the node with a binary that supports `clusterVersion`. */
   install(clusterVersion: number): void {
     this.#clusterVersion = clusterVersion;
     if (this.isUp) this.crash(limits.startMs);
@@ -240,7 +231,7 @@ export class Machine implements SimMachine {
     return this.#world.dice.process.between(0, this.#late.byMs);
   }
 
-  /** Ends all faults of this machine. */
+  /** Clears all faults on this machine. */
   heal(): void {
     this.#armed = undefined;
     this.#late = { untilMs: 0, byMs: 0 };
@@ -261,7 +252,7 @@ export class Machine implements SimMachine {
       dir: dataDir,
       nodeId: this.id,
       segmentBytes: profile.segmentBytes,
-      // The replica hears of a failed write, and must stop by itself.
+      // Ignore injected failures here: the replica sees the failed write and must stop on its own.
       onFailure: (error: Error) => {
         if (!system.hasFailed) scheduler.follow(Promise.reject(error));
       },
@@ -287,7 +278,7 @@ export class Machine implements SimMachine {
     this.#system = undefined;
   }
 
-  /** Returns whether one was running or starting. */
+  /** Kills the process. Returns whether one was running or starting. */
   #stopProcess(): boolean {
     const { dice, marks, network, watch } = this.#world;
     const process = this.#process;

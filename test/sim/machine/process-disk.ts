@@ -11,11 +11,11 @@ import type { RunningProcess, SnapshotReceivingDisk, World } from '../world.ts';
 const limits = {
   encodeMeanMs: 60,
   loadMeanMs: 5,
-  /** Long enough for reads, elections and further snapshots to meet a node that has dropped its store. */
+  /** Long enough for reads, elections and more snapshots to arrive while a node has dropped its store. */
   withoutStoreMeanMs: 150,
 } as const;
 
-/** The production storage of one process. The checkers see what goes in and out, and crashes strike around it. */
+/** Wraps a process's production storage to report I/O to the checkers and to inject crashes. */
 export class ProcessDisk implements SnapshotReceivingDisk {
   readonly #process: RunningProcess;
   readonly #world: World;
@@ -63,7 +63,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
   ): void {
     const { scheduler, dice, profile } = this.#world;
     const save = () => this.#save(meta, chunks, done, isUrgent);
-    // A small store is encoded in one step, so its pages would never stay pinned. The trials expect no pauses.
+    // Delay the save to keep pages pinned, since a small store encodes in one step. Trials must not see these pauses.
     if (profile.pinnedBytesMax >= 1e9 || scheduler.now >= profile.safetyMs) save();
     else scheduler.after(dice.disk.exponential(limits.encodeMeanMs), () => this.#process.run(save));
   }
@@ -132,7 +132,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     );
   }
 
-  /** As src/node/verification/file-scrub.ts does when it has found damage. */
+  /** Replaces the log files, as src/node/verification/file-scrub.ts does when it finds corruption. */
   renewLog(): void {
     const process = this.#process;
     if (this.#isRenewing || !process.replica.hasStore) return;

@@ -7,26 +7,26 @@ import type { Clock } from './clock.ts';
 import { partOf } from './data-directory.ts';
 
 const limits = {
-  /** A slow disk takes between this share of its time for a sync, and all of it. */
+  /** A sync on a slow disk takes between this fraction and 100% of `slowMs`. */
   slowShareMin: 0.8,
-  /** The chance of each sync of a start to be the one at which an armed crash strikes. */
+  /** Probability that an armed crash fires at any given sync during startup. */
   crashChance: 0.15,
   turnMsMin: 0.01,
   turnMsMax: 10,
 } as const;
 
-/** The system under one process, from before it opens its storage until it dies. */
+/** The simulated OS for one process, from before it opens its storage until it dies. */
 export class ProcessSystem implements System {
   readonly root: Directory;
   readonly clock: Clock;
-  /** Undefined during the start, which takes no time and meets no errors of the disk. */
+  /** Undefined during startup, which takes no virtual time and has no disk errors injected. */
   process: RunningProcess | undefined;
-  /** Whether a call has failed, which entitles the node to stop. */
+  /** Whether a disk error has been injected, in which case the node is allowed to stop. */
   hasFailed = false;
   #isAlive = true;
   readonly #machine: SimMachine;
   readonly #world: World;
-  /** The syncs under way. */
+  /** Completion callbacks for in-flight syncs. */
   readonly #waiting = new Set<() => void>();
 
   constructor(machine: SimMachine, world: World) {
@@ -40,7 +40,7 @@ export class ProcessSystem implements System {
     return this.#isAlive;
   }
 
-  /** Runs code with promises, files or timers. */
+  /** Runs `work` in this system's context. Required for code that uses promises, files or timers. */
   enter<Result>(work: () => Result): Result {
     this.#world.scheduler.expectReactions();
     return currentSystem.run(this, work);
@@ -61,7 +61,7 @@ export class ProcessSystem implements System {
       this.process?.run(() => isCancelled || this.enter(work));
     });
     return () => {
-      // A timer that was due during a pause has left the scheduler.
+      // The flag cancels a timer that came due during a pause and has already left the scheduler.
       isCancelled = true;
       scheduler.cancel(event);
     };
@@ -96,7 +96,7 @@ export class ProcessSystem implements System {
     });
   }
 
-  /** The disk works again. Slow syncs finish soon. */
+  /** Completes pending slow syncs shortly after the disk recovers. */
   hurry(): void {
     for (const finish of this.#waiting) this.#world.scheduler.after(1, finish);
   }
@@ -129,7 +129,7 @@ export class ProcessSystem implements System {
     scheduler.after(durationMs, finish);
   }
 
-  /** Whether this error waits for a call on this file. It strikes once. */
+  /** Returns whether this error is armed for the file, and disarms it if so. */
   #strikes(path: string, error: DiskFailure['error']): boolean {
     const { faults } = this.#machine;
     if (faults.failure?.error !== error || faults.failure.of !== partOf(path)) return false;

@@ -34,8 +34,8 @@ export interface Opened extends Found {
 }
 
 /**
- * One process of a node, from its start to its crash: the production loop, core, store, storage, read path and
- * watch engine, with simulated ports. Callbacks that arrive after the crash do nothing.
+ * One node process, from start to crash. Runs the production replica loop, Raft core, store, storage, read path and
+ * watch engine on simulated ports. Callbacks that arrive after the crash are ignored.
  */
 export class SimProcess implements RunningProcess {
   readonly machine: SimMachine;
@@ -47,7 +47,7 @@ export class SimProcess implements RunningProcess {
   readonly reads: StoreReads;
   readonly watchHub: ObservedHub;
   readonly changes = new ChangeFeed();
-  /** Responses to the received requests, by the ids that these got when they arrived. */
+  /** Response callbacks for inbound requests, keyed by the RPC ID assigned on arrival. */
   readonly inbound = new Map<number, (response: RaftResponse) => void>();
   awakeSinceMs = 0;
   #lastInboundId = 0;
@@ -59,7 +59,7 @@ export class SimProcess implements RunningProcess {
   readonly #system: ProcessSystem;
   readonly #readiness: Readiness;
 
-  /** To be called within the system of the process. */
+  /** Must be called inside `opened.system.enter`. */
   constructor(machine: SimMachine, opened: Opened, world: World) {
     this.machine = machine;
     this.clusterVersion = machine.clusterVersion;
@@ -100,7 +100,7 @@ export class SimProcess implements RunningProcess {
       isOutvoted: () => false,
     });
     node.readBarrier = () => this.#readBarrier();
-    // The loop runs outside of the system, and the watch engine within.
+    // The replica loop runs outside the simulated system's context, but the watch engine must run inside it.
     node.followChanges = (listener) =>
       this.changes.follow({
         changed: (changes) => this.#system.enter(() => listener.changed(changes)),
@@ -159,8 +159,8 @@ export class SimProcess implements RunningProcess {
   }
 
   /**
-   * Node runs the timers that are due before it reads its sockets. The production ticker
-   * counteracts this, so both orders occur here.
+   * Resumes a paused process. Node.js runs due timers before reading sockets, but the production ticker works around
+   * that, so both orders are simulated.
    */
   resume(): void {
     if (this.#state !== 'paused') return;
@@ -191,9 +191,9 @@ export class SimProcess implements RunningProcess {
     return this.#lastInboundId;
   }
 
-  /** The scheduler must know that the replica settles a promise. */
+  /** Wraps the replica's read barrier so that the scheduler knows when its promise settles. */
   #readBarrier(): Promise<void> {
-    // As the gate does, so that large writes give way here, too.
+    // Record the call as the interceptor does, so that large writes also yield in the simulation.
     this.#pacer.noteCall(0);
     return new Promise((resolve, reject) => {
       this.replica.readBarrier((error) => {
@@ -232,9 +232,8 @@ export class SimProcess implements RunningProcess {
   }
 
   /**
-   * Does for members what src/node/membership does for a displaced node. A copy always finds its
-   * original here. That a copy replaces an original that cannot be reached is something that
-   * operators must prevent.
+   * Probes a relocated member's old address, as src/node/membership does. A disk copy always finds its original here,
+   * since it is up to operators to stop a copy from replacing an unreachable original.
    */
   #askForPlace(): void {
     const { scheduler, profile, machineAt, machines, marks } = this.#world;
@@ -265,7 +264,7 @@ export class SimProcess implements RunningProcess {
 
   #tick(): void {
     this.#tickDue = false;
-    // Clients fill the pool most of the time. In between, the log borrows memory that it then has to give back.
+    // Clients fill the memory pool 70% of the time. In between, the log borrows memory that it must then return.
     const { memory } = this.replica;
     memory.used.clients = this.machine.clock.now() % 10_000 < 7000 ? memory.bytes : 0;
     this.replica.tick();
@@ -273,7 +272,7 @@ export class SimProcess implements RunningProcess {
   }
 }
 
-/** The production watch engine, which shows its watches to the marks. */
+/** The production watch engine, with its watches exposed for coverage marks. */
 class ObservedHub extends WatchHub {
   readonly #watches = new WeakMap<WatchEncoder, Watch>();
 
@@ -288,7 +287,7 @@ class ObservedHub extends WatchHub {
   }
 }
 
-/** The production core. The observer sees its output before the loop acts on it. */
+/** The production Raft core, instrumented so that the observer sees its output before the replica acts on it. */
 class ObservedRaft extends Raft {
   readonly #process: RunningProcess;
   readonly #world: World;
@@ -312,7 +311,7 @@ class ObservedRaft extends Raft {
   override step(message: RaftMessage, now: number): void {
     this.#world.watch.stepped(this.#process, message);
     super.step(message, now);
-    // The term of a pre-vote may be one that no node is in.
+    // Skip pre-vote responses, which may carry a term that no node has reached.
     if (isRequest(message) || message.type === 'preVoteResponse') return;
     check(
       message.clusterId !== this.clusterId || message.term <= this.status(now).term,

@@ -1,17 +1,17 @@
-/** An exact text of one file, whose path is relative to the repository, and its replacement. */
+/** An exact-match text replacement in one file. The path is relative to the repository root. */
 export interface Patch {
   readonly file: string;
   readonly find: string;
   readonly replace: string;
 }
 
-/** A bug that such a program may have, planted into this one. */
+/** A plausible bug, injected into the source to verify that the simulator detects it. */
 export interface Mutant {
   readonly name: string;
   readonly patches: readonly Patch[];
-  /** Why the change has no observable effect, if it has none. */
+  /** For an equivalent mutant, the reason it has no observable effect. */
   readonly harmless?: string;
-  /** The file in test/scenarios/raft that must find the bug, if random faults seldom reach it. */
+  /** The file in test/scenarios/raft that must detect the bug, for bugs that random faults rarely trigger. */
   readonly scenario?: string;
 }
 

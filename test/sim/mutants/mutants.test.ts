@@ -4,7 +4,7 @@ import { mutants } from './mutants.ts';
 
 const root = new URL('../../../', import.meta.url);
 
-it('plants each bug in code that is there, in one place', () => {
+it('matches each mutant to exactly one place in the source', () => {
   const misplaced = mutants.flatMap(({ name, patches }) =>
     patches
       .filter(({ file, find }) => countIn(readFileSync(new URL(file, root), 'utf8'), find) !== 1)

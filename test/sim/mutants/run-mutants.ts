@@ -19,8 +19,8 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 const knownSeedsFile = new URL('./known-seeds.json', import.meta.url);
 
 /**
- * Plants each bug in a copy of the sources and searches for a seed that finds it. Returns the exit code: 1 when a bug
- * is not found, or when a harmless one is found.
+ * Applies each mutant to a copy of the source and searches for a seed that detects it. Returns the exit code: 1 if a
+ * mutant survives, or if one marked harmless is detected.
  */
 export async function runMutants(options: MutantOptions): Promise<number> {
   const chosen = mutants.filter(({ name }) => name.includes(options.only));
@@ -56,11 +56,11 @@ async function copySources(copy: string): Promise<void> {
 interface SeedSearch {
   readonly copy: string;
   readonly range: SeedRange;
-  /** Seeds that are known to pass without a planted bug. */
+  /** Seeds known to pass on the unmodified source. */
   readonly passingSeeds: Set<number>;
 }
 
-/** Throws if the seed also fails without the planted bug, because it has then found a real one. */
+/** Searches for a seed that detects the mutant. Throws if the seed also fails without it, which means a real bug. */
 async function findBySeed(
   { name, patches }: Mutant,
   { copy, range, passingSeeds }: SeedSearch,
@@ -121,7 +121,7 @@ function describe({ seed, violation }: RunResult): string {
   return `seed ${seed}, ${violation?.message}`;
 }
 
-/** Returns a function that removes the bug. */
+/** Applies the patches and returns a function that reverts them. */
 async function apply(patches: readonly Patch[], copy: string): Promise<() => Promise<void>> {
   const originals: { readonly path: string; readonly text: string }[] = [];
   for (const { file, find, replace } of patches) {

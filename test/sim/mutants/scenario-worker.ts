@@ -1,4 +1,4 @@
-// Prints the transcript of the scenario on stdin. It runs in the mutated copy of the sources.
+// Replays the scenario from stdin and prints its transcript. Runs in the mutated copy of the source.
 import { text } from 'node:stream/consumers';
 import { replay } from '../../scenarios/replay.ts';
 

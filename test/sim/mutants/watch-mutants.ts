@@ -6,14 +6,14 @@ const watch = 'src/node/server/watch';
 const watchRpc = 'src/node/server/mokv/watch-rpc.ts';
 
 export const watchMutants: readonly Mutant[] = [
-  one('watchers are not told of a restored snapshot', applier, {
+  one('watchers are not notified of a restored snapshot', applier, {
     'this.#ports.observer.snapshotRestored(meta);\n    this.#ports.observer.storeReplaced();':
       'this.#ports.observer.snapshotRestored(meta);',
   }),
-  one('a store from a snapshot claims to know all its past', 'src/node/kv/history/history.ts', {
+  one('a store loaded from a snapshot reports no compaction', 'src/node/kv/history/history.ts', {
     'this.#compactedRevision = compactedRevision;': 'this.#compactedRevision = 0;',
   }),
-  one('of the changes of an entry watchers hear of the last', applier, {
+  one('watchers receive only the last change in an entry', applier, {
     'this.#ports.observer.changed(changes);': 'this.#ports.observer.changed(changes.slice(-1));',
   }),
   one('a watch skips the revision at which its queue was full', `${watch}/watch.ts`, {
@@ -25,7 +25,7 @@ export const watchMutants: readonly Mutant[] = [
   one('a watch joins a group whose batch is open', `${watch}/watch-hub.ts`, {
     'group.endBatch();\n    group.members.add(watch);': 'group.members.add(watch);',
   }),
-  one('a watch of the future gets earlier changes', `${watch}/watch.ts`, {
+  one('a watch from a future revision gets earlier changes', `${watch}/watch.ts`, {
     'batch.events.length > 0 && batch.revision < first;': 'false;',
   }),
   one('a watch replays keys after its range', `${watch}/replay.ts`, {
@@ -34,32 +34,32 @@ export const watchMutants: readonly Mutant[] = [
   one('a watch is not offered a large revision', `${watch}/watch-hub.ts`, {
     'for (const watch of this.members) watch.offerLarge(large);': '',
   }),
-  one('a watch passes a part of a revision for the whole', `${watch}/event-batch.ts`, {
+  one('a watch reports a partial revision as complete', `${watch}/event-batch.ts`, {
     'this.#isPartial = goesOn;': '',
   }),
-  one('a watch tells progress while changes are due', `${watch}/watch.ts`, {
+  one('a watch reports progress while changes are pending', `${watch}/watch.ts`, {
     '!(this.isDue || this.#isClosed) &&': '!this.#isClosed &&',
   }),
-  one('a watch tells progress without a leader', `${watch}/watch-hub.ts`, {
+  one('a watch reports progress without a leader', `${watch}/watch-hub.ts`, {
     'this.#node.currency.isCurrent && !this.#node.isOutvoted': '!this.#node.isOutvoted',
   }),
-  one('a watch begins at a node that has just started', watchRpc, {
+  one('a watch does not wait for a node that has just started', watchRpc, {
     'await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);': '',
   }),
-  one('a watch gets COMPACTED for the oldest revision that is known', watchRpc, {
+  one('a watch gets COMPACTED for the oldest available revision', watchRpc, {
     '\n    if (first <= node.history.compactedRevision)':
       '\n    if (first <= node.history.compactedRevision + 1)',
   }),
-  one('a watch that is open is never told', `${watch}/watch-hub.ts`, {
+  one('an open watch is never notified that its node is stale', `${watch}/watch-hub.ts`, {
     'watch.look(behind);': 'watch.look(undefined);',
   }),
-  one('a watch is told only by a node without a leader', status, {
+  one('a watch is notified of staleness only when there is no leader', status, {
     'isOutOfTouch: !isCurrent(': 'isOutOfTouch: knownLeader(state) === undefined && !isCurrent(',
   }),
-  one('a watch is not woken when its reader has room again', `${watch}/watch.ts`, {
+  one('a watch does not resume after backpressure clears', `${watch}/watch.ts`, {
     '() => this.#scheduleAgain(),': '() => {},',
   }),
-  one('a watch is told whenever a follower lags', status, {
+  one('a watch is notified of staleness on any follower lag', status, {
     'isOutOfTouch: !isCurrent(state, lagMs ?? now - state.startedAt),':
       'isOutOfTouch: (lagMs ?? now - state.startedAt) > state.settings.heartbeatIntervalMs,',
   }),

@@ -4,14 +4,11 @@ const limits = { lagMsMin: 1, lagMsMax: 10_000 } as const;
 
 interface Sighting {
   readonly address: string;
-  /** Indexed by the number of the machine that looks the name up. */
+  /** Returns the time at which the given machine learns this address. */
   readonly knownFrom: (observer: number) => number;
 }
 
-/**
- * Where each machine believes the others to be. As with gossip and DNS, it learns this late, and
- * machines may disagree.
- */
+/** Each machine's view of its peers' addresses. As with gossip and DNS, updates are delayed and views may differ. */
 export class KnownAddresses {
   readonly #dice: Dice;
   readonly #now: () => number;
@@ -24,8 +21,8 @@ export class KnownAddresses {
   }
 
   /**
-   * Some machines learn of the address after a while. If it is that of a copy, which the pool may
-   * take for the member, some never do.
+   * Announces an address, which each machine learns after a random delay. If it belongs to a disk copy that gossip may
+   * mistake for the member, some machines never learn it.
    */
   seen(id: string, address: string, isCopy = false): void {
     const since = this.#now();
@@ -43,7 +40,7 @@ export class KnownAddresses {
     this.#sightings.set(id, others);
   }
 
-  /** Returns undefined if this machine does not know that the other one has moved. */
+  /** Returns the latest address that `observer` has learned for `id`, or undefined if it knows of no move. */
   lastSeen(observer: number, id: string): string | undefined {
     const now = this.#now();
     const isKnown = ({ knownFrom }: Sighting): boolean =>

@@ -1,15 +1,15 @@
 import { goodNetwork, type NetworkQuality } from '../faults/fault.ts';
 
-/** A link that drops large packets passes no longer message. */
+/** The largest message that gets through a link that drops large packets. */
 export const packetBytesMax = 1400;
 
-/** The path from one machine to another. The path back is another link. */
+/** A one-way link between two machines. */
 export type Way = readonly [from: number, to: number];
 
-/** One fault of some links. Faults may overlap. */
+/** A fault that blocks a set of links. Blocks may overlap. */
 interface Block {
   readonly keys: ReadonlySet<number>;
-  /** Messages up to this length pass. */
+  /** Messages up to this size still get through. */
   readonly bytesMax: number;
 }
 
@@ -30,7 +30,7 @@ export class Links {
     return true;
   }
 
-  /** Blocks these paths, for all messages or for the longer ones, until the returned function is called. */
+  /** Blocks messages larger than `bytesMax` (by default, all) on these links. Returns a function that unblocks them. */
   block(ways: readonly Way[], bytesMax = -1): () => void {
     const block = { keys: new Set(ways.map(([from, to]) => keyOf(from, to))), bytesMax };
     this.#blocks.add(block);

@@ -10,16 +10,16 @@ import { Links } from './links.ts';
 import { Outbound } from './peer-connection.ts';
 import { SnapshotTransfer } from './snapshot-transfer.ts';
 
-/** The connections of one process to one address, as in src/node/transport/peer-client.ts. */
+/** A process's connections to one address, mirroring src/node/transport/peer-client.ts. */
 interface Peer {
-  /** Finds the machine that the process reaches when it dials. */
+  /** Resolves the machine that dialing this peer would reach. */
   readonly look: (request: RaftRequest) => SimMachine | undefined;
   readonly heartbeats: Outbound;
   readonly log: Outbound;
   transfer: SnapshotTransfer | undefined;
 }
 
-/** Carries every Raft message as bytes, on connections that faults delay, cut and break. */
+/** Carries encoded Raft messages over connections that faults can delay, truncate and break. */
 export class Network implements SimNetwork {
   readonly links: Links;
   readonly #worldOf: () => World;
@@ -27,7 +27,7 @@ export class Network implements SimNetwork {
   readonly #connections = new Set<Connection>();
   readonly #holding = new Set<{ resumeHeld(): void }>();
 
-  /** A function, because the world does not exist yet while its parts are created. */
+  /** `worldOf` is a getter because this object is constructed before the world. */
   constructor(worldOf: () => World) {
     this.#worldOf = worldOf;
     this.links = new Links(() => this.#linksChanged());
@@ -75,7 +75,7 @@ export class Network implements SimNetwork {
     for (const transfer of this.#transfers()) transfer.endSilence();
   }
 
-  /** Every connection of this machine breaks at once. */
+  /** Resets all of this machine's connections. */
   dropConnections(machine: SimMachine): void {
     for (const connection of this.#connections) {
       if (connection.dialer === machine || connection.acceptor === machine) connection.reset();
@@ -133,10 +133,7 @@ export class Network implements SimNetwork {
     return peer;
   }
 
-  /**
-   * The same as in src/node/transport/raft-transport.ts. The certificate of the answering node
-   * shows its name.
-   */
+  /** Resolves peers like src/node/transport/raft-transport.ts. Comparing IDs stands in for the certificate check. */
   #lookFrom({ machine }: RunningProcess): Peer['look'] {
     const peerAddress = new PeerAddress();
     return ({ to, toAddress }) => {

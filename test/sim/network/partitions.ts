@@ -3,14 +3,14 @@ import type { PartitionShape } from '../faults/fault.ts';
 type Way = readonly [number, number];
 
 export interface PartitionOptions {
-  /** The numbers of the machines, in any order. */
+  /** Machine numbers, in any order. */
   readonly machines: readonly number[];
   readonly leader: number | undefined;
-  /** Decides which machines are disconnected, in [0, 1). */
+  /** A number in [0, 1) that selects which machines are disconnected. */
   readonly place: number;
 }
 
-/** Returns the paths, each as from and to, that a partition of this shape blocks. */
+/** Returns the [from, to] links that a partition of this shape blocks. */
 export function blockedWays(shape: PartitionShape, options: PartitionOptions): readonly Way[] {
   const { machines, leader, place } = options;
   const turned = rotated(machines, place);
@@ -41,7 +41,7 @@ export function blockedWays(shape: PartitionShape, options: PartitionOptions): r
   }
 }
 
-/** Each machine reaches as many neighbours on both sides as it needs for a majority. */
+/** Arranges the machines in a ring, each reaching just enough neighbors on both sides to form a majority. */
 function ring(machines: readonly number[]): readonly Way[] {
   const count = machines.length;
   const reach = Math.ceil((Math.floor(count / 2) + 1 - 1) / 2);

@@ -9,7 +9,7 @@ import type { Connection, RunningProcess, SimMachine, World } from '../world.ts'
 import { Stream } from './stream.ts';
 
 const limits = {
-  /** When a repeated request may arrive. */
+  /** The range of delays before a duplicate request arrives. */
   replayMsMin: 1,
   replayMsMax: 5000,
 } as const;
@@ -26,8 +26,8 @@ interface Open {
 }
 
 /**
- * One pipelined connection of a process to an address, as in src/node/transport/peer-connection.ts:
- * it dials when there is something to send, and any error fails all its requests.
+ * A pipelined outbound connection, mirroring src/node/transport/peer-connection.ts. It dials lazily, and any error
+ * fails all pending requests.
  */
 export class Outbound {
   readonly #process: RunningProcess;
@@ -40,8 +40,8 @@ export class Outbound {
   #timerIsSet = false;
 
   /**
-   * @param look finds the machine of the peer
-   * @param log the connection for entries, if this is the one for heartbeats
+   * @param look Resolves the peer's machine.
+   * @param log For a heartbeat connection, the companion connection that carries entries.
    */
   constructor(
     process: RunningProcess,
@@ -102,7 +102,8 @@ export class Outbound {
       parser.push(bytes);
       for (let frame = parser.next(); frame !== undefined; frame = parser.next()) {
         const head = this.#pending.shift();
-        if (head === undefined) throw new MokvError('INVALID_ARGUMENT', 'an answer to no request');
+        if (head === undefined)
+          throw new MokvError('INVALID_ARGUMENT', 'received a response with no pending request');
         const decoded = decodeResponse(frame, head.request);
         this.#delay.reset();
         if (decoded.type === 'answered') this.#answered(decoded.message);
@@ -114,7 +115,7 @@ export class Outbound {
     }
   }
 
-  /** As in src/node/transport/peer-client.ts, entries wait for a peer that says that its disk is writing. */
+  /** Extends append deadlines while the peer reports a disk write, like src/node/transport/peer-client.ts. */
   #answered(response: RaftResponse): void {
     if (this.#log && isBusy(response)) {
       const { scheduler, profile } = this.#world;
@@ -159,8 +160,8 @@ export class Outbound {
 }
 
 /**
- * The accepting end of a stream. The process that runs when the first bytes arrive serves it until
- * it ends. It handles requests as they arrive, and answers them in their order.
+ * The accepting end of a stream, bound to whichever process is running when the first bytes arrive. Handles requests as
+ * they arrive and responds in request order.
  */
 class Inbound implements Connection {
   readonly #stream: Stream;
@@ -197,9 +198,7 @@ class Inbound implements Connection {
     this.#stream.endSilence();
   }
 
-  /**
-   * The acceptor learns this after it has received the bytes before it, and only if the link works.
-   */
+  /** Closes the dialer's end. The acceptor sees the close after all earlier bytes, and only if the link is up. */
   dialerGone(): void {
     this.#hasDialer = false;
     this.#stream.tellAcceptor(() => this.#disconnected());
@@ -250,8 +249,8 @@ class Inbound implements Connection {
 }
 
 /**
- * Where no request reaches the limit in bytes, leaders fill requests as hashicorp/raft does, and the
- * receiver is told so, as by src/node/transport/go-leader.ts.
+ * If requests never hit the byte limit, leaders batch by entry count alone, like hashicorp/raft. In that case, passes
+ * the batch limit to the receiver, as src/node/transport/go-leader.ts does.
  */
 function withKnownRoom(request: RaftRequest, { profile }: World): RaftRequest {
   const { settings, workload } = profile;
@@ -260,10 +259,7 @@ function withKnownRoom(request: RaftRequest, { profile }: World): RaftRequest {
   return { ...request, entriesMax: settings.appendEntriesMax };
 }
 
-/**
- * A proxy, or the network itself, may deliver a request once more, on a connection on which nobody
- * waits for a response.
- */
+/** Randomly redelivers a request, as a proxy or the network might. The response is discarded. */
 function mayReplay(request: RaftRequest, bytes: Buffer, world: World): void {
   const { replayChance } = world.network.links.quality;
   const { scheduler, dice } = world;

@@ -8,8 +8,8 @@ import { Stream } from './stream.ts';
 const limits = { pieces: 4, timeoutMs: 30_000 } as const;
 
 /**
- * An InstallSnapshot and its file, on a connection of its own that may break between any two
- * pieces. The receiver's core gets the request when the whole file is durable.
+ * Sends an InstallSnapshot and its file on a dedicated connection, which can break between any two chunks. The
+ * receiver's Raft core sees the request once the whole file is durable.
  */
 export class SnapshotTransfer {
   readonly #process: RunningProcess;
@@ -22,7 +22,7 @@ export class SnapshotTransfer {
   readonly #pieces: Buffer[] = [];
   #isOver = false;
 
-  /** @param target the machine of the peer, if it was found */
+  /** @param target The peer's machine, if it could be resolved. */
   constructor(
     process: RunningProcess,
     { request, target }: { request: InstallSnapshot; target: SimMachine | undefined },
@@ -45,7 +45,7 @@ export class SnapshotTransfer {
     });
   }
 
-  /** The receiving process. Undefined until something has arrived. */
+  /** The receiving process. Undefined until the first bytes arrive. */
   get receiver(): RunningProcess | undefined {
     return this.#receiver;
   }

@@ -1,8 +1,8 @@
 import type { SimMachine, World } from '../world.ts';
 
 /**
- * One direction of a stream. A message that its link does not pass waits until it does, as TCP sends it again and again.
- * All later ones wait behind it.
+ * One direction of a stream. A blocked message is held until the link allows it, modeling TCP retransmission, and later
+ * messages queue behind it.
  */
 interface Way {
   readonly from: SimMachine;
@@ -17,8 +17,8 @@ interface Message {
 }
 
 /**
- * A TCP connection between two machines. Bytes arrive in order or not at all. It may become silent
- * without either side noticing. Bytes that are under way still arrive after it was closed.
+ * A TCP connection between two machines. Bytes arrive in order or not at all, and the connection can stall without
+ * either side noticing. Bytes in flight are still delivered after a close.
  */
 export class Stream {
   readonly dialer: SimMachine;
@@ -56,12 +56,12 @@ export class Stream {
     this.#transmit(this.#back, bytes, arrive);
   }
 
-  /** The dialer closes the stream. The acceptor learns this after the bytes before it. */
+  /** Delivers the dialer's close to the acceptor, after all earlier bytes. */
   tellAcceptor(arrive: () => void): void {
     if (!this.#isSilent) this.#schedule(this.#forward, arrive);
   }
 
-  /** One end is gone. The other one learns this when the link allows it. */
+  /** Resets the connection. The dialer is notified once the link allows it. */
   reset(): void {
     if (this.#isBroken) return;
     this.#isBroken = true;
@@ -69,7 +69,7 @@ export class Stream {
     this.#schedule(this.#back, this.#onBroken);
   }
 
-  /** A silent connection finally ends. */
+  /** Resets the connection if it has silently stalled. */
   endSilence(): void {
     if (!this.#isSilent) return;
     this.#isSilent = false;
@@ -77,7 +77,7 @@ export class Stream {
     else this.reset();
   }
 
-  /** The link may have opened. Everything that waited for it continues, in its order. */
+  /** Delivers held messages in order, as far as the link now allows. */
   resumeHeld(): void {
     for (const way of [this.#forward, this.#back]) {
       const stuck = way.held.findIndex(({ bytes }) => !this.#passes(way, bytes));

@@ -8,8 +8,8 @@ import { currentSystem, type System } from './system.ts';
 let diverted: Promise<unknown> | undefined;
 
 /**
- * From now on Node's files, timers and clocks are those of the simulated system, for the code that runs in one. So the
- * storage, the read path and watches run as they are shipped. All other code gets the real ones, except for LevelDB.
+ * Patches the Node.js file, timer and clock APIs so that code inside a simulated system uses simulated versions. This
+ * lets the storage, read path and watches run unmodified. Other code still gets the real APIs, except for LevelDB.
  */
 export async function divertNode(): Promise<void> {
   diverted ??= divertAll();
@@ -25,7 +25,7 @@ function divertAll(): Promise<unknown> {
     resolve: (specifier, context, next) =>
       specifier === 'level' ? { url: level, shortCircuit: true } : next(specifier, context),
   });
-  // Only the first import takes real time.
+  // Preload the module, because its first import takes real time.
   return loadLevelDb();
 }
 
@@ -63,7 +63,7 @@ function divertTime(): void {
   divert(timers.promises, 'setImmediate', (system) => delay(system, system.turnMs()));
   divert(Date, 'now', ({ clock }) => clock.wall());
   divert(performance, 'now', ({ clock }) => clock.now());
-  // Code takes no virtual time.
+  // Report an idle event loop, since running code takes no virtual time.
   divert(performance, 'eventLoopUtilization', () => ({ active: 0 }));
 }
 
@@ -75,11 +75,11 @@ function divert(owner: object, name: string, simulated: Simulated): void {
     const system = currentSystem.getStore();
     return system === undefined ? real.apply(owner, rest) : simulated(system, ...rest);
   };
-  // `promisify` looks for properties of the function.
+  // Inherit from the real function so that `promisify` finds its custom properties.
   Reflect.set(owner, name, Object.setPrototypeOf(either, real));
 }
 
-/** Stands for `NodeJS.Timeout`. */
+/** A simulated `NodeJS.Timeout`. */
 class Timer {
   readonly #set: () => () => void;
   #cancel: (() => void) | undefined;
@@ -106,7 +106,7 @@ class Timer {
     this.#cancel = undefined;
   }
 
-  /** Begins the delay anew, unless the timer was cancelled. */
+  /** Restarts the timer unless it was canceled. */
   refresh(): void {
     this.#cancel?.();
     this.#cancel &&= this.#set();

@@ -3,7 +3,7 @@ import { basename, dirname } from 'node:path';
 import { Directory, File, type Inode } from './files.ts';
 import type { System } from './system.ts';
 
-/** What src/node/storage uses of `node:fs/promises`. Only a sync takes time. */
+/** The subset of `node:fs/promises` that src/node/storage uses. Only syncs take virtual time. */
 export const fileCalls = {
   open(system: System, path: string, flags: string | number): Handle {
     const mode = typeof flags === 'number' ? flags : (modes[flags] ?? constants.O_RDONLY);
@@ -38,7 +38,7 @@ export const fileCalls = {
     return `${prefix}${number}`;
   },
 
-  /** Within one directory. */
+  /** Supports only renames within one directory. */
   rename(system: System, from: string, to: string): void {
     const inode = inodeAt(system, from);
     directoryAt(system, dirname(to)).change([basename(from), undefined], [basename(to), inode]);
@@ -51,7 +51,7 @@ export const fileCalls = {
   },
 };
 
-/** Gives a call the form that it has in Node: a promise, which never settles for a dead process. */
+/** Wraps a simulated call in a promise, which never settles if the process is dead. */
 export async function call<Result>(
   system: System,
   work: () => Result | Promise<Result>,
@@ -59,7 +59,7 @@ export async function call<Result>(
   return system.isAlive ? work() : new Promise(() => {});
 }
 
-/** Stands for `FileHandle`. */
+/** A simulated `FileHandle`. */
 export class Handle {
   readonly #system: System;
   readonly #path: string;
@@ -73,7 +73,7 @@ export class Handle {
     this.#syncsWrites = syncsWrites;
   }
 
-  /** The handle is its own descriptor, which `writev` gets. */
+  /** The handle doubles as its file descriptor, which is passed to the patched `fs.writev`. */
   get fd(): Handle {
     return this;
   }
@@ -111,7 +111,7 @@ export class Handle {
     return call(this.#system, () => void this.#file.change({ position }));
   }
 
-  /** It covers what was changed before the call. */
+  /** Syncs only the changes made before this call. */
   sync(): Promise<void> {
     return call(this.#system, () => {
       const inode = this.#inode;
@@ -186,7 +186,7 @@ function statOf(inode: Inode) {
   const isFile = inode instanceof File;
   return {
     dev: 1,
-    // It is only compared.
+    // Inode numbers are only compared for equality, so the object itself will do.
     ino: inode,
     size: isFile ? inode.bytes.length : 0,
     nlink: isFile && !inode.isLinked ? 0 : 1,

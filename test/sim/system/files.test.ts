@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { diceOf } from '../dice.ts';
 import { Directory, File } from './files.ts';
 
-/** What a hundred power failures leave of the file `f`, after this has happened to it. */
+/** Returns the distinct contents of file `f` across 100 runs of `work` followed by a power failure. */
 function survivors(work: (root: Directory, file: File) => void): Set<string | undefined> {
   const dice = diceOf(1, 'power');
   const outcomes = Array.from({ length: 100 }, () => {
@@ -27,7 +27,7 @@ describe('a power failure', () => {
     expect(found).toEqual(new Set(['old', 'oldn', 'oldne', 'oldnew']));
   });
 
-  it('keeps a synced write, and may lose the name of its file', () => {
+  it('keeps a synced write but may lose the directory entry', () => {
     const found = survivors((root, file) => {
       root.change(['f', file]);
       file.sync([file.change(append)]);
@@ -35,7 +35,7 @@ describe('a power failure', () => {
     expect(found).toEqual(new Set(['oldnew', undefined]));
   });
 
-  it('loses a write whose sync failed, although reads found it and a later sync succeeded', () => {
+  it('loses a write whose sync failed, even if it was readable and a later sync succeeded', () => {
     const found = survivors((root, file) => {
       root.replace('f', file);
       file.failSync([file.change(append)]);

@@ -1,28 +1,28 @@
 import type { Dice } from '../dice.ts';
 
 const limits = {
-  /** The pieces of a write that reach the disk on their own. Real sectors are larger, and would seldom tear a frame. */
+  /** The unit of atomic writes. Smaller than a real sector, which would rarely tear a frame. */
   sectorBytes: 32,
 } as const;
 
-/** A write of these bytes. Without them, the file is cut there. */
+/** A write of `bytes` at `position`, or a truncation if `bytes` is absent. */
 interface FileChange {
   readonly position: number;
   readonly bytes?: Buffer;
 }
 
-/** The names that one system call changes together. Undefined removes a name. */
+/** Directory entries changed atomically by one system call. An undefined inode removes the entry. */
 type NameChange = readonly (readonly [name: string, inode: Inode | undefined])[];
 
 export type Inode = File | Directory;
 
-/** What a power failure did to a write that was not synced. */
+/** The effect of a power failure on an unsynced write. */
 type Fate = 'lost' | 'torn' | 'whole';
 type Report = (path: string, fate: Fate) => void;
 
-/** A file twice: as the kernel's cache shows it, and as the disk holds it. */
+/** A simulated file, with separate page cache and on-disk contents. */
 export class File {
-  /** Whether it has a name. */
+  /** False once the file has been unlinked. */
   isLinked = true;
   #cached = new Content();
   readonly #durable = new Content();
@@ -34,7 +34,7 @@ export class File {
     return file;
   }
 
-  /** Not a copy. */
+  /** A live view of the cached contents, not a copy. */
   get bytes(): Buffer {
     return this.#cached.bytes;
   }
@@ -53,7 +53,7 @@ export class File {
     for (const change of changes) if (this.#unsynced.delete(change)) this.#durable.apply(change);
   }
 
-  /** After a failed sync Linux takes the pages for written: reads find them, and no later sync writes them. */
+  /** After a failed sync, Linux marks the pages clean: they stay readable, but no later sync writes them. */
   failSync(changes: readonly FileChange[]): void {
     for (const change of changes) this.#unsynced.delete(change);
   }
@@ -75,14 +75,14 @@ export class File {
   }
 }
 
-/** The start of a write, or any of its sectors. */
+/** Returns the parts of a torn write that reach the disk: a prefix or a random subset of sectors. */
 function partsOf({ position, bytes }: FileChange, dice: Dice): readonly FileChange[] {
   if (bytes === undefined) return [];
   const part = (from: number, to: number) => ({
     position: position + from,
     bytes: bytes.subarray(from, to),
   });
-  // What matters is at the start: zeros may follow a frame.
+  // Favor short prefixes, since the end of the write may be only zero padding after the frame.
   if (dice.chance(0.5)) return [part(0, Math.floor(dice.magnitude(1, bytes.length)))];
   const sectors = Math.ceil(bytes.length / limits.sectorBytes);
   return Array.from({ length: sectors }, (_, sector) => sector * limits.sectorBytes)
@@ -90,7 +90,7 @@ function partsOf({ position, bytes }: FileChange, dice: Dice): readonly FileChan
     .map((from) => part(from, from + limits.sectorBytes));
 }
 
-/** A name is durable only when its directory was synced. */
+/** A simulated directory. Entries become durable only when the directory is synced. */
 export class Directory {
   #cached = new Map<string, Inode>();
   readonly #durable = new Map<string, Inode>();
@@ -122,7 +122,7 @@ export class Directory {
     for (const change of changes) if (this.#unsynced.delete(change)) rename(this.#durable, change);
   }
 
-  /** Puts a file there, or removes one, without the knowledge of any process. */
+  /** Durably replaces or removes an entry from outside any simulated process. */
   replace(name: string, inode: Inode | undefined): void {
     this.sync([this.change([name, inode])]);
   }
@@ -148,7 +148,7 @@ function rename(entries: Map<string, Inode>, change: NameChange): void {
   }
 }
 
-/** Bytes that grow. Those that were never written are zeros. */
+/** A growable byte buffer. Gaps read as zeros. */
 class Content {
   #memory = Buffer.alloc(0);
   #length = 0;

@@ -11,15 +11,15 @@ interface WriteOptions {
 }
 
 /**
- * Stands for the package `level`, whose native code cannot run on simulated files. It has the habits of LevelDB that
- * the storage must live with: a batch is one record of a journal, a damaged record is dropped without an error, the name
- * of a new journal is not synced, and to open the database makes a table of what it finds.
+ * Replaces the `level` package, whose native code cannot use simulated files. Reproduces the LevelDB behavior that the
+ * storage must handle: a batch is one journal record, corrupt records are silently dropped, a new journal's directory
+ * entry is not synced, and opening the database writes the recovered data to a table.
  */
 export class Level {
   readonly location: string;
   status: 'opening' | 'open' | 'closed' = 'opening';
   readonly #createIfMissing: boolean;
-  /** By the bytes of their keys. */
+  /** Values by key, with keys decoded as Latin-1. */
   readonly #rows = new Map<string, Buffer>();
   #lastNumber = 0;
   #journal: { readonly handle: FileHandle; end: number } | undefined;
@@ -44,7 +44,7 @@ export class Level {
     this.status = 'open';
   }
 
-  /** Replaces all files by one table. */
+  /** Replaces all files with a single table. */
   async compactRange(): Promise<void> {
     const names = (await readdir(this.location)).filter(isDatabaseFile);
     const rows = [...this.iterator()].map(([key, value]) => ({ type: 'put', key, value }) as const);

@@ -6,13 +6,13 @@ import type { Directory } from './files.ts';
 export interface System {
   readonly root: Directory;
   readonly clock: Clock;
-  /** The calls of a process that has died never return. */
+  /** False once the process has died, after which its calls never return. */
   readonly isAlive: boolean;
-  /** Whether the disk has no room for this write. */
+  /** Whether a write to `path` should fail with ENOSPC. */
   isFull(path: string): boolean;
   /** Waits for the disk. Rejects if the sync fails. */
   sync(sync: Sync): Promise<void>;
-  /** How long work that has given way waits for the next turn of the event loop. */
+  /** How long yielded work waits for the next event loop iteration. */
   turnMs(): number;
   /** Returns a function that cancels the timer. */
   setTimer(delayMs: number, work: () => void): () => void;
@@ -26,5 +26,5 @@ export interface Sync {
   end(outcome: 'written' | 'dropped'): void;
 }
 
-/** The system of the code that is running. It follows that code through its promises. */
+/** The simulated system of the currently running code, propagated across promises. */
 export const currentSystem = new AsyncLocalStorage<System>();
