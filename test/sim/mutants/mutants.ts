@@ -258,7 +258,7 @@ export const mutants: readonly Mutant[] = [
   one('appends from an older term are accepted', `${raft}/append.ts`, {
     'if (request.term < persistence.term) {': 'if (request.term < 0) {',
   }),
-  one('a higher term in a response is ignored', `${raft}/step.ts`, {
+  one('a newer term in a response is ignored', `${raft}/step.ts`, {
     "return response.type !== 'preVoteResponse' && response.term > term;":
       "return response.type !== 'preVoteResponse' && response.term > term + 1e9;",
   }),
