@@ -136,7 +136,7 @@ function loadSection(cells: readonly CellResult[]): string[] {
   return [
     '## All loads',
     'Operations per second, with p99 latency in ms in parentheses. The ratio is mokv / etcd in the worst and best rounds. ' +
-      `CPU is in µs an operation, aggregated across all nodes and of the client, for ${names.join(' / ')}.`,
+      `CPU is in µs per operation, for all nodes combined and for the client, in the order ${names.join(' / ')}.`,
     table(['load', 'in flight', ...names, 'ratio', 'CPU of nodes', 'CPU of client'], rows),
   ];
 }
