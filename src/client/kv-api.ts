@@ -295,7 +295,8 @@ export interface TxnResult {
 
 /**
  * Callbacks for a watch's connection state. `onOutOfTouch` is called when no up-to-date server is reachable. The watch
- * keeps retrying and does not miss changes. A quick failover calls neither callback.
+ * keeps retrying and does not miss changes. A quick failover calls neither callback. These are callbacks rather than a
+ * new event type, which would break exhaustive `switch` statements.
  */
 export interface ContactListeners {
   readonly onOutOfTouch?: ((reason: MokvError) => void) | undefined;

@@ -9,7 +9,8 @@ interface SplitPath {
 
 /**
  * A path may start with `~/` for the root, any number of `../`, or `./`. A leading `/`, common in etcd keys, denotes a
- * full key regardless of the current folder.
+ * full key regardless of the current folder. If it meant the root, `/registry/a` would refer to different keys before
+ * and after `cd`. `ls` and `tree` follow the same rule, since they are used to preview deletes.
  */
 export function splitPath(folder: string, path: string): SplitPath {
   if (path.startsWith('/')) return { base: '', rest: path };

@@ -27,6 +27,9 @@ interface NodeExit {
 /**
  * A node in a child process with its own session. Nothing that happens at the terminal can delay it: not a blocked
  * write, not Ctrl-C in a pager, not Ctrl-Z. It shuts down gracefully when this process exits, for whatever reason.
+ *
+ * Node.js writes to terminals synchronously, so sharing an event loop could stall heartbeats. A worker thread would
+ * still be suspended by Ctrl-Z.
  */
 export class ChildNode {
   /** Resolves when the node listens, or with undefined if it exits first. */

@@ -11,7 +11,8 @@ interface HelperOptions {
 
 /**
  * A small script that runs alongside mokv until its stdin closes. Unlike a second Node process, a shell starts in about
- * a millisecond and uses about 1 MB. If /bin/sh is missing, the helper is treated as exited.
+ * a millisecond and uses about 1 MB. If /bin/sh is missing, the helper is treated as exited. A shell also survives
+ * `pkill node`.
  */
 export class HelperShell {
   readonly exited: Promise<void>;

@@ -21,11 +21,13 @@ const limits = {
   lookMs: 1000,
   /**
    * Idle time after which a session with open calls sends a ping, and after which it is dropped. These are long because
-   * grpc-go penalizes frequent pings.
+   * grpc-go penalizes frequent pings. A false positive would also leave the outcome of non-retryable calls unknown.
    */
   silence: { pingMs: 10_000, msMax: 15_000 },
   /**
    * Shorter thresholds for watches, which have no deadline. Only mokv serves watches, and it does not rate-limit pings.
+   * Progress notifications could also detect a frozen server, but have a cost per watch and don't reach a paused
+   * reader.
    */
   watchSilence: { pingMs: 1000, msMax: 4000 },
 } as const;

@@ -98,8 +98,7 @@ type FailedAttempt = Pick<AttemptTrace, 'server' | 'ms'> & { readonly failure: M
 /**
  * Routes calls within one cluster. Each call goes to the most suitable server and follows NOT_LEADER redirects, or is
  * forwarded by a follower if the leader is unreachable. Calls that fail without effect are retried on other servers
- * until their deadline (docs/internals/decisions.md, "The client routes calls itself, on node:http2"). All errors are
- * MokvErrors.
+ * until their deadline (docs/internals/decisions.md, "Client-side routing"). All errors are MokvErrors.
  */
 export class RoutedCalls {
   readonly state: StateReport;

@@ -50,7 +50,7 @@ interface Probe {
 
 /**
  * Moves retryable calls away from a server that is frozen, unreachable or no longer the leader, whatever their
- * deadlines (docs/internals/decisions.md, "Calls fail over on evidence").
+ * deadlines (docs/internals/decisions.md, "Probe-based failover").
  */
 export class StallMonitor {
   readonly #table: ServerTable;

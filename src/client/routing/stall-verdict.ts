@@ -3,7 +3,10 @@ import type { ListedServer } from './server-table.ts';
 const limits = {
   /** Calls fail over to a responsive server after this much silence plus two round trips. */
   silenceMs: 400,
-  /** After this much silence the connection is always replaced, because the network path may be at fault. */
+  /**
+   * After this much silence the connection is always replaced, because the network path may be at fault. Replacing it
+   * sooner would cause a wave of TLS handshakes after a long garbage collection.
+   */
   deadMs: 2500,
   /** The slowest supported uplink, 128 kbit/s. Used to allow for a probe being queued behind earlier requests. */
   uplinkBytesPerMs: 16,

@@ -3,6 +3,9 @@
  * epoch, and a period is complete once any node has saved a backup in it. Until then, every node derives the same queue
  * from the gossip pool and waits one time slot (turn) longer than the node ahead of it, so failover needs no action
  * from a node that cannot save. If nodes disagree on the order, the result is an extra backup, never a missed one.
+ *
+ * Coordination uses gossip because a log entry would need a new cluster version, and a lock would modify the user's
+ * keys.
  */
 
 const limits = {

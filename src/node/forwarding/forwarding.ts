@@ -45,6 +45,9 @@ export interface ForwardingOptions extends LeaderConnectionsOptions {
 /**
  * Routes calls that only the leader can execute. Any node accepts them; a follower forwards them and relays the
  * leader's response. A call is forwarded at most one hop: a non-leader rejects a forwarded call.
+ *
+ * After a write is resent, errors that don't come from the state machine become OUTCOME_UNKNOWN, because the first
+ * attempt may have been applied.
  */
 export class Forwarding implements LeaderCalls {
   readonly #options: ForwardingOptions;
@@ -135,7 +138,10 @@ export class Forwarding implements LeaderCalls {
     return safetyOf(call) !== 'never';
   }
 
-  /** Retries while there is no leader or a former leader rejects the call. */
+  /**
+   * Retries while there is no leader or a former leader rejects the call. Calls from mokv's client don't wait here: it
+   * retries on its own, which lets it distinguish a lost quorum from a lost response.
+   */
   async #executeSoon(call: ForwardedCall): Promise<Ending> {
     const giveUpMs = endOfLeaderWait(call, this.#options.node);
     for (;;) {

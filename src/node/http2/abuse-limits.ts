@@ -22,7 +22,8 @@ const limits = {
 
 /**
  * Rate-limits operations that are legal but cost the server more than the peer. Requests and their cancellations
- * (CVE-2023-44487) are not limited here, because the request handlers bound that work.
+ * (CVE-2023-44487) are not limited here, because the request handlers bound that work. Clients that hedge requests
+ * legitimately cancel hundreds per second.
  */
 export class AbuseLimits {
   readonly #faults = new RateLimit(limits.faultsMax, limits.faultsPerSecond);

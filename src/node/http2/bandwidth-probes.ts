@@ -11,7 +11,9 @@ export const probePayload = Buffer.from([2, 4, 16, 16, 9, 14, 7, 7]);
 
 /**
  * Delays acknowledging grpc-go's bandwidth probes until enough data has been sent to measure. grpc-go probes on every
- * DATA frame unless a probe is outstanding, so immediate ACKs would cost three packets per small response.
+ * DATA frame unless a probe is outstanding, so immediate ACKs would cost three packets per small response. This departs
+ * from RFC 9113 §6.7, but nearly halves the time to deliver a change to many watchers. After an idle period, the
+ * client's window may take a few more round trips to grow.
  */
 export class BandwidthProbes {
   readonly #writer: FrameWriter;

@@ -256,7 +256,8 @@ export interface ReceivingConnection {
 /**
  * Inbound flow control (RFC 9113 §5.2). A stream's window grows as its reader requests data. The connection window is
  * always replenished, because the peer decides which streams consume it. When too much data is unread, all stream
- * windows are reduced instead. Each WINDOW_UPDATE covers at least half a window.
+ * windows are reduced instead. Each WINDOW_UPDATE covers at least half a window. Permanently small windows would cost
+ * every large request a round trip.
  */
 export class ReceiveFlow {
   readonly #writer: FrameWriter;

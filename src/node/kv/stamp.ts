@@ -4,7 +4,7 @@ import { limits as sizes } from '../../shared/keys/size-limits.ts';
 
 /**
  * Encoded author metadata: a 6-byte timestamp, the user, a NUL and the note, then a marker byte and the changeset
- * (docs/internals/decisions.md, "An item carries its author").
+ * (docs/internals/decisions.md, "Author metadata").
  */
 export type Stamp = ByteString & { readonly __stamp: unique symbol };
 

@@ -14,7 +14,7 @@ export interface StateLimits {
 
 /**
  * Above this footprint, any growth is offset by dropping retained versions of deleted keys, because deletes are never
- * rejected (docs/internals/decisions.md, "Retained versions yield to deletes").
+ * rejected (docs/internals/decisions.md, "Retained versions").
  */
 export interface StoreCeiling extends Footprint {
   /**

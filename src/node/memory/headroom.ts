@@ -9,7 +9,10 @@ const limits = {
   pollMs: 100,
   /** The remainder covers kernel buffers and allocations made before backpressure takes effect. */
   usableShare: 15 / 16,
-  /** Trimming the allocator pauses the node, so it runs only above this share. */
+  /**
+   * Trimming the allocator pauses the node, so it runs only above this share. A trim takes about 40 ms on a 512 MiB
+   * node.
+   */
   trimShare: 13 / 16,
   /** Trimming also requires that unused resident memory has grown by this share since the last trim. */
   slackShare: 1 / 32,

@@ -15,8 +15,9 @@ interface Mount {
 }
 
 /**
- * The memory limits that Linux enforces on this process. `process.constrainedMemory()` is not enough: it misses the
- * parent cgroups, and reports the soft limit of cgroup v1, which a process may exceed. Without /proc there are none.
+ * Reads the memory limits that Linux enforces on this process. `process.constrainedMemory()` is not enough: it misses
+ * parent cgroups, and reports the cgroup v1 soft limit, which a process may exceed. A parent's limit is shared with its
+ * other children, so it is only an upper bound. No limits are found without /proc.
  * @param root the directory that contains `proc` and `sys`
  */
 export function readLinuxLimits(root = '/'): LinuxLimit[] {

@@ -35,7 +35,7 @@ export interface MemberBudget {
   readonly heapBytes: number;
   /** With the member's current clients. */
   readonly present: StoreSpace;
-  /** Without clients. */
+  /** Without clients. Used while the member is down. */
   readonly max: StoreSpace;
   /** Whether the member runs version 0.3.0, in which case its sizes are compared with `legacyBytes`. */
   readonly isLegacy: boolean;

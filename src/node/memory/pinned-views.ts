@@ -63,7 +63,7 @@ export interface PinnedViewsOptions {
 
 /**
  * Measures the memory pinned by store views and keeps it within the pool's limit (docs/internals/decisions.md, "Pinned
- * pages are measured").
+ * memory is measured"). A view's leases, client sessions and tree branches are not counted.
  */
 export class PinnedViews {
   /** Cumulative counters for metrics. */

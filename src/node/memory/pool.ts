@@ -20,7 +20,10 @@ const limits = {
    * for the next borrower's buffers.
    */
   lentShare: 3 / 4,
-  /** The log frees memory only after a snapshot, so it leaves part of the spare memory to calls and views. */
+  /**
+   * The log frees memory only after a snapshot, so it leaves part of the spare memory to calls and views. Borrowing is
+   * worthwhile because a larger log needs fewer snapshots, each of which rewrites the whole store.
+   */
   logSpareShare: 1 / 2,
   /** The allocator retains memory that the log has freed, so the log is capped at this multiple of its floor. */
   logGrowthMax: 4,

@@ -43,9 +43,12 @@ const v8Version = Number.parseFloat(process.versions.v8);
 const hasChoice = v8Version === 13.6;
 
 /**
- * Keeps garbage within the node's budget (docs/internals/decisions.md, "A node sizes its heap"). By default, V8 sizes
- * the heap from the machine's memory and lets it grow to four times the live data. This affects the whole process, so
- * embedded nodes do not use it.
+ * Keeps garbage within the node's budget (docs/internals/decisions.md, "Heap sizing"). By default, V8 sizes the heap
+ * from the machine's memory and lets it grow to four times the live data. This affects the whole process, so embedded
+ * nodes do not use it.
+ *
+ * On Node.js 24, these flags lowered peak RSS by 11-31% and CPU time by 6-10% for sets and imports. Adapting the share
+ * to the allocation rate saved at most 5% more CPU, but used a third more memory for sets.
  */
 export function keepHeapSteady(budget: MemoryBudget): void {
   // On a shared core, a parallel scavenge waits for helper threads that are not scheduled. V8 rereads this flag for

@@ -11,8 +11,8 @@ interface Sqlite {
  * that a store of small keys leaves would stay resident, and be too small for large values.
  *
  * Node has no binding for `malloc_trim`, but its SQLite calls any function of a shared library as the entry point of an
- * extension (docs/internals/decisions.md, "The allocator is trimmed"). The function's one argument, the padding to leave
- * at the top, receives a pointer and is therefore huge, which is harmless.
+ * extension (docs/internals/decisions.md, "Heap sizing"). The function's one argument, the padding to leave at the top,
+ * receives a pointer and is therefore huge, which is harmless.
  *
  * It does nothing on Node 20, or with another C library.
  */

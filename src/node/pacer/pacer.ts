@@ -8,7 +8,10 @@ export const pacing = {
   smallBytesMax: 16 * 1024,
   /** Maximum bytes that bulk work writes or applies at a time: a few milliseconds of work on each node. */
   bulkBytesMax: 256 * 1024,
-  /** Maximum keys that bulk work writes per log entry. */
+  /**
+   * Maximum keys that bulk work writes per log entry. With 1,024, an import in `npm run bench:steady` takes up to 25%
+   * less time, but the other client's p99 latency doubles.
+   */
   bulkKeysMax: 256,
 } as const;
 
@@ -36,7 +39,7 @@ const limits = {
  */
 export type Priority = 'call' | 'bulk' | 'background';
 
-/** Makes long-running work yield to small calls (docs/internals/decisions.md, "Bulk work gives way"). */
+/** Makes long-running work yield to small calls (docs/internals/decisions.md, "Bulk work yields"). */
 export class Pacer {
   /** Monotonic milliseconds. */
   readonly now: () => number;
@@ -53,7 +56,7 @@ export class Pacer {
 
   /**
    * Records `count` calls or pipelined operations of `bytes` each. Large calls are ignored, since work does not yield
-   * to them.
+   * to them. Lists must not be recorded, or they would yield to themselves.
    */
   noteCall(bytes: number, count = 1): void {
     if (bytes > pacing.smallBytesMax) return;

@@ -14,8 +14,8 @@ const limits = {
 } as const;
 
 /**
- * The in-memory log's remaining capacity (docs/internals/decisions.md, "The log fits its limit"). At `short`, a
- * snapshot is urgent. At `reserve`, only small commands are accepted. At `none`, all commands wait for a snapshot.
+ * The in-memory log's remaining capacity (docs/internals/decisions.md, "Bounded in-memory log"). At `short`, a snapshot
+ * is urgent. At `reserve`, only small commands are accepted. At `none`, all commands wait for a snapshot.
  */
 export type LogRoom = 'ample' | 'short' | 'reserve' | 'none';
 

@@ -28,8 +28,8 @@ const limits = {
 
 /**
  * A leader that makes no progress yields if a majority of voters could do better without it. Otherwise it stays: a slow
- * leader is better than none, and a leader that cannot commit still serves reads (docs/internals/decisions.md, "A
- * leader is judged by its progress").
+ * leader is better than none, and a leader that cannot commit still serves reads (docs/internals/decisions.md, "Leaders
+ * must make progress").
  */
 export function tickProgress(state: RaftState, leadership: Leadership): void {
   for (const peer of leadership.peers.values()) {

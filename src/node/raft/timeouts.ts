@@ -5,7 +5,7 @@ import { withElectionTimeout } from './settings.ts';
 import type { Leadership, RaftState } from './state.ts';
 
 // A cluster uses the longest election timeout configured on any member. Each response carries its sender's timeout, and
-// each heartbeat carries the longest (docs/internals/decisions.md, "The longest election timeout counts").
+// each heartbeat carries the longest (docs/internals/decisions.md, "Shared election timeout").
 
 /** Returns the timeout to put in a message. The default is omitted. */
 export function timeoutToTell(electionTimeoutMs: number): number | undefined {

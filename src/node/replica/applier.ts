@@ -170,8 +170,8 @@ export class Applier {
   }
 
   /**
-   * The old store keeps serving as long as both stores fit in memory (docs/internals/decisions.md, "A follower drops
-   * its store").
+   * The old store keeps serving as long as both stores fit in memory (docs/internals/decisions.md, "Followers may drop
+   * their store to load a snapshot").
    */
   #reserve(meta: SnapshotMeta, needed: Footprint, proceed: Done<void>): void {
     if (this.#isStopped || this.#restoring !== meta) {

@@ -5,7 +5,7 @@ import type { Raft } from '../raft/raft.ts';
 
 /**
  * Decides whether new entries may use the batch format. mökv nodes can read only single commands, so batching requires
- * a cluster without them (docs/internals/decisions.md, "Clusters with nodes of mökv").
+ * a cluster without them (docs/internals/decisions.md, "Mixed clusters with mökv").
  */
 export class CommandFormats {
   readonly #raft: Raft;

@@ -73,7 +73,7 @@ export class Expiry {
  * Returns a predicate for whether a command must wait until `Expiry` has deleted the expired keys in its ranges, or
  * undefined if no command must wait. Call it on the commands of one disk write, in order. If `isCurrent` is false, the
  * store has yet to apply entries from earlier leaders or an in-flight restore, which may add any number of expired
- * keys.
+ * keys. Expired leases need no wait, because both reads and writes see a lease until its expiry is logged.
  */
 export function waitsForExpiry(
   store: Store,

@@ -24,7 +24,8 @@ function isLarge({ bytes }: { readonly bytes: number }): boolean {
 
 /**
  * Paces large commands as bulk work, with one slice lasting from an entry's proposal until it is applied. Back-to-back
- * megabyte writes would keep every node busy, and small commands would queue behind them at every stage.
+ * megabyte writes would keep every node busy, and small commands would queue behind them at every stage. A value cannot
+ * be split, so any small call triggers the full pause.
  */
 export class LargeWrites {
   readonly #pacer: Pacer;

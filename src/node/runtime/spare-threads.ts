@@ -1,7 +1,8 @@
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 
 // Every file operation uses one of libuv's four pool threads and blocks it if the file system hangs. The pool is
-// process-wide, so all nodes in a process share this module's state.
+// process-wide, so all nodes in a process share this module's state. mokv cannot enlarge the pool, which is created
+// before its code runs.
 
 const limits = {
   /**

@@ -13,6 +13,9 @@ const hint =
 /**
  * Checks entries from a mökv leader before they are stored, and returns an error if this node cannot join that cluster.
  * A write that exceeds mokv's limits is only logged, or any client could stop every mokv node.
+ *
+ * Decoding mökv's batch format would not make a mixed cluster work: the versions that use it parse every entry as a
+ * batch, including a mokv leader's single commands.
  */
 export function checkGoEntries(
   { from, entries }: AppendEntries,

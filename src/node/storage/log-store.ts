@@ -33,9 +33,8 @@ export interface LogStoreParts {
 }
 
 /**
- * Persists the log and hard state (docs/internals/decisions.md, "Entries are appended to segments"). The caller must
- * apply one change at a time and stop after a failure: LevelDB keeps acknowledging writes after a failed append, but
- * loses them.
+ * Persists the log and hard state (docs/internals/decisions.md, "Segmented log"). The caller must apply one change at a
+ * time and stop after a failure: LevelDB keeps acknowledging writes after a failed append, but loses them.
  */
 export class LogStore {
   readonly nodeId: string;

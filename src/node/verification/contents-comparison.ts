@@ -60,15 +60,16 @@ export interface ComparisonPool {
 }
 
 /**
- * Compares this node's store with the other nodes' once per period (docs/internals/decisions.md, "Nodes compare their
- * contents by gossip").
+ * Compares this node's store with the other nodes' once per period (docs/internals/decisions.md, "Consistency checks
+ * use gossip").
  */
 export class ContentsComparison {
   readonly #options: ComparisonOptions;
   readonly #stop = new AbortController();
   /**
    * Marker file holding the ID of the cluster this node has diverged from, so that it stays out of service after a
-   * restart.
+   * restart. Checksums would not detect the problem, because the next snapshot stores the corrupt data with a valid
+   * checksum.
    */
   readonly #path: string;
   readonly #writes = serialQueue();

@@ -26,7 +26,10 @@ export interface ContentsReport {
   readonly metadata: string;
 }
 
-/** Selects the parts of the state to hash, to avoid pinning the history and sessions in memory. */
+/**
+ * Selects the parts of the state to hash, to avoid pinning the history and sessions in memory. Only state that must be
+ * identical on all nodes is hashed, because a false mismatch would take a node out of service.
+ */
 export function contentsOf(state: StateView) {
   const { items, leases, retention, subjects, revision, appliedIndex, appliedHash } = state;
   return { items, leases, retention, subjects, revision, appliedIndex, appliedHash };

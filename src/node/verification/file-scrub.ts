@@ -39,7 +39,11 @@ interface Damage {
   readonly problem: string;
 }
 
-/** Periodically verifies a running node's files and rewrites corrupt ones from the in-memory state. */
+/**
+ * Periodically verifies a running node's files and rewrites corrupt ones from the in-memory state. Otherwise corruption
+ * would surface only at startup, when there is no state to repair from. LevelDB's tables and manifest cannot be
+ * repaired, because a compaction would have to read them.
+ */
 export class FileScrub {
   readonly #options: FileScrubOptions;
   readonly #stop = new AbortController();

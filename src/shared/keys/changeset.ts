@@ -1,5 +1,6 @@
 // A changeset ID groups writes that span several revisions, so that they can be undone together. It consists of the
-// revision before the first write, a hyphen and a random suffix: `48213-x7Qa`.
+// revision before the first write, a hyphen and a random suffix: `48213-x7Qa`. The revision lets a revert check that
+// the history still has the whole changeset.
 
 export const changesetBytesMax = 25;
 

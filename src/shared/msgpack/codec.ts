@@ -4,12 +4,15 @@ import { Reader } from './reader.ts';
 import { Writer } from './writer.ts';
 
 /**
- * Encodes and decodes one Go type. `zero` is the value of a missing field and of nil, as in Go.
- * Codecs are built from each other:
+ * Encodes and decodes one Go type. `zero` is the value of a missing field and of nil, as in Go. Codecs are built from
+ * each other:
  *
  *     const server = struct({ Address: text, ID: text, Suffrage: int });
  *     const configuration = struct({ Servers: nullable(list(server, 1000)) });
  *     encode(configuration, { Servers: null });
+ *
+ * Only a schema can distinguish text from bytes in this dialect. msgpackr 2.1 decodes both as UTF-8, which corrupts log
+ * entries, and `@msgpack/msgpack` 3.1 has no depth limit, so 1 MB of nested arrays uses over 200 MB.
  */
 export interface Codec<T> {
   readonly zero: T;

@@ -64,8 +64,12 @@ export function markEnvironment(env: NodeJS.ProcessEnv): {
  * A program with every process that can be traced to it: by parent, by process group, or by the marker.
  *
  * It is stopped from the top down. A process is trusted to stop its own children, as a pre-forking server does, and
- * whatever it leaves behind gets SIGTERM in turn. The exception is the foreground command of a shell, which is
- * signaled along with it, because the shell runs its trap only after that command has finished.
+ * whatever it leaves behind gets SIGTERM in turn. The exception is the foreground command of a shell, which is signaled
+ * along with it, because the shell runs its trap only after that command has finished.
+ *
+ * Signaling the whole group, as dumb-init does, would break servers that drain their own workers, and deliver the
+ * signal twice through launchers that forward it. Signaling only the program, as tini does, would miss a script's
+ * current command.
  */
 export class ProcessTree {
   readonly #root: TreeRoot;

@@ -18,7 +18,10 @@ interface KeyboardEvents {
   paste(text: string): void;
 }
 
-/** Reads terminal input between `start` and `stop`. Stopping restores the terminal's input modes. */
+/**
+ * Reads terminal input between `start` and `stop`. Stopping restores the terminal's input modes. Ink's `useInput` is
+ * not used because it discards mouse reports.
+ */
 export class Keyboard {
   readonly #stdin: NodeJS.ReadStream;
   readonly #stdout: NodeJS.WriteStream;

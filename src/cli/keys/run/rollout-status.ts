@@ -17,7 +17,10 @@ export interface Attempt {
   readonly good_revision: number;
   /** Prefixes that differ between `good_revision` and `revision`. */
   readonly changed: readonly string[];
-  /** Per-prefix digest of the keys being rolled out. */
+  /**
+   * Per-prefix digest of the keys being rolled out. Revisions would not identify the values, because instances read at
+   * different revisions and may have their own overlays.
+   */
   readonly digests: Readonly<Record<string, string>>;
 }
 

@@ -117,7 +117,8 @@ export class Rollout {
 
   /**
    * Reads the status while holding the lock. Instances record their result before unlocking, so an unfinished attempt
-   * means its instance died.
+   * means its instance died. Status writes are conditional, so attempts stay exclusive even if the lock expires
+   * unnoticed.
    */
   async #readInTurn(signal: AbortSignal): Promise<StoredAttempt | undefined> {
     const call = this.#call(signal);

@@ -30,7 +30,8 @@ export function leaveThreadsAtExit(): void {
 
 /**
  * Replaces the process with one that only exits with this code. Without `process.execve`, a child process kills it
- * instead.
+ * instead. Node.js has no `_exit`, and a signal is a last resort: it changes the exit code, and a container's PID 1
+ * cannot kill itself.
  */
 function leaveThreads(exitCode: number): void {
   const env = variablesOfChild({ NODE_OPTIONS: '' });

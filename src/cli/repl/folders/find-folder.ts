@@ -32,7 +32,7 @@ export function targetOf(place: Place, path: string, toPrefix: (name: string) =>
 
 /**
  * Returns the target's prefix, or undefined if it has no keys. In interactive mode, `/` falls back to the root if no
- * key starts with it.
+ * key starts with it. Scripts have no fallback, because their meaning must not depend on the data.
  */
 export async function findFolder(
   run: LocalRun,

@@ -36,7 +36,7 @@ export interface RequestKey {
 export interface LoggedRequest extends RequestKey {
   /**
    * Hash of the encoded command, excluding its request key (running-hash.ts). Detects reuse of the key for a different
-   * command.
+   * command. The user is also excluded, so that a leader running another release recognizes a retry.
    */
   readonly commandHash: number;
 }

@@ -11,7 +11,12 @@ export function isIncrement<Part extends { readonly type: string }>(
   return 'increment' in part;
 }
 
-/** The value of a key after an increment. An absent key counts as 0. */
+/**
+ * The value of a key after an increment. An absent key counts as 0.
+ *
+ * In the log, an increment is a field of the set command, so permissions, quotas, sessions and watches need no special
+ * case. In the API it is a separate operation, because an older server would ignore the field and store an empty value.
+ */
 export function incremented(
   key: ByteString,
   value: StoredBytes | undefined,

@@ -13,7 +13,7 @@ interface BoundedStore {
 /**
  * Runs a command. If the store is then above its ceiling, drops just enough retained versions of deleted keys to offset
  * the command's growth. A ceiling that is too low, e.g. from a misconfigured member, therefore erases nothing by
- * itself.
+ * itself. This runs in the state machine because a purge proposed by the leader would lag behind pipelined deletes.
  */
 export function withinCeiling<Outcome>(store: BoundedStore, command: () => Outcome): Outcome {
   const { retention } = store;

@@ -15,7 +15,11 @@ const limits = {
   defaultDeletedMs: 30 * 24 * 3600 * 1000,
 } as const;
 
-/** Per-prefix retention rules and the versions they retain (docs/internals/decisions.md, "Kept versions"). */
+/**
+ * Per-prefix retention rules and the versions they retain (docs/internals/decisions.md, "Retained versions"). To
+ * distinguish a key that did not exist from one whose versions were dropped, each version records the revision at which
+ * it ended, dropped versions leave a gap marker, and each rule records when its coverage starts.
+ */
 export class Retention {
   readonly kept: KeptVersions;
   /**

@@ -15,7 +15,7 @@ const clock = { startMs: 1_735_689_600_000, startRevision: 1e12, revisionsPerMs:
 /**
  * The revision a store jumps to when it takes over another cluster's data, whose last known revision is `known`. That
  * cluster, and others restored from the same data, may have advanced since, so only a time-based revision is ahead of
- * them all (docs/internals/decisions.md, "Revisions jump by the clock"). Lease IDs jump to the same value.
+ * them all (docs/internals/decisions.md, "Time-based revision jumps"). Lease IDs jump to the same value.
  */
 export function unusedRevision(known: number, timeMs: number): number {
   const elapsedMs = Math.max(Math.floor(timeMs) - clock.startMs, 0);

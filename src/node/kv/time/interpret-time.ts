@@ -1,8 +1,14 @@
 import { allRevisions, type RevisionSpan } from '../history/history.ts';
 import { type Epoch, type Timeline, timelineLimits } from './timeline.ts';
 
-// docs/internals/decisions.md, "A time resolves to one state, or is rejected", explains these rules. Only reads use
-// them, so they can change without a cluster version.
+// Maps a time to the revisions it may refer to (docs/internals/decisions.md, "Three clocks"). Only reads use these
+// rules, so they can change without a cluster version. Only the leader resolves times, because its clock may have
+// jumped since the last batch.
+//
+// If the clock offset decreases between two epochs, one of the clocks was wrong. Both are compared with a reference:
+// the next epoch that lasted a day, or the current one. An epoch that is ahead of the reference is distrusted.
+// Otherwise both are, unless one is much closer to the reference. A forward jump alone does not discredit earlier
+// timestamps, or every restart or suspend would make the whole past ambiguous.
 
 const limits = {
   /** A time up to this far ahead of the leader's clock is treated as now. */

@@ -20,8 +20,8 @@ export interface Epoch {
 }
 
 /**
- * The clock used for author timestamps, and its jumps (docs/internals/decisions.md, "Timestamps follow the wall
- * clock").
+ * The clock used for author timestamps, and its jumps (docs/internals/decisions.md, "Three clocks"). Jumps are stored
+ * separately because retained versions outlive the history that would reveal them.
  */
 export interface Timeline {
   /** The timestamp of the last batch, Unix milliseconds. It never decreases within an epoch. */

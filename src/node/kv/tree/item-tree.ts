@@ -28,8 +28,8 @@ import {
   tidyChild,
 } from './tree-node.ts';
 
-// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "The store is a tree of packed items").
-// Mutating functions require a root that the caller owns.
+// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "Copy-on-write B+ tree"). Mutating functions
+// require a root that the caller owns.
 
 /** Finds the leaf that contains the key, or where it would be inserted. */
 export function leafFor(root: TreeNode, key: ByteString): TreeNode {

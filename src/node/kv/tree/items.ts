@@ -240,7 +240,10 @@ export class Items implements ItemsView {
     return new Items(removed, this.#restoredRevision);
   }
 
-  /** Removes these keys, which must exist and be in order, and returns them. */
+  /**
+   * Removes these keys, which must exist and be in order, and returns them. This takes one state machine step even for
+   * a large lease, because lazy removal would complicate every read of the tree.
+   */
   removeKeys(keys: readonly ByteString[]): Items {
     const root = owned(this.#root, this.#owner);
     const removed = new Items(undefined, this.#restoredRevision);

@@ -42,8 +42,8 @@ export const noItem: Item = {
 };
 
 /**
- * A key and its item, encoded together as a mokv.v1.SnapshotRecord (docs/internals/decisions.md, "The store is a tree
- * of packed items"). Keys and values extracted from it share its memory.
+ * A key and its item, encoded together as a mokv.v1.SnapshotRecord (docs/internals/decisions.md, "Copy-on-write B+
+ * tree"). Keys and values extracted from it share its memory.
  */
 export type PackedItem = StoredBytes & { readonly __packed: unique symbol };
 

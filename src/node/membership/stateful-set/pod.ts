@@ -49,6 +49,9 @@ export interface PodOptions {
 /**
  * Manages a StatefulSet pod without a Kubernetes operator: the first pod bootstraps the cluster, the leader keeps
  * membership in sync with the replica count, and a pod stops only when that is safe for the quorum.
+ *
+ * The leader reads the replica count because a preStop hook does not run for a pod that is down, which would remain a
+ * voter after a scale-down.
  */
 export class Pod {
   readonly #options: PodOptions;

@@ -28,7 +28,7 @@ const limits = {
  * Whether a message comes from another cluster. Two clusters must never exchange entries or votes: wherever their terms
  * coincide, each would mistake the other's entries for its own. A node without a cluster ID accepts messages from any
  * sender. A node with an ID requires it on every request, and so rejects senders whose log is missing the identity
- * entry.
+ * entry. Responses may omit the ID, because they only grant what this node requested.
  */
 export function isForeign(state: RaftState, message: RaftMessage): boolean {
   const cluster = knownCluster(state);

@@ -15,7 +15,10 @@ export const anonymousAuthentication: Pick<Authentication, 'userOf'> = {
   },
 };
 
-/** Fixed policy for a node without TLS: the anonymous user has full access. */
+/**
+ * Fixed policy for a node without TLS: the anonymous user has full access. Using a policy keeps authorization, limits
+ * and logging on the same code path as with TLS.
+ */
 export async function allowAll(): Promise<Authorization> {
   const text = {
     modelFile: 'the built-in model',

@@ -59,7 +59,8 @@ export class Member {
 
   /**
    * Whether the cluster version supports the etcd API and the store is past revision 0, which etcd clients treat as
-   * unset.
+   * unset. The first etcd call advances an unwritten store to revision 1. Adding 1 in this API would give each change
+   * two revision numbers, and starting every store at 1 would break scripts.
    */
   get isReady(): boolean {
     const { revision, clusterVersion } = this.#context.node;

@@ -63,7 +63,10 @@ export type Handler<Request, Response> =
       handle(call: StreamingCall<Request, Response>): Promise<void>;
     };
 
-/** Fails a call before it reaches a handler, e.g. for an unknown method or invalid headers. */
+/**
+ * Fails a call before it reaches a handler, e.g. for an unknown method or invalid headers. Unlike in grpc-js, these
+ * calls appear in the access log and metrics.
+ */
 export type Refuse = (call: TransportCall, method: string, error: MokvError) => void;
 
 /** Handles a non-gRPC request, either directly or by opening a call for it. */

@@ -20,6 +20,9 @@ type Connection = Pick<Http2Socket, 'limitStreams'>;
  * Tracks the long-lived calls on one connection. A client at the HTTP/2 stream limit silently waits for a stream to
  * close, which these may never do. The limit therefore scales with their number, and calls are rejected once it cannot
  * grow.
+ *
+ * jetcd opens a stream per watch, and etcd has no limit. mokv keeps one so that a burst of short requests queues in the
+ * client, where it uses no server memory.
  */
 export class LastingCalls {
   readonly #connection: Connection;

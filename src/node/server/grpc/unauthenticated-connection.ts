@@ -56,6 +56,9 @@ export interface ProtocolSocket {
 /**
  * Limits a connection's time, memory and CPU until it authenticates. Listening for `readable` pauses the socket, so the
  * HTTP server receives only the data that this class reads.
+ *
+ * Age is not limited, because legitimate clients keep unused connections. A busy connection is deprioritized first,
+ * since closing it would only add the cost of another handshake.
  */
 export class UnauthenticatedConnection implements TrackedConnection {
   readonly address: string;

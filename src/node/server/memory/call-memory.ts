@@ -92,7 +92,11 @@ interface User {
   growing?: Share;
 }
 
-/** Manages memory for a node's in-flight calls (docs/internals/decisions.md, "Calls wait for memory"). */
+/**
+ * Manages memory for a node's in-flight calls (docs/internals/decisions.md, "Calls wait for memory"). Two things are
+ * not counted: about 128 KiB buffered for each frozen client's socket, and the request of a call that streams
+ * responses.
+ */
 export class CallMemory {
   readonly pool: MemoryPool;
   readonly queues: Readonly<Record<QueueName, CallQueue>>;

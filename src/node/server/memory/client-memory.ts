@@ -26,7 +26,10 @@ export interface Evictable {
   evictOne(address?: string): boolean;
 }
 
-/** Admission control and accounting for connections, long-lived streams and watches. */
+/**
+ * Admission control and accounting for connections, long-lived streams and watches. They share one limit, because
+ * separate limits low enough for a small node would reject workloads that use many of only one kind.
+ */
 export class ClientMemory {
   /** The unauthenticated connections. Undefined until the node serves clients. */
   evictable: Evictable | undefined;

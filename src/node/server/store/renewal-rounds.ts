@@ -10,7 +10,10 @@ const limits = {
   remainingMsMin: 3000,
 } as const;
 
-/** Briefly delays lease renewals from many clients, so that they share a read barrier and a log entry. */
+/**
+ * Briefly delays lease renewals from many clients, so that they share a read barrier and a log entry. Otherwise, idle
+ * clients alone could cause hundreds of fsyncs per second.
+ */
 export class RenewalRounds {
   /** The addresses of the connections that have renewed in this period. */
   readonly #peers = new Set<string>();

@@ -22,7 +22,8 @@ import { type Wait, Waits } from './waits.ts';
 const renewalsBeyondMax = 1024;
 /**
  * Maximum keys under a retention rule that one command may delete, because their last versions are saved in a single
- * state machine step.
+ * state machine step. Larger deletes are rejected, since skipping retention would lose data exactly when a user deletes
+ * too much.
  */
 const keptDeletionsMax = 10_000;
 

@@ -56,7 +56,8 @@ interface Queued {
 /**
  * One watch's send queue. It holds the group's shared batches, plus replays for everything else: past revisions, large
  * revisions and changes installed by a snapshot. When the queue is full, the watch leaves its group. It rejoins once
- * the client has drained the queue, and replays what it missed.
+ * the client has drained the queue, and replays what it missed. It rejoins before replaying so that the replay has a
+ * fixed end; otherwise it might never catch up with a busy store.
  */
 export class Watch implements Disposable {
   readonly range: KeyRange;

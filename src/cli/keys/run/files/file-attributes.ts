@@ -13,7 +13,7 @@ const copyPath = '/proc/self/fd/3';
 
 /**
  * Gives `copy` the owner, group, ACL and extended attributes of the file at `path`. Returns whether `copy`, with the
- * mode `mode`, can replace that file without changing who has access.
+ * mode `mode`, can replace that file without changing who has access. Uses GNU cp because Node.js has no ACL API.
  */
 export async function copyAttributes(
   path: string,
@@ -36,7 +36,7 @@ export async function copyAttributes(
     return ignoresAcl || (await hasAcl(path, copy)) === (await hasAcl(copyPath, copy));
   } catch {
     // The ACL is unknown. That is safe with a mode such as 644, where the group bits (a possible ACL mask) grant no
-    // more than everyone has.
+    // more than everyone has. This keeps updates atomic on Alpine, but loses ACL entries that deny access.
     return ((mode >> 3) & ~mode & 0o007) === 0;
   }
 }

@@ -39,7 +39,8 @@ export interface StagedFile {
 
 /**
  * Writes the new content to a hidden file whose name ends with the output's name, and closes it. Returns undefined if
- * the output must be written in place and no copy is needed for validation.
+ * the output must be written in place and no copy is needed for validation. Hard links don't force an in-place write,
+ * because links created by backup and deduplication tools must keep the old content.
  */
 export async function stageFile(
   file: OutputFile,

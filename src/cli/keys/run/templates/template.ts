@@ -15,7 +15,10 @@ const limits = { memoryLimit: 50_000_000 } as const;
 
 export type Template = (entries: readonly Entry[]) => Promise<string>;
 
-/** Parse and render errors are thrown as CONFIG, with the file and line. */
+/**
+ * Parses a Liquid template. Liquid supports defaults, can fail on a missing key, and compiles no code. Parse and render
+ * errors are thrown as CONFIG, with the file and line.
+ */
 export function parseTemplate(
   text: string,
   path: string,

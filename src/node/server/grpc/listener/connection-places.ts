@@ -34,7 +34,8 @@ export interface ConnectionUse {
 
 /**
  * Enforces connection limits on the RPC port. An over-limit connection gets a temporary spare slot, so that Raft peers
- * can still connect and clients receive an error.
+ * can still connect and clients receive an error. gRPC clients would report a closed connection only as a timeout. The
+ * tradeoff is that a load-balancing client still sends some calls to a full node.
  */
 export class ConnectionPlaces {
   readonly #limits: ConnectionLimits;

@@ -31,6 +31,10 @@ type Failures = readonly unknown[];
 /**
  * Writes keys in stream order. If the leader changes partway, a resumable import returns its counts so far, and any
  * other import forwards the remainder. Keys already written are not rolled back on failure.
+ *
+ * Keys have no request IDs, which would enlarge every entry and cache a response per key. During a leadership transfer,
+ * a prefix of the writes is applied, so the counts identify where to resume. After a crash that prefix is unknown and
+ * the import fails, because resending could overwrite another client's newer value.
  */
 export async function importKeys(
   context: BatchContext,
