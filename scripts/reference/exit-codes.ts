@@ -30,8 +30,8 @@ retrying. After exit code 6, the write was not applied and is safe to retry.
 An empty listing counts as success, as does deleting a key that does not exist. A command that performs several
 operations exits with the code of the first failure, and does not roll back earlier operations.
 
-There are two exceptions: \`mokv lock\` returns the exit code of the command it runs, and \`mokv check --format nagios\`
-uses the Nagios plugin codes 0 to 3.
+Commands that run a program, such as \`mokv run\` and \`mokv lock\`, return that program's exit code.
+\`mokv check --format nagios\` uses the Nagios plugin codes 0 to 3.
 
 ## \`mokv serve\`
 
