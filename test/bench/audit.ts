@@ -1,4 +1,5 @@
-// What the audit log costs: one node that records every write and one that records none take turns under the same load.
+// Measures audit log overhead by alternating the same load between a node that audits every write and one that audits
+// none.
 //   node scripts/build.ts && node test/bench/audit.ts --rounds 15
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -1,6 +1,6 @@
-// Measures mokv beside etcd, NATS and Redis: npm run bench, or, with options (--help names them),
+// Benchmarks mokv against etcd, NATS and Redis. Run `npm run bench`, or pass options (see --help):
 //   node test/bench/bench.ts --only set --systems mokv,etcd
-// Rates of one run can be compared with each other and with nothing else; see docs/benchmarks.
+// Throughput is only comparable within a single run; see docs/benchmarks.
 
 import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
@@ -41,11 +41,11 @@ async function measure(run: Required<BenchRun>): Promise<Results> {
   const systems = contenders.map(({ name, description }) => ({ name, description }));
   const cells = await measureLoads(run, contenders);
   const commands: CommandResult[] = [];
-  await remarking(run, 'the commands are left out', async () => {
+  await remarking(run, 'skipped the CLI benchmarks', async () => {
     if (commandRuns > 0) commands.push(...(await measureCommands(run, commandRuns, contenders)));
   });
   const idle: IdleResult[] = [];
-  await remarking(run, 'the idle nodes are left out', async () => {
+  await remarking(run, 'skipped the idle benchmarks', async () => {
     if (idleMs > 0) idle.push(...(await measureIdle(run, contenders)));
   });
   return {

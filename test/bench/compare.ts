@@ -47,7 +47,7 @@ function resolveCommit(revision: string): string {
     const reason = stderr && ` (${stderr.split('\n')[0]})`;
     throw new Error(`"${revision}" is not a commit in this repository${reason}`);
   };
-  // In two steps, because the suffix would become part of a search such as ":/subject".
+  // Resolve in two steps, or the suffix would become part of a search pattern such as ":/subject".
   return resolve(`${resolve(revision)}^{commit}`, '--short=7');
 }
 

@@ -1,4 +1,5 @@
-// What `mokv top` costs on three nodes with many keys, while somebody works in it and others write. Linux only.
+// Measures the cost of interactive `mokv top` use on a three-node cluster with many keys and concurrent writes. Linux
+// only.
 //   node scripts/build.ts && node test/bench/dashboard.ts --keys 1000000 --minutes 10
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -24,7 +25,7 @@ await cluster.client.import(items(), { timeoutMs: 600_000 });
 const ending = new AbortController();
 const writing = write(ending.signal);
 try {
-  // The nodes write snapshots of the import first.
+  // Let the nodes finish the snapshots triggered by the import.
   await delay(45_000);
   await phase('without top', 0.5, () => delay(1000));
   await using top = new RealDashboard(cluster, { columns: 120, rows: 40 });
@@ -57,7 +58,7 @@ function note(name: string, ms: number): void {
   delaysMs.set(name, [...(delaysMs.get(name) ?? []), ms]);
 }
 
-/** Every tenth write makes a new key, which outdates the counts on the screen. */
+/** Every tenth write creates a new key, which invalidates the key counts on screen. */
 async function write(signal: AbortSignal): Promise<void> {
   const times: number[] = [];
   for (let turn = 0; !signal.aborted; turn += 1) {
@@ -71,7 +72,7 @@ async function write(signal: AbortSignal): Promise<void> {
   delaysMs.set('a set of another client', times);
 }
 
-/** Moves, opens a prefix and a key, searches for one key among all, and runs a command. */
+/** Simulates a user: moves the cursor, opens a prefix and a key, searches all keys, and runs a command. */
 async function work(top: RealDashboard): Promise<void> {
   const step = async (name: string, typed: string, wanted: RegExp): Promise<void> => {
     await delay(limits.betweenKeysMs);
@@ -83,7 +84,7 @@ async function work(top: RealDashboard): Promise<void> {
   await step('key to frame', '\x1b[D', /^(?!.*created at)/s);
   await step('back to the top of the tree', '\x1b[D', /▸g05\//);
   const sought = keyOf(Math.floor(Math.random() * keys));
-  await step('key to frame', '/', /a part of a name/);
+  await step('key to frame', '/', /text to search names/);
   await step('search all keys', sought.slice(-12), new RegExp(`▸${sought}`));
   await top.press('\x1b', /▸g00\//);
   await step('key to frame', ':', /Tab complete/);
@@ -91,7 +92,7 @@ async function work(top: RealDashboard): Promise<void> {
   await top.press('\x1b', /q quit/);
 }
 
-/** Repeats a job, and prints what the nodes and the process of the dashboard took meanwhile. */
+/** Repeats a job and prints the resource usage of the nodes and the dashboard process. */
 async function phase(
   name: string,
   lengthMinutes: number,
@@ -118,7 +119,7 @@ function residentMiBOf(pid: number): number {
   );
 }
 
-/** User and system time, which proc(5) has in hundredths of a second. */
+/** Returns user plus system time. proc(5) reports both in hundredths of a second. */
 function cpuMsOf(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
   return 10 * (Number(fields[11]) + Number(fields[12]));

@@ -12,9 +12,9 @@ import { chosen, countOf } from './settings.ts';
 import { type System, stopSystem } from './systems/system.ts';
 
 const usage = `Kills or freezes the leader of three nodes, and times the next write of several clients, on mokv and on etcd.
-  --rounds N       for each fault and system (15)
+  --rounds N       rounds per fault and system (15)
   --systems NAMES  comma-separated: mokv, etcd
-  --program FILE   another build of mokv than dist/mokv.js
+  --program FILE   mokv build to run (dist/mokv.js)
 `;
 
 const faults = ['killed', 'frozen'] as const;
@@ -69,7 +69,7 @@ async function measure(): Promise<string> {
   return `${sections.join('\n\n')}\n`;
 }
 
-/** Resolves with each client's milliseconds, after the old leader has been restarted. */
+/** Injects the fault, restarts the old leader, and returns each client's failover time in milliseconds. */
 async function failOver(
   system: System,
   fault: (typeof faults)[number],
@@ -80,7 +80,7 @@ async function failOver(
   await using cleanup = new AsyncDisposableStack();
   const survivors = system.ports.filter((one) => one !== port);
   const writers = [...(await connectWriters(system, survivors, tls, cleanup))];
-  // The random length varies the node at which a round-robin client stands.
+  // Randomize the warm-up so that round-robin clients are at different nodes when the fault hits.
   for (
     const endMs = performance.now() + warmUpMs + 300 * Math.random();
     performance.now() < endMs;

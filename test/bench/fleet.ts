@@ -1,4 +1,4 @@
-// A fleet of etcd's own clients, on mokv and on etcd: npm run bench:fleet -- --help
+// Benchmarks mokv and etcd with a large fleet of clientv3 clients: npm run bench:fleet -- --help
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { orUsageError } from '../support/usage-error.ts';
@@ -9,15 +9,15 @@ import { countText, table } from './report/words.ts';
 import { chosen, countOf } from './settings.ts';
 import { stopSystem } from './systems/system.ts';
 
-const usage = `Connects a fleet of clientv3, kills the leader and restarts every node, on mokv and then on etcd.
-Ends with 1 if mokv loses a lease, leaves a gap in a watch, or holds an election while clients connect.
-  --clients N      each with a TLS connection, a watch and a lease (10000)
-  --round-robin    each connects to every node
-  --at-once        all start in the same moment
-  --passwords      clients log in with a password, and are idle for a while before they join
-  --nodes N        of the cluster (3)
-  --systems NAMES  with commas between them: mokv, etcd
-  --program FILE   another build of mokv than dist/mokv.js
+const usage = `Connects a fleet of clientv3 clients, kills the leader and restarts every node, first on mokv and then on etcd.
+Exits 1 if mokv loses a lease, drops a watch event, or holds an election while clients connect.
+  --clients N      number of clients, each with a TLS connection, a watch and a lease (10000)
+  --round-robin    connect each client to every node
+  --at-once        start all clients simultaneously
+  --passwords      log in with a password, then idle for a while before joining
+  --nodes N        cluster size (3)
+  --systems NAMES  comma-separated: mokv, etcd
+  --program FILE   mokv build to run (dist/mokv.js)
 `;
 
 const settings = orUsageError(() => {
@@ -40,7 +40,7 @@ const settings = orUsageError(() => {
     atOnce: values['at-once'] === true,
     passwords: values.passwords === true,
     configuration: values.passwords ? 'client-auth: [certificate, token]\n' : '',
-    restMs: 20_000, // each client renews once in that time
+    restMs: 20_000, // long enough for one lease renewal per client
     clients: countOf('--clients', values.clients ?? '10000'),
     nodes: countOf('--nodes', values.nodes ?? '3'),
     systems: chosen('--systems', values.systems, ['mokv', 'etcd'] as const),
@@ -62,7 +62,7 @@ async function measure(): Promise<string> {
         figures.set(`${name} ${figure}`, value);
         run.progress(`${name}: ${figureTitles[figure]}: ${countText(value)}`);
       });
-      remarks.push(...repeated.map((error) => `${name} made programs repeat a call: ${error}`));
+      remarks.push(...repeated.map((error) => `${name} required application retries: ${error}`));
       if (broken.length > 0) throw new Error(broken.join('; '));
       remarks.push(
         `${name} lost no lease and no change, and held no election while clients connected.`,

@@ -1,5 +1,5 @@
-// The least that a synced write takes: node floor-process.ts PORT FILE appends each request to the file, syncs it
-// and answers as Redis does. It serves one small request at a time.
+// A baseline for the minimum cost of a durable write. `node floor-process.ts PORT FILE` appends each request to the
+// file, syncs it and replies in the Redis protocol. It handles one small request at a time.
 import { fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { createServer } from 'node:net';
 

@@ -1,4 +1,4 @@
-// What stores of many shapes take, beside their footprint (src/node/kv/footprint.ts):
+// Compares the measured memory of various stores with their estimated footprint (src/node/kv/footprint.ts):
 //   node test/bench/footprint.ts [MEBIBYTES] [NAME]
 import { measureApart, shapes } from '../support/kv/store-shapes.ts';
 

@@ -1,4 +1,4 @@
-// Puts loads on one system, one after the other, as load/load-generator.ts orders. It answers each order.
+// The child process of load/load-generator.ts. Runs one load at a time against a system and replies to each command.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Order, Reply } from './load/load-generator.ts';
 import { RunningLoad } from './load/running-load.ts';
@@ -16,12 +16,13 @@ async function obey(order: Order): Promise<Reply> {
   if (order.type === 'begin') {
     const { plan } = order;
     const load = scenarioOf(plan.scenario).loads[plan.system];
-    if (load === undefined) throw new Error(`${plan.system} has no "${plan.scenario}"`);
+    if (load === undefined)
+      throw new Error(`${plan.system} does not support scenario "${plan.scenario}"`);
     running = new RunningLoad(plan, load);
     await running.begin();
     return {};
   }
-  if (running === undefined) throw new Error('no load has begun');
+  if (running === undefined) throw new Error('no load is running');
   if (order.type === 'end') {
     await Promise.race([running.over, delay(order.afterMs)]);
     return { measured: await running.end() };

@@ -1,4 +1,5 @@
-// A child process of memory.ts, which holds a fleet, a flood or the probe. See memory/client-process.ts.
+// A child process of memory.ts that runs a watcher fleet, a connection flood or the probe. See
+// memory/client-process.ts.
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../src/shared/errors.ts';
 import { flood } from './memory/flood.ts';

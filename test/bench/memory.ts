@@ -1,4 +1,4 @@
-// Whether nodes stay within their memory under the loads that need most of it: npm run bench:memory -- --help
+// Checks that nodes stay within their memory limit under the most demanding loads: npm run bench:memory -- --help
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -15,14 +15,14 @@ import { type Bench, mebibyte, secondsSince } from './memory/traffic.ts';
 import { fleetPrefix } from './memory/watching-fleet.ts';
 import { chosen, countOf } from './settings.ts';
 
-const usage = `Runs one load after the other on three nodes. It fails if a node exceeds its memory, if a call of a healthy
-client fails, or if a watch or a lease is lost. Linux only.
-  --mebibytes N        memory of each node (512)
-  --store-mebibytes N  fill the store with at most this size of keys and values
+const usage = `Runs a series of loads on three nodes. Fails if a node exceeds its memory limit, if a healthy client's
+call fails, or if a watch or a lease is lost. Linux only.
+  --mebibytes N        memory limit per node (512)
+  --store-mebibytes N  maximum total size of keys and values
   --only NAMES         comma-separated: ${Object.keys(loads).join(', ')}
   --short              a quarter of the traffic and, without --only, fewer loads
-  --program FILE       another build of mokv than dist/mokv.js
-  -- FLAGS             for mokv serve
+  --program FILE       mokv build to run (dist/mokv.js)
+  -- FLAGS             passed to mokv serve
 `;
 
 const shortNames = 'small,backup,lagging,mixed,restore,overwrite,sets';
@@ -63,7 +63,7 @@ async function measure(): Promise<boolean> {
   await cluster.start();
   await using kv = await cluster.connect();
   const grant = [{ action: 'read', object: `${fleetPrefix}*` }];
-  await kv.access.changeSubject({ name: 'nobody', add: true, grant }); // a fleet's second user
+  await kv.access.changeSubject({ name: 'nobody', add: true, grant }); // the watcher fleet's second user
   await using probe = new ClientProcess(cluster.home);
   await probe.ask('startProbe', cluster.endpoints);
   const bench = { cluster, kv, probe, scale, store: new FilledStore(kv, capBytes) };

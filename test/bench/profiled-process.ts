@@ -1,5 +1,5 @@
-// Loaded before a program (node --import 'profiled-process.ts?FILE' program): from SIGUSR2 on, what the
-// process does is sampled, and at its end FILE has the profile. --cpu-prof would mostly show the start.
+// A preload module (node --import 'profiled-process.ts?FILE' program) that starts CPU profiling on SIGUSR2 and writes
+// the profile to FILE on exit. --cpu-prof would mostly capture startup.
 import { writeFileSync } from 'node:fs';
 import { Session } from 'node:inspector';
 
@@ -11,7 +11,7 @@ process.once('SIGUSR2', () => {
   session.post('Profiler.enable');
   session.post('Profiler.start');
   process.once('exit', () => {
-    // A session of the own thread answers before `post` returns.
+    // A same-thread inspector session invokes the callback synchronously.
     session.post('Profiler.stop', (error, { profile }) => {
       if (error === null) writeFileSync(file, JSON.stringify(profile));
     });

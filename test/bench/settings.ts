@@ -12,13 +12,13 @@ export interface BenchSettings extends MokvOptions {
   readonly rounds: number;
   readonly warmUpMs: number;
   readonly measuredMs: number;
-  /** Keys are drawn from so many, all of them set before the first round. */
+  /** Size of the key space. All keys are written before the first round. */
   readonly keys: number;
-  /** As `keys`, of values of 1 KiB and more. */
+  /** Size of the key space for values of 1 KiB or more. */
   readonly largeKeys: number;
-  /** Runs of each command line; 0: they are left out. */
+  /** Runs per CLI command, or 0 to skip the CLI benchmarks. */
   readonly commandRuns: number;
-  /** Idle nodes settle for so long, and are then watched for as long; 0: they are left out. */
+  /** Both the settle time and the measurement time for idle nodes, or 0 to skip the idle benchmarks. */
   readonly idleMs: number;
   /** Directory for the JSON results and the chart. If undefined, no files are written. */
   readonly outDirectory: string | undefined;
@@ -26,16 +26,16 @@ export interface BenchSettings extends MokvOptions {
 
 const parts = [...new Set(cells.map(({ scenario }) => scenario)), 'commands', 'idle'];
 
-export const usage = `Measures mokv and the other systems that this machine has or can build: the same work in turns.
-  --only NAMES      with commas between them: ${parts.join(', ')}
-  --in-flight N,N   only these loads
-  --nodes N         only clusters of 1 or of 3
+export const usage = `Runs the same workloads on mokv and on each other system that is installed or can be built.
+  --only NAMES      comma-separated: ${parts.join(', ')}
+  --in-flight N,N   only these concurrency levels
+  --nodes N         only this cluster size: 1 or 3
   --security WHICH  only TLS or plain
-  --systems NAMES   only some of ${systemNames.join(', ')}
-  --rounds N        rounds of each measurement, of which the median counts (3)
-  --quick           one short round with few keys, to see that everything works
-  --program FILE    another build of mokv than dist/mokv.js
-  --profile         leave a CPU profile of each node of mokv, and say what is in them
+  --systems NAMES   comma-separated: ${systemNames.join(', ')}
+  --rounds N        rounds per measurement; the median is reported (3)
+  --quick           one short round with few keys, as a smoke test
+  --program FILE    mokv build to run (dist/mokv.js)
+  --profile         save and summarize a CPU profile of each mokv node
   --out DIR         directory for the JSON results and chart (docs/benchmarks if no options are given)
 `;
 
@@ -58,7 +58,7 @@ const quick = {
   idleMs: 500,
 };
 
-/** Undefined when the user asks for help. */
+/** Returns undefined for `--help`. */
 export function settingsOf(args: readonly string[]): BenchSettings | undefined {
   const text = { type: 'string' } as const;
   const flag = { type: 'boolean' } as const;
@@ -102,7 +102,7 @@ export function settingsOf(args: readonly string[]): BenchSettings | undefined {
   };
 }
 
-/** Those that an option names with commas between them, in the order of `all`. Without the option, all. */
+/** Parses a comma-separated option into choices, in the order of `all`. Defaults to all choices. */
 export function chosen<Choice>(
   option: string,
   text: string | undefined,
@@ -111,12 +111,12 @@ export function chosen<Choice>(
   const names = text?.split(',') ?? all.map(String);
   const unknown = names.find((name) => !all.map(String).includes(name));
   if (unknown !== undefined)
-    throw new Error(`${option} knows ${all.join(', ')}, but no "${unknown}"`);
+    throw new Error(`${option}: unknown value "${unknown}" (expected ${all.join(', ')})`);
   return all.filter((choice) => names.includes(String(choice)));
 }
 
 export function countOf(option: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
-  throw new Error(`${option} needs a whole number above 0, not "${text}"`);
+  throw new Error(`${option} must be a positive integer, got "${text}"`);
 }

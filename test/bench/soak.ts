@@ -1,4 +1,4 @@
-// Whether the memory of each of three nodes levels off while a small store is written to for minutes. Exit code 1 when not.
+// Checks that memory usage levels off on three nodes under sustained writes to a small store. Exits 1 if it does not.
 //   node scripts/build.ts && node test/bench/soak.ts --minutes 5
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -14,7 +14,7 @@ const samplesPerLine = 30;
 
 const { values } = parseArgs({ options: { minutes: { type: 'string', default: '5' } } });
 const minutes = Number(values.minutes);
-if (!(minutes > 0)) throw new Error('--minutes needs a number above 0');
+if (!(minutes > 0)) throw new Error('--minutes must be a positive number');
 
 const cluster = await DevCluster.start();
 try {

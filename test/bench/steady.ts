@@ -1,5 +1,4 @@
-// How long one client waits while another does something large, what a key takes of memory, and how long a
-// restart takes: npm run bench:steady -- --help
+// Measures client latency during bulk operations, memory per key, and restart time: npm run bench:steady -- --help
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -14,14 +13,14 @@ import { stopSystem } from './systems/system.ts';
 
 const allNames = Object.keys(titles) as OperationName[];
 
-const usage = `Measures how long a client waits during large operations of another, on mokv and then on etcd.
-  --keys N        in the store (1000000)
-  --many N        keys that expire, hang on one lease, or change before the compaction (a tenth of --keys)
-  --nodes N       of the cluster (3)
-  --only NAMES    with commas between them: ${allNames.join(', ')}
-  --alone         without etcd
-  --program FILE  another build of mokv than dist/mokv.js
-  --out FILE      where the table goes, beside being printed
+const usage = `Measures one client's latency while another runs bulk operations, first on mokv and then on etcd.
+  --keys N        number of keys in the store (1000000)
+  --many N        keys to expire, attach to one lease, or overwrite before compaction (a tenth of --keys)
+  --nodes N       cluster size (3)
+  --only NAMES    comma-separated: ${allNames.join(', ')}
+  --alone         skip etcd
+  --program FILE  mokv build to run (dist/mokv.js)
+  --out FILE      also write the table to this file
 `;
 
 const settings = orUsageError(() => {

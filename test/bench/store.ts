@@ -1,4 +1,4 @@
-// The state machine alone, without disk and network, at a million keys:
+// Benchmarks the state machine with a million keys, without disk or network:
 //   node --expose-gc --max-semi-space-size=8 test/bench/store.ts
 import { performance } from 'node:perf_hooks';
 import { encodeBatch } from '../../src/node/kv/commands/command-codec.ts';
@@ -15,11 +15,11 @@ const random = seededRandom(1);
 interface Steps {
   readonly totalMs: number;
   readonly longestMs: number;
-  /** How long the process itself used a core: what other processes took of the machine is not in it. */
+  /** CPU time of this process, which excludes time lost to other processes. */
   readonly cpuMs: number;
 }
 
-/** Runs the steps one after the other, as turns of an event loop would. */
+/** Runs and times the steps sequentially, as an event loop would. */
 function timed(steps: Iterable<unknown>): Steps {
   const cpu = process.cpuUsage();
   const started = performance.now();
@@ -80,7 +80,7 @@ function keyAt(position: number): ByteString {
   return byteStringOfText(`user:${String(position).padStart(15, '0')}`);
 }
 
-/** The batches are made before the clock starts: on a node they come from the disk or a peer. */
+/** Batches are encoded before timing starts, because a real node receives them from disk or a peer. */
 function* applied(store: Store, entries: readonly Uint8Array[]): Generator<void> {
   for (const data of entries) {
     store.apply({ index: store.appliedIndex + 1, data });
@@ -99,7 +99,7 @@ const store = new Store();
 let next = 0;
 const inserts = (): number => {
   next += 1;
-  // Steps of a prime through all keys: every key once, neighbours in time far apart.
+  // A prime stride visits every key once and keeps consecutive keys far apart.
   return (next * 7_368_787) % keyCount;
 };
 const overwrites = (): number => Math.floor(random() * keyCount);
@@ -135,7 +135,7 @@ const finished = timed(
   })(),
 );
 report('restore, its end, a key', keyCount, finished);
-if (copy?.appliedHash !== held.appliedHash) throw new Error('restored wrongly');
+if (copy?.appliedHash !== held.appliedHash) throw new Error('the restored store does not match');
 const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
 process.stdout.write(`${store.keys} keys, ${store.bytes} bytes, snapshot ${bytes} bytes\n`);
 

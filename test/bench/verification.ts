@@ -1,4 +1,4 @@
-// Measures one search for damage: node test/bench/verification.ts [KEYS]. A key has a value of 100 bytes.
+// Measures one corruption check with 100-byte values: node test/bench/verification.ts [KEYS]
 
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { encodeSnapshot } from '../../src/node/kv/snapshot/snapshot-writer.ts';
@@ -55,7 +55,7 @@ const scrub = new FileScrub({
   takeSnapshot: async () => meta.index,
   remedy: () => '',
 });
-// The pauses of the scrub keep no process alive.
+// The scrub's timers don't keep the process alive.
 const alive = setInterval(() => {}, 1000);
 await measure(`contents, ${keys} keys`, () =>
   reportOn(store.state(), new Pacer(), new AbortController().signal),

@@ -26,7 +26,7 @@ describe('three nodes', () => {
 
   afterAll(() => endCluster({ home, nodes }));
 
-  it('take a write at every endpoint, and read it at every other one', async () => {
+  it('accept a write on any endpoint and serve it from all others', async () => {
     for (const [position, node] of nodes.entries()) {
       expect(await node.run(['set', `from-${position}`, 'x'])).toMatchObject({
         stdout: expect.stringMatching(/^OK rev \d+\n$/),
@@ -38,7 +38,7 @@ describe('three nodes', () => {
     }
   });
 
-  it('read on one what was just written through another', async () => {
+  it('read on one node what was just written through another', async () => {
     const clients = await Promise.all(nodes.map((node) => clientOf(home, node)));
     const seen: string[] = [];
     for (let turn = 0; turn < 50; turn += 1) {
@@ -52,7 +52,7 @@ describe('three nodes', () => {
     expect(seen).toEqual(Array.from({ length: 50 }, (_, turn) => `${turn}`));
   });
 
-  it('hand leadership to the node that is named', async () => {
+  it('transfer leadership to the given node', async () => {
     expect(await nodes[2].run(['leader', 'transfer', 'n2'])).toEqual({
       code: 0,
       stdout: 'n2 leads\n',
@@ -66,7 +66,7 @@ describe('three nodes', () => {
     expect(await nodes[0].run(['leader', 'transfer', 'n9'])).toMatchObject({ code: 3 });
   });
 
-  it('elect again when the leader steps down', async () => {
+  it('hold a new election when the leader steps down', async () => {
     const { term } = JSON.parse((await nodes[0].run(['leader', 'show', '-j'])).stdout);
     expect(await nodes[0].run(['leader', 'step-down'])).toMatchObject({ code: 0 });
     expect(await nodes[0].run(['wait', '--leader'])).toMatchObject({ code: 0 });
@@ -75,7 +75,7 @@ describe('three nodes', () => {
     expect(await nodes[0].run(['set', 'after', 'x'])).toMatchObject({ code: 0 });
   });
 
-  it('tell how far each one is', async () => {
+  it('report the membership and Raft status', async () => {
     const { stdout } = await nodes[1].run(['member', 'list', '-j']);
     const { leader, quorum, members } = JSON.parse(stdout);
     expect({ leads: ['n1', 'n2', 'n3'].includes(leader), quorum }).toEqual({
@@ -115,7 +115,7 @@ describe('a cluster that loses nodes', () => {
     await endCluster({ home, nodes });
   });
 
-  it('serves without its killed leader, which comes back and catches up', async () => {
+  it('keeps serving when the leader is killed, and catches it up after a restart', async () => {
     await nodes[0].run(['set', 'before', 'x']);
     const leader = nodeNamed(nodes, await leaderOf(nodes[0]));
     const [survivor, other] = nodes.filter((node) => node !== leader) as [NodeProcess, NodeProcess];
@@ -134,7 +134,7 @@ describe('a cluster that loses nodes', () => {
     });
   });
 
-  it('answers stale reads from the last node, and no others', async () => {
+  it('serves only stale reads from the last surviving node', async () => {
     await nodes[0].run(['set', 'k', 'v']);
     const last = nodeNamed(nodes, await someFollower(nodes[0]));
     expect((await last.run(['get', 'k'])).stdout).toBe('v');
@@ -149,7 +149,7 @@ describe('a cluster that loses nodes', () => {
     expect(listed).toEqual({ code: 0, stdout: 'k\n', stderr: '' });
   });
 
-  it('gives no stale read after a start without a leader while it knows of no committed write', async () => {
+  it('rejects stale reads after a leaderless restart with no known committed write', async () => {
     await nodes[0].run(['set', 'k', 'v']);
     const last = nodeNamed(nodes, await someFollower(nodes[0]));
     for (const node of nodes) await node.end('SIGKILL');
@@ -162,7 +162,7 @@ describe('a cluster that loses nodes', () => {
     expect(stale.stderr).toContain('has not caught up');
   });
 
-  it('refuses to remove or demote the voter without which no quorum would be left', async () => {
+  it('refuses to remove or demote a voter that is needed for quorum', async () => {
     const [leaderName, lost] = [await leaderOf(nodes[0]), await someFollower(nodes[0])];
     const leader = nodeNamed(nodes, leaderName);
     await nodeNamed(nodes, lost).end('SIGKILL');
@@ -175,14 +175,14 @@ describe('a cluster that loses nodes', () => {
     const refused = await leader.run(['member', 'remove', needed, '-y']);
     expect(refused).toMatchObject({ code: 4, stdout: '' });
     expect(refused.stderr).toContain(
-      `without ${needed} the cluster would stop: of the 2 voters left, 1 can vote and a quorum needs 2`,
+      `the cluster would lose quorum without ${needed}: 1 of 2 remaining voters can vote, but a quorum needs 2`,
     );
     expect(await leader.run(['member', 'demote', needed])).toMatchObject({ code: 4 });
     expect(await leader.run(['member', 'remove', lost, '-y'])).toMatchObject({ code: 0 });
     expect(Object.keys(await rolesOf(leader))).toEqual([leaderName, needed].sort());
   });
 
-  it('replaces a member by a new one, which receives everything', async () => {
+  it('replaces a member and replicates all data to the new one', async () => {
     await nodes[0].run(['set', 'k', 'v']);
     const leaving = await someFollower(nodes[0]);
     const rest = nodes.filter((node) => node !== nodeNamed(nodes, leaving));
@@ -222,7 +222,6 @@ async function leaderOf(node: NodeProcess): Promise<string> {
   return JSON.parse(stdout).id;
 }
 
-/** Name and role of each member. */
 async function someFollower(node: NodeProcess): Promise<string> {
   const roles = Object.entries(await rolesOf(node));
   const follower = roles.findLast(([, role]) => role === 'voter');

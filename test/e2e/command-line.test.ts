@@ -29,7 +29,7 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-it('carries bytes through stdin and stdout unchanged', async () => {
+it('passes binary data through stdin and stdout unchanged', async () => {
   const value = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
   expect(await mokv(['set', 'bytes'], { env, stdin: value })).toEqual({
     code: 0,
@@ -43,7 +43,7 @@ it('carries bytes through stdin and stdout unchanged', async () => {
   });
 });
 
-it('finds all its code in the cache at the second run', async () => {
+it('reuses the compile cache on the second run', async () => {
   const cache = join(home, 'cache');
   const filesAfterRun = async () => {
     const { code } = await mokv(['get', 'key-1'], { env: { ...env, NODE_COMPILE_CACHE: cache } });
@@ -55,7 +55,7 @@ it('finds all its code in the cache at the second run', async () => {
   expect(await filesAfterRun()).toEqual(saved);
 });
 
-it('finds the code of a node in the cache at its second start', async () => {
+it("reuses the compile cache on a node's second start", async () => {
   const cache = join(home, 'cache-of-node');
   const node = await NodeProcess.create(join(home, 'node'));
   node.prefix = ['env', `NODE_COMPILE_CACHE=${cache}`];
@@ -72,7 +72,7 @@ it('finds the code of a node in the cache at its second start', async () => {
   expect(await filesAfterStart()).toEqual(saved);
 });
 
-it('ends quietly when nobody reads its output any more', async () => {
+it('exits quietly when stdout is closed', async () => {
   const child = spawn(process.execPath, [binary, 'list'], { env: { ...process.env, ...env } });
   let stderr = '';
   child.stderr.on('data', (chunk: Buffer) => {
@@ -86,7 +86,7 @@ it('ends quietly when nobody reads its output any more', async () => {
 it.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
-] as const)('ends with the exit code of %s', async (signal, code) => {
+] as const)('exits with the conventional code for %s', async (signal, code) => {
   server.fate = () => 'silence';
   const calls = server.calls.length;
   const child = spawn(process.execPath, [binary, 'get', 'a'], { env: { ...process.env, ...env } });

@@ -13,13 +13,13 @@ beforeAll(async () => {
 
 afterAll(() => cluster.end());
 
-it('a channel of grpc-js to one node goes on when the leader is killed, and takes it back', async () => {
+it('a grpc-js channel with one seed fails over when the leader is killed, and reconnects to it', async () => {
   const killed = await cluster.leader();
   const client = new RawClient(`mokv:///${killed.endpoint}`, cluster.home);
   await client.set('a', '1');
   await killed.end('SIGKILL');
   await until('a write to another leader', () =>
-    // What was on its way to the killed one ends with an error, for it may have been applied.
+    // A write in flight to the killed leader fails rather than being retried, since it may have been applied.
     client.set('a', '2').catch(() => undefined),
   );
   expect((await client.unary(kvService.get, { key: 'a' })).value).toEqual(Buffer.from('2'));

@@ -23,7 +23,7 @@ afterAll(async () => {
 });
 
 describe("a generic client that loads mökv's own kv.proto", () => {
-  it('sets, gets, lists, deletes and asks for the servers as root', async () => {
+  it('calls Set, Get, List, Delete and GetServers as root', async () => {
     const client = await clientOf('root');
     const value = Buffer.from([0, 255, 10, 13]);
     expect(await client.call('Set', { key: 'clé', value })).toEqual({ ok: true });
@@ -47,7 +47,7 @@ describe("a generic client that loads mökv's own kv.proto", () => {
     ['Get', { key: 'a' }],
     ['Delete', { key: 'a' }],
     ['GetServers', {}],
-  ])('is denied %s as nobody', async (method, request) => {
+  ])('is denied %s as the user "nobody"', async (method, request) => {
     const client = await clientOf('nobody');
     await expect(client.call(method, request)).rejects.toMatchObject({
       code: status.PERMISSION_DENIED,

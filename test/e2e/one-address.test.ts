@@ -18,7 +18,7 @@ import {
 import { PortForward } from '../support/processes/port-forward.ts';
 import { RawClient } from '../support/raw-client.ts';
 
-// The nodes tell clients addresses that lead to no node. n1 leads, and the forward begins at n2.
+// The nodes advertise unreachable client addresses. Each test starts with n1 as leader and the port forward at n2.
 let home: string;
 let nodes: NodeProcess[];
 let forward: PortForward;
@@ -46,7 +46,7 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-it('writes through a follower, in order for each key, while the leader never answers', async () => {
+it('writes through a follower, in per-key order, when the leader is unreachable', async () => {
   const silent = createServer((socket) => socket.resume().on('error', () => undefined));
   await listenOn(silent, { host: '127.0.0.1', port: told[0] ?? 0 });
   onTestFinished(() => void silent.close());
@@ -61,7 +61,7 @@ it('writes through a follower, in order for each key, while the leader never ans
   expect(await client.cluster.leaderStatus({})).toMatchObject({ nodeId: 'n1' });
 });
 
-it('takes the short way as soon as there is one', async () => {
+it('connects directly to the leader as soon as it is reachable', async () => {
   const attempts: AttemptTrace[] = [];
   const client = await connected((attempt) => attempts.push(attempt));
   await client.set('a', '1');
@@ -105,15 +105,17 @@ it('restores a snapshot through a follower', async () => {
   expect(await client.count({ prefix: '' })).toMatchObject({ count: before.count });
 });
 
-it('says what it cannot do, and blames no node for it', async () => {
+it('reports unavailable operations without marking any node unhealthy', async () => {
   expect(await run('doctor')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('not examined: the contents of n2, n3'),
   });
-  expect((await run('node', 'reload', 'n3')).stderr).toContain('this call is for one node');
+  expect((await run('node', 'reload', 'n3')).stderr).toContain(
+    'this call needs a direct connection to the node',
+  );
 });
 
-it('writes with a channel of grpc-js', async () => {
+it('writes through a grpc-js channel', async () => {
   const client = new RawClient(`mokv:///${forward.endpoint}`, home);
   onTestFinished(() => client.close());
   await client.set('channel', '1');

@@ -26,7 +26,7 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
 
   afterAll(() => podman.close());
 
-  it('has one program, the licences and the version, and is not run by root', async () => {
+  it('contains one executable, the licenses and a version label, and runs as non-root', async () => {
     const [{ Config }] = JSON.parse(await podman.call('inspect', Podman.image));
     expect(Config).toMatchObject({
       User: '65532:65532',
@@ -39,11 +39,11 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
     expect(files).toContain('./usr/share/doc/mokv/THIRD-PARTY-LICENSES.txt');
   });
 
-  it('is a node with one volume, which reloads, stops in order and keeps its keys', async () => {
+  it('runs a node on one volume that reloads, shuts down gracefully and keeps its keys', async () => {
     const host = await startHost();
     const [start, useOutside] = blocks('Run one node');
     expect(await host.shell(start)).toMatch(/^OK rev 1$/m);
-    // The forward stands in for the published port.
+    // The port forward simulates the published port.
     const port = await PortForward.to(await host.addressOf('mokv'));
     onTestFinished(() => port.close());
     expect(await host.shell(`export MOKV_ENDPOINTS=${port.endpoint}\n${useOutside}`)).toBe('hello');
@@ -65,13 +65,13 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
     expect(await host.shell('podman exec mokv mokv get greeting --rev 1')).toBe('hello');
   });
 
-  it('finds its memory limit, and gives the heap three quarters of it', async () => {
+  it('detects its memory limit and sizes the heap to three quarters of it', async () => {
     const node = podman.run(['--read-only', '--memory=2000m', Podman.image, 'serve']);
     await ready(node.address);
     const metrics = await (await fetch(`http://${node.address}:4000/metrics`)).text();
     await node.signal('SIGKILL');
     expect(metrics).toContain(`mokv_memory_max_bytes ${2000 * 2 ** 20}\n`);
-    // V8 adds the space for new objects. By itself it would take half of the limit.
+    // The metric also includes V8's new space. By default, V8 would use half of the memory limit.
     const heapMebibytes = Number(/^mokv_heap_max_bytes (\d+)/m.exec(metrics)?.[1]) / 2 ** 20;
     expect(heapMebibytes).toBeGreaterThanOrEqual(1500);
     expect(heapMebibytes).toBeLessThan(1800);
@@ -142,7 +142,7 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
     }
   });
 
-  it('has used every block of the page', () => {
+  it('runs every code block on the docs page', () => {
     expect(samples.left).toEqual([]);
   });
 

@@ -10,8 +10,8 @@ interface Response {
 type Waiting = Map<number, PromiseWithResolvers<unknown>>;
 
 /**
- * A process that a test steers over its standard streams: a request is one line of JSON on its stdin, the
- * answer one on its stdout, with the id of the request.
+ * A process controlled by a test through newline-delimited JSON: requests on stdin, and responses with matching IDs on
+ * stdout.
  */
 export class ControlledProcess<Request extends { readonly id: number }> extends ProgramProcess {
   readonly id: string;
@@ -21,7 +21,7 @@ export class ControlledProcess<Request extends { readonly id: number }> extends 
   constructor(id: string, program: Program) {
     super(program);
     this.id = id;
-    this.#send = () => Promise.reject(new Error(`${id} does not run`));
+    this.#send = () => Promise.reject(new Error(`${id} is not running`));
   }
 
   override spawn(flags: readonly string[]) {
@@ -39,7 +39,7 @@ export class ControlledProcess<Request extends { readonly id: number }> extends 
       createInterface(child.stdout).on('line', (line) => settle(waiting, JSON.parse(line)));
     }
     child.once('close', (code, signal) => {
-      end = `${this.id} ended with ${code ?? signal}: ${this.log.slice(-2000)}`;
+      end = `${this.id} exited with ${code ?? signal}: ${this.log.slice(-2000)}`;
       for (const { reject } of waiting.values()) reject(new Error(end));
     });
     return child;

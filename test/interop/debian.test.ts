@@ -31,9 +31,9 @@ it.runIf(runsPackages(what) && hasProgram('lintian', 'the checks of the package'
   { timeout: 400_000 },
   async () => {
     const { deb } = await packagedRelease();
-    // The spelling of Node's strings takes almost half of the time, and is never an error.
+    // Spell-checking the strings in the Node.js binary takes almost half the run time and never reports an error.
     const args = ['--allow-root', '--dont-check-part', 'binaries/spelling', deb];
-    // It rejects if there is an error.
+    // The promise rejects if lintian reports an error.
     const { stdout } = await promisify(execFile)('lintian', args);
     expect(stdout).not.toMatch(/^E:/m);
   },
@@ -41,7 +41,7 @@ it.runIf(runsPackages(what) && hasProgram('lintian', 'the checks of the package'
 
 const names = ['n1', 'n2', 'n3'] as const;
 
-/** Each step builds on the one before. The commands are those of the manual. */
+/** The tests run in order and depend on each other. The commands come from the manual. */
 describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 240_000 }, () => {
   let directory: string;
   let release: PackagedRelease;
@@ -51,7 +51,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
   let writer: ChildProcessWithoutNullStreams | undefined;
   const acknowledged: string[] = [];
   const failures: string[] = [];
-  /** A fourth machine, which is a member only for a while. */
+  /** A fourth machine that joins the cluster temporarily. */
   let spare: DebianMachine;
   const samples = new MarkedSamples('debian');
 
@@ -85,7 +85,10 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     writeFileSync(at('hosts'), `127.0.0.1 localhost\n${lines.join('')}`);
   }
 
-  /** The command line of a script on the operator's machine. Its `ssh` and `scp` enter the containers. */
+  /**
+   * Builds the command line to run a script on the operator's machine, with `ssh` and `scp` stubbed to enter the
+   * containers.
+   */
   function onWorkstation(script: string): string[] {
     const entries = [...machines, spare].map(
       ({ name, prefix }) => `${name}) ${prefix.join(' ')} sh -c "\${*:2}";;`,
@@ -93,7 +96,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     const setting = `
       mount --bind ${at('hosts')} /etc/hosts
       export HOME=${at('home')} PATH=${release.directory}/bin:/usr/sbin:/usr/bin; cd
-      # A loop of the manual that gives up has failed, although its exit code is 0.
+      # Treat an early break from a loop in the manual as a failure, although it would exit 0.
       break() { exit 1; }
       ssh() { case $1 in ${entries.join(' ')} esac; }
       scp() { local to=\${*: -1}; cp "\${@:1:$#-1}" ${directory}/\${to%:}/root; }`;
@@ -116,7 +119,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     return code === 0 ? stdout : fail([`exit code ${code}`, stdout, stderr]);
   }
 
-  /** Follows a page, or one of its sections, on the operator's machine or on a node's. */
+  /** Runs the samples of a docs page or section on `machine` (default: the operator's machine). */
   async function read(section: string, machine?: DebianMachine): Promise<void> {
     const [page, heading] = section.split('#');
     const flaws = await follow(samples.under(`docs/${page}`, heading), (script) =>
@@ -135,7 +138,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     return acknowledged.filter((key) => !kept.has(key));
   }
 
-  /** Stops nodes, and takes their data away. */
+  /** Stops the nodes and deletes their data. */
   async function loseDisks(lost: readonly DebianMachine[]): Promise<void> {
     const script = 'systemctl stop mokv; find /var/lib/mokv -mindepth 1 -delete';
     await Promise.all(lost.map((machine) => machine.run(script)));
@@ -152,7 +155,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
 
   const mainPids = (): Promise<string[]> => onAll('systemctl show -P MainPID mokv');
 
-  /** Each machine numbers its own processes, so an id says nothing about another machine. */
+  /** Each machine has its own PID namespace, so PIDs are only compared per machine. */
   async function notRestarted(pidsBefore: readonly string[]): Promise<string[]> {
     const pids = await mainPids();
     return names.filter((_, index) => ['0', pidsBefore[index]].includes(pids[index]));
@@ -175,7 +178,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     await moreWrites();
   });
 
-  it('run the node in a sandbox, and have its manual', async () => {
+  it('run the node in a sandbox and install its man pages', async () => {
     await read('running/systemd.md', first());
     const { stdout } = await first().run(`
       systemd-analyze verify mokv.service 2>&1
@@ -211,14 +214,14 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     expect([bad.code, upgrade.code, good.code]).toEqual([1, 1, 0]);
     const log = await until('the reload', async () => {
       const { stdout } = await first().run('journalctl -u mokv');
-      // The first one was that of systemd.md.
+      // Wait for the second reload; the samples in systemd.md triggered the first.
       return stdout.split('"msg":"reloaded"').length > 2 ? stdout : undefined;
     });
     expect(log).toContain('/etc/mokv/mokv.yaml:7: log-level');
     expect(await mainPids()).toEqual(before);
   });
 
-  it('come back after a crash of all, with new addresses', async () => {
+  it('recover with new addresses after all machines crash', async () => {
     expect(failures).toEqual([]);
     for (const machine of machines) machine.kill();
     for (const [index, { network }] of machines.entries())
@@ -233,7 +236,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     failures.length = 0;
   });
 
-  it('take a fourth node in and out without a failed write', async () => {
+  it('add and remove a fourth node without a failed write', async () => {
     cpSync(at('home/mokv_previous.deb'), join(spare.root, 'root/mokv_previous.deb'));
     await read('install.md#Debian package', spare);
     await read('running/members.md');
@@ -283,7 +286,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     expect(failures).toEqual([]);
   });
 
-  it('start a node again that hangs', async () => {
+  it('restart a hung node', async () => {
     await first().run(`
       mkdir /etc/systemd/system/mokv.service.d
       printf '[Service]\\nWatchdogSec=6s\\n' > /etc/systemd/system/mokv.service.d/short.conf
@@ -310,7 +313,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     expect((await onAll('ls /var/backups/mokv')).join('')).not.toBe('');
   });
 
-  it('come back from one disk, and then from a backup', async () => {
+  it('recover from a single disk, and then from a backup', async () => {
     await operate('mokv snapshot save backup.snap');
     await loseDisks(machines.slice(1));
     await read('running/recovery.md#A majority is lost');
@@ -337,14 +340,14 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     ).toBe('hello');
   });
 
-  it('have run every sample that is meant for them', () => {
+  it('run every sample marked for Debian', () => {
     expect(samples.left).toEqual([]);
   });
 });
 
 /**
- * No release has a package yet, so this is the present one with a lower version. test/system/upgrade.test.ts upgrades
- * from the released program.
+ * Repackages the current build with a lower version, because no release has a Debian package yet.
+ * test/system/upgrade.test.ts covers upgrades from real releases.
  */
 function writePreviousPackage(deb: string, path: string): void {
   const script = `

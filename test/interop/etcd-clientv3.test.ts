@@ -1,4 +1,4 @@
-// The scenarios and what they expect are in etcd/go/clientv3. For other random requests:
+// The scenarios and their assertions are in etcd/go/clientv3. To use a different random seed:
 //   SEED=7 npx vitest run --project etcd etcd-clientv3 -t random
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,7 +24,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
   let mokv: MokvCluster;
   let etcd: Cluster;
   let away: readonly ClusterNode[] = [];
-  /** After a failure nobody knows what the stores hold, so the next scenario gets new ones. */
+  /** A failure leaves the stores in an unknown state, so the next scenario starts new clusters. */
   let isSpoiled = false;
 
   beforeAll(async () => {
@@ -34,21 +34,21 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
 
   afterAll(endClusters);
 
-  // These come first: they need both stores to have the same history.
+  // The comparisons run first because both stores must have the same history.
   it.for([
     ['random requests and watches', 'random'],
-    ['malformed requests and those at a limit', 'edges'],
+    ['malformed requests and boundary cases', 'edges'],
     ['values of 1.5 MiB and ranges of 6 MiB', 'large'],
     ['pages, sorts and watches of thousands of keys', 'many-keys'],
-    ['the services Lock and Election', 'lock-services'],
-  ] as const)('gets the answers of etcd for %s', async ([, scenario]) => {
+    ['the Lock and Election services', 'lock-services'],
+  ] as const)("matches etcd's responses for %s", async ([, scenario]) => {
     expect(await play(scenario)).toEqual(passed);
   });
 
   it.for([
     ['loses no increment under a mutex', 'mutex'],
-    ['gets a lock when the lease of its holder has run out, and not before', 'expiry'],
-    ['elects candidates in their order', 'election'],
+    ["acquires a lock only after the holder's lease expires", 'expiry'],
+    ['elects candidates in order', 'election'],
     ['loses no transfer in transactional memory', 'stm'],
     ['takes each job from a queue once', 'queue'],
     ['stays within a namespace', 'namespace'],
@@ -56,7 +56,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     ['reads its own writes at every node', 'ordering'],
     ['keeps its watches without a gap, and its session, while nodes are killed', 'failover'],
     ['keeps a watch without a gap at a node that catches up by a snapshot', 'lagging'],
-    ['is told that there is no leader if it requires one', 'require-leader'],
+    ['gets a no-leader error if it requires a leader', 'require-leader'],
   ] as const)('%s', async ([, scenario]) => {
     expect(await play(scenario)).toEqual(passed);
   });
@@ -71,14 +71,14 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     await mokv.end();
   }
 
-  /** Each line that the program prints asks for a fault, and is answered when that has happened. */
+  /** Runs a scenario. Each line that the program prints requests a fault, which is acknowledged once injected. */
   async function play(scenario: string) {
     if (isSpoiled) await endClusters().then(startClusters);
     isSpoiled = true;
     const flags = [`--reference=${etcd.nodes[0]?.url}`, `--seed=${process.env.SEED ?? 1}`];
     const child = spawn(program, [...clientFlags(mokv), ...flags, scenario]);
     const ended = Promise.all([text(child.stderr), once(child, 'close')]);
-    child.stdin.on('error', () => {}); // it may fail during a fault
+    child.stdin.on('error', () => {}); // the program may exit during a fault
     try {
       for await (const fault of createInterface(child.stdout)) {
         await cause(fault);

@@ -6,7 +6,7 @@ import { type Cluster, startEtcdCluster, startMokvCluster } from './etcd/cluster
 import { buildMs, hasEtcdPrograms } from './etcd/programs.ts';
 
 const [a, b, z] = ['a', 'b', 'z'].map(btoa);
-/** Above 2^53, and odd. */
+/** Odd and above 2^53, so a double cannot represent it. */
 const lease = '9007199254740993001';
 
 const setups = [
@@ -16,7 +16,7 @@ const setups = [
   { version: 'HTTP/2', security: 'TLS', nodes: 1 },
 ] as const;
 
-// Each test goes on with what those before it have left in both clusters, so none can be repeated.
+// Each test depends on the state left by earlier tests, so none can be retried.
 const gatewayTests = describe.runIf(hasEtcdPrograms("comparisons with etcd's gateway"));
 
 gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
@@ -25,7 +25,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
   let mokv: HttpClient;
 
   beforeAll(async () => {
-    // Without TLS, etcd takes all HTTP/2 for gRPC.
+    // Without TLS, etcd treats all HTTP/2 traffic as gRPC.
     etcd = await atFollower(
       await startEtcdCluster(setup),
       setup.security === 'TLS' ? setup.version : 'HTTP/1.1',
@@ -49,7 +49,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
     return client;
   }
 
-  /** Expects the same from both. Of ids and of the fields `own`, only the types must be the same. */
+  /** Asserts that etcd and mokv respond identically. For IDs and the fields in `own`, only the types must match. */
   async function alike(
     script: (client: HttpClient) => Promise<unknown>,
     own: readonly string[] = [],
@@ -109,7 +109,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
     ]);
   });
 
-  it('wrong input, but for the words', async () => {
+  it('invalid input, except for the error text', async () => {
     const wrong = [
       ...['{', 'null', '[]', 'key=a', '{"key":}', '{]'],
       ...['Y', 'YQ=', 'a b!', 1, [a]].map((key) => ({ key })),
@@ -136,13 +136,11 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
     for (const path of ['/v3/none', '/v3alpha/kv/range', '/version']) await post(path, ['']);
   });
 
-  it('wrong input in a stream is refused, where etcd ignores it', async () => {
+  it('rejects invalid input in a stream, which etcd ignores', async () => {
     expect(await etcd.ask('/v3/lease/keepalive', { ID: 'x' })).toEqual({ status: 200, body: '' });
     expect(await mokv.ask('/v3/lease/keepalive', { ID: 'x' })).toEqual({
       status: 400,
-      body: [
-        { error: { code: 3, message: 'malformed request: ID must be an integer of 64 bits' } },
-      ],
+      body: [{ error: { code: 3, message: 'malformed request: ID must be a 64-bit integer' } }],
     });
   });
 
@@ -229,7 +227,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
       'raftTerm',
       'raftAppliedIndex',
     ];
-    // mokv has no quota unless it is configured, and a new etcd no storage version for some seconds.
+    // mokv reports no quota unless one is configured, and a new etcd has no storage version for a few seconds.
     await alike(
       async (client) => ({
         ...(await client.ask('/v3/maintenance/status', {})).body,

@@ -29,7 +29,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster.end());
 
-/** It may use the keys that begin with its name. */
+/** Creates a user with access to the keys prefixed with its name. */
 async function newUser(): Promise<string> {
   users += 1;
   const name = `user${users}`;
@@ -38,7 +38,7 @@ async function newUser(): Promise<string> {
   return name;
 }
 
-/** Returns a function that waits for a text in the output of the program. */
+/** Starts a program and returns a function that waits for text in its output. */
 function start(command: string, ...args: string[]): (text: string) => Promise<void> {
   const program = new ProgramProcess({ command, args });
   let stdout = '';
@@ -50,7 +50,7 @@ function start(command: string, ...args: string[]): (text: string) => Promise<vo
 }
 
 it.runIf(hasEtcdctl)(
-  'etcdctl logs in, and its watch ends with its password',
+  'etcdctl logs in, and a password change closes its watch',
   { timeout: buildMs },
   async () => {
     const [program, name] = [await etcdProgram('etcdctl'), await newUser()];
@@ -88,7 +88,7 @@ try: client.get(name)
 except grpc.RpcError as error: print(error.details())
 `;
 
-it.runIf(python)('python-etcd3 logs in, and its watch ends with its password', async () => {
+it.runIf(python)('python-etcd3 logs in, and a password change closes its watch', async () => {
   const name = await newUser();
   const words = [new URL(follower.url).port, `${cluster.tls?.ca}`, name, password];
   const printed = start('env', `PYTHONPATH=${python}`, 'python3', '-uc', pythonProgram, ...words);
@@ -97,7 +97,7 @@ it.runIf(python)('python-etcd3 logs in, and its watch ends with its password', a
   await printed('etcdserver: invalid auth token');
 });
 
-// It logs in again only for a call that is no stream.
+// Node's etcd3 client re-authenticates only on unary calls.
 const nodeProgram = `
 const { once } = require('node:events');
 const [port, ca, username, password] = process.argv.slice(1);

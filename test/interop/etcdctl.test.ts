@@ -7,7 +7,7 @@ import { type Cluster, startEtcdCluster, startMokvCluster } from './etcd/cluster
 import { Etcdctl, withoutIdsAndTimes } from './etcd/etcdctl.ts';
 import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
 
-// Each test goes on with what those before it have left in both clusters, so none can be repeated.
+// Each test depends on the state left by earlier tests, so none can be retried.
 describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   const clusters: Cluster[] = [];
   let etcd: Etcdctl;
@@ -28,7 +28,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
     return new Etcdctl(await etcdProgram('etcdctl'), cluster, follower);
   }
 
-  /** Expects that both clusters give the same output, and returns it. */
+  /** Asserts that both clusters produce the same output, and returns it. */
   async function alike(script: (etcdctl: Etcdctl) => Promise<string>): Promise<string> {
     const [real, ours] = await Promise.all([script(etcd), script(mokv)]);
     expect(withoutIdsAndTimes(ours)).toBe(withoutIdsAndTimes(real));
@@ -168,7 +168,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
     expect((await alike(each(lines))).match(/is healthy/g)).toHaveLength(3);
   });
 
-  it('endpoint status, but for the sizes, the length of the log and the patch version', async () => {
+  it('endpoint status, except for sizes, log length and patch version', async () => {
     const own = /^"(DBSize\w*|Raft\w*Index|Leader|Version)".*/gm;
     await alike(async (one) => (await one.run('endpoint status -w fields')).replaceAll(own, '$1'));
     const rows = (await mokv.run('endpoint status --cluster')).split('\n');
@@ -177,7 +177,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
     ).toEqual([[(await mokv.cluster.leader()).url, expect.any(String), '3.7.0']]);
   });
 
-  it('endpoint hashkv, but for the hash, which is the same on all nodes', async () => {
+  it('endpoint hashkv, except for the hash value, which matches across nodes', async () => {
     const lines = [0, 3, 5, 999].map((revision) => `endpoint hashkv --rev=${revision} -w json`);
     await alike(async (one) => (await each(lines)(one)).replaceAll(/"hash":\d+/g, ''));
     const hashes = await each(
@@ -191,7 +191,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
     expect(await mokv.run('check datascale')).toContain('PASS: Approximate system memory used');
   });
 
-  it('snapshot save, but the file is one that mokv restores', async () => {
+  it('snapshot save writes a file that mokv can restore', async () => {
     const large = Buffer.alloc(1_500_000, 0xfe);
     expect(await alike((one) => one.run('put large', large))).toBe('OK\n');
     expect(await alike(each(['snapshot save backup']))).toContain('Snapshot saved at backup');
@@ -204,11 +204,11 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
     expect((await fresh.run('get  --prefix')) === saved).toBe(true);
   });
 
-  it('downgrade is refused with the way on', async () => {
+  it('downgrade is rejected with a hint', async () => {
     expect(await etcd.run('downgrade validate 3.6')).toContain('success');
     for (const action of ['validate 3.6', 'enable 3.6', 'cancel']) {
       expect(await mokv.run(`downgrade ${action}`)).toContain(
-        "restore a backup of 'mokv snapshot save'",
+        "restore a backup from 'mokv snapshot save'",
       );
     }
   });
@@ -242,16 +242,18 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
     expect(output).toContain('updated in cluster');
   });
 
-  it('member add, but the node must run and be named, and member remove', async () => {
+  it('member add (requires a running, named node) and member remove', async () => {
     const node = await createFurtherNode(mokv.cluster.home, 'n4');
     onTestFinished(async () => void (await node.end('SIGKILL')));
     const add = (name: string) =>
       `member add n4 --learner --peer-urls=https://${name}${node.endpoint}`;
-    expect(await mokv.run(add(''))).toContain(`name it in the URL: https://NAME@${node.endpoint}`);
+    expect(await mokv.run(add(''))).toContain(
+      `put its name in the URL: https://NAME@${node.endpoint}`,
+    );
     node.spawn();
     await node.logged('"msg":"serving"');
     const output = await alike(async (one) => {
-      // etcd changes its members only when they have been connected for some seconds.
+      // etcd rejects membership changes until its members have been connected for a few seconds.
       const added = await until('the cluster to be healthy', async () => {
         const answer = await one.run(add(one === mokv ? 'n4@' : ''));
         return answer.includes('unhealthy') ? undefined : answer;
@@ -272,7 +274,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
     expect(await other.run('member list')).not.toContain(name);
   });
 
-  it('alarm NOSPACE, but it lasts exactly as long as the store is full', async () => {
+  it('alarm NOSPACE is active only while the store is full', async () => {
     const shape = { nodes: 1, security: 'plain' } as const;
     const small = await atFollower(await startMokvCluster(shape, ['--store-bytes-max=1000000']));
     expect(await small.run('endpoint status')).toContain('1.0 MB, true');
@@ -293,7 +295,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   });
 });
 
-/** A script that runs the commands and shows each with its output. */
+/** Returns a script that runs the commands and echoes each one with its output. */
 function each(lines: readonly string[]): (etcdctl: Etcdctl) => Promise<string> {
   return async (etcdctl) => {
     let output = '';

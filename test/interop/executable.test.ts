@@ -46,7 +46,9 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
   afterEach(() => Promise.all(running.splice(0).map((one) => one.kill())));
   afterAll(() => rmSync(root, { recursive: true }));
 
-  /** The arguments of `unshare` that run a program in the root. Node finds its own file through /proc. */
+  /**
+   * Builds the `unshare` arguments to run a program in the chroot. Node.js needs /proc to locate its own executable.
+   */
   function inRoot(program: string, env: readonly string[]): string[] {
     const chroot = 'mount --rbind /proc "$0/proc" && exec env -i "$@"';
     const command = [...env, execFileSync('sh', ['-c', 'command -v unshare']).toString().trim()];
@@ -131,14 +133,14 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     });
   });
 
-  it('gives V8 a helper thread for each further core', async () => {
+  it('gives V8 one helper thread per additional core', async () => {
     const { pid } = await serve(installed, ['HOME=/threads'], (await serveFlags()).flags);
     const names = globSync(`/proc/${pid}/task/*/comm`).map((path) => readFileSync(path, 'utf8'));
     const helpers = names.filter((name) => name === 'V8Worker\n');
     expect(helpers).toHaveLength(Math.max(1, availableParallelism() - 1));
   });
 
-  it('serves without a temporary directory, and keeps a key over kill -9', async () => {
+  it('serves without a temporary directory, and keeps a key across kill -9', async () => {
     const { flags, endpoint } = await serveFlags();
     const env = ['HOME=/first', `MOKV_ENDPOINTS=${endpoint}`];
     // Reflection reads the .proto files when the node starts.
@@ -151,18 +153,18 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     expect(run(installed, env, 'get', 'a')).toMatchObject({ status: 0, stdout: '1' });
   });
 
-  it('exits with the code of its failure, although a thread may be busy', async () => {
+  it('exits with the failure code even if a thread is busy', async () => {
     const node = await serve(installed, ['HOME=/failing'], (await serveFlags()).flags);
     rmSync(join(root, 'failing/.mokv/data/high-water'));
     expect(await once(node, 'close')).toEqual([74, null]);
   });
 
-  it('serves when it was copied alone, and leaves no file behind', async () => {
+  it('serves as a standalone copy and leaves no files behind', async () => {
     await serve('/alone/mokv', ['HOME=/second', 'TMPDIR=/scratch'], (await serveFlags()).flags);
     expect(readdirSync(join(root, 'scratch'))).toEqual([]);
   });
 
-  it('says what it needs when it is alone and has no temporary directory', async () => {
+  it('prints a hint when a standalone copy has no temporary directory', async () => {
     const flags = [...(await serveFlags()).flags, '--log-level', 'error'];
     expect(run('/alone/mokv', ['HOME=/third'], ...flags)).toMatchObject({
       status: 78,
@@ -170,7 +172,7 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     });
   });
 
-  it('starts the nodes of mokv dev from its own file', async () => {
+  it('starts the mokv dev nodes from its own executable', async () => {
     const env = ['HOME=/fourth', 'TMPDIR=/scratch'];
     const { child, started } = start(installed, env, ['dev', '--nodes', '1']);
     let printed = '';

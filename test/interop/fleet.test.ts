@@ -10,7 +10,7 @@ import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
 describe.runIf(hasEtcdPrograms('tests with a fleet'))('a fleet of clientv3', () => {
   beforeAll(async () => void (await etcdProgram('clientv3')), buildMs);
 
-  it('keeps its leases and watches through a kill of the leader and restarts of all nodes', async () => {
+  it('keeps its leases and watches through a leader crash and a rolling restart', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'mokv-fleet-'));
     onTestFinished(() => rm(directory, { recursive: true }));
     const system = await startMokv({ nodes: 3, security: 'TLS', directory });

@@ -10,7 +10,7 @@ import { buildMs, hasEtcdPrograms } from './etcd/programs.ts';
 const hasEtcd = hasEtcdPrograms('the tests of mokv from-etcd');
 
 describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
-  it('copies bytes, versions, the order of creation and leases, while one of them ends', async ({
+  it('copies binary data, versions, creation order and leases, even if a lease is revoked midway', async ({
     signal,
   }) => {
     const { old, fresh, client } = await prepareMigration('plain');
@@ -24,7 +24,7 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     expect(before).toHaveLength(103 * 5);
     await old.run(`put gone v --lease ${ending}`);
 
-    // The steps of the command, so that the lease can end between them.
+    // Run the command's steps individually so that the lease can be revoked between them.
     using connection = await EtcdClient.open({
       ...{ endpoints: [old.node.url], cacert: undefined, identity: undefined, user: undefined },
       ...{ patienceMs: 30_000, signal },
@@ -45,16 +45,18 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     expect(await fresh.run('get queue/ --prefix')).toBe('');
   });
 
-  it('changes nothing without consent, under writes, for a long key or without the password', async () => {
+  it('changes nothing on missing confirmation, concurrent writes, an oversized key or a bad password', async () => {
     const { old, fresh, move } = await prepareMigration('plain');
     await fresh.run('put busy before');
     const before = await fresh.json('get busy');
-    expect(await move()).toMatchObject(refusal(2, 'the 1 key of this cluster needs a yes'));
+    expect(await move()).toMatchObject(
+      refusal(2, 'the 1 key in this cluster requires confirmation'),
+    );
     expect(await whileWriting(old, move('-y'))).toMatchObject(refusal(4, '"busy" has changed'));
     await old.run(`put ${'k'.repeat(5000)} v`);
     expect(await move('-y')).toMatchObject(refusal(2, 'a key of 5000 bytes'));
     for (const line of ['del k --prefix', 'user add root:a:b', 'auth enable']) await old.run(line);
-    expect(await move('-y')).toMatchObject(refusal(5, 'give --etcd-user'));
+    expect(await move('-y')).toMatchObject(refusal(5, 'using --etcd-user'));
     expect(await move('-y', '--etcd-user=root:x')).toMatchObject(refusal(5, 'password'));
     const { stdout } = await move('--dry-run', '--allow-writes', '--etcd-user=root:a:b');
     expect(stdout).toContain('would replace 1 key by 1 key and 0 leases');
@@ -63,7 +65,7 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     expect(await fresh.json('get busy')).toEqual(before);
   });
 
-  it('copies pages of more than 4 MiB over TLS, and reports what TLS lacks', async () => {
+  it('copies pages larger than 4 MiB over TLS, and reports missing certificates', async () => {
     const { old, fresh, move, node, tls } = await prepareMigration('TLS');
     for (const key of 'abcd') await old.run(`put ${key}`, Buffer.alloc(1_400_000, key));
     expect(await move()).toMatchObject({ code: 0, stderr: '' });

@@ -16,8 +16,7 @@ export function hasGoModules(directory: string, what: string): boolean {
 }
 
 /**
- * Builds the Go program in a directory, or another one that its module requires; modules are fetched
- * when they are not in Go's cache.
+ * Builds the Go program in `directory`, or `program` from its dependencies. Downloads any modules that are not cached.
  */
 export function buildGoProgram(
   directory: string,
@@ -30,9 +29,9 @@ export function buildGoProgram(
 }
 
 /**
- * The path of a program that a module names as a `tool`. It is built into the module's `bin` unless it is up to date.
- * `go tool` would ignore the compiler flags in GOFLAGS, and so the cache that .ci/run has filled.
- * Processes take turns, because two that build at the same time would each do all the work.
+ * Builds a module's `tool` into its `bin` directory if needed, and returns the path. `go tool` would ignore the
+ * compiler flags in GOFLAGS and miss the cache filled by .ci/run. A lock keeps concurrent processes from duplicating
+ * the build.
  */
 export async function goTool(directory: string, tool: string): Promise<string> {
   const lock = join(directory, 'build.lock');
@@ -45,7 +44,7 @@ export async function goTool(directory: string, tool: string): Promise<string> {
   }
 }
 
-/** The lock is a link to the id of its holder, and is removed when that process has ended. */
+/** The lock is a symlink to the holder's PID, and is removed if that process has exited. */
 function tryLock(lock: string): true | undefined {
   try {
     symlinkSync(`${process.pid}`, lock);

@@ -14,7 +14,7 @@ import { buildGoProgram, hasGo, hasGoModules } from './go-program.ts';
 const what = 'tests with a client of grpc-go';
 const goDirectory = fileURLToPath(new URL('./grpc/go', import.meta.url));
 
-describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('a client of grpc-go', () => {
+describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('a grpc-go client', () => {
   let program: ReturnType<typeof buildGoProgram>;
 
   beforeAll(() => {
@@ -49,7 +49,7 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('a client of grpc
     });
   });
 
-  it('gets what it asks for, and every error with its code, message and reason', async () => {
+  it('receives the expected results, and errors with their code, message and reason', async () => {
     const home = await mkdtemp(join(tmpdir(), 'mokv-grpc-go-'));
     const node = await NodeProcess.create(home, ['--reflection']);
     onTestFinished(async () => {

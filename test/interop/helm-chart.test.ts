@@ -46,7 +46,7 @@ describe.skipIf(!hasHelm)('the chart', () => {
     'backup.volume.nfs.server=nas',
   ];
 
-  it('passes the linter with all that can be turned on, and has the version and the model of mokv', () => {
+  it("passes helm lint with all features enabled, and matches mokv's version and ACL model", () => {
     const [certManager] = blocks('Use cert-manager');
     const values = `${image} --values=- --set=${everything}`;
     expect(helm(`lint --strict ${chart} ${values}`, certManager)).toMatchObject({ status: 0 });
@@ -120,7 +120,7 @@ describe.skipIf(!hasHelm)('the chart', () => {
       'certificates.issuedBy=cert-manager',
       'certificates.issuerRef.name: a cert-manager issuer is required',
     ],
-  ])('refuses %s', (value, reason) => {
+  ])('rejects %s', (value, reason) => {
     expect(helm(`template kv ${chart} ${image} --set=${value}`)).toMatchObject({
       status: 1,
       stderr: expect.stringContaining(reason),
@@ -128,7 +128,7 @@ describe.skipIf(!hasHelm)('the chart', () => {
   });
 });
 
-// The tests are the life of one release, so that none of them can be repeated alone.
+// The tests follow the lifecycle of one Helm release, so none can run in isolation.
 describe.skipIf(!isPossible)('a release of the chart', () => {
   const ending: (() => unknown)[] = [];
   let cluster: TestCluster;
@@ -152,7 +152,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     for (const end of ending.toReversed()) await end();
   });
 
-  it('is installed with the name of its image alone, and passes its test', async () => {
+  it('installs with only the image name set, and passes helm test', async () => {
     const [install, check] = blocks('Install');
     const notes = await cluster.shell(install);
     expect(notes).toContain('kubectl -n store exec mokv-0 -- mokv set greeting hello');
@@ -162,7 +162,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     expect(cluster.kubelet.problems).toEqual([]);
   });
 
-  it('gets a user who may write only its own keys', async () => {
+  it('adds a user that can write only its own keys', async () => {
     const [values = '', apply] = blocks('Connect a program');
     writeFileSync(join(cluster.directory, 'users.yaml'), values);
     await cluster.shell(apply);
@@ -184,7 +184,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     expect(startsOfNodes()).toBe(5);
   });
 
-  it('shrinks to three, although one of the two that go is down', async () => {
+  it('scales down to three while one of the removed pods is down', async () => {
     await cluster.kubelet.fail('mokv-4');
     await cluster.kubectl('scale statefulset/mokv --replicas=3');
     await hasVoters(3);
@@ -215,7 +215,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     expect(startsOfNodes()).toBe(5);
   });
 
-  it('renews a certificate on demand, with the job of the CronJob', async () => {
+  it('renews a certificate on demand by running the CronJob', async () => {
     const before = await secret('user-shop');
     await cluster.shell(blocks('Renew a certificate')[0]);
     const after = await secret('user-shop');
@@ -223,7 +223,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     expect(after['ca.crt']).toBe(before['ca.crt']);
   });
 
-  it('holds an upgrade while a member is down, and then restarts one pod after the other', async () => {
+  it('pauses an upgrade while a member is down, then restarts one pod at a time', async () => {
     const [upgrade, rollout] = blocks('Upgrade');
     await cluster.kubelet.fail('mokv-0');
     const running = new Set<number>();
@@ -242,7 +242,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     );
     await writer.goOn(10);
     cluster.kubelet.mend('mokv-0');
-    // As if an operator were impatient: now two pods want to stop.
+    // Simulate an impatient operator, so that two pods try to stop at the same time.
     await cluster.kubectl('delete pod/mokv-1 --wait=false');
     await cluster.shell(rollout);
     clearInterval(counting);
@@ -264,7 +264,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     expect(cluster.kubelet.problems).toEqual([]);
   });
 
-  it('shrinks to one, and founds no second cluster while that one is down', async () => {
+  it('scales down to one, and does not bootstrap a second cluster while that pod is down', async () => {
     await cluster.kubectl('scale statefulset/mokv --replicas=1');
     await hasVoters(1);
     await writer.goOn(10);
@@ -273,7 +273,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
 
     await cluster.kubectl('delete pvc data-mokv-1 data-mokv-2');
     await cluster.kubelet.fail('mokv-0');
-    // Since `kubectl scale`, the number of replicas is no longer Helm's alone.
+    // After `kubectl scale`, Helm is no longer the only field manager of the replica count.
     const grow = `upgrade mokv ${chart} --reuse-values --set=replicas=5`;
     await expect(cluster.helm(grow)).rejects.toThrow(/conflict.*\.spec\.replicas/s);
     await cluster.helm(`${grow} --force-conflicts`);
@@ -283,7 +283,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
       patienceMs,
     );
     cluster.kubelet.mend('mokv-0');
-    // Two come with empty volumes, one knows that it was removed, and one was down then.
+    // Of the four joining pods, two have empty volumes, one has recorded its removal, and one was down when removed.
     await hasVoters(5);
     for (const { container } of cluster.kubelet.nodes()) {
       expect(container?.log).not.toContain('cluster founded');
@@ -298,7 +298,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     await execute('mokv-4', 'hash --all --timeout=20s');
   });
 
-  it('restores a backup that was saved outside', async () => {
+  it('restores a backup saved outside the cluster', async () => {
     const [save, restore] = blocks('Back up and restore');
     await cluster.shell(save);
     await client.set('greeting', Buffer.from('changed'));
@@ -306,7 +306,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     expect(await execute('mokv-0', 'get greeting')).toBe('hello');
   });
 
-  it('stops at once when it is uninstalled, and keeps its data until they are deleted', async () => {
+  it('stops immediately on uninstall, and keeps its volumes until they are deleted', async () => {
     const [uninstall, purge] = blocks('Uninstall');
     await cluster.shell(uninstall);
     await until(
@@ -321,11 +321,11 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     expect(await kept()).toBe('');
   });
 
-  it('has used every block of the page', () => {
+  it('runs every code block on the docs page', () => {
     expect(samples.left).toEqual([]);
   });
 
-  /** Connects as a program in the cluster would: through the Service, with the Secret of a user. */
+  /** Connects like an in-cluster application: through the Service, with the user's Secret. */
   async function connectAs(name: string): Promise<KvClient> {
     const target = () => ({
       host: cluster.kubelet.endpointsOf('mokv')[0] ?? cluster.podman.gateway,
@@ -357,7 +357,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     );
   }
 
-  /** Waits until the first pods run, are the only members, vote and are ready. */
+  /** Waits until the first `count` pods are ready voters and the only members. */
   async function hasVoters(count: number): Promise<void> {
     const wanted = Array.from({ length: count }, (_, ordinal) => `mokv-${ordinal}`).join();
     const look = async () => {
@@ -384,7 +384,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     return containerOf(name)?.log ?? '';
   }
 
-  /** `kubectl exec`. */
+  /** Runs mokv in a pod, like `kubectl exec`. */
   function execute(name: string, words: string): Promise<string> {
     return cluster.podman.call(
       'exec',

@@ -114,7 +114,7 @@ describe.runIf(hasPrograms)('HTTP clients', () => {
     return client;
   }
 
-  /** One request, with the path exactly as given. */
+  /** Sends one request without normalizing the path. */
   async function request(url: string | undefined, line: string, value?: string | Buffer) {
     const [method = '', path = ''] = line.split(' ');
     using client = new HttpClient('HTTP/1.1', `${url}`, { ca: readFileSync(file('ca')) });
@@ -141,7 +141,7 @@ describe.runIf(hasPrograms)('HTTP clients', () => {
       );
   }
 
-  /** Two retries: the open stream has ended, and an attempt to reopen it has failed. */
+  /** Injects a fault and waits for two retries: one when the stream closes, and one when reopening it fails. */
   async function untilRetried(clients: readonly ClientProcess[], fault: () => Promise<unknown>) {
     const before = await Promise.all(clients.map((client) => client.state()));
     await fault();
@@ -233,7 +233,7 @@ describe.runIf(hasPrograms)('HTTP clients', () => {
   });
 
   it('keep a quiet watch for longer than the default timeout of httpx', async () => {
-    // The generated client shows nothing until its response ends. It has the same timeout.
+    // Skip the generated client, which buffers the whole response. It uses the same timeout.
     const streaming = watchers.filter(({ id }) => id !== 'generated');
     await untilAll(streaming, ({ keepAlives }) => keepAlives >= 3);
     await expectAllChanges();
@@ -242,7 +242,7 @@ describe.runIf(hasPrograms)('HTTP clients', () => {
   it('miss no change while their node restarts, even if their watch had none before', async () => {
     await n2.end('SIGTERM');
     await change(n1, 'während des Neustarts');
-    // Round robin reaches the stopped node with one of these.
+    // With round robin, one of these three requests hits the stopped node.
     for (const number of [1, 2, 3]) {
       const value = `${number}`.repeat(100_000);
       expect((await request(proxy?.url, 'PUT /v1/keys//a//restart', value)).status).toBeLessThan(

@@ -15,7 +15,7 @@ const goDirectory = fileURLToPath(new URL('./http2/go', import.meta.url));
 const head = encodeHeaderBlock([[':status', '200']]);
 const trailers = encodeHeaderBlock([['grpc-status', '0']]);
 
-/** h2spec wants the body of a page, as a node serves it to nobody. */
+/** h2spec needs a response body, which a real node would not serve it, so this tests the HTTP/2 layer alone. */
 describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('h2spec', () => {
   let program: ReturnType<typeof buildGoProgram>;
   let server: Server;
@@ -25,7 +25,7 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('h2spec', () => {
     program = buildGoProgram(goDirectory, 'github.com/summerwind/h2spec/cmd/h2spec');
     server = createServer({ noDelay: true }, (socket) => {
       sockets.add(socket);
-      socket.on('error', () => {}); // it closes connections as it likes
+      socket.on('error', () => {}); // h2spec may reset connections at any time
       new Http2Socket(socket, new Crowd(), {
         opened: servePage,
         unaskedBytesMax: () => 2 ** 24,
@@ -42,13 +42,13 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('h2spec', () => {
     program.remove();
   });
 
-  it.each(['generic', 'hpack', 'http2'])('finds nothing wrong: %s', async (section) => {
+  it.each(['generic', 'hpack', 'http2'])('reports no failures: %s', async (section) => {
     const output = await outputOf(section);
     expect(failuresIn(output)).toBe('');
     expect(output).toMatch(/[1-9]\d* passed, 0 skipped, 0 failed/);
   });
 
-  /** It ends with an exit code when something is wrong, and says what. */
+  /** Returns h2spec's report, even if it exits non-zero because of failures. */
   async function outputOf(section: string): Promise<string> {
     const { port } = server.address() as AddressInfo;
     const args = [section, '--strict', '--port', `${port}`];
@@ -70,7 +70,7 @@ function servePage(stream: ServerStream): void {
   };
 }
 
-/** Each case by its name, with what was expected and what came. */
+/** Extracts the failed cases with their expected and actual results. */
 function failuresIn(output: string): string {
   const [, failures = ''] = output.split('\nFailures:');
   return failures.replace(/\nFinished in.*/s, '');

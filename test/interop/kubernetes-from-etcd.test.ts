@@ -10,7 +10,7 @@ const what = 'the tests that migrate Kubernetes';
 const isPossible = hasEtcdPrograms(what) && hasProgram('kube-apiserver', what, '--version');
 
 describe.runIf(isPossible)('mokv from-etcd', { timeout: buildMs }, () => {
-  it('moves a kube-apiserver, whose resumed watch has expired', async () => {
+  it('migrates a kube-apiserver, and expires its resumed watch', async () => {
     const { old, fresh, move } = await prepareMigration('TLS');
     const path = '/api/v1/namespaces';
     type Stored = { readonly metadata: { readonly uid: string; readonly resourceVersion: string } };

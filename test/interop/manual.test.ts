@@ -1,4 +1,4 @@
-// Runs the samples of the documentation that no other test takes. docs/internals/testing.md has the rules.
+// Runs the documentation samples that no other test covers. See docs/internals/testing.md for the conventions.
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,15 +14,15 @@ const samples = pages
   .flatMap(samplesOf)
   .filter(({ marks }) => marks.test === undefined && !('diagram' in marks));
 
-/** The samples of a page are one run, unless `run=NAME` gives some of them a node of their own. */
+/** All samples on a page share one node, unless `run=NAME` puts some in a separate run. */
 const runs = Map.groupBy(samples, ({ page, marks }) => [page, marks.run ?? ''].join(' ').trim());
 
-/** As root, nginx would change to a user that this machine lacks. */
+/** When started as root, nginx switches to a user that does not exist here. */
 const withNginx = `
   mkdir -p /var/{lib,log}/nginx
   printf '#!/bin/sh\\nexec unshare --user %s "$@"' "$(type -P nginx)" > programs/nginx; chmod +x programs/nginx`;
 
-/** What a page takes for granted, beside a running node. */
+/** Setup that each page assumes, in addition to a running node. */
 const situations: Readonly<Record<string, string>> = {
   'docs/from-etcd.md': `
     etcd --data-dir etcd &> etcd.log &
@@ -31,7 +31,7 @@ const situations: Readonly<Record<string, string>> = {
     old() { etcdctl --endpoints 127.0.0.1:2379 "$@"; }
     old put app/port 8080 --command-timeout 60s; old put app/empty ''
     old put services/web-1 up --lease "$(old lease grant 600 | cut -d' ' -f2)"`,
-  // A node of mokv and a file with one entry stand in for mökv. raft-replace.test.ts has mökv's own Raft.
+  // A mokv node and a one-entry log file simulate mökv. raft-replace.test.ts tests against mökv's real Raft library.
   'docs/from-mokv.md': `
     mokv set greeting hello; mkdir -p /var/lib/old/raft
     printf '\\xa4Data\\xb2\\x00\\x0a\\x08greeting\\x12\\x05hello' > /var/lib/old/raft/log`,
@@ -40,7 +40,7 @@ const situations: Readonly<Record<string, string>> = {
   'docs/running/monitoring.md': `cp ${resolve('deploy/prometheus/rules.yaml')} .`,
 };
 
-/** A machine named n1 with its own loopback, so that the default ports are free. Its processes end with the script. */
+/** Isolates the script as host n1 with its own loopback, so the default ports are free and no process outlives it. */
 const ownMachine = [
   ...['unshare', '--map-root-user', '--net', '--uts'],
   ...['--pid', '--fork', '--kill-child', '--mount-proc'],
@@ -48,7 +48,7 @@ const ownMachine = [
 const boot = `ip link set lo up; hostname n1; mount -t tmpfs tmpfs /var
 echo '127.0.0.1 localhost n1 old new' > /var/hosts; mount --bind /var/hosts /etc/hosts`;
 
-describe.runIf(hasOwnMachines())('a reader sees what the page shows', () => {
+describe.runIf(hasOwnMachines())('the samples produce the documented output', () => {
   it.for([...runs])('%s', { timeout: buildMs }, async ([name, ofRun], { skip }) => {
     const home = makeHome();
     const situation = situations[name] ?? '';
@@ -60,7 +60,7 @@ describe.runIf(hasOwnMachines())('a reader sees what the page shows', () => {
   });
 });
 
-it('the samples in TypeScript have the right types', async () => {
+it('the TypeScript samples type-check', async () => {
   const home = makeHome();
   for (const sample of samples.filter(({ language }) => language === 'ts')) {
     writeFileSync(join(home, `${sample.place.replaceAll(/\W/g, '-')}.ts`), programOf(sample));
@@ -74,7 +74,7 @@ it('the samples in TypeScript have the right types', async () => {
   });
 });
 
-/** Unless the page starts its first node itself, one runs already, with the settings of the samples marked `config`. */
+/** Prepends steps that start a node with the samples marked `config`, unless the page starts its own node. */
 function withNode(ofRun: readonly Sample[], situation: string): Sample[] {
   const startsNode = ({ marks, code }: Sample): boolean =>
     marks.background === '' || code.includes('mokv serve --top');
@@ -90,7 +90,7 @@ function withNode(ofRun: readonly Sample[], situation: string): Sample[] {
   ];
 }
 
-/** Is the reader's home, their checkout and their project at once. */
+/** Creates a directory that serves as the reader's home, checkout and project. */
 function makeHome(): string {
   const home = mkdtempSync(join(tmpdir(), 'mokv-manual-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
@@ -104,7 +104,7 @@ function makeHome(): string {
   return home;
 }
 
-/** Returns the name of a program that `text` calls and this machine lacks. */
+/** Sets up the programs that `text` calls. Returns the name of one that is unavailable, if any. */
 async function providePrograms(text: string, directory: string): Promise<string | undefined> {
   const calls = (name: string): boolean => new RegExp(`(^|[\\s(])${name} `).test(text);
   for (const name of (['etcd', 'etcdctl'] as const).filter(calls)) {

@@ -19,7 +19,7 @@ const steps: Record<string, (cluster: MokvCluster) => Promise<unknown>> = {
   },
   'lose the quorum': async (cluster) => {
     await Promise.all(majorityOf(cluster).map((node) => node.kill()));
-    // The last node closes the connections with tokens once it is out of touch.
+    // The surviving node closes token-authenticated connections once it becomes stale.
     await expect.poll(() => cluster.processes[0]?.isReady()).toBe(false);
   },
   'restore the quorum': async (cluster) => {
@@ -33,7 +33,7 @@ function majorityOf({ nodes }: MokvCluster): ClusterNode[] {
   return nodes.slice(1);
 }
 
-/** The program prints each step, and continues when that is done. */
+/** Runs the client, which prints each step and waits until the test has performed it. */
 async function play(programFor: (endpoints: string, ca: string) => Program) {
   const cluster = await startMokvCluster({ nodes: 3, security: 'TLS' }, [
     '--client-auth=certificate,token',

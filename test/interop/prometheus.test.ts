@@ -16,7 +16,7 @@ import {
 import { Recording, samplesOf } from './prometheus/recording.ts';
 import { WatchedCluster } from './prometheus/watched-cluster.ts';
 
-// Every series here is scraped from real nodes, and every fault is made for real. Only the time is stretched.
+// All series are scraped from real nodes with real injected faults. Only the time axis is simulated.
 
 const faults = [...clusterFaults, ...nodeFaults];
 const alerts = rules.flatMap(({ alert }) => alert ?? []);
@@ -30,13 +30,13 @@ const { panels } = JSON.parse(dashboard) as Dashboard;
 const panelQueries = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
 
 describe('each alert', () => {
-  it('has a fault that makes it fire, and that is mended in the end', () => {
+  it('has a fault that fires it and is then repaired', () => {
     const fired = faults.flatMap(({ stages }) => stages.flatMap(({ firing }) => firing));
     expect(new Set(fired.map((one) => one.split(' ')[0]))).toEqual(new Set(alerts));
     expect(faults.flatMap(({ stages }) => stages.at(-1)?.firing)).toEqual([]);
   });
 
-  it('points to its section of docs/running/alerts.md, which has no others', () => {
+  it('links to its section in docs/running/alerts.md, which has no extra sections', () => {
     const sections = readFileSync('docs/running/alerts.md', 'utf8').match(/(?<=^### ).*/gm);
     expect(sections).toEqual(alerts);
     expect(rules.flatMap(({ annotations }) => annotations?.runbook ?? [])).toEqual(
@@ -48,7 +48,7 @@ describe('each alert', () => {
 describe.skipIf(!hasPromtool())('Prometheus', () => {
   const healthy = new Recording('healthy');
   let ofHealthyHour: readonly Expectation[];
-  /** The page of metrics of the leader. */
+  /** The leader's /metrics output. */
   let page: string;
 
   beforeAll(async () => {
@@ -64,7 +64,7 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
     });
   });
 
-  it('accepts the metrics, except for three released names of prom-client', async () => {
+  it('accepts the metrics, except for three released prom-client names', async () => {
     const { output } = await promtool(['check', 'metrics'], page);
     expect(output.trim().split('\n')).toEqual(
       ['handles', 'requests', 'resources'].map(
@@ -73,7 +73,7 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
     );
   });
 
-  it('gets from a node every metric that a rule, a panel or a page names', () => {
+  it('scrapes every metric referenced by a rule, panel or docs page', () => {
     const series = [...samplesOf(page).keys()].join(' ');
     const known = new Set(metricsIn(`${series} ${page.match(/^# TYPE .*/gm)}`));
     const texts = [
@@ -87,13 +87,13 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
     );
   });
 
-  it('gets no metric of mokv that docs/reference/metrics.md lacks', () => {
+  it('scrapes no mokv metric that is missing from docs/reference/metrics.md', () => {
     const listed = metricsIn(readFileSync('docs/reference/metrics.md', 'utf8'));
     const own = page.match(/(?<=^# TYPE )mokv_\w+/gm);
     expect(own?.filter((name) => !listed.includes(name))).toEqual([]);
   });
 
-  it('has numbers for every query of the dashboard', async () => {
+  it('has data for every dashboard query', async () => {
     const expectations = panelQueries.map((expr) => {
       const query = expr
         .replaceAll('$job', 'mokv')
@@ -112,11 +112,11 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
     expect(await unmet([healthy], [...ofHealthyHour, redirected])).toBe('');
   });
 
-  // The healthy cluster is in the same Prometheus: it must neither hide a fault nor be blamed for it. Much of the
-  // time is spent waiting for nodes, so two tests run at once.
+  // The healthy cluster shares the Prometheus instance, and must neither mask a fault nor fire alerts for it. The tests
+  // mostly wait for nodes, so two run concurrently.
   describe.concurrent.each([
-    ['faults of a cluster', clusterFaults],
-    ['faults of a node', nodeFaults],
+    ['cluster faults', clusterFaults],
+    ['node faults', nodeFaults],
   ])('fires the right alerts, and no others, for %s', (_what, list) => {
     for (const { name, cluster: plan, isPossible = () => true, stages } of list) {
       it.skipIf(!isPossible())(

@@ -58,7 +58,7 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
       expect(servers.map(({ id }) => id).sort()).toEqual(['for-go1', 'for-go2', 'for-go3']);
     });
 
-    it('takes back a voter that lost its disk, when writes begin all at once', async () => {
+    it('readmits a voter that lost its disk during a sudden burst of writes', async () => {
       const cluster = clusterWith(wire);
       const go1 = await cluster.bootstrap();
       const go2 = await cluster.goNode('go2');
@@ -84,15 +84,15 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
     });
   });
 
-  it("is refused when its log has a batch of mökv's", async () => {
+  it('cannot be joined if its log contains a mökv batch', async () => {
     const cluster = clusterWith('plain text');
     const go1 = await cluster.bootstrap();
     await go1.append(Buffer.from('\x01\0\0\0\0\x01\0\0\0k\x01\0\0\0v'));
-    expect(await refusalOf(cluster, go1)).toContain('entry 3 has the batch form of mökv');
+    expect(await refusalOf(cluster, go1)).toContain('entry 3 has the batch format that mökv used');
   });
 
   it.each(['some text', '\0'.repeat(8), ''])(
-    'is refused when its snapshot is the bare value %j',
+    'cannot be joined if its snapshot is the bare value %j',
     async (value) => {
       const cluster = clusterWith('plain text');
       const go1 = await cluster.bootstrap(
@@ -105,7 +105,7 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
     },
   );
 
-  it('is joined with an error in the log for a write that mokv cannot apply', async () => {
+  it('can be joined, with an error logged for each write that mokv cannot apply', async () => {
     const cluster = clusterWith('plain text');
     const go1 = await cluster.bootstrap();
     await go1.set('', Buffer.from('x'));
@@ -125,7 +125,7 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
   }
 });
 
-/** Adds a mokv node, which must end by itself, and returns its last words. */
+/** Adds a mokv node, expects it to exit with a config error, and returns the error message. */
 async function refusalOf(cluster: MovingCluster, leader: RaftProcess): Promise<string> {
   const node = await cluster.mokvNode('n2');
   const ended = once(node.spawn(), 'close');
@@ -136,7 +136,10 @@ async function refusalOf(cluster: MovingCluster, leader: RaftProcess): Promise<s
   return lastWords;
 }
 
-/** Sixteen writers that set new keys, each to its own name, so often that no request of a leader is empty. */
+/**
+ * Sixteen writers that set new keys (with the key as the value), fast enough that the leader always has entries to
+ * send.
+ */
 class Load {
   readonly acknowledged: string[] = [];
   target: { set(key: string, value: Uint8Array): Promise<unknown> };
@@ -146,11 +149,11 @@ class Load {
   constructor(target: Load['target']) {
     this.target = target;
     this.#writers = Array.from({ length: 16 }, (_, writer) => this.#write(writer));
-    // After a failure, writes may hang until the nodes are ended.
+    // Not awaited: after a failure, writes may hang until the nodes are killed.
     onTestFinished(() => void this.stop());
   }
 
-  /** Waits for more writes than can be under way now. */
+  /** Waits for more acknowledgments than there can be writes in flight. */
   async progress(): Promise<void> {
     const goal = this.acknowledged.length + 200;
     await until('writes to be acknowledged', () => this.acknowledged.length >= goal || undefined);
@@ -166,7 +169,7 @@ class Load {
       const key = `${writer}/${count}`;
       await this.target.set(key, Buffer.from(key)).then(
         () => this.acknowledged.push(key),
-        () => undefined, // its outcome is unknown
+        () => undefined, // the write's outcome is unknown
       );
       await delay(20);
     }

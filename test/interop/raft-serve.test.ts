@@ -38,7 +38,7 @@ describe.runIf(hasGo())('mokv serve in a cluster of Go nodes', () => {
     program.remove();
   });
 
-  it('joins by snapshot, leads, writes what Go reads, and comes back after kill -9', async () => {
+  it('joins by snapshot, becomes leader, writes entries that Go can read, and recovers from kill -9', async () => {
     const expected = new Map<string, string>();
     await go1.start('--bootstrap');
     await go1.until('leads', ({ role }) => role === 'leader');
@@ -52,7 +52,7 @@ describe.runIf(hasGo())('mokv serve in a cluster of Go nodes', () => {
     await go1.addVoter(mokv1);
     await go2.start();
     await go1.addVoter(go2);
-    // A Go leader gives a transfer one election timeout, which a node that still starts would miss.
+    // A Go leader aborts a transfer after one election timeout, so wait until the node has finished starting.
     await node.logged('this node votes from now on');
     await go1.transferTo(mokv1);
     await leads();
@@ -91,7 +91,7 @@ describe.runIf(hasGo())('mokv serve in a cluster of Go nodes', () => {
     expect(servers.map(({ id }) => id).sort()).toEqual(['go1', 'mokv1']);
   });
 
-  it('does not let a Go node join a log of rounds, which it could not read', async () => {
+  it('rejects a Go node that could not read the log format', async () => {
     await node.end('SIGKILL');
     node = await NodeProcess.create(home, ['--node-name', 'mokv1']);
     await node.start();
@@ -102,7 +102,7 @@ describe.runIf(hasGo())('mokv serve in a cluster of Go nodes', () => {
     const member = { id: 'go1', addr: go1.address };
     await expect(client.unary(clusterService.addMember, member)).rejects.toMatchObject({
       code: status.FAILED_PRECONDITION,
-      details: expect.stringContaining('go1 is a node of mökv'),
+      details: expect.stringContaining('go1 is a mökv node'),
     });
     const { servers } = await client.unary(clusterService.status, {});
     expect(servers.map(({ id }) => id)).toEqual(['mokv1']);
@@ -134,7 +134,7 @@ describe.runIf(hasGo())('mokv serve in a cluster of Go nodes', () => {
     });
   }
 
-  /** Undefined while the node does not answer. */
+  /** Returns undefined if the node is unreachable. */
   function statusNow() {
     return client.unary(clusterService.status, {}).catch(() => undefined);
   }

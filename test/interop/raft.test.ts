@@ -7,7 +7,7 @@ import type { RaftProcess } from './raft/raft-process.ts';
 const go = hasGo();
 const kinds = ['go', 'mokv'] as const;
 const other = { go: 'mokv', mokv: 'go' } as const;
-/** What the nodes log when a snapshot of the leader has taken the place of their state. */
+/** Logged by mokv and Go nodes after installing a snapshot from the leader. */
 const snapshotInstalled = /snapshotRestored|Installed remote snapshot/;
 
 let program: ReturnType<typeof buildGoProgram>;
@@ -38,7 +38,7 @@ const mixes: readonly { readonly name: string; readonly mix: readonly NodeKind[]
 ];
 
 describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
-  /** A mokv node founds a cluster at once, a Go node only after its election timeout. */
+  /** Always bootstraps with a mokv node, which is immediate. A Go node would wait for its election timeout. */
   async function ledBy(kind: NodeKind): Promise<RaftProcess> {
     await createCluster(...mix);
     const founder = first(cluster.ofKind('mokv'));
@@ -49,7 +49,7 @@ describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
     return leader;
   }
 
-  it('commits what leaders of both kinds write, and hands leadership to and fro', async () => {
+  it('commits writes under both kinds of leader, and transfers leadership both ways', async () => {
     const goNode = await ledBy('go');
     const mokv = first(cluster.ofKind('mokv'));
     await cluster.write(goNode, 100);
@@ -75,7 +75,7 @@ describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
     await cluster.expectEqualContents();
   });
 
-  it.each(kinds)('replaces a %s leader that hangs, and takes it back', async (kind) => {
+  it.each(kinds)('replaces a hung %s leader, which rejoins as a follower', async (kind) => {
     const leader = await ledBy(kind);
     await cluster.write(leader, 10);
     leader.pause();
@@ -87,7 +87,7 @@ describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
   });
 
   it.each(kinds)(
-    'brings a killed %s follower back with a snapshot of the other kind',
+    'catches up a killed %s follower with a snapshot from the other implementation',
     async (kind) => {
       const leader = await ledBy(other[kind]);
       const follower = first(cluster.ofKind(kind));
@@ -114,7 +114,7 @@ describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
     await cluster.expectEqualContents();
   });
 
-  it.each(kinds)('goes on when a %s leader removes itself', async (kind) => {
+  it.each(kinds)('keeps working when a %s leader removes itself', async (kind) => {
     const leader = await ledBy(kind);
     await cluster.write(leader, 10);
     await leader.remove(leader);
@@ -124,8 +124,8 @@ describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
   });
 });
 
-describe.runIf(go)('a Go leader that comes back with entries of its own', () => {
-  // hashicorp/raft keeps what it has behind a snapshot that it installs, and so much before it.
+describe.runIf(go)('a Go leader that restarts with uncommitted entries', () => {
+  // When it installs a snapshot, hashicorp/raft keeps any later entries, and earlier ones according to `trailingLogs`.
   it.each([
     { kept: 'nothing', trailingLogs: 8 },
     { kept: 'everything', trailingLogs: 10_240 },
@@ -197,7 +197,9 @@ function first(nodes: readonly RaftProcess[]): RaftProcess {
   return node;
 }
 
-/** The leader takes so many entries that nobody else gets, and is killed; the others start again. */
+/**
+ * Kills the followers, appends `count` unreplicated entries on the leader, then kills it and restarts the followers.
+ */
 async function writeInVain(leader: RaftProcess, count: number): Promise<void> {
   const others = cluster.running.filter((node) => node !== leader);
   const { lastIndex } = await leader.state();

@@ -12,13 +12,13 @@ import { newKey, SerfPool, untilEqual } from './serf/serf-pool.ts';
 const what = 'tests against real Serf agents';
 const goDirectory = fileURLToPath(new URL('./serf/go', import.meta.url));
 
-/** What an agent says to others in a pool of agents too: when it was away, and when others are. */
+/** Warnings that also occur in an all-Serf pool, when the agent or one of its peers has been down. */
 const refuted = /\[WARN\] memberlist: Refuting a (suspect|dead) message/;
 const unreachable = [
   /\[ERR\] memberlist: Failed fallback (TCP )?ping: .*i\/o timeout/,
   /\[ERR\] memberlist: Push\/Pull with \S+ failed/,
 ];
-/** What an agent says when it is told to leave. */
+/** Warnings that an agent logs when it leaves. */
 const leaving = [/Serf shutdown detected/, /use of closed network connection/];
 const undecipherable =
   /error joining|No installed keys could decrypt|[Rr]emote state is (not )?encrypted/;
@@ -53,7 +53,7 @@ for (const { version, isThere } of agents) {
     for (const isEncrypted of [false, true]) {
       const kind = isEncrypted ? 'an encrypted' : 'a plain';
 
-      it(`joins both ways, tells tags, events and queries, leaves and comes back in ${kind} pool`, async (context) => {
+      it(`joins in both directions, exchanges tags, events and queries, leaves and rejoins in ${kind} pool`, async (context) => {
         const pool = await createPool(context, { isEncrypted });
         const alpha = await pool.agent('alpha');
         const bravo = await pool.agent('bravo');
@@ -109,7 +109,7 @@ for (const { version, isThere } of agents) {
         expect(pool.troubles(refuted, ...leaving)).toEqual([]);
       });
 
-      it(`sees members of both kinds die and come back in ${kind} pool`, async (context) => {
+      it(`detects crashes and restarts of both kinds of member in ${kind} pool`, async (context) => {
         const pool = await createPool(context, { isEncrypted });
         const alpha = await pool.agent('alpha');
         const bravo = await pool.agent('bravo');
@@ -130,7 +130,7 @@ for (const { version, isThere } of agents) {
       });
     }
 
-    it('sees members of both kinds hang and come back', async (context) => {
+    it('detects hangs and recoveries of both kinds of member', async (context) => {
       const pool = await createPool(context, { isEncrypted: true });
       const alpha = await pool.agent('alpha');
       const bravo = await pool.agent('bravo');
@@ -148,7 +148,7 @@ for (const { version, isThere } of agents) {
       expect(pool.troubles(refuted, ...unreachable)).toEqual([]);
     });
 
-    it('makes failed members leave by force, forgets them, and takes them back', async (context) => {
+    it('force-leaves and prunes failed members, and lets them rejoin', async (context) => {
       const pool = await createPool(context, { isEncrypted: false });
       const alpha = await pool.agent('alpha');
       const bravo = await pool.agent('bravo');
@@ -179,7 +179,7 @@ for (const { version, isThere } of agents) {
       expect(pool.troubles(refuted, ...unreachable)).toEqual([]);
     });
 
-    it('rotates the keys of the pool from both kinds', async (context) => {
+    it('rotates the gossip keys from either kind of member', async (context) => {
       const pool = await createPool(context, { isEncrypted: true });
       const alpha = await pool.agent('alpha');
       const bravo = await pool.agent('bravo');
@@ -218,7 +218,7 @@ for (const { version, isThere } of agents) {
       expect(pool.troubles()).toEqual([]);
     });
 
-    it('keeps members with another key or none out', async (context) => {
+    it('rejects members with a wrong or missing key', async (context) => {
       const pool = await createPool(context, { isEncrypted: true });
       const alpha = await pool.agent('alpha');
       const mike = await pool.mokv('mike');
@@ -244,7 +244,7 @@ for (const { version, isThere } of agents) {
       expect(pool.troubles(undecipherable)).toEqual([]);
     });
 
-    it('has a node of mokv as a member, which follows a rotation of the keys', async (context) => {
+    it('accepts a full mokv node, which follows a key rotation', async (context) => {
       const pool = await createPool(context, { isEncrypted: true });
       const node = await NodeProcess.create(pool.home, ['--node-name', 'node']);
       context.onTestFinished(async () => void (await node.end('SIGKILL')));
@@ -277,7 +277,7 @@ for (const { version, isThere } of agents) {
       expect(await rolesOf(node)).toEqual({ node: 'leader' });
     });
 
-    it('decides by vote who may keep a name', async (context) => {
+    it('resolves name conflicts by vote', async (context) => {
       const pool = await createPool(context, { isEncrypted: false });
       const alpha = await pool.agent('alpha');
       const bravo = await pool.agent('bravo');

@@ -1,10 +1,10 @@
-// The short form of soak/main.ts. The long timers of the nodes run fast, so it stands for more than an hour.
+// A short version of soak/main.ts. The nodes' long timers are accelerated to simulate more than an hour.
 import { expect, it, onTestFinished } from 'vitest';
 import { startMokvCluster } from './etcd/clusters.ts';
 import { installClients } from './soak/clients.ts';
 import { soak } from './soak/workload.ts';
 
-const plan = { seconds: 35, restMs: 5000, ttlSeconds: 20, pauseSeconds: 35, patienceSeconds: 30 };
+const plan = { seconds: 35, restMs: 5000, ttlSeconds: 20, pauseSeconds: 35, timeoutSeconds: 30 };
 const fastClock = `NODE_OPTIONS=--import=${new URL('soak/fast-clock.ts', import.meta.url)}`;
 
 const { clients, skipped } = await installClients();

@@ -1,4 +1,4 @@
-// Installs mokv in each way that npm has, outside of the checkout and with the oldest Node as the system's.
+// Tests each way of installing mokv with npm, outside the checkout and on the oldest supported Node.js version.
 import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ import { oldestVersion } from './oldest-node.ts';
 
 const samples = new MarkedSamples('npm');
 const directory = mkdtempSync(join(tmpdir(), 'mokv-install-'));
-/** Has the files of this checkout as they are, and nothing that is installed or built. */
+/** A copy of the working tree without dependencies or build output. */
 const repository = join(directory, 'repository');
 const url = `git+file://${repository}`;
 const git = (...args: string[]): string =>
@@ -33,8 +33,8 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 const hasTmux = hasProgram('tmux', 'the tests of the installs', '-V');
 
-describe.runIf(hasTmux)('mokv serves, sets, gets and shows', { timeout: 900_000 }, () => {
-  it('from the tarball, installed globally as the page says', async () => {
+describe.runIf(hasTmux)('mokv runs serve, set, get and top', { timeout: 900_000 }, () => {
+  it('from the tarball, installed globally as documented', async () => {
     const prefix = join(directory, 'of-tarball');
     const page = samples.under('docs/install.md', 'From a tarball');
     expect(await follow(page, (script) => shell(script, { prefix }))).toEqual([]);
@@ -49,7 +49,7 @@ describe.runIf(hasTmux)('mokv serves, sets, gets and shows', { timeout: 900_000 
     await use(join(cwd, 'node_modules/.bin/mokv'));
   });
 
-  it('from git, installed globally as the page says', async () => {
+  it('from git, installed globally as documented', async () => {
     const prefix = join(directory, 'of-git');
     const page = samples.under('docs/install.md', 'From git');
     expect(await follow(page, (script) => shell(script, { prefix }))).toEqual([]);
@@ -106,14 +106,14 @@ function makeProject(name: string, manifest: object): string {
   return path;
 }
 
-/** Without the tools that `npm run` has put in front. */
+/** Returns PATH without the directories that `npm run` prepends. */
 function pathOfUser(): string {
   const others = (process.env.PATH ?? '').split(delimiter);
   const own = others.filter((entry) => !entry.includes('node_modules'));
   return [dirname(process.execPath), ...own].join(delimiter);
 }
 
-/** npm keeps the registry and the cache of this machine, but nothing that `npm run` has set. */
+/** Runs a script with the local npm registry and cache settings, but without the other variables set by `npm run`. */
 function shell(script: string, { cwd = repository, prefix = directory }): Promise<CommandResult> {
   const isOfRun = /^npm_(?!config_(registry|cache|userconfig)$)/;
   const env = {

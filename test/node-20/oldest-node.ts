@@ -13,7 +13,7 @@ const prefix = fileURLToPath(
 
 export const oldestNode = join(prefix, 'node_modules/node/bin/node');
 
-/** Takes it from npm's registry, once. */
+/** Installs the oldest supported Node.js version from npm, unless it is already cached. */
 export function setup(): void {
   if (existsSync(oldestNode)) return;
   execFileSync('npm', ['install', '--prefix', prefix, `node@${oldestVersion}`], { stdio: 'pipe' });

@@ -1,4 +1,4 @@
 import { oldestNode } from './oldest-node.ts';
 
-// Every test starts mokv with this, while vitest itself goes on with the Node that it needs.
+// Tests spawn mokv with the oldest supported Node.js, while vitest itself keeps running on the current version.
 process.execPath = oldestNode;

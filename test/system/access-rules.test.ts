@@ -36,21 +36,21 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-describe('a node with other access rules', () => {
+describe('a node with different access rules', () => {
   beforeEach(async () => {
     await writeAll();
-    // Otherwise the nodes may still agree on the rules of the test before.
+    // Force a reload, or the nodes may still agree on the previous test's rules.
     await untilRun('node reload --all', 0);
     await untilRun('check', 0);
   });
 
-  it('is found, and gets those of the others', async () => {
+  it("is detected and synced to the other nodes' rules", async () => {
     expect(new Set(await hashes()).size).toBe(1);
     await writeFile(fileOf('policy', 2), policy.replace('p, some, app/*, produce', '# none'));
     const { stdout: checks } = await untilRun('check', 8);
-    expect(checks).toContain('warning   access: other access rules decide on n2');
+    expect(checks).toContain('warning   access: access rules on n2 differ');
     const { stdout } = await run('doctor');
-    expect(stdout).toContain('warning: other access rules decide on n2 than on n1, n3');
+    expect(stdout).toContain('warning: access rules on n2 differ from those on n1, n3');
     expect(stdout).toContain('do:   mokv acl policy sync --from n1');
     expect(new Set(await hashes()).size).toBe(2);
     expect(await run('acl policy sync --from n1')).toEqual({
@@ -62,7 +62,7 @@ describe('a node with other access rules', () => {
     await untilRun('check', 0);
   });
 
-  it('gets the model, too, when that is another one', async () => {
+  it('also receives the model if that differs', async () => {
     const model = await readFile(fileOf('model', 1), 'utf8');
     const withRoles = model
       .replace('\n[policy_effect]', '\n[role_definition]\ng = _, _\n\n[policy_effect]')
@@ -76,13 +76,13 @@ describe('a node with other access rules', () => {
     await untilRun('check', 0);
   });
 
-  it('is found when it refused its file, which takes the last admin away', async () => {
+  it('is detected when it rejected a file that removes the last admin', async () => {
     await writeFile(fileOf('policy', 3), policy.replace('p, root, cluster, admin\n', ''));
     const findings = await until('the refusal', async () => {
       const { stdout } = await run('doctor');
-      return stdout.includes('leaves nobody who may admin the cluster') ? stdout : undefined;
+      return stdout.includes('would leave the cluster without an admin') ? stdout : undefined;
     });
-    expect(findings).toContain('the access control files of n3 are refused');
+    expect(findings).toContain('the access control files on n3 were rejected');
     expect(await run('check')).toMatchObject({ code: 8 });
     const atThird = `acl whoami -e ${nodes[2].endpoint}`;
     expect((await run(atThird)).stdout).toContain('p, root, cluster, admin');
@@ -106,16 +106,18 @@ describe('a write that is denied', () => {
     ['repl', lines],
     ['bench --duration 1s --keys 10', ''],
     ['bench --duration 1s --keys 10 --prefix b/', ''],
-  ])('has exit code 5 and changed nothing: %s', async (line, stdin) => {
+  ])('exits 5 and changes nothing: %s', async (line, stdin) => {
     for (const user of ['nobody', 'some']) {
       const { code, stdout, stderr } = await run(line, { user, stdin });
       expect({ user, code }).toEqual({ user, code: 5 });
-      expect(stdout + stderr).not.toMatch(/may have been applied|were not deleted/);
+      expect(stdout + stderr).not.toMatch(
+        /may have been applied|failed to delete the benchmark keys/,
+      );
     }
     expect(await run('count b/')).toMatchObject({ stdout: '0\n' });
   });
 
-  it('is what a load ends with that is not allowed to read', async () => {
+  it('fails a benchmark that has no read permission', async () => {
     const line = 'bench --duration 1s --keys 10 --prefix app/ --read 100%';
     const { code, stderr } = await run(line, { user: 'some' });
     expect({ code, stderr }).toEqual({
@@ -124,7 +126,7 @@ describe('a write that is denied', () => {
     });
   });
 
-  it('gives its exit code to a batch of which other writes are done', async () => {
+  it('sets the exit code of a batch whose other writes succeed', async () => {
     const stdin = 'set app/1 1\nset b/1 1\nset app/2 1\n';
     const { code, stdout } = await run('batch', { user: 'some', stdin });
     expect(code).toBe(5);
@@ -150,7 +152,7 @@ function run(line: string, { user = 'root', stdin = '' }: RunOptions = {}): Prom
   return first.run(line.split(' '), { stdin, env: first.credentials(user) });
 }
 
-/** Runs it until it ends with this exit code: a changed file is read a moment later. */
+/** Retries the command until it exits with `code`, because changed files are reloaded asynchronously. */
 function untilRun(line: string, code: number): Promise<CommandResult> {
   return until(`${line} to end with ${code}`, async () => {
     const result = await run(line);

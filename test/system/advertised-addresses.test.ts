@@ -29,7 +29,7 @@ afterEach(async () => {
   await rm(home, { recursive: true });
 });
 
-/** A single one that listens at these addresses. */
+/** Creates a single node bound to `host`. */
 async function nodeAt(host: string, flags: readonly string[] = []): Promise<NodeProcess> {
   const created = await NodeProcess.create(home, ['--node-name', 'n1', ...flags]);
   const node = created.with('--bind-addr', `${host}:${created.ports.gossip}`);
@@ -44,7 +44,7 @@ async function addressesIn(node: NodeProcess, command: readonly string[]): Promi
   return (servers ?? members)?.map(({ addr }) => addr);
 }
 
-it.each(['0.0.0.0', '[::]'])('tells nobody that it is at %s', async (host) => {
+it.each(['0.0.0.0', '[::]'])('never advertises %s', async (host) => {
   const node = await nodeAt(host);
   await node.start();
   expect(await node.run(['set', 'k', '1'])).toMatchObject({ code: 0 });
@@ -58,7 +58,7 @@ it.each(['0.0.0.0', '[::]'])('tells nobody that it is at %s', async (host) => {
   await node.logged(`${told}`);
 });
 
-it('goes on with data that has it at 0.0.0.0', async () => {
+it('starts from data that records its address as 0.0.0.0', async () => {
   const node = await nodeAt('0.0.0.0', ['--data-dir', join(home, 'data')]);
   const { storage } = await openStorage({
     dir: join(home, 'data'),
@@ -75,7 +75,7 @@ it('goes on with data that has it at 0.0.0.0', async () => {
   expect(await addressesIn(node, ['servers'])).not.toEqual([address]);
 });
 
-it('is reached at an IPv6 address', async () => {
+it('is reachable over IPv6', async () => {
   const node = await nodeAt('[::1]', ['--advertise-rpc-addr', '::1']);
   await node.start();
   const env = { MOKV_ENDPOINTS: `[::1]:${node.ports.rpc}` };
@@ -85,7 +85,7 @@ it('is reached at an IPv6 address', async () => {
   });
 });
 
-it('sends clients through the port forwards, and other nodes past them', async () => {
+it('routes clients through the port forwards while peers connect directly', async () => {
   const created = await createGossipCluster(home);
   for (const node of created) {
     const forward = await PortForward.to({ host: '127.0.0.1', port: node.ports.rpc });

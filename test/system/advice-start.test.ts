@@ -11,7 +11,7 @@ import { NodeProcess } from '../support/processes/mokv-process.ts';
 let home: string;
 let node: NodeProcess;
 
-// One node that is alone and holds one key that was acknowledged, which no advice may cost.
+// A single node with one acknowledged key, which must survive following any hint.
 beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'mokv-advice-'));
   node = await NodeProcess.create(home, ['--node-name', 'box-1']);
@@ -24,7 +24,7 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-it('leads back to the data when the host has another name', async () => {
+it('the hint recovers the data after a hostname change', async () => {
   await node.end('SIGTERM');
   const certificate = await readFile(join(home, '.mokv', 'peer.pem'), 'utf8');
   const { code, hint } = await refusal(node.with('--node-name', 'box-2'));
@@ -36,7 +36,7 @@ it('leads back to the data when the host has another name', async () => {
   expect(await readFile(join(home, '.mokv', 'peer.pem'), 'utf8')).toBe(certificate);
 });
 
-it('brings a backup back when the log of the only node is damaged', async () => {
+it("the hint restores a backup when the only node's log is corrupt", async () => {
   const backup = join(home, 'a.snap');
   expect(await node.run(['snapshot', 'save', backup])).toMatchObject({ code: 0 });
   await node.end('SIGKILL');
@@ -51,7 +51,7 @@ it('brings a backup back when the log of the only node is damaged', async () => 
   expect((await node.run(['get', 'a'])).stdout).toBe('1');
 });
 
-it('renews a certificate that has expired for the hosts that it had, and needs none for a new address', async () => {
+it('the hint renews an expired certificate for the same hosts, and a new address needs no reissue', async () => {
   await node.end('SIGTERM');
   const directory = join(home, '.mokv');
   const expired = await issueIdentity(
@@ -69,7 +69,7 @@ it('renews a certificate that has expired for the hosts that it had, and needs n
   expect((await node.run(['get', 'a', '-e', endpoint])).stdout).toBe('1');
 });
 
-/** The hint is a command: runs it as it is. */
+/** Runs the startup error's hint verbatim as a command. */
 async function followHint(): Promise<void> {
   const { code, hint } = await refusal(node);
   expect(code).toBe(78);

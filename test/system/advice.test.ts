@@ -14,8 +14,8 @@ interface Finding {
   readonly remedy: string;
 }
 
-// Each test does what the product advises, word for word, and none may cost a key that was acknowledged.
-describe('the advice to the operator of three nodes', () => {
+// Each test follows mokv's suggested fix verbatim, and must not lose an acknowledged key.
+describe('the suggested fix in a three-node cluster', () => {
   const acknowledged: string[] = [];
   let home: string;
   let nodes: NodeProcess[];
@@ -30,8 +30,8 @@ describe('the advice to the operator of three nodes', () => {
     await rm(home, { recursive: true });
   });
 
-  // n3 comes back with another gossip key: in the pool, the leader would find out by itself.
-  it('brings a voter back that has lost its disk', async () => {
+  // n3 restarts with the wrong gossip key; otherwise the leader would re-add it automatically.
+  it('recovers a voter that has lost its disk', async () => {
     await write('a');
     await nodeNamed('n3').end('SIGKILL');
     await rm(join(home, 'n3'), { recursive: true });
@@ -40,18 +40,18 @@ describe('the advice to the operator of three nodes', () => {
     await writeFile(key, Buffer.alloc(32, 7).toString('base64'), { mode: 0o600 });
     nodes[2] = nodeNamed('n3').with(flagsIn(remedy), '--gossip-key-file', key);
     nodeNamed('n3').spawn();
-    await follow((await finding('n3, a voter, has lost its disk and does not vote')).remedy);
+    await follow((await finding('n3, a voter, has lost its disk and cannot vote')).remedy);
     expect((await nodeNamed('n3').run(['get', 'a'])).stdout).toBe('value-of-a');
   });
 
-  it('needs no more than the right key for a node that does not gossip', async () => {
+  it('only requires the correct key for a node that cannot gossip', async () => {
     await nodeNamed('n3').end('SIGTERM');
     await copyFile(join(home, '.mokv', 'gossip.key'), join(home, 'other.key'));
     await nodeNamed('n3').start();
     await isWell();
   });
 
-  it('takes a founding node in anew whose log is damaged', async () => {
+  it('rebuilds a founding member with a corrupt log', async () => {
     await write('b');
     const damaged = nodeNamed('n1');
     await damaged.end('SIGKILL');
@@ -66,13 +66,13 @@ describe('the advice to the operator of three nodes', () => {
     await isWell();
   });
 
-  it('has a node begin anew whose contents are others', async () => {
+  it('rebuilds a node whose data has diverged', async () => {
     await write('d');
     await write('e');
     await nodeNamed('n2').end('SIGTERM');
     await forgetLastCommand(join(home, 'n2'), 'n2');
     await nodeNamed('n2').start();
-    const { remedy } = await finding('n2 has other contents than n1, n3');
+    const { remedy } = await finding('the data on n2 differs from n1, n3');
     const [save = '', start = ''] = remedy.split('; then ');
     await follow(save);
     await nodeNamed('n2').end('SIGTERM');
@@ -90,7 +90,7 @@ describe('the advice to the operator of three nodes', () => {
     acknowledged.push(key);
   }
 
-  /** Every node has every key, and `mokv doctor` finds nothing. */
+  /** Asserts that every node has every key and that `mokv doctor` reports no problems. */
   async function isWell(): Promise<void> {
     await until('mokv doctor to be content', async () => {
       const { code } = await run(['doctor']);
@@ -112,7 +112,7 @@ describe('the advice to the operator of three nodes', () => {
     });
   }
 
-  /** Runs the commands of a remedy, as a shell would. */
+  /** Runs the commands in a suggested fix, as a shell would. */
   async function follow(remedy: string): Promise<void> {
     for (const command of remedy.split(' && ')) {
       const [program, ...words] = command.split(' ');
@@ -133,21 +133,21 @@ describe('the advice to the operator of three nodes', () => {
     return node;
   }
 
-  /** On any node that answers. */
+  /** Runs a command against any reachable node. */
   function run(words: readonly string[]): Promise<CommandResult> {
     const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
     return nodeNamed('n1').run(words, { env: { MOKV_ENDPOINTS: endpoints }, cwd: home });
   }
 });
 
-/** The flags that a sentence ends with, or names in its middle. */
+/** Extracts the flags from a hint, up to the next semicolon. */
 function flagsIn(advice: string): string {
   const [flags] = /--[^;]*/.exec(advice) ?? [];
   if (flags === undefined) throw new Error(`no flags in "${advice}"`);
   return flags;
 }
 
-/** Leaves another command in the place of the last one: what a bug or a machine that miscalculates would do. */
+/** Overwrites the last command in the log with the previous one, simulating a bug or hardware fault. */
 async function forgetLastCommand(dir: string, nodeId: string): Promise<void> {
   const { storage, durable } = await openStorage({
     ...{ dir, nodeId },

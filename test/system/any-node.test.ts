@@ -9,11 +9,11 @@ import type { NodeProcess } from '../support/processes/mokv-process.ts';
 import { RawClient } from '../support/raw-client.ts';
 import { openStream, sendAll } from '../support/server/grpc-streams.ts';
 
-/** What a client that knows nothing of leaders may hear when the leader dies. */
+/** The status codes that a leader-unaware client may receive when the leader dies. */
 const honest: readonly number[] = [statusCodes.UNAVAILABLE, statusCodes.UNKNOWN];
 
-// In order: each test leaves three voters running.
-describe('a client that knows nothing of leaders', () => {
+// The tests run in order, and each leaves three voters running.
+describe('a leader-unaware client', () => {
   let cluster: KeyCluster;
 
   beforeAll(async () => {
@@ -22,7 +22,7 @@ describe('a client that knows nothing of leaders', () => {
 
   afterAll(() => cluster.end());
 
-  it('writes through any node, with the answers of the leader', async () => {
+  it("writes through any node and gets the leader's responses", async () => {
     const client = new RawClient((await cluster.follower()).endpoint, cluster.home);
     await client.set('a', '1');
     const condition = { absent: true };
@@ -44,7 +44,7 @@ describe('a client that knows nothing of leaders', () => {
     client.close();
   });
 
-  it('loses no write when leadership is handed over, again and again', async () => {
+  it('loses no writes across repeated leadership transfers', async () => {
     const writers = cluster.nodes.map((node) => new Writer(node, cluster.home));
     for (const node of [...cluster.nodes, ...cluster.nodes]) {
       await untilMore(writers);
@@ -55,7 +55,9 @@ describe('a client that knows nothing of leaders', () => {
     expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
   });
 
-  it('has batches, pipelines and imports applied once and in order meanwhile', async ({ task }) => {
+  it('has batches, pipelines and imports applied once and in order during transfers', async ({
+    task,
+  }) => {
     const clients = cluster.nodes.map(({ endpoint }) => new RawClient(endpoint, cluster.home));
     let isMoving = true;
     const move = async () => {
@@ -69,7 +71,7 @@ describe('a client that knows nothing of leaders', () => {
       }),
     );
     const work = [move(), ...counting];
-    // What has not failed must not go on beside the next test.
+    // Wait for all tasks even if one fails, so that none runs into the next test.
     await Promise.allSettled(work);
     for (const client of clients) client.close();
     await Promise.all(work);
@@ -102,7 +104,7 @@ describe('a client that knows nothing of leaders', () => {
     client.close();
   });
 
-  it('loses no write when the leader is stopped in order', async () => {
+  it('loses no writes when the leader shuts down gracefully', async () => {
     const leader = await cluster.leader();
     const others = cluster.nodes.filter((node) => node !== leader);
     const writers = others.map((node) => new Writer(node, cluster.home));
@@ -113,7 +115,7 @@ describe('a client that knows nothing of leaders', () => {
     expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
   });
 
-  it('hears only of what may have been lost when the leader is killed', async () => {
+  it('sees errors only for in-flight writes when the leader is killed', async () => {
     const leader = await cluster.leader();
     const others = cluster.nodes.filter((node) => node !== leader);
     const writers = others.map((node) => new Writer(node, cluster.home));
@@ -123,12 +125,12 @@ describe('a client that knows nothing of leaders', () => {
     await Promise.all(writers.map((writer) => writer.stop()));
     const codes = writers.flatMap(({ failures }) => failures.map(({ code }) => code));
     expect(codes.filter((code) => !honest.includes(code))).toEqual([]);
-    // Each writer has one write under way.
+    // Each writer has at most one write in flight.
     expect(codes.length).toBeLessThanOrEqual(writers.length);
     expect(await cluster.states()).toSatisfy(isOneState);
   });
 
-  it('has the rights of its own user, and the leader records it', async () => {
+  it("keeps its own permissions and identity in the leader's audit log", async () => {
     const follower = await cluster.follower();
     const client = new RawClient(follower.endpoint, cluster.home, 'nobody');
     await expect(client.set('a', '4')).rejects.toMatchObject({
@@ -155,7 +157,7 @@ describe('a client that knows nothing of leaders', () => {
   });
 });
 
-/** A new key that is set to these numbers, once and in order, always has its version as its value. */
+/** If these values are written to a new key exactly once and in order, its value always equals its version. */
 const counts = Array.from({ length: 20 }, (_, index) => ({
   version: index + 1,
   value: Buffer.from(`${index + 1}`),
@@ -193,7 +195,7 @@ async function countInImport(client: RawClient, key: string): Promise<void> {
   expect([await client.unary(kvService.get, { key })]).toMatchObject(counts.slice(-1));
 }
 
-/** Waits until each of them has written some more keys. */
+/** Waits until every writer has written a few more keys. */
 async function untilMore(writers: readonly Writer[]): Promise<void> {
   const enough = writers.map(({ written }) => written + 5);
   await until('more writes', () => {
@@ -201,7 +203,7 @@ async function untilMore(writers: readonly Writer[]): Promise<void> {
   });
 }
 
-/** Writes one key after the other through one node, and reads it there. */
+/** Sequentially writes keys through one node and reads each one back. */
 class Writer {
   written = 0;
   readonly failures: EndedCall[] = [];

@@ -36,7 +36,7 @@ async function linesIn(file: string): Promise<AuditLine[]> {
     .map((line): AuditLine => JSON.parse(line));
 }
 
-/** Waits for the record of a method: they are written a moment after the answer. */
+/** Waits for a method's audit record, which is written asynchronously after the response. */
 function recordOf(method: string, file = auditFile): Promise<AuditLine> {
   return until(`a record of ${method}`, async () =>
     (await linesIn(file)).findLast((line) => line.method.endsWith(method)),
@@ -50,7 +50,7 @@ async function mustRun(...args: readonly string[]): Promise<string> {
 }
 
 describe('a node without any configuration', () => {
-  it('records who administers it, and tells it after a kill in its events', async () => {
+  it('records admin actions, and still lists them as events after a crash', async () => {
     await node.start();
     await mustRun('node', 'log-level', 'warn');
     await node.run(['gossip', 'keys', 'list'], { env: node.credentials('nobody') });
@@ -78,7 +78,7 @@ describe('a node without any configuration', () => {
     expect(await readFile(auditFile, 'utf8')).not.toContain('value-of-a');
   });
 
-  it('records what it follows by itself, and what was done to its data without it', async () => {
+  it('records automatic reloads and offline changes to its data', async () => {
     await node.start();
     await appendFile(join(home, '.mokv', 'policy.csv'), 'p, bob, app/*, consume\n');
     expect(await recordOf('node/ReloadPolicy')).toMatchObject({ actor: { node: 'n1' } });
@@ -96,7 +96,7 @@ describe('a node without any configuration', () => {
     expect(recoveries).toHaveLength(1);
   });
 
-  it('records the members that it takes in', async () => {
+  it('records the members that it adds', async () => {
     await node.start();
     const { gossip } = node.ports;
     const joining = await createFurtherNode(home, 'n2');
@@ -113,7 +113,7 @@ describe('a node without any configuration', () => {
   });
 });
 
-it('a shell inside a node is recorded as any other client, and keeps its terminal', async () => {
+it('serve --repl is audited like any other client, without writing records to its terminal', async () => {
   const { rpc, gossip } = node.ports;
   const ports = ['--rpc-port', `${rpc}`, '--bind-addr', `127.0.0.1:${gossip}`];
   const flags = ['--metrics-port', '0', '--audit-file', 'stdout', ...ports];
@@ -125,7 +125,7 @@ it('a shell inside a node is recorded as any other client, and keeps its termina
 });
 
 describe('audit-file', () => {
-  it('is followed by a new one when it was renamed, also at SIGHUP', async () => {
+  it('is reopened after a rename, with or without SIGHUP', async () => {
     const file = join(home, 'audit.json');
     node = node.with('--audit-file', file, '--audit-writes', 'app/');
     await node.start();
@@ -149,7 +149,7 @@ describe('audit-file', () => {
     expect(await linesIn(auditFile)).toEqual([]);
   });
 
-  it('on a full disk is an alarm, and the node goes on', async () => {
+  it('raises an alarm on a full disk while the node keeps serving', async () => {
     node = node.with('--audit-file', '/dev/full');
     await node.start();
     await node.logged('audit records are not written');
@@ -157,17 +157,17 @@ describe('audit-file', () => {
     expect(await mustRun('events')).toMatch(/alarm {2}audit records are not written: ENOSPC/);
     expect(await node.run(['doctor'])).toMatchObject({
       code: 8,
-      stdout: expect.stringContaining('n1 does not write its audit log'),
+      stdout: expect.stringContaining('n1 cannot write its audit log'),
     });
     expect(await node.run(['check'])).toMatchObject({
       code: 8,
-      stdout: expect.stringMatching(/warning +audit: n1 does not write its audit log/),
+      stdout: expect.stringMatching(/warning +audit: n1 cannot write its audit log/),
     });
     expect(await node.end('SIGTERM')).toBe(0);
     expect(node.log).toMatch(/"lost":\d+,"msg":"audit records are lost"/);
   });
 
-  it('in a directory that is not there keeps a node from starting, in one line', async () => {
+  it('in a missing directory fails startup with a one-line error', async () => {
     node = node.with('--audit-file', join(home, 'none', 'audit.log'));
     const child = node.spawn();
     await until('the node to end', () => child.exitCode ?? undefined);

@@ -14,11 +14,11 @@ const names = ['n1', 'n2', 'n3'] as const;
 
 type Three = [NodeProcess, NodeProcess, NodeProcess];
 
-// The nodes of these tests wait for their turns and for gossip most of the time.
+// Run concurrently, because the nodes mostly wait for scheduled backups and gossip.
 describe.concurrent('three nodes with one configuration', () => {
-  it('have another node save when the saver is killed, and report a failing command until it works', async (context) => {
+  it('fail over backups when the saving node is killed, and report a failing command until it succeeds', async (context) => {
     const { expect } = context;
-    // The command notes the node that runs it. The first one lasts as long as its node, later ones fail.
+    // The command records its node's PID. The first run blocks until that node exits, and later runs fail.
     const command = `cd "$HOME"; echo $PPID >> savers; test -e mended && exit 0
       mkdir first && while kill -0 $PPID; do sleep 0.1; done; echo bucket is full; exit 3`;
     const { home, nodes } = await createFounders(context, (home) => [
@@ -48,7 +48,7 @@ describe.concurrent('three nodes with one configuration', () => {
     expect(await mustRun(second, ['snapshot', 'verify', join(home, 'backups', file)])).toContain(
       'has 1 key',
     );
-    const failure = 'backup-command ended with exit code 3: .*bucket is full';
+    const failure = 'backup-command exited with code 3: .*bucket is full';
     expect((await second.run(['check', '--insecure'])).stdout).toMatch(
       new RegExp(`warning +backup: last backup \\d+s ago by (n\\d); on \\1 ${failure}`),
     );
@@ -56,7 +56,7 @@ describe.concurrent('three nodes with one configuration', () => {
     expect(metrics).toMatchObject({ interval_seconds: 24 * 86_400, last_attempt_failed: 1 });
     expect(metrics.size_bytes).toBe((await readFile(join(home, 'backups', file))).length);
 
-    // A restart forgets nothing, and runs the command again, but saves nothing again.
+    // A restart keeps the backup status and reruns the command, but does not save another backup.
     await second.end('SIGKILL');
     second.spawn();
     expect(await until('metrics', () => backupMetrics(second).catch(() => undefined))).toEqual(
@@ -76,7 +76,7 @@ describe.concurrent('three nodes with one configuration', () => {
     expect(await readdir(join(home, 'backups'))).toEqual([file]);
   });
 
-  it('become one cluster with the keys of a backup that the first of them has restored', async (context) => {
+  it('form one cluster from a backup restored on the first node', async (context) => {
     const { expect } = context;
     const { home, nodes } = await createFounders(context, () => []);
     const [n1, n2, n3] = nodes;
@@ -85,7 +85,8 @@ describe.concurrent('three nodes with one configuration', () => {
     const { stdout } = await n1.run(['data', 'restore', releasedBackup, ...place], { env });
     const { cluster } = JSON.parse(stdout);
 
-    // In the wrong order the others found an empty cluster. That takes the file online, also at a follower.
+    // If the other nodes start first, they bootstrap an empty cluster. An online restore still works, even through a
+    // follower.
     n2.spawn();
     n3.spawn();
     await untilReady([n2, n3]);
@@ -95,7 +96,7 @@ describe.concurrent('three nodes with one configuration', () => {
     const restoredOnline = await exported(follower);
     expect(restoredOnline.length).toBeGreaterThan(300);
     expect(await once(n1.spawn(), 'close')).toEqual([78, null]);
-    expect(n1.log).toContain('n1 holds a restored backup, but the founder');
+    expect(n1.log).toContain('n1 was restored from a backup, but founding member');
 
     for (const node of [n2, n3]) await node.end('SIGKILL');
     for (const name of ['n2', 'n3']) await rm(join(home, name), { recursive: true });
@@ -108,7 +109,7 @@ describe.concurrent('three nodes with one configuration', () => {
     expect(JSON.parse(await mustRun(n2, ['status', '-j'])).cluster).toEqual(cluster);
   });
 
-  it('save in each period, also when the directory of a node is gone, and stop during a command', async (context) => {
+  it("back up every interval even if one node's directory is missing, and shut down during a command", async (context) => {
     const { expect } = context;
     const { home, nodes } = await createFounders(context, (home, name) => [
       ...['--backup-dir', join(home, `${name}-backups`), '--backup-every', '3s'],
@@ -120,7 +121,7 @@ describe.concurrent('three nodes with one configuration', () => {
       (await readFile(join(home, file), 'utf8').catch(() => '')).split('\n').slice(0, -1);
     for (const node of nodes) node.spawn();
     await mustRun(nodes[0], ['wait', '--nodes', '3', '--timeout', '60s']);
-    // Right after the start, a node may save that is not the first in the line.
+    // Right after startup, a backup may come from a node other than the preferred one.
     const file = await until('two backups in a row by one node', async () => {
       const [before, last] = (await linesOf('saved')).slice(-2);
       return before && last && dirname(before) === dirname(last) ? last : undefined;
@@ -141,7 +142,7 @@ describe.concurrent('three nodes with one configuration', () => {
   });
 });
 
-/** Three nodes without TLS that name each other as founders, not started yet. */
+/** Creates three founding members without TLS. Does not start them. */
 async function createFounders(
   { onTestFinished }: TestContext,
   flagsOf: (home: string, name: string) => readonly string[],
@@ -169,7 +170,7 @@ async function mustRun(node: NodeProcess, words: readonly string[]): Promise<str
   return stdout;
 }
 
-/** A digest of each key with its value. Keys that expire are left out, and so are revisions. */
+/** Returns a digest of each key and value, ignoring revisions and keys with a TTL. */
 async function exported(node: NodeProcess): Promise<string[]> {
   const lines = (await mustRun(node, ['export'])).trim().split('\n');
   return lines

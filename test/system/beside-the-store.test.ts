@@ -13,7 +13,7 @@ const mebibyte = 1024 * 1024;
 const insecure = ['--insecure'];
 
 describe.runIf(canMount()).concurrent('a node with a small disk', () => {
-  /** The disk is mounted at `disk` in its home, and only for the node. `script` ends with starting the node. */
+  /** Starts a node with a private tmpfs mounted at `disk` in its home. `script` must exec the node last. */
   async function start(context: TestContext, flags: (disk: string) => string[], script = '') {
     const node = await createNode(context, (home) => [...insecure, ...flags(join(home, 'disk'))]);
     const disk = join(node.home, 'disk');
@@ -30,11 +30,11 @@ describe.runIf(canMount()).concurrent('a node with a small disk', () => {
     return { node, child, disk, inside, leave };
   }
 
-  it('serves while its log file is full, and writes the lines when there is room', async (context) => {
+  it('keeps serving while the log disk is full, and flushes the lines once space is freed', async (context) => {
     const { node, inside } = await start(context, () => [], 'exec "$@" 2>"$0/log"');
     inside('mount -o remount,size=1m "$0"; cat /dev/zero > "$0/other" 2>/dev/null; true');
     await until('an alarm', async () => {
-      await call(node, 'kv/put', {}); // each failed call is a line
+      await call(node, 'kv/put', {}); // each failed call logs a line
       return (await alarms(node, 'log-not-written')) === 1 || undefined;
     });
     context.expect(await put(node, 'a')).toBe(200);
@@ -46,13 +46,13 @@ describe.runIf(canMount()).concurrent('a node with a small disk', () => {
     context.expect(await node.end('SIGTERM')).toBe(0);
   });
 
-  it('lets backups fail before they take the room of the Raft log', async (context) => {
+  it('fails backups before they use the space reserved for the Raft log', async (context) => {
     const { node, leave } = await start(context, (disk) => [
       ...['--data-dir', `${disk}/data`, '--backup-dir', `${disk}/backups`, '--backup-every', '1s'],
     ]);
     for (const key of ['a', 'b']) await put(node, key, mebibyte / 2);
     leave(13);
-    await node.logged('no backup was saved: its disk is nearly full');
+    await node.logged('no backup was saved: the disk is nearly full');
     for (let count = 0; count < 8; count += 1) {
       context.expect(await put(node, 'a', mebibyte / 2)).toBe(200);
     }
@@ -60,10 +60,10 @@ describe.runIf(canMount()).concurrent('a node with a small disk', () => {
   });
 
   it.for([
-    ['umount -l "$0"', 'was unmounted or covered while the node ran'],
-    ['mount -t tmpfs none "$0"', 'was unmounted or covered while the node ran'],
+    ['umount -l "$0"', 'was unmounted or mounted over while the node was running'],
+    ['mount -t tmpfs none "$0"', 'was unmounted or mounted over while the node was running'],
     ['mount --bind "$0" "$0" && mount -o remount,bind,ro "$0"', 'has become read-only'],
-  ] as const)('ends by itself after %s', async ([command, cause], context) => {
+  ] as const)('exits after %s', async ([command, cause], context) => {
     const { node, child, disk, inside } = await start(context, (path) => ['--data-dir', path]);
     const closed = once(child, 'close');
     inside(command);
@@ -72,37 +72,35 @@ describe.runIf(canMount()).concurrent('a node with a small disk', () => {
   });
 });
 
-// A named pipe in the place of a file holds the thread that opens it, as a file system that hangs does.
+// Replacing a file with a named pipe blocks the thread that opens it, simulating a hung file system.
 describe.concurrent('a node', () => {
-  it('ends with the cause when its disk has not finished a write in time', async (context) => {
+  it('reports the cause when a stuck disk write makes shutdown time out', async (context) => {
     const node = await createNode(context, (home) => [
       ...[...insecure, '--data-dir', join(home, 'data')],
       ...['--backup-dir', join(home, 'backups'), '--backup-command', 'sleep 600'],
     ]);
     await node.start();
     await node.logged('backup saved');
-    // The stop takes back the note that a backup is under way.
+    // Shutdown rewrites backup.json to clear the in-progress marker.
     execFileSync('mkfifo', [join(node.home, 'data/backup.json.tmp')]);
     context.expect(await node.end('SIGTERM')).toBe(74);
-    context
-      .expect(node.log)
-      .toMatch(/\nmokv: the stop was given up after 25 s: a write to .*\nhint/);
+    context.expect(node.log).toMatch(/\nmokv: shutdown timed out after 25 s: a write to .*\nhint/);
     context.expect(node.log).not.toContain('"msg":"stopped"');
   });
 
-  it('tells that its access rules hang, and stops cleanly', async (context) => {
+  it('raises an alarm when reading the policy file hangs, and shuts down cleanly', async (context) => {
     const node = await createNode(context, () => []);
     await node.start();
     const policy = join(node.home, '.mokv/policy.csv');
     execFileSync('mkfifo', [`${policy}.pipe`]);
     await rename(`${policy}.pipe`, policy);
-    await node.logged(`"alarm":"file-hangs","reason":"${policy} does not answer`);
+    await node.logged(`"alarm":"file-hangs","reason":"I/O on ${policy} is hanging`);
     context.expect((await node.run(['set', 'a', '1'])).code).toBe(0);
     context.expect(await node.end('SIGTERM')).toBe(0);
     context.expect(node.log).toMatch(/"msg":"stopped"}\n$/);
   });
 
-  it('serves and stops while nobody reads its stderr', async (context) => {
+  it('serves and shuts down while stderr is blocked', async (context) => {
     const node = await createNode(context, () => insecure);
     const pipe = join(node.home, 'stderr');
     execFileSync('mkfifo', [pipe]);

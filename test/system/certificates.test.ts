@@ -17,7 +17,7 @@ import { closeOf } from '../support/transport/test-transport.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
 
-// In order: each test goes on with the files of the one before.
+// The tests run in order, and each uses the files left by the previous one.
 describe('three nodes under steady writes', () => {
   let home: string;
   const nodes: NodeProcess[] = [];
@@ -25,7 +25,7 @@ describe('three nodes under steady writes', () => {
   let writers: SteadyWriter[] = [];
   let watch: CommandProcess;
   let term: number;
-  /** Connections of grpc-js to each node. It knows no leader, so followers pass its writes on. */
+  /** One plain grpc-js client per node. They are leader-unaware, so followers forward their writes. */
   let plain: readonly RawClient[] = [];
   const formerPlain: RawClient[] = [];
 
@@ -50,7 +50,7 @@ describe('three nodes under steady writes', () => {
     ({ term } = JSON.parse(await mustRun('status', '-j')));
     startPlainClients();
     const value = Buffer.from('v');
-    // Without it the writers would take both processors for the whole file.
+    // Throttle the writers so that they don't saturate the CPU for the whole test file.
     const pauseMs = 25;
     writers = [
       ...['a', 'b'].map((name) => new SteadyWriter(name, (key) => client.set(key, value), pauseMs)),
@@ -75,7 +75,7 @@ describe('three nodes under steady writes', () => {
 
   function node(at: number): NodeProcess {
     const found = nodes[at];
-    if (found === undefined) throw new Error(`there is no node ${at}`);
+    if (found === undefined) throw new Error(`unknown node ${at}`);
     return found;
   }
 
@@ -85,7 +85,7 @@ describe('three nodes under steady writes', () => {
     return result.stdout;
   }
 
-  /** n3 has its files as a pod has those of a Secret: links into `..data`, which is replaced at once. */
+  /** n3 uses the layout of a Kubernetes Secret volume: symlinks into `..data`, which is replaced atomically. */
   async function createNode(name: string): Promise<NodeProcess> {
     const folder = join(home, name);
     if (name === 'n3') {
@@ -117,7 +117,7 @@ describe('three nodes under steady writes', () => {
     }
   }
 
-  /** grpc-js reads its files once, so its program starts again when they change. */
+  /** grpc-js reads its certificates only once, so the clients must be recreated when the files change. */
   function startPlainClients(): void {
     formerPlain.push(...plain);
     plain = nodes.map(({ endpoint }) => new RawClient(endpoint, home));
@@ -130,7 +130,7 @@ describe('three nodes under steady writes', () => {
     await watch.printed(mark);
   }
 
-  /** A client of HTTP/2 that does not leave when it is asked to. */
+  /** Connects an HTTP/2 client that ignores GOAWAY. */
   async function connectDeaf(certFile: string, keyFile: string): Promise<TLSSocket> {
     const [ca, cert, key] = await Promise.all(
       [file('ca.pem'), certFile, keyFile].map((one) => readFile(one)),
@@ -153,13 +153,15 @@ describe('three nodes under steady writes', () => {
     return (await fetch(`http://127.0.0.1:${ports.metrics}/metrics`)).text();
   }
 
-  it('keep the old certificate while the new one is not whole, and then take it', async () => {
+  it('keep the old certificate until the new key pair is complete', async () => {
     await mustRun('cert', 'renew', '--force', '--days', '3');
     await copyFile(file('nodes/n1/peer.pem'), join(home, 'n1/peer.pem'));
     await deliver('n2', 'n3');
-    await node(0).logged('peer-key.pem is not the key of');
+    await node(0).logged('peer-key.pem does not match certificate');
     expect(await metricsOf(node(0))).toContain('mokv_tls_files_refused{certificate="peer"} 1');
-    expect((await run('doctor')).stdout).toContain('the peer certificate of n1 are refused');
+    expect((await run('doctor')).stdout).toContain(
+      'the peer certificate files on n1 were rejected',
+    );
     await deliver('n1');
     await until('three days on all nodes', async () => {
       const { certificates } = JSON.parse(await mustRun('cert', 'expiry', '-j')) as {
@@ -175,7 +177,7 @@ describe('three nodes under steady writes', () => {
     await expectNoLoss('renewed');
   });
 
-  it('change their CA in three steps, each after all have taken the one before', async () => {
+  it('rotate the CA in three steps, waiting for all nodes after each', async () => {
     await cp(file(''), join(home, 'old'), { recursive: true });
     await mustRun('cert', 'rotate-ca', 'trust');
     await deliver('n1', 'n3');
@@ -201,17 +203,17 @@ describe('three nodes under steady writes', () => {
     await mustRun('cert', 'rotate-ca', '--timeout', '30s');
     expect(await outdated.end()).toMatchObject({
       code: 5,
-      stderr: expect.stringContaining('comes from a CA ("CN=mokv CA") that is not in'),
+      stderr: expect.stringContaining('its issuer ("CN=mokv CA") is not in'),
     });
     await until('a node to name the old certificate', () =>
       nodes.find(({ log }) =>
-        log.includes('comes from a CA named \\"mokv CA\\" that is not trusted here'),
+        log.includes('was issued by a CA named \\"mokv CA\\" that is not trusted'),
       ),
     );
-    // By then the nodes would have cut their own old connections, too.
+    // By the time this client is disconnected, any old peer connections would have been closed too.
     await closeOf(deaf);
-    await node(0).logged('is trusted no longer');
-    for (const { log } of nodes) expect(log).not.toMatch(/the CA of \\"n\d/);
+    await node(0).logged('is no longer trusted');
+    for (const { log } of nodes) expect(log).not.toMatch(/the CA for \\"n\d/);
     await expectNoLoss('dropped');
   });
 

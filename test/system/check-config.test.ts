@@ -7,7 +7,7 @@ import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
 import { withoutPrivileges } from '../support/processes/unprivileged.ts';
 
 let root: string;
-/** A node that has run once: its cert-dir, with its data-dir in it. */
+/** The cert-dir, including the data-dir, of a node that has run once. */
 let used: string;
 
 beforeAll(async () => {
@@ -42,7 +42,7 @@ const copying =
 interface Refusal {
   readonly keys?: Readonly<Record<string, string>>;
   readonly spoil?: Spoil;
-  /** The key whose line is named. */
+  /** The setting whose line the error must point to. */
   readonly blames: string;
   readonly says: string;
   readonly code?: number;
@@ -62,14 +62,18 @@ const refusals: readonly Refusal[] = [
     blames: 'peer-tls-key-file',
     says: 'has mode 0644',
   },
-  { spoil: copying('ca-key.pem', 'server-key.pem'), blames: 'cert-dir', says: 'is not the key of' },
-  { spoil: writing('gossip.key', 'short'), blames: 'cert-dir', says: 'no file of gossip keys' },
+  {
+    spoil: copying('ca-key.pem', 'server-key.pem'),
+    blames: 'cert-dir',
+    says: 'does not match certificate',
+  },
+  { spoil: writing('gossip.key', 'short'), blames: 'cert-dir', says: 'invalid gossip key file' },
   { spoil: writing('model.conf', ''), blames: 'cert-dir', says: 'model.conf' },
   {
     keys: { 'acl-policy-file': 'policy.csv' },
     spoil: writing('policy.csv', '# nothing\n'),
     blames: 'acl-policy-file',
-    says: 'nobody could do anything\nhint: the policy that was last in force is in',
+    says: 'all access would be denied\nhint: the last active policy is saved in',
   },
   {
     // The model's path starts with the policy's.
@@ -78,22 +82,30 @@ const refusals: readonly Refusal[] = [
     blames: 'acl-model-file',
     says: 'is missing\nhint: start from the model.conf',
   },
-  { keys: { 'tls-crl-file': 'ca.pem' }, blames: 'tls-crl-file', says: 'holds no revocation list' },
+  { keys: { 'tls-crl-file': 'ca.pem' }, blames: 'tls-crl-file', says: 'contains no CRL' },
   { keys: { 'audit-file': 'no/audit.log' }, blames: 'audit-file', says: 'no such file' },
   { keys: { 'backup-dir': 'ca.pem/backups' }, blames: 'backup-dir', says: 'is not a directory' },
-  { keys: { 'node-name': 'n2' }, blames: 'data-dir', says: 'the data is of node "n1"' },
+  { keys: { 'node-name': 'n2' }, blames: 'data-dir', says: 'the data belongs to node "n1"' },
   {
     spoil: withMode('data/high-water', 0o400),
     blames: 'data-dir',
     says: 'permission denied',
     code: 77,
   },
-  { spoil: removing('data/log'), blames: 'data-dir', says: 'log of this node is gone', code: 74 },
-  { keys: { 'bind-addr': '192.0.2.1:8401' }, blames: 'bind-addr', says: 'has no such address' },
-  { keys: { 'metrics-addr': '192.0.2.1' }, blames: 'metrics-addr', says: 'has no such address' },
+  { spoil: removing('data/log'), blames: 'data-dir', says: 'the Raft log is missing', code: 74 },
+  {
+    keys: { 'bind-addr': '192.0.2.1:8401' },
+    blames: 'bind-addr',
+    says: 'address not available on this machine',
+  },
+  {
+    keys: { 'metrics-addr': '192.0.2.1' },
+    blames: 'metrics-addr',
+    says: 'address not available on this machine',
+  },
 ];
 
-describe('serve --check-config refuses as serve does, and changes nothing', () => {
+describe('serve --check-config fails like serve and changes nothing', () => {
   it.for(refusals)('$blames (%#)', async (refusal) => {
     const directory = await mkdtemp(join(root, 'case-'));
     await cp(used, directory, { recursive: true });
@@ -127,7 +139,7 @@ describe('serve --check-config refuses as serve does, and changes nothing', () =
 });
 
 describe('serve --check-config passes', () => {
-  it('a first start, and makes none of its files, but not one with half a pair', async () => {
+  it('before the first start without creating files, unless a key pair is incomplete', async () => {
     const home = await mkdtemp(join(root, 'first-'));
     const check = () => mokv(['serve', '--check-config', '-q'], { env: { HOME: home } });
     expect(await check()).toEqual({ code: 0, stdout: '', stderr: '' });
@@ -140,7 +152,7 @@ describe('serve --check-config passes', () => {
     });
   });
 
-  it('with a warning when the volume of the backups cannot be written', async () => {
+  it('with a warning if the backup volume is not writable', async () => {
     const home = await mkdtemp(join(root, 'backups-'));
     await mkdir(join(home, 'mount'), { mode: 0o500 });
     const check = ['serve', '--check-config', '-q', '--backup-dir', join(home, 'mount')];
@@ -150,7 +162,7 @@ describe('serve --check-config passes', () => {
     });
   });
 
-  it('beside the running node', async () => {
+  it('while the node is running', async () => {
     const node = await NodeProcess.create(root, ['--node-name', 'n1']);
     await node.start();
     const check = node.with('--check-config').spawn();

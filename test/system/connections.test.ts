@@ -7,12 +7,12 @@ import { connect as connectClient } from '../../src/client/index.ts';
 import { hasProgram } from '../support/prerequisites.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 
-it('takes from one address the 1,000 clients of etcdctl check perf', async () => {
+it('accepts the 1,000 clients of etcdctl check perf from one address', async () => {
   expect(await acceptedOf(1000, await startNode([]))).toBe(1000);
 });
 
 it.runIf(hasProgram('prlimit', 'tests with few open files', '--version'))(
-  'leaves open files for its disk, and says so',
+  'reserves file descriptors for storage and logs a warning',
   async () => {
     const node = await startNode(['prlimit', '--nofile=256:256']);
     expect(await acceptedOf(300, node)).toBe(180);
@@ -21,11 +21,11 @@ it.runIf(hasProgram('prlimit', 'tests with few open files', '--version'))(
   },
 );
 
-it('tells clients which limit they have met', async () => {
+it('reports which limit a client has hit', async () => {
   const node = await startNode([], ['--connections-per-addr-max', '32']);
   expect(await acceptedOf(33, node)).toBe(32);
   const words =
-    'the node has 32 connections from this address, as many as connections-per-addr-max allows';
+    'too many connections from this address: 32 are open, the most that connections-per-addr-max allows';
   const answer = await fetch(`http://${node.endpoint}/v3/kv/range`, {
     method: 'POST',
     body: '{"key":"YQ=="}',
@@ -50,11 +50,11 @@ async function startNode(
   return node;
 }
 
-/** Opens so many connections, one after the other, and counts those that are served. */
+/** Opens `count` connections sequentially and returns how many were served. */
 async function acceptedOf(count: number, node: NodeProcess): Promise<number> {
   let served = 0;
   for (let opened = 0; opened < count; opened += 1) {
-    const session = connect(`http://${node.endpoint}`).on('error', () => {}); // its request ends, too
+    const session = connect(`http://${node.endpoint}`).on('error', () => {}); // handled by the request's listeners
     onTestFinished(() => session.destroy());
     const status = await new Promise((settle) => {
       const request = session.request({ ':path': '/version' }).resume();

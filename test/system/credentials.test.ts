@@ -24,7 +24,7 @@ const rights = [
   { action: 'admin', object: 'cluster' },
 ];
 
-describe('three nodes that take tokens', () => {
+describe('three nodes with token authentication', () => {
   let home: string;
   let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
   let root: Client;
@@ -98,7 +98,7 @@ describe('three nodes that take tokens', () => {
     ].map(({ code }) => code);
   }
 
-  /** Every success counts as 200. */
+  /** Returns the status of each HTTP key operation, normalizing all successes to 200. */
   async function statusesOfKeys(http: HttpClient, token: string | undefined) {
     names += 1;
     const path = `/v1/keys/app/${names}`;
@@ -128,7 +128,7 @@ describe('three nodes that take tokens', () => {
     ['a revoked token', 'UNAUTHENTICATED', 401],
     ['a log-in with an earlier password', 'UNAUTHENTICATED', 401],
     ['nothing', 'UNAUTHENTICATED', 401],
-  ])('answer %s with %s, on the leader and through followers', async (kind, code, status) => {
+  ])('respond to %s with %s, on the leader and through followers', async (kind, code, status) => {
     const { token, user } = shown[kind] ?? {};
     const ask = async (node: NodeProcess) => {
       using client = await connect(node, shown[kind]);
@@ -151,14 +151,14 @@ describe('three nodes that take tokens', () => {
     expect(await Promise.all(nodes.map(ask))).toEqual([expected, expected, expected]);
   });
 
-  it('leave no doubt about a burst of writes with a wrong token', async () => {
+  it('reject every write in a burst with an invalid token, with no unknown outcomes', async () => {
     const env = { HOME: home, MOKV_TOKEN: `${shown['a revoked token']?.token}` };
     const stdin = `set ${key} 1\n`.repeat(40);
     const { stdout } = await mokv(['batch', '-e', nodes[0].endpoint], { env, stdin });
     expect(`${stdout}`.match(/^ERR \w+/gm)).toEqual(Array(40).fill('ERR UNAUTHENTICATED'));
   });
 
-  it('let only the users of the file in without a quorum, and keep tokens and log-ins over a crash', async () => {
+  it('admit only policy file users without a quorum, and keep tokens and logins across a crash', async () => {
     const [last, ...others] = nodes;
     const kinds = [{ user: 'root' }, shown['a certificate'], shown['a token'], shown['a log-in']];
     const staleReads = () =>

@@ -50,7 +50,7 @@ function untilDiffering(node: NodeProcess, subjects: string): Promise<true> {
   });
 }
 
-it('a node replaces a segment and a snapshot in which a bit has flipped, and starts again', async () => {
+it('a node repairs a segment and a snapshot with a flipped bit, and can restart', async () => {
   const [, n2] = nodes;
   for (const [directory, ending] of [
     ['log', '.entries'],
@@ -65,7 +65,7 @@ it('a node replaces a segment and a snapshot in which a bit has flipped, and sta
   expect((await n2.run(['get', 'key', '--consistency', 'stale'])).stdout).toBe('the right value');
 });
 
-it('a node with a wrong value is outvoted under writes, and neither serves nor leads', async () => {
+it('a node with a wrong value is marked diverged under load, and stops serving and leading', async () => {
   const [n1, n2, n3] = nodes;
   await ask(n2, (raw) => raw.unary(clusterService.compact, {}));
   await n2.end('SIGKILL');
@@ -75,20 +75,20 @@ it('a node with a wrong value is outvoted under writes, and neither serves nor l
   await ask(n1, (raw) =>
     until('n2 to be outvoted', async () => {
       await raw.unary(kvService.set, { key: 'other', value: Buffer.from('value') });
-      return n2.log.includes('the contents of n2 differ') || undefined;
+      return n2.log.includes('the data on n2 has diverged') || undefined;
     }),
   );
   for (const node of nodes) await untilDiffering(node, 'n2');
   expect(await Promise.all(nodes.map((node) => node.isReady()))).toEqual([true, false, true]);
   expect((await n1.run(['doctor'])).stdout).toMatch(
-    /^critical: n1, n2, n3: the contents of n2 differ .*\n.*\n {2}do: .*stop n2, move its data-dir/,
+    /^critical: n1, n2, n3: the data on n2 has diverged .*\n.*\n {2}do: .*stop n2, move its data-dir/,
   );
   expect((await n2.run(['get', 'key'])).stdout).toBe('the right value');
   await expect(
     ask(n2, (raw) =>
       raw.unary(kvService.get, { key: 'key', consistency: api.Consistency.CONSISTENCY_STALE }),
     ),
-  ).rejects.toThrow('the contents of n2 differ');
+  ).rejects.toThrow('the data on n2 has diverged');
 
   const { term } = await statusOf(n1);
   await n1.run(['leader', 'transfer', 'n2']);
@@ -97,7 +97,7 @@ it('a node with a wrong value is outvoted under writes, and neither serves nor l
     return (status.term >= term + 2 && ['n1', 'n3'].includes(status.leaderId)) || undefined;
   });
 
-  // With this period there is no further comparison.
+  // The long interval prevents another comparison, so the alarm must come from persisted state.
   await n2.end('SIGTERM');
   const restarted = n2.with('--verify-every', '1d');
   restarted.spawn();

@@ -24,7 +24,7 @@ afterEach(async () => {
   await rm(home, { recursive: true });
 });
 
-it('a throw-away cluster of three denies who has no rights, reports a dead node, and leaves nothing', async () => {
+it('a temporary three-node cluster enforces permissions, reports a dead node and cleans up', async () => {
   const dev = await start([]);
   const run = (...args: string[]) => mokv(args, { env: { HOME: home } });
   expect(dev.stderr()).toContain("in another terminal, try 'mokv status'");
@@ -58,7 +58,7 @@ it('a throw-away cluster of three denies who has no rights, reports a dead node,
   expect(await readdir(join(home, '.config/mokv'))).toEqual([]);
 });
 
-it('a node that was started again by hand keeps its data when all others have ended', async () => {
+it('a manually restarted node keeps its data after all other nodes exit', async () => {
   const dev = await start(['--nodes', '2']);
   const pids = [...dev.stderr().matchAll(/\(pid (\d+)\)/g)].map(([, pid]) => Number(pid));
   process.kill(pids[0] ?? 0, 'SIGKILL');
@@ -75,14 +75,14 @@ it('a node that was started again by hand keeps its data when all others have en
   try {
     await until('n1', async () => (await mokv(['status'], { env: first })).code === 0 || undefined);
     process.kill(pids[1] ?? 0, 'SIGKILL');
-    await until('the end', () => dev.stderr().includes('its data stays in') || undefined);
+    await until('the end', () => dev.stderr().includes('keeping its data in') || undefined);
     expect(existsSync(dev.directory)).toBe(true);
   } finally {
     await ended(byHand, 'SIGKILL');
   }
 });
 
-it('a cluster whose terminal is closed ends with its nodes', async () => {
+it('closing the terminal stops all nodes', async () => {
   const dev = await start(['--nodes', '1']);
   const [, pid] = /\(pid (\d+)\)/.exec(dev.stderr()) ?? [];
   expect(await dev.end('SIGHUP')).toBe(0);
@@ -90,7 +90,7 @@ it('a cluster whose terminal is closed ends with its nodes', async () => {
   expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH');
 });
 
-it('a cluster that is kept goes on with its data, and refuses another number of nodes', async () => {
+it('--keep reuses the data and rejects a different node count', async () => {
   const keep = join(home, 'kept cluster');
   const flags = ['--nodes', '1', '--keep', keep];
   const first = await start(flags);
@@ -112,7 +112,7 @@ it('a cluster that is kept goes on with its data, and refuses another number of 
   });
 });
 
-it('the first hints lead to a cluster, also after mokv cert init', async () => {
+it('the first-run hints lead to a working cluster, even after mokv cert init', async () => {
   const run = (line: string, env = {}) => mokv(line.split(' '), { env: { HOME: home, ...env } });
   const { code, stderr } = await run('get a');
   expect(code).toBe(2);
@@ -138,17 +138,17 @@ it('the first hints lead to a cluster, also after mokv cert init', async () => {
   );
 });
 
-it('a cluster whose port is taken says which node ended and why', async () => {
+it('reports which node exited and why when a port is in use', async () => {
   const first = await start(['--nodes', '1']);
   const port = first.variables.MOKV_ENDPOINTS?.split(':')[1] ?? '';
   const env = { HOME: home, TMPDIR: home };
   const second = await mokv(['dev', '--nodes', '1', '--port', port], { env });
   expect(second).toMatchObject({ code: 6, stdout: '' });
-  expect(second.stderr).toMatch(/n1 ended with exit code 78: .*another process listens there/);
+  expect(second.stderr).toMatch(/n1 exited with code 78: .*address already in use/);
   expect(await clusterDirectories()).toHaveLength(1);
 });
 
-it('a cluster that is interrupted before it is ready leaves nothing and says nothing', async () => {
+it('cleans up silently when interrupted during startup', async () => {
   const child = spawnDev([]);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
@@ -210,7 +210,7 @@ async function ended(child: ChildProcess, signal: NodeJS.Signals): Promise<numbe
   return code;
 }
 
-/** What a shell makes of the lines. */
+/** Evaluates the lines in a shell and returns the resulting MOKV_* variables. */
 async function evaluated(lines: string): Promise<Record<string, string>> {
   const shell = spawn('sh', ['-c', `${lines}\nenv`], { env: { PATH: process.env.PATH } });
   let text = '';

@@ -14,18 +14,18 @@ import { PortForward } from '../support/processes/port-forward.ts';
 import { buildReleased, hasReleased } from '../support/processes/released-build.ts';
 import { canSlowDisks, slowDisk } from '../support/processes/slow-disk.ts';
 
-/** Something is wrong with n3, in a cluster that n1 leads. */
+/** A fault on n3, in a cluster with n1 as the leader. */
 interface Situation {
   readonly name: string;
   readonly canRun?: boolean;
   readonly setup?: Setup;
   cause(cluster: Cluster): Promise<unknown>;
-  /** The first finding about n3. */
+  /** The code of the first finding about n3. */
   readonly code: string;
   readonly state: string;
-  /** Part of what every command prints. Only `doctor` prints notices. */
+  /** Text that every command must print. Omitted for notices, which only `doctor` prints. */
   readonly text?: string;
-  /** Of `doctor`, and of `check` unless `check` is given. */
+  /** The severity reported by `mokv doctor`, and by `mokv check` unless `check` overrides it. */
   readonly severity: string;
   readonly check?: string;
   readonly canLose: number;
@@ -56,7 +56,7 @@ const situations: Situation[] = [
   { name: 'dead', cause: ({ n3 }) => n3.end('SIGKILL'), ...unreachable },
   { name: 'frozen', cause: async ({ n3 }) => n3.signal('SIGSTOP'), ...unreachable, endpoint: 1 },
   {
-    name: 'partitioned, and asked itself',
+    name: 'partitioned, queried directly',
     cause: async ({ links }) => links[2]?.close(),
     code: 'partitioned',
     state: 'partitioned',
@@ -74,7 +74,7 @@ const situations: Situation[] = [
     },
     code: 'disk-slow',
     state: 'behind',
-    text: 'n3: a write to its disk has been waiting',
+    text: 'n3: a disk write has been pending',
     severity: 'warning',
     canLose: 0,
   },
@@ -91,7 +91,7 @@ const situations: Situation[] = [
     },
     code: 'contents-differ',
     state: 'diverged',
-    text: 'the contents of n3 differ',
+    text: 'the data on n3 has diverged',
     severity: 'critical',
     canLose: 1,
   },
@@ -113,7 +113,7 @@ const situations: Situation[] = [
     },
     code: 'store-full',
     state: 'healthy',
-    text: 'n3: writes that add are refused',
+    text: 'n3: writes that add data are rejected',
     severity: 'critical',
     canLose: 1,
   },
@@ -155,7 +155,7 @@ const situations: Situation[] = [
     },
     code: 'certificate-expiring',
     state: 'healthy',
-    text: 'the peer certificate of n3 ends in',
+    text: 'the peer certificate of n3 expires in',
     severity: 'warning',
     canLose: 1,
   },
@@ -188,7 +188,7 @@ const commands = [
 ];
 
 it.for(situations)(
-  'all commands name the same node and cause: $name',
+  'all commands report the same node and cause: $name',
   async (situation, { skip }) => {
     const { code, state, text, severity, canLose, endpoint, isComplete = canLose > 0 } = situation;
     skip(situation.canRun === false, 'a prerequisite is missing');
@@ -251,7 +251,7 @@ it('wait --nodes waits for the replay of a node that only the leader can reach',
   links.push(await PortForward.to(target, '127.0.0.1', Number(endpoint.split(':')[1])));
   expect(await run('wait --nodes 3')).toMatchObject({ exit: 0 });
   expect(await nodes[2]?.isReady()).toBe(true);
-  // A follower asks the leader in turn.
+  // A follower gets n3's status through the leader.
   await expect.poll(async () => (await run('check', 1)).stdout).toContain('3 nodes ready');
 });
 

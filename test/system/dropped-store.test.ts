@@ -52,7 +52,7 @@ function rawClient({ address }: EmbeddedNode): RawClient {
   return client;
 }
 
-/** Delays all Raft messages to n2 until the result is called. */
+/** Delays all Raft messages to n2 until the returned function is called. */
 function delayMessages(): () => void {
   const { receive } = Replica.prototype;
   const delayed: (() => void)[] = [];
@@ -67,7 +67,7 @@ function delayMessages(): () => void {
   };
 }
 
-/** Writes until the leader's log no longer has any of its present entries. */
+/** Writes and compacts until all entries currently in the leader's log are gone. */
 async function replaceLog(leader: RawClient): Promise<void> {
   const { entries } = await leader.unary(clusterService.raftLog, { count: 1 });
   await until('the log is compacted', async () => {
@@ -100,7 +100,7 @@ it('serves no keys between dropping its store and loading a snapshot, and misses
   leaveNoRoomForTwoStores();
   const pause = vi.spyOn(PinnedViews.prototype, 'whenWithinLimit').mockReturnValue();
   const deliver = delayMessages();
-  // These fill the requests that the leader may have in flight.
+  // Fill the leader's window of in-flight requests.
   for (let n = 0; n < 4; n += 1) await kv.set('filler', Buffer.alloc(1));
   const { revision } = await kv.set('k', Buffer.from('new'));
   await replaceLog(rawClient(n1));
@@ -111,7 +111,7 @@ it('serves no keys between dropping its store and loading a snapshot, and misses
   await expect(follower.list(stale)).rejects.toThrow(loading);
   await expect(follower.unary(clusterService.hash, {})).rejects.toThrow(loading);
   await expect(follower.unary(clusterService.compact, {})).rejects.toThrow(loading);
-  // The leader answers these.
+  // These calls are forwarded to the leader.
   expect(`${(await follower.unary(kvService.get, { key: 'k' })).value}`).toBe('new');
   await follower.set('other', '1');
   expect(await (await http('/readyz')).text()).toContain('loading a snapshot');

@@ -24,15 +24,15 @@ afterEach(async () => {
   await rm(temporary, { recursive: true });
 });
 
-describe('nodes in the process of another program', () => {
-  it('run side by side in several of them, which end by themselves and keep nothing', async () => {
+describe('embedded nodes', () => {
+  it('run concurrently in several processes, which exit cleanly and leave no files', async () => {
     const ended = { code: 0, stdout: '', stderr: '' };
     expect(await Promise.all([run(), run(), run()])).toEqual([ended, ended, ended]);
     expect(await readdir(home)).toEqual([]);
     expect(await readdir(temporary)).toEqual([]);
   });
 
-  it('end it with an error that nobody caught, when one fails and nobody asked to be told', async () => {
+  it('crash the process with an uncaught error if there is no failure handler', async () => {
     const data = join(home, 'data');
     await mkdir(data);
     const { code, stderr } = await run(data);

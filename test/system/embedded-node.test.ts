@@ -62,8 +62,8 @@ const untilExited = (pids: number[]) =>
     (await Promise.all(pids.map(hasExited))).every(Boolean) ? true : undefined,
   );
 
-describe.skipIf(!hasTmux)('at a terminal', () => {
-  it('dev --top shows a failover, restarts nodes and cleans up, whatever the variables say', async () => {
+describe.skipIf(!hasTmux)('on a terminal', () => {
+  it('dev --top shows a failover, restarts nodes and cleans up, ignoring the environment', async () => {
     const at = await open(['dev', '--top'], { MOKV_ENDPOINTS: '127.0.0.1:1', MOKV_TOKEN: 'x' });
     await at.shows(/leader n1 .*quorum 3\/3/);
     await at.shows('In other terminals, first run: . ');
@@ -133,7 +133,7 @@ describe.skipIf(!hasTmux)('at a terminal', () => {
     expect(await at.flags()).toBe('0 1');
   });
 
-  it('top returns to the REPL, which gets none of the keys that were typed in it', async () => {
+  it('top returns to the REPL without leaking keystrokes into it', async () => {
     const at = await open(['serve', '--repl', '--node-name=n1', ...ports]);
     await at.shows('n1 is listening on');
     await at.type('wait --ready -q\r');
@@ -152,7 +152,7 @@ describe.skipIf(!hasTmux)('at a terminal', () => {
     await at.type(':delete a\r');
     await at.shows('read-only');
     await at.type('top\r');
-    await at.shows(/"top" is no/);
+    await at.shows(/"top" is not available/);
     await at.type('quit\r');
     await at.ends('RO>');
     await at.type('get a\rexit\r');
@@ -213,7 +213,7 @@ it('dev --repl runs a script, exits with its code and cleans up', async () => {
   expect(await leftovers()).toEqual([]);
 });
 
-it('repl --join in a script reports an absent member at once, and waits for it to start', async () => {
+it('repl --join in a script immediately reports an unreachable member, and waits for it to start', async () => {
   const gossip = ports[1]?.replace('--bind-addr=', '') ?? '';
   const join = new CommandProcess(['repl', '--insecure', '--join', gossip, '-c', 'set a 1'], env);
   background = join;
@@ -261,7 +261,7 @@ describe('with mokv dev running', () => {
     expect(await leftovers()).toHaveLength(1);
   });
 
-  it('repl --join says why it cannot join, and leaves nothing behind', async () => {
+  it('repl --join reports why it cannot join, and cleans up', async () => {
     const attempt = (address: string, variables = {}) =>
       mokv(['repl', '--join', address, '--timeout=2s', '-c', 'get greeting'], {
         env: { ...env, ...variables },

@@ -34,7 +34,7 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-/** Runs an example with `mokv` in the path, as somebody who has the certificates of the cluster. */
+/** Runs an example script with `mokv` on PATH and the cluster's certificates in HOME. */
 async function script(
   name: string,
   args: readonly string[],
@@ -80,7 +80,7 @@ it('backup.sh keeps the newest snapshots, each of them verified', async () => {
   expect(await readdir(directory)).toHaveLength(2);
 });
 
-it('leader-only-cron.sh runs a job once for each period, on whichever machine', async () => {
+it('leader-only-cron.sh runs a job once per period across all machines', async () => {
   const job = (period: string, ...words: string[]) =>
     script('leader-only-cron.sh', ['nightly', ...words], { PERIOD: period });
   const runs = await Promise.all([1, 2, 3].map(() => job('monday', 'echo', 'done')));
@@ -90,7 +90,7 @@ it('leader-only-cron.sh runs a job once for each period, on whichever machine', 
   expect(await job('tuesday', 'echo', 'again')).toEqual({ code: 0, stdout: '', stderr: '' });
 });
 
-it('rollout-config.sh brings a directory to the cluster, and counts its versions', async () => {
+it('rollout-config.sh applies a directory and increments its version', async () => {
   const directory = join(home, 'config');
   await mkdir(directory, { recursive: true });
   await run('delete app/port version/app/');
@@ -109,7 +109,7 @@ it('rollout-config.sh brings a directory to the cluster, and counts its versions
   expect((await rollOut()).stdout).toMatch(/\nversion 2\n$/);
 });
 
-it('migrate-keys.sh copies keys to another cluster, and says when it has others of that name', async () => {
+it('migrate-keys.sh copies keys to another cluster and reports conflicts', async () => {
   const other = await NodeProcess.create(join(home, 'other'), ['--node-name', 'o1']);
   await other.start();
   try {
@@ -172,7 +172,7 @@ it('rolling-restart.sh restarts every node, the leader last, and no write is los
   }
 });
 
-/** What a service manager does: stops a node and starts it again. */
+/** Simulates a service manager: each HTTP request restarts a node. */
 async function startRestarter(restarted: string[]): Promise<Server> {
   const server = createServer(async (request, response) => {
     const name = (request.url ?? '').slice(1);

@@ -16,7 +16,7 @@ beforeEach(async () => {
 afterEach(() => rm(home, { recursive: true }));
 
 describe('the examples', () => {
-  it('use stubs of grpc-js on a channel of mokv', async () => {
+  it('use grpc-js stubs on a mokv channel', async () => {
     const node = await NodeProcess.create(home);
     await node.start();
     try {
@@ -29,12 +29,12 @@ describe('the examples', () => {
     }
   });
 
-  it('test a service against a node in the process of its tests', async () => {
+  it('test a service against an in-process node', async () => {
     expect(await runProgram('example/service-tests.ts', [])).toMatchObject({ code: 0 });
   });
 });
 
-/** Programs that find the cluster as the command line does. */
+/** These programs discover the cluster the same way as the CLI. */
 describe('the small programs', () => {
   let directory: string;
   let node: NodeProcess;
@@ -54,12 +54,12 @@ describe('the small programs', () => {
   it.each([
     ['config.ts', 'hello, Ada\ngood morning, Ada\n'],
     ['cache.ts', 'counting\n8200000000\n8200000000\n'],
-    ['cron.ts', 'waiting for my turn\nreport 1\nreport 2\nreport 3\n'],
+    ['cron.ts', 'waiting for leadership\nreport 1\nreport 2\nreport 3\n'],
     ['lock.ts', 'the disk is full\nmigrated\n'],
     ['rate-limit.ts', '3 of 5 requests are allowed\n'],
     ['queue.ts', 'done once each: a.png b.png c.png d.png\n'],
     ['sessions.ts', "{ user: 'ada', visits: 1 } { user: 'ada', visits: 2 }\nundefined\n"],
-  ])('%s does what it says, and ends by itself', async (name, stdout) => {
+  ])('%s prints the expected output and exits', async (name, stdout) => {
     expect(await runProgram(`example/${name}`, [], { env })).toEqual({ code: 0, stdout });
   });
 
@@ -69,7 +69,7 @@ describe('the small programs', () => {
     expect(loaded).toEqual({ code: 0, stdout: '2 prices\n' });
   });
 
-  it('health.ts tells a load balancer whether the cluster is there', async () => {
+  it('health.ts reports cluster availability to a load balancer', async () => {
     const [port = 0] = await freePorts(1);
     const child = startProgram('example/health.ts', [`${port}`], { env });
     const ready = async (): Promise<number> =>

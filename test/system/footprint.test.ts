@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { measureApart } from '../support/kv/store-shapes.ts';
 
-/** V8 also drops compiled code between two measurements. */
+/** Tolerance for V8 discarding compiled code between measurements. */
 const noiseBytes = 512 * 1024;
 
 it.each(['1 KiB, half deleted', '1 to 3 KiB', 'a lease for each key'])(

@@ -22,7 +22,7 @@ describe('a cluster of three nodes', () => {
     await rm(home, { recursive: true });
   });
 
-  it('is founded once by nodes with one configuration, whichever starts first and restarts meanwhile', async () => {
+  it('bootstraps once from a shared config, regardless of start order and restarts', async () => {
     const seeds = nodes.map(({ ports }) => `127.0.0.1:${ports.gossip}`).join(',');
     const flags = ['--founders', 'n1,n2,n3', '--start-join-addrs', seeds, '--bootstrap=false'];
     nodes = nodes.map((node) => node.with(...flags));
@@ -42,7 +42,7 @@ describe('a cluster of three nodes', () => {
     expect((await first.run(['get', 'a'])).stdout).toBe('1');
   });
 
-  it('gets its founder back, which lost its disk and founded another one meanwhile', async () => {
+  it('recovers a founding member that lost its disk and bootstrapped another cluster', async () => {
     await startJoining();
     const founder = nodeAt(0);
     await mustRun(founder, ['set', 'a', 'first']);
@@ -55,8 +55,8 @@ describe('a cluster of three nodes', () => {
     nodeAt(1).spawn();
     nodeAt(2).spawn();
     await ended;
-    expect(founder.log).toContain('and counts on it as a member');
-    const [, flags = ''] = /start with (--set-aside \w+)/.exec(founder.log) ?? [];
+    expect(founder.log).toContain('but is also a member of');
+    const [, flags = ''] = /restart with (--set-aside \w+)/.exec(founder.log) ?? [];
     nodes[0] = founder.with(...flags.split(' '));
     await nodeAt(0).start();
     await mustRun(nodeAt(0), ['wait', '--nodes', '3', '--timeout', '60s']);
@@ -64,7 +64,7 @@ describe('a cluster of three nodes', () => {
     expect(await clusterIds()).toHaveLength(1);
   });
 
-  it('has no use for a copy of one of its nodes', async () => {
+  it('rejects a clone of one of its nodes', async () => {
     await startJoining();
     const node = nodeAt(2);
     await node.end('SIGTERM');
@@ -78,7 +78,7 @@ describe('a cluster of three nodes', () => {
     const { code, hint } = await refusal(copy);
     expect(code).toBe(78);
     expect(copy.log).toContain('has a copy of its data');
-    expect(hint).toContain('stop the other');
+    expect(hint).toContain('to replace the other node, stop it first');
     expect(await node.isReady()).toBe(true);
   });
 
@@ -95,7 +95,7 @@ describe('a cluster of three nodes', () => {
 
   function nodeAt(position: number): NodeProcess {
     const node = nodes[position];
-    if (node === undefined) throw new Error(`there is no node ${position + 1}`);
+    if (node === undefined) throw new Error(`unknown node ${position + 1}`);
     return node;
   }
 

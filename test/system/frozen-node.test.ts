@@ -63,7 +63,7 @@ it('completes every retryable call once when the leader freezes, and resends no 
   expect(statuses).toEqual([201, 200, 200]);
   expect(batch.results.map(({ failure }) => failure)).toEqual([null, null]);
   expect(renewals.response).toMatchObject([{ TTL: 600 }]);
-  expect(failures.join()).toMatch(/does not answer|not the leader/);
+  expect(failures.join()).toMatch(/is not responding|not the leader/);
   await until('grpc-js to avoid the frozen node', async () => {
     const reads = [1, 2, 3, 4].map(() => balanced.unary(kvService.get, { key: 'read' }, 500));
     return Promise.all(reads).catch(() => undefined);
@@ -98,5 +98,5 @@ it('starts a restore over when the leader freezes before its last message', asyn
     await new Promise(() => {});
   }
   expect(await client.cluster.restoreSnapshot({ read })).toMatchObject({ keys: 1 });
-  expect(failures.join()).toMatch(/does not answer|not the leader/);
+  expect(failures.join()).toMatch(/is not responding|not the leader/);
 });

@@ -19,7 +19,7 @@ import {
 
 const three = ['n1', 'n2', 'n3'];
 
-// In order: each test leaves n1, n2 and n3 running as voters.
+// The tests run in order, and each leaves n1, n2 and n3 running as voters.
 describe('three nodes that find each other by gossip', () => {
   let home: string;
   let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
@@ -40,14 +40,14 @@ describe('three nodes that find each other by gossip', () => {
     await rm(home, { recursive: true });
   });
 
-  it('form a cluster of three voters when they start at once', async () => {
+  it('form a cluster of three voters when started simultaneously', async () => {
     await untilReady(nodes);
     await untilVoters(nodes[0], three);
     expect(await nodes[2].run(['set', 'k', 'v'])).toMatchObject({ code: 0 });
     expect(await nodes[1].run(['get', 'k'])).toMatchObject({ code: 0, stdout: 'v' });
   });
 
-  it('keep a follower that was killed or stopped, and have it back with everything', async () => {
+  it('keep a killed or stopped follower as a member, and catch it up on restart', async () => {
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       const failed = untilOneMore(nodes[0], 'n3', 'gossip member failed');
       await nodes[2].end(signal);
@@ -60,7 +60,7 @@ describe('three nodes that find each other by gossip', () => {
     }
   });
 
-  it('take in a fourth through any member, run by its election timeout, and let it leave', async () => {
+  it('add a fourth node through any member, adopt its election timeout, and let it leave', async () => {
     const fourth = await joiner(
       'n4',
       [nodes[2]],
@@ -79,7 +79,7 @@ describe('three nodes that find each other by gossip', () => {
     for (const node of nodes) await node.logged('"ms":1000');
   });
 
-  it('begin anew with a voter that comes back with an empty disk', async () => {
+  it('re-add a voter that restarts with an empty disk', async () => {
     await nodes[2].end('SIGKILL');
     await rm(join(home, 'n3'), { recursive: true });
     const before = await leaderView();
@@ -92,14 +92,14 @@ describe('three nodes that find each other by gossip', () => {
     expect(after.configuration).toBeGreaterThanOrEqual(before.configuration + 2);
     await untilVoters(nodes[0], three);
     await untilReady(nodes);
-    await changed(); // it takes its wish to join back
+    await changed(); // n3 withdraws its join request
     expect(await nodes[2].run(['get', 'k', '--consistency', 'stale'])).toMatchObject({
       stdout: 'v',
     });
     expect((await leaderView()).configuration).toBe(after.configuration);
   });
 
-  it('have the first node back when it returns empty at once, although it names no other', async () => {
+  it('recover the first node when it restarts immediately with an empty disk and no seeds', async () => {
     await nodes[0].end('SIGKILL');
     await rm(join(home, 'n1'), { recursive: true });
     nodes = [nodes[0].with('--bootstrap=false'), nodes[1], nodes[2]];
@@ -110,7 +110,7 @@ describe('three nodes that find each other by gossip', () => {
     expect((await nodes[0].run(['status'])).stdout).toContain('3 voters, needs 2, can lose 1');
   });
 
-  it('follow a voter to another port', async () => {
+  it("update a voter's address when its port changes", async () => {
     await nodes[2].end('SIGTERM');
     const { gossip } = nodes[2].ports;
     const moved = await NodeProcess.create(home, joinerFlags(home, 'n3', [nodes[0]]), { gossip });
@@ -124,7 +124,7 @@ describe('three nodes that find each other by gossip', () => {
     expect(await moved.run(['get', 'k'])).toMatchObject({ stdout: 'v' });
   });
 
-  it('refuse a second node of the name of a running one, which says so and ends', async () => {
+  it('reject a node with a duplicate name, which logs the error and exits', async () => {
     const flags = joinerFlags(home, 'n3', [nodes[0]]).map((flag) =>
       flag === join(home, 'n3') ? join(home, 'second') : flag,
     );
@@ -133,13 +133,13 @@ describe('three nodes that find each other by gossip', () => {
     const child = second.spawn();
     await until('the second n3 to end', () => child.exitCode ?? undefined);
     expect(child.exitCode).toBe(78);
-    await second.logged('another node of the pool is named n3');
-    expect(nodes[2].log).not.toContain('another node of the pool is named n3');
+    await second.logged('another node in the gossip pool is named n3');
+    expect(nodes[2].log).not.toContain('another node in the gossip pool is named n3');
     await healthy();
     expect((await nodes[0].run(['servers'])).stdout).toContain(nodes[2].endpoint);
   });
 
-  it('do not hear a node with another gossip key', async () => {
+  it('ignore a node with a different gossip key', async () => {
     const key = join(home, 'other.key');
     writeFileSync(key, `${Buffer.alloc(32, 7).toString('base64')}\n`, { mode: 0o600 });
     const stranger = await joiner('n5', [nodes[0]], ['--gossip-key-file', key]);
@@ -149,7 +149,7 @@ describe('three nodes that find each other by gossip', () => {
     expect(await stranger.isReady()).toBe(false);
   });
 
-  it('do not take in a member that is somebody else at the address it names', async () => {
+  it("do not add a member that advertises another node's address", async () => {
     const impostor = await startGossipNode({
       bindAddress: { host: '127.0.0.1', port: 0 },
       name: 'n6',
@@ -200,7 +200,7 @@ describe('three nodes that find each other by gossip', () => {
   }
 });
 
-it('a node without a gossip key does not start, and names the file and the way without one', async () => {
+it('a missing gossip key fails startup with the file name and a hint', async () => {
   const home = await mkdtemp(join(tmpdir(), 'mokv-gossip-'));
   const missing = join(home, 'missing.key');
   const node = await NodeProcess.create(home, ['--gossip-key-file', missing]);
@@ -212,7 +212,7 @@ it('a node without a gossip key does not start, and names the file and the way w
   await node.logged('--insecure-gossip');
 });
 
-/** Call the result to wait until the log says this of the member once more than now. */
+/** Returns a function that waits until the node logs `message` for the member one more time. */
 function untilOneMore(node: NodeProcess, member: string, message: string): () => Promise<void> {
   const count = (): number =>
     node.log

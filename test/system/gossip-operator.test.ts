@@ -16,8 +16,8 @@ import {
 
 const three = ['n1', 'n2', 'n3'];
 
-// In order: n3 leaves in the last but one, and n2 dies in the last.
-describe('the operator of three nodes that gossip', () => {
+// The tests run in order: n3 leaves in the second to last, and n2 is killed in the last.
+describe('the operator of a three-node gossip cluster', () => {
   let home: string;
   let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
   let leaver: ChildProcess | undefined;
@@ -41,7 +41,7 @@ describe('the operator of three nodes that gossip', () => {
     await rm(home, { recursive: true });
   });
 
-  it('sees each of them at every one', async () => {
+  it('sees all members from every node', async () => {
     for (const node of nodes) {
       const { stdout } = await node.run(['gossip', 'members']);
       const lines = stdout
@@ -71,7 +71,7 @@ describe('the operator of three nodes that gossip', () => {
     expect(await nodes[0].run(['gossip', 'rtt', 'n9'])).toMatchObject({ code: 3 });
   });
 
-  it('is told by doctor that all is well', async () => {
+  it('gets a healthy report from doctor', async () => {
     const { code, stdout, stderr } = await nodes[2].run(['doctor']);
     expect({ code, stdout, stderr }).toEqual({
       code: 0,
@@ -80,7 +80,7 @@ describe('the operator of three nodes that gossip', () => {
     });
   });
 
-  it('rotates the key of the pool', async () => {
+  it('rotates the gossip key', async () => {
     const old = (await readFile(join(home, '.mokv', 'gossip.key'), 'utf8')).trim();
     const next = randomBytes(32).toString('base64');
     const keys = (operation: string, key: string) =>
@@ -134,7 +134,7 @@ describe('the operator of three nodes that gossip', () => {
     });
   });
 
-  it('joins by hand, and hears why it did not work', async () => {
+  it('joins manually and sees why a join failed', async () => {
     const [first, second] = nodes.map(({ ports }) => `127.0.0.1:${ports.gossip}`);
     expect(await nodes[0].run(['gossip', 'join', `${second}`])).toMatchObject({
       code: 0,
@@ -145,13 +145,13 @@ describe('the operator of three nodes that gossip', () => {
       const { code, stderr } = await nodes[0].run(['gossip', 'join', addr]);
       expect({ code, stderr }).toEqual({
         code: 6,
-        stderr: expect.stringContaining(`mokv: joined nobody: ${addr}: `),
+        stderr: expect.stringContaining(`mokv: failed to join any member: ${addr}: `),
       });
     }
     expect(await nodes[0].run(['gossip', 'force-leave', 'n2'])).toMatchObject({ code: 4 });
   });
 
-  it('has the leader leave, which ends its process in order, and hears of it', async () => {
+  it('makes the leader leave and shut down gracefully, and sees the event', async () => {
     expect(await nodes[0].run(['leader', 'transfer', 'n3'])).toMatchObject({ code: 0 });
     const events = nodes[0].run(['gossip', 'events', '-j', '--timeout', '10s']);
     const ended = new Promise((resolve) => leaver?.once('close', resolve));
@@ -185,7 +185,7 @@ describe('the operator of three nodes that gossip', () => {
     expect(await nodes[0].run(['wait', '--leader'])).toMatchObject({ code: 0 });
   });
 
-  it('is told by doctor what is wrong when a node dies', async () => {
+  it('gets a diagnosis from doctor when a node dies', async () => {
     await nodes[1].end('SIGKILL');
     await until('no leader', async () => {
       return (await nodes[0].run(['doctor'])).stdout.includes('no leader') || undefined;
@@ -197,19 +197,17 @@ describe('the operator of three nodes that gossip', () => {
       healthy: false,
       worst: {
         severity: 'critical',
-        what: 'there is no leader: nothing can be written',
+        what: 'there is no leader: writes are unavailable',
         evidence: expect.stringContaining('1 of 2 voters in contact, 2 needed; unreachable: n2'),
         code: 'no-leader',
         subjects: [],
-        remedy: expect.stringMatching(
-          /^start n2 again, with --bootstrap=false; .*mokv data recover$/,
-        ),
+        remedy: expect.stringMatching(/^restart n2 with --bootstrap=false; .*mokv data recover$/),
       },
     });
     expect(await nodes[0].run(['leave', '-y', '--timeout', '2s'])).toMatchObject({ code: 6 });
   });
 
-  /** The same node, but for the file of the gossip keys: each node rewrites its own. */
+  /** Recreates the node with its own gossip key file, because each node rewrites that file. */
   async function withOwnKeyFile(
     name: string,
     { ports }: NodeProcess,

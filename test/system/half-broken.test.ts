@@ -21,7 +21,7 @@ const hangMs = 600_000;
 const patient = ['--timeout', '60s'];
 
 describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
-  it('leave a single node its leadership', async (context) => {
+  it('do not make a single node step down', async (context) => {
     const node = await createNode(context, await homeOf(context), []);
     await node.start();
     const run = (...words: string[]) => node.run([...words, '--insecure']);
@@ -36,7 +36,7 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
     });
   });
 
-  it('on all nodes make a slow cluster, which also elects a leader', async (context) => {
+  it('on all nodes still allow writes and elections', async (context) => {
     const { nodes, run, leader } = await startCluster(context);
     const first = await leader();
     for (const node of nodes.values()) context.onTestFinished(await slowDisk(node.pid, 1500));
@@ -47,7 +47,7 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
     context.expect(await run(['set', 'a', '2', ...patient])).toMatchObject({ code: 0 });
   });
 
-  it('depose a leader whose disk hangs, which is then behind and says why', async (context) => {
+  it('depose a leader with a hung disk, which falls behind and reports why', async (context) => {
     const { expect } = context;
     const { nodes, run, leader } = await startCluster(context);
     const sick = await leader();
@@ -58,7 +58,7 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
     const next = await leader();
     expect(next).not.toBe(sick);
 
-    await node.logged(/"alarm":"disk-slow","reason":"a write to its disk has been waiting for/);
+    await node.logged(/"alarm":"disk-slow","reason":"a disk write has been pending for/);
     await until('it not to be ready', async () => !(await node.isReady()) || undefined);
     expect(await node.run(['get', 'a', '--insecure'])).toMatchObject({ stdout: 'new' });
     await until(
@@ -66,15 +66,13 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
       async () => (await run(['node', 'ok-to-stop', next])).code || undefined,
     );
     expect(await run(['node', 'ok-to-stop', sick])).toMatchObject({ code: 0 });
-    expect((await run(['doctor'])).stdout).toContain(
-      `${sick}: a write to its disk has been waiting`,
-    );
+    expect((await run(['doctor'])).stdout).toContain(`${sick}: a disk write has been pending`);
     expect(await run(['check'])).toMatchObject({
       code: 8,
       stdout: expect.stringContaining('2 of 3 voters current'),
     });
 
-    // A watch of etcd's API begins there all the same, after the write that the node has passed on.
+    // An etcd watch can still start on the slow node, beginning after the write that it forwarded.
     const callEtcd = etcdCaller(node);
     const put = async () =>
       (await (await callEtcd('kv/put', { key: btoa('w') }))()).header.revision;
@@ -96,17 +94,17 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
 const hasLab = await NetworkLab.isAvailable('the tests of bad links');
 
 it.runIf(hasLab).concurrent(
-  'a leader whose port drops large packets gives way, and the next one names the link',
+  'a leader whose link drops large packets steps down, and its successor reports the link',
   async (context) => {
     const { lab, machines } = await createLab(context);
-    // A link takes a packet of any size that is still to be cut into segments.
+    // Disable segmentation offload, which would let packets of any size bypass the MTU.
     for (const machine of machines) await machine.ip('link set eth0 gso_max_segs 1');
     const { run, leader } = await startCluster(context, machines);
     const sick = await leader();
     const machine = machines[Number(sick[1]) - 1] as LabMachine;
     await lab.limitPackets(machine, 1400);
 
-    // Only a client on its own machine can give the leader a large value.
+    // Only a client on the leader's own machine can still send it a large value.
     const large = ['set', 'large', 'x'.repeat(5000)];
     context.expect((await run([...large, '--timeout', '2s'], machine)).code).not.toBe(0);
     await until(
@@ -115,7 +113,7 @@ it.runIf(hasLab).concurrent(
     );
     const next = machines[Number((await leader())[1]) - 1];
     context.expect(await run([...large, ...patient], next)).toMatchObject({ code: 0 });
-    const cause = `entries do not reach ${sick}, heartbeats do`;
+    const cause = `${sick} receives heartbeats but no log entries`;
     await until(
       cause,
       async () => (await run(['doctor'], next)).stdout.includes(cause) || undefined,
@@ -123,11 +121,11 @@ it.runIf(hasLab).concurrent(
   },
 );
 
-/** The release that takes least time to build. */
+/** The release that is fastest to build. */
 const released = '321f01d';
 
 it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurrent(
-  'a watch leaves a node that is cut off or frozen, and says so when there is no other',
+  'a watch fails over from a partitioned or frozen node, and reports when none is available',
   async (context) => {
     const build = await buildReleased(released);
     context.onTestFinished(build.remove);
@@ -169,15 +167,15 @@ it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurr
     process.kill(frozen, 'SIGSTOP');
     await write('2', watch);
 
-    // Without this one, the third node has no majority.
+    // With one node frozen, partitioning the serving node leaves the third without a quorum.
     const last = serving();
     const { length } = watch.stderr;
     const told = (text: string) =>
       until(text, () => watch.stderr.includes(text, length) || undefined);
     await cutOff('add', last);
-    await told('mokv: out of touch with the cluster');
+    await told('mokv: disconnected from the cluster');
     await cutOff('del', last);
-    await told('mokv: in touch with the cluster again');
+    await told('mokv: reconnected to the cluster');
     await write('3', watch);
     context
       .expect((await watch.end('SIGINT')).stdout)
@@ -243,7 +241,7 @@ async function homeOf(context: TestContext): Promise<string> {
   return home;
 }
 
-/** Each call to etcd's API as JSON gives a function that reads its next response. */
+/** Returns a client for etcd's JSON API. Each call resolves with a function that reads the next response. */
 function etcdCaller({ ports }: NodeProcess) {
   return async (path: string, body: object) => {
     const call = request(`http://127.0.0.1:${ports.rpc}/v3/${path}`, { method: 'POST' });

@@ -8,7 +8,7 @@ import { rolesOf, untilReady, untilVoters } from '../support/processes/node-clus
 
 const names = ['n1', 'n2', 'n3'];
 
-// In order: each test leaves n1, n2 and n3 running as voters.
+// The tests run in order, and each leaves n1, n2 and n3 running as voters.
 describe('three nodes that run with --insecure', () => {
   let home: string;
   let nodes: readonly NodeProcess[];
@@ -28,7 +28,8 @@ describe('three nodes that run with --insecure', () => {
   });
 
   it('form a cluster of mokv nodes without a certificate anywhere', async () => {
-    // The first write is one that nodes of mökv do not know.
+    // The first write uses a TTL, which mökv nodes don't support, so it succeeds only if all peers are detected as
+    // mokv.
     expect(await nodeAt(1).run(['set', 'k', 'v', '--ttl', '1h'])).toMatchObject({ code: 0 });
     expect(await nodeAt(2).run(['get', 'k'])).toMatchObject({ code: 0, stdout: 'v' });
     expect(await nodeAt(2).run(['acl', 'whoami'])).toMatchObject({
@@ -38,7 +39,7 @@ describe('three nodes that run with --insecure', () => {
     await expect(access(join(home, '.mokv'))).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
-  it('go on without a leader that was killed, and have it back with everything', async () => {
+  it('fail over when the leader is killed, and catch it up on restart', async () => {
     const [leader, follower] = await leaderAndFollower();
     await leader.end('SIGKILL');
     await until('another leader', async () => {
@@ -50,7 +51,7 @@ describe('three nodes that run with --insecure', () => {
     await untilVoters(follower, names);
   });
 
-  it('tell a client with TLS what to do, and refuse it', async () => {
+  it('reject a TLS client with a hint', async () => {
     await mokv(['cert', 'init', '--dir', join(home, 'pki')], { env: { HOME: home } });
     const pem = (name: string): string => join(home, 'pki', `${name}.pem`);
     const identity = ['--cacert', pem('ca'), '--cert', pem('root-client')];
@@ -59,24 +60,24 @@ describe('three nodes that run with --insecure', () => {
       code: 6,
       stdout: '',
       stderr: [
-        `mokv: cannot connect to ${nodeAt(0).endpoint}: it runs without TLS`,
-        'hint: if that is meant to be, give --insecure\n',
+        `mokv: cannot connect to ${nodeAt(0).endpoint}: the server runs without TLS`,
+        'hint: if this is intended, use --insecure\n',
       ].join('\n'),
     });
     await nodeAt(0).logged('it speaks TLS, and this node runs without (--insecure)');
   });
 
-  it('say at their start what that means', async () => {
+  it('log a security warning at startup', async () => {
     await expect
       .poll(() => nodeAt(0).log)
       .toContain(
-        'insecure: no TLS, no certificates, no access control; whoever reaches the port reads and changes everything',
+        'insecure: TLS and access control are disabled; anyone who can reach the port can read and modify all data',
       );
   });
 
   function nodeAt(index: number): NodeProcess {
     const node = nodes[index];
-    if (node === undefined) throw new Error(`there is no node ${index}`);
+    if (node === undefined) throw new Error(`unknown node ${index}`);
     return node;
   }
 
@@ -102,32 +103,32 @@ describe('a node with TLS', () => {
     await rm(home, { recursive: true });
   });
 
-  it('tells a client without what to do, and refuses it', async () => {
+  it('rejects a plaintext client with a hint', async () => {
     expect(await node.run(['set', 'k', 'v', '--insecure'])).toEqual({
       code: 6,
       stdout: '',
       stderr: [
-        `mokv: cannot connect to ${node.endpoint}: it requires TLS`,
-        'hint: leave out --insecure, and name your certificates\n',
+        `mokv: cannot connect to ${node.endpoint}: the server requires TLS`,
+        'hint: remove --insecure and specify your certificates\n',
       ].join('\n'),
     });
     expect(await node.run(['exists', 'k'])).toMatchObject({ code: 3 });
     await node.logged('it speaks HTTP in plain text, and this node requires TLS');
   });
 
-  it('does not start when it is told to be insecure too', async () => {
+  it('fails to start if insecure is also set', async () => {
     const file = join(home, 'config.yaml');
     await writeFile(file, 'insecure: true\nserver-tls-ca-file: ca.pem\n');
     expect(await mokv(['serve', '--config-file', file], { env: { HOME: home } })).toMatchObject({
       code: 78,
       stderr: expect.stringContaining(
-        `insecure and server-tls-ca-file contradict each other (file ${file}:1, file ${file}:2)`,
+        `insecure and server-tls-ca-file are mutually exclusive (file ${file}:1, file ${file}:2)`,
       ),
     });
   });
 });
 
-/** What every command in this home uses. */
+/** Saves an insecure context as the default for all commands in this home directory. */
 async function saveContext(home: string): Promise<void> {
   await mkdir(join(home, '.config', 'mokv'), { recursive: true });
   await writeFile(

@@ -24,7 +24,7 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-/** One command of the cluster; the words of `line` are separated by blanks. */
+/** Runs a command against the cluster, splitting `line` on spaces. */
 function run(line: string, options: CommandOptions = {}): Promise<CommandResult> {
   return runWords(line.split(' '), options);
 }
@@ -42,7 +42,7 @@ async function json(line: string, options: CommandOptions = {}) {
   return { code, stderr, document: stdout === '' ? undefined : JSON.parse(stdout) };
 }
 
-/** What a command ends with, and that it says nothing else. */
+/** Asserts a command's exit code, stdout and first line of stderr. */
 async function expectRun(
   line: string,
   [code, stdout, stderr = '']: readonly [number, string, string?],
@@ -54,12 +54,12 @@ async function expectRun(
 }
 
 describe('set and get', () => {
-  it('set under conditions, and tell the revision', async () => {
+  it('write conditionally and report the revision', async () => {
     await run('delete c/a');
     const { document } = await json('set c/a 1 --if-absent -j');
     expect(document).toEqual({ key: 'c/a', rev: expect.any(Number), created: true });
     const { rev } = document;
-    const refused = `mokv: the condition does not hold: the key was last changed at revision ${rev}`;
+    const refused = `mokv: condition failed: the key was last changed at revision ${rev}`;
     await expectRun('set c/a 2 --if-absent', [4, '', refused]);
     await expectRun(`set c/a 2 --if-rev ${rev + 1}`, [4, '', refused]);
     expect((await run('set c/a 2 --if-value 9')).code).toBe(4);
@@ -90,9 +90,9 @@ describe('set and get', () => {
     ] as const);
   });
 
-  it('read at a bounded lag, on any node', async () => {
+  it('read with bounded lag on any node', async () => {
     await run('set c/b 3');
-    // A majority has it; the node that is asked may not.
+    // The write has reached a majority, but not necessarily the node that serves the read.
     await until('a node to have the value', async () =>
       (await run('get c/b --max-lag 10s')).stdout === '3' ? true : undefined,
     );
@@ -100,14 +100,14 @@ describe('set and get', () => {
       ...{ key: 'c/b', value: '3', age_ms: expect.any(Number) },
     });
     await expectRun('get c/b --max-lag 1s --consistency linearizable', [
-      ...[2, '', 'mokv: a linearizable read does not lag'],
+      ...[2, '', 'mokv: --max-lag cannot be used with a linearizable read'],
     ] as const);
     await expectRun('get none --default x', [0, 'x']);
     expect((await run('get none')).code).toBe(3);
     expect((await run('get c/b --rev 999999')).code).not.toBe(0);
   });
 
-  it('let keys end, and tell when', async () => {
+  it('set and report TTLs', async () => {
     await run('set t/a 1 --ttl 30s');
     const { document } = await json('ttl t/a -j');
     expect(document).toMatchObject({ key: 't/a', ttl_ms: expect.any(Number) });
@@ -124,23 +124,23 @@ describe('set and get', () => {
     expect((await run('set t/a 1 --ttl soon')).code).toBe(2);
   });
 
-  it('do a request once, and tell its outcome', async () => {
+  it('apply a request once and report its outcome', async () => {
     const { stdout } = await run('set r/a 1 --request-id job/7');
     expect((await run('set r/a 1 --request-id job/7')).stdout).toBe(stdout);
     await expectRun('outcome job/7', [0, stdout]);
     const other = { ...(await json('outcome job/7 -j')).document };
     expect(other).toEqual({ id: 'job/7', rev: expect.any(Number), created: true });
-    await expectRun('outcome job/8', [3, '', 'mokv: no write "job/8" is known']);
+    await expectRun('outcome job/8', [3, '', 'mokv: no write found for request ID "job/8"']);
     expect((await run('set r/a 2 --request-id job/7')).code).toBe(4);
   });
 
-  it('say that the outcome is unknown, and under which id it can be asked for', async () => {
+  it('report an unknown outcome with its request ID', async () => {
     const { code, stderr } = await run('set r/b 1 --timeout 1ms -j');
     expect([6, 7]).toContain(code);
     if (code === 7) expect(stderr).toMatch(/"request_id":"[0-9a-f-]{36}\/1"/);
   });
 
-  it('carry bytes that are no text, and keys of 4 KiB', async () => {
+  it('support binary values and 4 KiB keys', async () => {
     const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
     await run('set b/bytes -', { stdin: bytes });
     await expectRun('get b/bytes', [0, bytes.toString('latin1')]);
@@ -160,17 +160,17 @@ describe('set and get', () => {
     expect((await run(`set ${long}k 1`)).code).toBe(2);
   });
 
-  it('edit a file with the name of the key, and say when that has spoilt its JSON', async () => {
+  it('edit a file named after the key, and warn if it is no longer valid JSON', async () => {
     await run('set e/app.json [1]');
     const EDITOR = join(home, 'naming-editor');
     await writeFile(EDITOR, '#!/bin/sh\nbasename "$1" > "$1"\n', { mode: 0o700 });
     expect((await run('edit e/app.json', { env: { EDITOR } })).stderr).toContain(
-      'was JSON, and is not any more',
+      'is no longer valid JSON',
     );
     await expectRun('get e/app.json', [0, 'app.json\n']);
   });
 
-  it('edit a value, unless somebody else did', async () => {
+  it('edit a value unless it was modified concurrently', async () => {
     await run('set e/a hello');
     const edit = (editor: string) => run('edit e/a', { env: { EDITOR: editor, TMPDIR: home } });
     expect((await edit('sed -i s/hello/bye/')).stdout).toMatch(/^OK rev \d+\n$/);
@@ -187,7 +187,7 @@ describe('set and get', () => {
     expect({ code, stderr }).toEqual({
       code: 4,
       stderr: expect.stringMatching(
-        /^mokv: "e\/a" was changed meanwhile\nhint: what you wrote is in /,
+        /^mokv: "e\/a" was modified concurrently\nhint: your changes are saved in /,
       ),
     });
     await expectRun('get e/a', [0, 'theirs']);
@@ -225,7 +225,7 @@ describe('list, count, exists and delete', () => {
     await expectRun(line, [0, stdout]);
   });
 
-  it('tell what is known about keys', async () => {
+  it('show key metadata', async () => {
     expect((await run('list l/a --meta')).stdout).toMatch(/^l\/a\t\d+\t1\tnever\n$/);
     expect((await json('list l/a --meta -j')).document).toMatchObject({ key: 'l/a', version: 1 });
     await expectRun('exists none', [3, '']);
@@ -235,7 +235,7 @@ describe('list, count, exists and delete', () => {
     expect((await run('list --meta --values')).code).toBe(2);
   });
 
-  it('delete what is named, under conditions', async () => {
+  it('delete the given keys conditionally', async () => {
     await run('set d/a 1');
     await expectRun('delete d/a --dry-run', [0, 'would delete 1 key\n']);
     expect((await run('delete d/a --if-rev 1')).code).toBe(4);
@@ -249,11 +249,11 @@ describe('list, count, exists and delete', () => {
     expect((await run('delete')).code).toBe(2);
   });
 
-  it('delete ranges after a yes alone', async () => {
+  it('delete ranges only after confirmation', async () => {
     const keys = ['x/1', 'x/2', 'x/3', 'x/4'];
     await run('batch -q', { stdin: keys.map((key) => `set ${key} v\n`).join('') });
     await expectRun('delete --prefix x/', [
-      ...[2, '', 'mokv: deleting a range needs a yes, and stdin is no terminal'],
+      ...[2, '', 'mokv: deleting a range requires confirmation, but stdin is not a terminal'],
     ] as const);
     await expectRun('delete --prefix x/ --dry-run', [0, 'would delete 4 keys\n']);
     expect((await json('delete --range x/2 x/4 -y -j')).document).toEqual({
@@ -271,7 +271,7 @@ describe('list, count, exists and delete', () => {
 });
 
 describe('apply and diff', () => {
-  it('plan, do and undo what a directory says', async () => {
+  it('plan, apply and prune from a directory', async () => {
     const directory = join(home, 'config');
     await mkdir(join(directory, 'sub'), { recursive: true });
     await writeFile(join(directory, 'one'), '1');
@@ -305,7 +305,7 @@ describe('apply and diff', () => {
     expect((await runWords(['apply', directory, '--prune'])).code).toBe(2);
   });
 
-  it('take documents and exports', async () => {
+  it('accept documents and exports', async () => {
     const document = 'ad/port: 8400\nad/text: |\n  hello\n';
     expect((await run('apply - -q', { stdin: document })).code).toBe(0);
     await expectRun('list ad/ --values', [0, 'ad/port\t8400\nad/text\thello\n\n']);

@@ -49,7 +49,7 @@ async function revisionOf(line: string): Promise<number> {
 }
 
 describe('watch and history', () => {
-  it('print changes in every form, from a revision, and of expired keys', async () => {
+  it('print changes and expiries from a revision in every format', async () => {
     const rev = await revisionOf('set w/a 1');
     await run('set w/a 2');
     await run('delete w/a');
@@ -76,11 +76,11 @@ describe('watch and history', () => {
     expect((await run('history w/a')).stdout).toBe(
       `${rev}\tset\tw/a\t1\n${rev + 1}\tset\tw/a\t2\n${rev + 2}\tdelete\tw/a\n`,
     );
-    const stderr = 'mokv: no change of "none" is known\n';
+    const stderr = 'mokv: no changes found for "none"\n';
     expect(await run('history none')).toEqual({ code: 0, stdout: '', stderr });
   });
 
-  it('run a command for each change, and end with its exit code', async () => {
+  it('run a command for each change, and exit with its code', async () => {
     const rev = await revisionOf('set x/a 1');
     await run('set x/a bad');
     const script =
@@ -101,7 +101,7 @@ describe('watch and history', () => {
     });
   });
 
-  it('see what happens while they run, and end at Ctrl-C', async () => {
+  it('stream live changes until Ctrl-C', async () => {
     const watching = start('watch y/');
     await watching.printed('watching "y/" from revision');
     await run('set y/a 1');
@@ -109,7 +109,7 @@ describe('watch and history', () => {
     expect((await watching.end('SIGINT')).code).toBe(130);
   });
 
-  it('say at once why they cannot begin', async () => {
+  it('fail promptly if they cannot connect', async () => {
     expect((await run('watch a -e 127.0.0.1:1 --timeout 1s')).code).toBe(6);
     expect((await run('lock a -e 127.0.0.1:1 --timeout 1s -- true')).code).toBe(6);
     expect((await run('elect a -e 127.0.0.1:1 --timeout 1s')).code).toBe(6);
@@ -117,7 +117,7 @@ describe('watch and history', () => {
 });
 
 describe('txn', () => {
-  it('does one list or the other', async () => {
+  it('executes either the then or the else branch', async () => {
     await run('set tx/a 1');
     const transaction = `
       compares:
@@ -138,13 +138,13 @@ describe('txn', () => {
     expect(await runWords(['txn', path])).toEqual({
       code: 4,
       stdout: '007\n',
-      stderr: 'mokv: a comparison does not hold\nhint: the operations of "else" were done\n',
+      stderr: 'mokv: transaction comparison failed\nhint: the "else" operations were executed\n',
     });
     const { stdout } = await runWords(['txn', path, '-j']);
     expect(JSON.parse(stdout)).toMatchObject({ succeeded: false, results: [{ value: '007' }] });
   });
 
-  it('takes JSON, compares that are not equal, and an id', async () => {
+  it('accepts JSON, inequality comparisons and a request ID', async () => {
     await run('set ty/a 5');
     const compares = [{ key: 'ty/a', value: '4', is: 'greater' }];
     const then = [{ op: 'set', key: 'ty/b', value_b64: 'AP8=' }];
@@ -159,7 +159,7 @@ describe('txn', () => {
     ': : {',
     'compares: [{key: a}]',
     'x: 1',
-  ])('refuses %s', async (stdin) => {
+  ])('rejects %s', async (stdin) => {
     const { code, stdout, stderr } = await run('txn', { stdin });
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
     expect(stderr).toMatch(/^mokv: the transaction is malformed: .*\nhint: .*\n$|^mokv: .*\n$/);
@@ -167,7 +167,7 @@ describe('txn', () => {
 });
 
 describe('batch, export and import', () => {
-  it('do each line, and tell of each', async () => {
+  it('execute each line and report its result', async () => {
     await run('delete ba/x ba/none -q');
     const lines = [
       'set ba/x "a b"',
@@ -182,7 +182,7 @@ describe('batch, export and import', () => {
     expect(code).toBe(3);
     expect(stdout.replaceAll(/rev \d+|: the key was last.*/g, '')).toBe(
       'OK \na b\nERR NOT_FOUND key "ba/none" not found\n' +
-        'ERR CONDITION_FAILED the condition does not hold\nOK \nOK \n',
+        'ERR CONDITION_FAILED condition failed\nOK \nOK \n',
     );
     expect(stderr.split('\n')[0]).toBe('mokv: line 4: key "ba/none" not found');
     const records = (await run('batch -j', { stdin: lines.join('\n') })).stdout
@@ -191,16 +191,16 @@ describe('batch, export and import', () => {
     expect(records.map((record) => JSON.parse(record).line)).toEqual([1, 3, 4, 5, 6, 7]);
   });
 
-  it('stop at a line that is malformed, behind what they did', async () => {
+  it('stop at a malformed line after executing the earlier ones', async () => {
     const { code, stdout, stderr } = await run('batch', {
       stdin: 'set ba/y 1\nnonsense\nset ba/z 1',
     });
     expect({ code, stdout }).toEqual({ code: 2, stdout: expect.stringMatching(/^OK rev \d+\n$/) });
-    expect(stderr).toMatch(/^mokv: line 2: "nonsense" is no operation\n/);
+    expect(stderr).toMatch(/^mokv: line 2: invalid operation "nonsense"\n/);
     expect((await run('exists ba/z')).code).toBe(3);
   });
 
-  it('carry thousands of keys, bytes and times to another prefix and back', async () => {
+  it('round-trip thousands of keys, binary values and TTLs to another prefix', async () => {
     const sets = Array.from({ length: 5000 }, (_, index) => `set ex/${index} v${index}\n`);
     expect(await run('batch -q', { stdin: sets.join('') })).toEqual({
       code: 0,
@@ -226,7 +226,7 @@ describe('batch, export and import', () => {
     expect((await run('delete --prefix copy/ -y')).stdout).toMatch(/^OK 5002 keys deleted/);
   });
 
-  it('say which line of an import is wrong', async () => {
+  it('report the line number of an invalid import record', async () => {
     for (const stdin of ['{"key":1}', 'x', '{"key":"a"}', '{"key":"","value":"1"}']) {
       const { code, stderr } = await run('import -', { stdin });
       expect({ code, stderr }).toEqual({
@@ -239,7 +239,7 @@ describe('batch, export and import', () => {
   });
 
   it.each(['list', 'export', 'list --values', 'watch --initial'])(
-    '%s ends quietly when nobody reads on',
+    '%s exits quietly when stdout is closed',
     async (line) => {
       const child = spawn(process.execPath, [binary, ...line.split(' ')], {
         env: { PATH: process.env.PATH, ...env },
@@ -257,7 +257,7 @@ describe('batch, export and import', () => {
     },
   );
 
-  it('end at Ctrl-C while they wait for more input', async () => {
+  it('exit on Ctrl-C while waiting for input', async () => {
     const batch = start('batch -');
     batch.child.stdin.write('set ba/w 1\n');
     await batch.printed('OK rev');
@@ -266,7 +266,7 @@ describe('batch, export and import', () => {
 });
 
 describe('lock', () => {
-  it('gives the program a token that grows, and ends as it does', async () => {
+  it('passes an increasing fencing token to the program, and exits with its code', async () => {
     const hold = (...words: string[]) =>
       runWords(['lock', 'lo/a', '--wait', '0', '--', 'sh', '-c', ...words]);
     const first = await hold('echo $MOKV_FENCING_TOKEN; test $MOKV_LOCK = lo/a && exit 7');
@@ -279,7 +279,7 @@ describe('lock', () => {
     expect((await run('count lo/a/')).stdout).toBe('0\n');
   });
 
-  it('is held by one at a time, and given back at Ctrl-C', async () => {
+  it('is exclusive, and released on Ctrl-C', async () => {
     const holder = start('lock lo/b -- cat');
     holder.child.stdin.write('held\n');
     await holder.printed('held');
@@ -291,7 +291,7 @@ describe('lock', () => {
     expect(await waiting.end()).toEqual({ code: 0, stdout: 'mine\n', stderr: '' });
   });
 
-  it('ends the program when it is lost', async () => {
+  it('terminates the program when the lock is lost', async () => {
     const holder = start('lock lo/c --ttl 1s -- cat');
     holder.child.stdin.write('held\n');
     await holder.printed('held');
@@ -305,7 +305,7 @@ describe('lock', () => {
 });
 
 describe('elect', () => {
-  it('lets one lead, tells observers, and the next at Ctrl-C', async () => {
+  it('elects one leader, notifies observers, and resigns on Ctrl-C', async () => {
     const observing = start('elect el/a --observe');
     await observing.printed('-\n');
     const first = start('elect el/a one');

@@ -23,14 +23,14 @@ beforeAll(async () => {
 
 afterAll(() => cluster.end());
 
-/** Of keys that no other test has, nor the same test before. */
+/** Returns a key prefix that is unique to this test attempt. */
 function ownPrefix(): string {
   prefixes += 1;
   return `${prefixes}/`;
 }
 
-describe('keys with a time to live', () => {
-  it('end everywhere though their leader was killed, once, and do not come back', async () => {
+describe('keys with a TTL', () => {
+  it('expire exactly once on all nodes despite a leader crash, and stay deleted', async () => {
     const prefix = ownPrefix();
     const watch = await ChangeRecorder.start(client, prefix);
     const keys = Array.from({ length: 100 }, (_, index) => `${prefix}${index}`);
@@ -57,9 +57,9 @@ describe('keys with a time to live', () => {
     expect(keys.filter((key) => counts.get(key) !== ' set expired')).toEqual([]);
   });
 
-  it('are not read on any node after an outage in which their time ran out', async () => {
+  it('are not served by any node after expiring during an outage', async () => {
     const prefix = ownPrefix();
-    // So many that the new leader needs several writes to delete them.
+    // Enough keys that the new leader needs several writes to delete them.
     const keys = Array.from({ length: 3000 }, (_, index) => `${prefix}${index}`);
     await Promise.all(keys.map((key) => client.set(key, text('x'), { ttlMs: 2000 })));
     const overAt = Date.now() + 2000;
@@ -77,7 +77,7 @@ describe('keys with a time to live', () => {
 });
 
 describe('leases', () => {
-  it('are kept over changes of the leader and a restart of all nodes, and end when nobody keeps them', async () => {
+  it('survive leader changes and a full restart, and expire without keep-alives', async () => {
     const prefix = ownPrefix();
     const kept = await client.grantLease(15_000);
     const left = await client.grantLease(1500);
@@ -100,7 +100,7 @@ describe('leases', () => {
 });
 
 describe('transactions', () => {
-  it('are done as a whole or not at all when leaders are killed', async () => {
+  it('stay atomic when leaders are killed', async () => {
     const prefix = ownPrefix();
     const keys = ['a', 'b', 'c'].map((name) => prefix + name);
     const pace = new Pace();
@@ -138,7 +138,7 @@ describe('transactions', () => {
 });
 
 describe('a watch', () => {
-  it('tells each acknowledged write once, in order, over leader changes and restarts', async () => {
+  it('delivers each acknowledged write once and in order across leader changes and restarts', async () => {
     const prefix = ownPrefix();
     const watch = await ChangeRecorder.start(client, prefix);
     const pace = new Pace();
@@ -176,8 +176,8 @@ describe('a watch', () => {
   });
 });
 
-describe('a range that is read in pages', () => {
-  it('is that of one revision while writes go on and the leader changes', async () => {
+describe('a paginated range', () => {
+  it('reads a single revision despite concurrent writes and leader changes', async () => {
     const prefix = ownPrefix();
     const accounts = 100;
     const keys = Array.from({ length: accounts }, (_, index) => `${prefix}${index}`);
@@ -231,7 +231,7 @@ describe('a range that is read in pages', () => {
 });
 
 describe('an import', () => {
-  it('sets all keys, leaves those that exist when asked to, and is read back as a whole', async () => {
+  it('sets all keys, optionally skips existing ones, and can be read back in full', async () => {
     const prefix = ownPrefix();
     const items = Array.from({ length: 3000 }, (_, index) => ({
       key: `${prefix}${String(index).padStart(4, '0')}`,
@@ -253,9 +253,9 @@ describe('an import', () => {
   });
 });
 
-// This is the last test of the cluster: it leaves 40 MiB, which every later start of a node would load.
-describe('a write that is sent again under its request id', () => {
-  it('answers the same after a leader change, restarts and a snapshot, and is applied once', async () => {
+// Keep this as the last test on the shared cluster: it writes 40 MiB that every later restart would have to load.
+describe('a write retried with the same request ID', () => {
+  it('is applied once and returns the same result after a leader change, restarts and a snapshot', async () => {
     const prefix = ownPrefix();
     const requestId: RequestId = { client: prefix, sequence: 1 };
     const txnId: RequestId = { client: prefix, sequence: 2 };
@@ -286,7 +286,7 @@ describe('a write that is sent again under its request id', () => {
     await again();
     const behind = await cluster.follower();
     await behind.end('SIGKILL');
-    // More than the log keeps behind a snapshot, so that it has to be sent one.
+    // Write more than the log retains after compaction, so that the follower needs a snapshot.
     for (let count = 0; count < 40; count += 1) {
       await client.set(`${prefix}filler`, Buffer.alloc(1024 * 1024, count));
     }
@@ -304,8 +304,8 @@ describe('a write that is sent again under its request id', () => {
   });
 });
 
-describe('a store that has grown to its limit', () => {
-  it('takes nothing more, but deletes and reads, and takes writes again when there is room', async () => {
+describe('a full store', () => {
+  it('rejects writes but allows reads and deletes, and recovers when space is freed', async () => {
     const home = await mkdtemp(join(tmpdir(), 'mokv-keys-'));
     const node = await NodeProcess.create(home, ['--store-bytes-max', '65536']);
     await node.start();
@@ -349,14 +349,14 @@ function textOf(value: Uint8Array): string {
 }
 
 /**
- * Loops run at full speed when a node is killed, so that calls are under way. They pause while it starts again, or they
- * would take the processors from it.
+ * Paces the load loops: full speed when a node is killed, so that calls are in flight, and throttled while it restarts,
+ * so that it gets enough CPU.
  */
 class Pace {
   #state: 'fast' | 'slow' | 'ended' = 'fast';
   #turns = 0;
 
-  /** A loop asks this before each turn. */
+  /** Called before each iteration. Returns false when the loop should stop. */
   async goesOn(): Promise<boolean> {
     if (this.#state === 'slow') await delay(50);
     this.#turns += 1;
@@ -383,7 +383,7 @@ class Pace {
 
 type Changes = Extract<WatchMessage, { type: 'changes' }>;
 
-/** Every change of the keys with a prefix, as one watch from now on tells it. */
+/** Watches a prefix and records every change from now on. */
 class ChangeRecorder {
   readonly #changes: Changes[] = [];
   #failure: unknown;
@@ -397,7 +397,7 @@ class ChangeRecorder {
     return recorder;
   }
 
-  /** What was told so far, once that reaches a revision which changed such a key. */
+  /** Returns the recorded changes once they reach `revision`, which must have changed a watched key. */
   until(revision: number): Promise<readonly Changes[]> {
     return until(`the watch to reach ${revision}`, () => {
       if (this.#failure !== undefined) throw this.#failure;

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { connect, type KvClient } from '../../src/client/index.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 
-it('uses no revision and no lease twice, however often a cluster is lost and its backup restored', async () => {
+it('never reuses a revision or lease ID when a lost cluster is repeatedly restored from a backup', async () => {
   const home = await mkdtemp(join(tmpdir(), 'mokv-lost-'));
   const [data, backup] = [join(home, 'data'), join(home, 'backup.snap')];
   const node = await NodeProcess.create(home, ['--insecure', '--data-dir', data]);
@@ -43,7 +43,7 @@ async function started(node: NodeProcess): Promise<KvClient> {
   return client;
 }
 
-/** Opens a watch of each API, and returns how they will end. */
+/** Resumes a watch through both the mokv and etcd APIs, and returns promises for their error codes. */
 async function resumed({ endpoint }: NodeProcess, client: KvClient, fromRevision: number) {
   const ofMokv = Readable.from(client.watch({ prefix: 'a' }, { fromRevision })).toArray();
   const ended = ofMokv.catch(({ code }) => code);

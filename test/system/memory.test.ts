@@ -33,15 +33,15 @@ async function fill(mebibytes: number): Promise<void> {
   }
 }
 
-it('warns, and then refuses writes that add, by the budget of its smallest member', async () => {
+it("warns and then rejects writes that add data, based on the smallest member's budget", async () => {
   n3 = n3.with('--memory-max=256MiB', '--history-bytes-max=8MiB');
   await Promise.all([n1, n2, n3].map((node) => node.start()));
   await untilVoters(n1, ['n1', 'n2', 'n3']);
   await n1.logged('"historyBytes":8388608');
   await fill(27);
   await n3.logged('store-nearly-full');
-  expect((await n2.run(['get', '--prefix=k/', '--rev=2'])).stderr).toContain('not known');
-  await expect(fill(33)).rejects.toThrow('the store holds');
+  expect((await n2.run(['get', '--prefix=k/', '--rev=2'])).stderr).toContain('no history for');
+  await expect(fill(33)).rejects.toThrow('the store is full');
   await n3.logged('"store-full"');
 
   await n3.end('SIGKILL');
@@ -49,14 +49,14 @@ it('warns, and then refuses writes that add, by the budget of its smallest membe
   expect((await n2.run(['get', 'k/0'])).stdout).toHaveLength(mebibyte.length);
   expect((await n2.run(['snapshot', 'save', join(home, 'backup')])).code).toBe(0);
   expect((await n2.run(['delete', 'k/0'])).code).toBe(0);
-  await expect(fill(33)).rejects.toThrow('the store holds');
+  await expect(fill(33)).rejects.toThrow('the store is full');
 
   expect((await n1.run(['member', 'remove', 'n3', '--yes'])).code).toBe(0);
   await n1.logged('"historyBytes":67108864');
   await fill(40);
 });
 
-it('serves a store above its budget, and refuses one that cannot fit in one line', async () => {
+it('serves a store above its budget, and fails with a one-line error if it cannot fit', async () => {
   n1 = n1.with('--memory-max=1GiB', '--store-bytes-max=0', '--history-bytes-max=8MiB');
   await n1.start();
   await fill(180);
@@ -64,7 +64,7 @@ it('serves a store above its budget, and refuses one that cannot fit in one line
     'a snapshot',
     async () => (await n1.run(['raft', 'compact'])).code === 0 || undefined,
   );
-  const tooSmall = { code: 78, hint: 'nothing is lost; raise memory-max' };
+  const tooSmall = { code: 78, hint: 'no data was lost; raise memory-max' };
   n2 = n2.with('--memory-max=256MiB');
   expect(await refusal(n2)).toEqual(tooSmall);
   await n1.logged('gossip member left');
@@ -72,7 +72,7 @@ it('serves a store above its budget, and refuses one that cannot fit in one line
 
   n1 = n1.with('--memory-max=256MiB');
   expect(await refusal(n1)).toEqual(tooSmall);
-  expect(n1.log).toMatch(/the data needs more than .* of memory, and this node has 256.0 MiB/);
+  expect(n1.log).toMatch(/the data needs more than .* of memory, but this node has only 256.0 MiB/);
 
   n1 = await NodeProcess.create(
     home,
@@ -81,21 +81,21 @@ it('serves a store above its budget, and refuses one that cannot fit in one line
   );
   await n1.start();
   expect((await n1.run(['get', 'k/179'])).stdout).toHaveLength(mebibyte.length);
-  await expect(fill(1)).rejects.toThrow('the store holds');
+  await expect(fill(1)).rejects.toThrow('the store is full');
   const backup = join(home, 'backup');
   expect((await n1.run(['snapshot', 'save', backup])).code).toBe(0);
   expect((await n1.run(['snapshot', 'restore', backup, '--yes'])).stderr).toContain(
-    'the keys to restore take more than',
+    'the keys to restore exceed the store limit',
   );
 });
 
 it('restores the backup of a full store whose keys were deleted under a retention rule', async () => {
   n1 = n1.with('--memory-max=256MiB');
   await n1.start();
-  // A retained version has its key twice.
+  // A retained version stores its key twice.
   const keys = Array.from({ length: 9000 }, (_, at) => `k/${at}`.padEnd(4000, '.'));
   const stdin = keys.map((key) => JSON.stringify({ key, value: '' })).join('\n');
-  expect((await n1.run(['import', '-'], { stdin })).stderr).toContain('the store holds');
+  expect((await n1.run(['import', '-'], { stdin })).stderr).toContain('the store is full');
   await n1.logged('"ceiling"');
   expect((await n1.run(['retention', 'set', 'k/', '--versions=2'])).code).toBe(0);
   expect((await n1.run(['delete', '--prefix=k/', '--yes'])).code).toBe(0);

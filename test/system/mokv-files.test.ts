@@ -9,10 +9,13 @@ import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
 
 const run = promisify(execFile);
 
-/** As cfssl makes them from mökv's profiles: RSA 2048, one O and OU, the peer identity a client's. */
+/**
+ * Mimics the certificates that cfssl issues from mökv's profiles: RSA 2048, one O and OU, and a client certificate for
+ * peers.
+ */
 const subject = '/C=ES/ST=PO/L=Vigo/O=mö/OU=CA services/CN=';
 
-/** mökv's own files, word for word where they decide something. */
+/** mökv's ACL files, with all significant lines copied verbatim. */
 const model = `[request_definition]
 r = sub, obj, act
 
@@ -52,7 +55,7 @@ describe.runIf(hasOpenssl)("a node with mökv's certificates, ACL files and YAML
     await rm(home, { recursive: true });
   });
 
-  it('serves root, for whom the policy has an asterisk', async () => {
+  it('serves root through the wildcard rule', async () => {
     expect(await node.run(['set', 'a', '1'])).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/^OK rev \d+\n$/),
@@ -61,7 +64,7 @@ describe.runIf(hasOpenssl)("a node with mökv's certificates, ACL files and YAML
     expect(await node.run(['servers'])).toMatchObject({ code: 0 });
   });
 
-  it("is joined by a node that has a client's certificate as that of the peer, too", async () => {
+  it('accepts a peer that also uses a client certificate', async () => {
     const second = await NodeProcess.create(home, [
       ...['--config-file', join(home, 'config.yaml'), '--node-name', 'my-node2', '--non-voter'],
       ...['--data-dir', join(home, 'data2'), '--bootstrap=false'],
@@ -72,18 +75,18 @@ describe.runIf(hasOpenssl)("a node with mökv's certificates, ACL files and YAML
     expect(await second.isReady()).toBe(true);
   });
 
-  it("starts without a command, and refuses mökv's data directory", async () => {
+  it("starts without a subcommand, and rejects mökv's data directory", async () => {
     await mkdir(join(home, 'old', 'raft'), { recursive: true });
     await writeFile(join(home, 'old', 'raft', 'stable'), '');
     const flags = ['--config-file', join(home, 'config.yaml'), '--data-dir', join(home, 'old')];
     const ports = ['--rpc-port', `${node.ports.rpc}`, '--metrics-port', '0'];
     expect(await mokv([...flags, ...ports], { env: { HOME: home } })).toMatchObject({
       code: 78,
-      stderr: expect.stringContaining('which mokv does not open'),
+      stderr: expect.stringContaining('which mokv cannot open'),
     });
   });
 
-  it('denies nobody', async () => {
+  it('denies the user "nobody"', async () => {
     expect(await node.run(['get', 'a'], { env: node.credentials('nobody') })).toMatchObject({
       code: 5,
       stdout: '',

@@ -26,7 +26,7 @@ afterEach(async () => {
   await rm(home, { recursive: true });
 });
 
-it('a node whose policy file was emptied prints the policy in force, and sync puts it back', async () => {
+it('a node with a truncated policy file prints the active policy, and sync restores the file', async () => {
   await node.start();
   const policy = await readFile(policyFile, 'utf8');
   // The shell does this for `mokv acl policy get > policy.csv`.
@@ -38,7 +38,7 @@ it('a node whose policy file was emptied prints the policy in force, and sync pu
   expect(await readFile(join(home, 'data', 'last-policy.csv'), 'utf8')).toBe(policy);
 });
 
-it('a node with read-only files says where to change them, and changes nothing', async () => {
+it('a node with read-only files reports where to edit them, and changes nothing', async () => {
   await node.start();
   await chmod(certDir, 0o500);
   const policy = await readFile(policyFile, 'utf8');
@@ -58,7 +58,7 @@ it('a node with read-only files says where to change them, and changes nothing',
 });
 
 it.runIf(hasRoot('the tests of volumes owned by another user'))(
-  'a node lives on the root of a volume of another user, as fsGroup leaves it',
+  'a node runs at the root of a volume owned by another user, as with fsGroup',
   async () => {
     const volume = join(home, 'data');
     await mkdir(join(volume, 'lost+found'), { recursive: true, mode: 0o700 });
@@ -67,7 +67,7 @@ it.runIf(hasRoot('the tests of volumes owned by another user'))(
     await node.start();
     await node.run(['set', 'a', '1']);
     await node.end('SIGTERM');
-    // A pod may come back as another user. The kubelet then opens every file to the group.
+    // A pod may restart as a different user. The kubelet then makes every file group-writable.
     execFileSync('chown', ['-R', '65532:0', volume]);
     execFileSync('chmod', ['-R', 'g+rwX', volume]);
     await node.start();

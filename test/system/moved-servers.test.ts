@@ -25,7 +25,7 @@ afterEach(async () => {
   await rm(home, { recursive: true });
 });
 
-it('are found again by a client when one of its endpoints leads there, and known by their certificate', async () => {
+it('a client rediscovers a moved server through its endpoint and verifies its certificate', async () => {
   const created = await NodeProcess.create(home, ['--node-name', 'n1']);
   const { rpc, gossip } = created.ports;
   const startAt = async (host: string): Promise<NodeProcess> => {
@@ -44,7 +44,7 @@ it('are found again by a client when one of its endpoints leads there, and known
     trace: (attempt) => attempts.push(attempt),
   });
   client = caller;
-  /** Until the client has learnt that the leader is there, and no longer takes the entrance. */
+  /** Waits until the client has discovered the leader at `host` and stopped using the port forward. */
   const untilCalledAt = (host: string) =>
     until(`calls at ${host}`, async () => {
       await caller.set('k', Buffer.from(host));

@@ -13,8 +13,8 @@ const second = ['10.77.0.21', '10.77.0.22', '10.77.0.23'] as const;
 
 const hasLab = await NetworkLab.isAvailable('the tests of changing addresses');
 
-/** What each of them does builds on the one before. */
-describe.runIf(hasLab)('three nodes whose machines get other addresses', () => {
+/** The tests run in order and depend on each other. */
+describe.runIf(hasLab)('three nodes whose IP addresses change', () => {
   let home: string;
   let lab: NetworkLab;
   let nodes: readonly Node[];
@@ -48,7 +48,7 @@ describe.runIf(hasLab)('three nodes whose machines get other addresses', () => {
 
   beforeAll(async () => {
     home = await mkdtemp(join(tmpdir(), 'mokv-moving-'));
-    // Certificates that name none of the addresses.
+    // The certificates don't list any of the IP addresses.
     const env = { HOME: home };
     await mokv(['cert', 'init'], { env });
     for (const name of names) await mokv(['cert', 'peer', name], { env });
@@ -69,17 +69,17 @@ describe.runIf(hasLab)('three nodes whose machines get other addresses', () => {
     await rm(home, { recursive: true });
   });
 
-  it('elect a leader after all of them were killed and came back elsewhere', async () => {
+  it('elect a leader after all of them restart with new addresses', async () => {
     for (const node of nodes) await node.kill();
     for (const [at, node] of nodes.entries()) await node.machine.setAddress(second[at] as string);
-    // Only one of the new addresses is known to them.
+    // Seed the nodes with only one of the new addresses.
     for (const node of nodes) node.start([second[2]]);
     await untilWritten('b', '2');
     expect((await nodes[0]?.run('get', 'a'))?.stdout).toBe('1');
     await untilAt(second);
   });
 
-  it('take one back that was killed and is somewhere else at once', async () => {
+  it('recover a node that restarts immediately with a new address', async () => {
     const [, , moved] = nodes as [Node, Node, Node];
     await moved.kill();
     await moved.machine.setAddress(first[2]);
@@ -88,7 +88,7 @@ describe.runIf(hasLab)('three nodes whose machines get other addresses', () => {
     await untilWritten('c', '3');
   });
 
-  it('find each other when two have exchanged their addresses', async () => {
+  it('find each other after two swap addresses', async () => {
     const [one, two] = nodes as [Node, Node, Node];
     for (const node of nodes) await node.kill();
     await one.machine.setAddress('10.77.0.99');
@@ -106,7 +106,7 @@ describe.runIf(hasLab)('three nodes whose machines get other addresses', () => {
     });
   }
 
-  /** Every node says that the members are there, and all of them vote. */
+  /** Waits until every node lists all members as voters at these addresses. */
   async function untilAt(addresses: readonly string[]): Promise<void> {
     const wanted = names.map((name, at) => `${name} ${addresses[at]}:8400 true`);
     for (const node of nodes) {

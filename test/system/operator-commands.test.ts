@@ -8,7 +8,7 @@ import { startThreeNodes } from '../support/processes/node-clusters.ts';
 
 const three = ['n1', 'n2', 'n3'];
 
-// In order: a node dies in the last but one group, and stays dead.
+// The tests run in order: a node is killed near the end and never restarted.
 describe('the operator of three nodes', () => {
   let home: string;
   let nodes: readonly NodeProcess[];
@@ -28,7 +28,7 @@ describe('the operator of three nodes', () => {
     await rm(home, { recursive: true });
   });
 
-  it('sees that all is well, in every form', async () => {
+  it('sees a healthy cluster in every output format', async () => {
     for (const line of ['health', 'health --all', 'health --all --live', 'health --ready -q']) {
       expect(await mokv(line)).toMatchObject({ code: 0, stderr: '' });
     }
@@ -46,7 +46,9 @@ describe('the operator of three nodes', () => {
     });
     expect(await mokv('check --format nagios')).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^MOKV OK - n1 leads term \d+; .* \| leader=1 quorum=3 /),
+      stdout: expect.stringMatching(
+        /^MOKV OK - n1 is leader in term \d+; .* \| leader=1 quorum=3 /,
+      ),
     });
     expect(await mokv('check --voters 5')).toMatchObject({ code: 8 });
     expect(await mokv('check --voters 5 --format nagios')).toMatchObject({ code: 2 });
@@ -61,7 +63,7 @@ describe('the operator of three nodes', () => {
     expect(node).toMatchObject({ ready: true, drained: false, leader_contact_ms: 0 });
   });
 
-  it('waits for what is there, and gives up on what is not', async () => {
+  it('waits for conditions that hold, and times out on the others', async () => {
     for (const line of ['--leader', '--ready', '--applied 3', '--exists a']) {
       expect(await mokv(`wait ${line}`)).toMatchObject({ code: 0 });
     }
@@ -82,7 +84,7 @@ describe('the operator of three nodes', () => {
     expect(await mokv('hash --at-index 1000000 --timeout 8s')).toMatchObject({ code: 6 });
   });
 
-  it('looks into Raft, and compacts', async () => {
+  it('inspects and compacts the Raft log', async () => {
     const { entries } = await json('raft log tail -n 2');
     expect(
       entries.map(({ type, committed }: Record<string, unknown>) => [type, committed]),
@@ -99,7 +101,7 @@ describe('the operator of three nodes', () => {
     expect(await mokv('raft log tail n9')).toMatchObject({ code: 3 });
   });
 
-  it('looks at single nodes, and sets how much they log', async () => {
+  it('inspects individual nodes and sets their log level', async () => {
     expect(await json('node info n2 --log 5')).toMatchObject({
       id: 'n2',
       configuration: { 'node-name': 'n2' },
@@ -117,7 +119,7 @@ describe('the operator of three nodes', () => {
     expect(await mokv('member add n4 127.0.0.1:1 --dry-run')).toMatchObject({ code: 0 });
   });
 
-  it('drains the leader, which hands over, and takes it back', async () => {
+  it('drains the leader, which transfers leadership, and undrains it', async () => {
     expect(await mokv('node drain n1')).toMatchObject({ code: 0, stdout: 'n1: drained\n' });
     const { id } = await json('leader show');
     expect(id).not.toBe('n1');
@@ -150,7 +152,7 @@ describe('the operator of three nodes', () => {
     expect(await json('hash --all --contents')).toMatchObject({ equal: true });
   });
 
-  it('goes through pipes, and finds a flipped byte', async () => {
+  it('pipes a snapshot and detects a flipped bit', async () => {
     const { stdout } = await mokv('snapshot save -');
     const bytes = Buffer.from(stdout, 'latin1');
     expect(await mokv('snapshot verify -', bytes)).toMatchObject({ code: 0 });
@@ -163,7 +165,7 @@ describe('the operator of three nodes', () => {
     }
   });
 
-  it('tells who may do what, and sets the policy on all nodes', async () => {
+  it('queries permissions and sets the policy on all nodes', async () => {
     expect((await mokv('acl whoami')).stdout).toMatch(/^root\n/);
     expect(await mokv('acl test alice produce cfg/a')).toMatchObject({ code: 4 });
     const before = (await mokv('acl policy get')).stdout;
@@ -188,7 +190,7 @@ describe('the operator of three nodes', () => {
     expect(await mokv('acl policy set -', before)).toMatchObject({ code: 0 });
   });
 
-  it('measures the cluster, and leaves nothing behind', async () => {
+  it('benchmarks the cluster and cleans up', async () => {
     const result = await json('bench --duration 500ms --clients 4 --keys 20 --read 50% -j');
     expect(result).toMatchObject({ clients: 4, keys: 20, read_share: 0.5 });
     expect(result.operations.map(({ kind }: { kind: string }) => kind)).toEqual(['get', 'set']);
@@ -204,9 +206,9 @@ describe('the operator of three nodes', () => {
       expect(await mokv('wait --leader', '', nodes[1])).toMatchObject({ code: 0 });
     });
 
-    it('is told who leads now and why', async () => {
+    it('sees the new leader and the cause of the election', async () => {
       const { stdout, stderr } = await mokv('events --since 10m -j', '', nodes[1]);
-      expect(stderr).toMatch(/^n1 does not tell what it knows: /);
+      expect(stderr).toMatch(/^cannot get events from n1: /);
       const events = stdout
         .trimEnd()
         .split('\n')
@@ -230,7 +232,7 @@ describe('the operator of three nodes', () => {
       expect(last.stdout.trimEnd().split('\n')).toHaveLength(1);
     });
 
-    it('is told that one more failure would stop it', async () => {
+    it('is warned that one more failure would stop the cluster', async () => {
       const silent = async () => {
         const { code } = await mokv('check --format nagios', '', nodes[1]);
         return code === 1 || undefined;
@@ -251,7 +253,7 @@ describe('the operator of three nodes', () => {
     });
   });
 
-  it('is told that nobody can be reached', async () => {
+  it('gets an error when no node is reachable', async () => {
     for (const node of nodes) await node.end('SIGKILL');
     expect(await mokv('health')).toMatchObject({ code: 8 });
     expect(await mokv('check --format nagios --timeout 1s')).toMatchObject({

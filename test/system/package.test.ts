@@ -25,11 +25,11 @@ interface Ended {
   readonly stderr: string;
 }
 
-/** Of a program that has this package and nothing else. */
+/** The directory of a project whose only dependency is this package. */
 let directory: string;
 
 beforeAll(() => {
-  // The second time finds the sums of the first, which are none of the files to list.
+  // Run twice to verify that the checksum file from the first run is not itself listed.
   writeChecksums();
   writeChecksums();
   directory = mkdtempSync(join(tmpdir(), 'mokv-package-'));
@@ -47,7 +47,7 @@ describe('the installed package', () => {
     expect(names.filter((name) => !name.startsWith('.'))).toEqual(['mokv']);
   });
 
-  it('lists every package whose code it has, and a checksum of each file', () => {
+  it('lists every bundled package and a checksum for each file', () => {
     const installed = join(directory, 'node_modules/mokv');
     const bill = JSON.parse(readFileSync(join(installed, 'dist/sbom.cdx.json'), 'utf8'));
     const names = bill.components.map(({ name }: { readonly name: string }) => name);
@@ -55,7 +55,7 @@ describe('the installed package', () => {
     expect(names).not.toContain('vitest');
     const sums = readFileSync(join(installed, 'dist/SHA256SUMS'), 'utf8').trim().split('\n');
     const files = readdirSync(installed, { recursive: true, withFileTypes: true });
-    // Beside the sums themselves. The bill has those of LevelDB's packages.
+    // The extra file is SHA256SUMS itself. The checksums of LevelDB's packages are in the SBOM.
     const bundled = join(installed, 'node_modules');
     expect(
       files.filter((entry) => entry.isFile() && !entry.parentPath.startsWith(bundled)).length,
@@ -77,7 +77,7 @@ describe('the installed package', () => {
     });
   });
 
-  it('has a client in one file, in plain code', () => {
+  it('ships the client as one unminified file', () => {
     for (const file of ['client.js', 'client.cjs']) {
       const code = readFileSync(join(directory, 'node_modules/mokv/dist', file), 'utf8');
       expect(code.length).toBeLessThan(590_000);
@@ -85,7 +85,7 @@ describe('the installed package', () => {
     }
   });
 
-  it('gives a bundler the client alone', async () => {
+  it('lets a bundler include only the client', async () => {
     const { metafile } = await build({
       stdin: { contents: "export { connect } from 'mokv';", resolveDir: directory },
       bundle: true,
@@ -105,7 +105,7 @@ describe('the installed package', () => {
     expect(output?.bytes).toBeLessThan(600_000);
   });
 
-  it('is imported and required, with errors that know each other', () => {
+  it('supports import and require, with instanceof working across both', () => {
     const program = `
       const required = require('mokv');
       const { startNode } = require('mokv/node');
@@ -126,7 +126,7 @@ describe('the installed package', () => {
     });
   });
 
-  it('shows the line that threw an error which nobody catches', async () => {
+  it('shows the source line of an uncaught error', async () => {
     const [port] = await freePorts(1);
     const program = `
       import { connect } from 'mokv';
@@ -140,7 +140,7 @@ describe('the installed package', () => {
     expect(stderr.length).toBeLessThan(4_000);
   });
 
-  it('shows a short line, too, for a wrong option of startNode', () => {
+  it('also shows a short source line for an invalid startNode option', () => {
     const program = "import { startNode } from 'mokv/node'; await startNode({ prot: 1 });";
     expect(run('misshapen.mjs', program).stderr).toMatch(
       /^.*node\.js:\d+\n.{1,200}\n\s*\^+\n\nMokvError: startNode has no option "prot"/,
@@ -154,9 +154,9 @@ describe('the installed package', () => {
     ],
     [
       'classic-level',
-      /^mokv: a node needs the package classic-level: npm install classic-level\n$/,
+      /^mokv: running a node requires the classic-level package: npm install classic-level\n$/,
     ],
-  ])('says what a node needs without %s', (part, said) => {
+  ])('prints a hint when %s is missing', (part, said) => {
     rmSync(join(directory, 'node_modules/mokv/node_modules', part), { recursive: true });
     const program = 'node_modules/mokv/dist/mokv.js';
     const flags = ['--insecure', '--data-dir', 'data', '--log-level', 'error'];
@@ -173,10 +173,10 @@ describe('the installed package', () => {
   });
 });
 
-describe('the installed package beside grpc-js', () => {
+describe('the installed package with grpc-js', () => {
   beforeAll(() => provide('@grpc/grpc-js'));
 
-  it('registers with the copy of the program, by import and by require', () => {
+  it("registers with the application's copy through both import and require", () => {
     const program = `
     const { Client, credentials } = require('@grpc/grpc-js');
     const target = () => {
@@ -248,7 +248,7 @@ describe('the types of the installed package', () => {
   });
 });
 
-/** Gives the program a package of this checkout. */
+/** Links a dependency from this checkout into the test project. */
 function provide(name: string): void {
   const path = join(directory, 'node_modules', name);
   mkdirSync(dirname(path), { recursive: true });

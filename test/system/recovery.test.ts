@@ -46,7 +46,7 @@ afterEach(async () => {
 });
 
 describe('the last of three nodes', () => {
-  it('becomes a cluster of its own, which the others can join with nothing', async () => {
+  it('becomes a new cluster that the other nodes can join once empty', async () => {
     nodes = [...(await startThreeNodes(home))];
     const [first, second, last] = nodes as [NodeProcess, NodeProcess, NodeProcess];
     await mustRun(first, 'set', 'a', '1');
@@ -60,14 +60,14 @@ describe('the last of three nodes', () => {
     const before = JSON.parse((await data('info', '-j')).stdout) as Info;
     const { stdout, stderr } = await data('recover', '-y', '-j');
     const recovered = JSON.parse(stdout) as Recovered;
-    expect(stderr).toMatch(/^n3 holds 2 keys of revision 2, up to entry \d+ of term \d+\.$/m);
-    // A follower that receives its last entry after the others have committed it knows that it is committed.
+    expect(stderr).toMatch(/^n3 has 2 keys at revision 2, up to entry \d+ of term \d+\.$/m);
+    // The warning is omitted if the follower received its last entry already committed.
     const doubt =
       before.commit_index < before.last.index
         ? `, and entries from ${before.commit_index + 1} on may`
         : '.\n';
-    expect(stderr).toContain(`\nWhat only the others had is lost${doubt}`);
-    expect(stderr).toMatch(/refused unless they start empty: n1, n2\.$/m);
+    expect(stderr).toContain(`\nWrites that only reached other nodes will be lost${doubt}`);
+    expect(stderr).toMatch(/can only rejoin with an empty data-dir: n1, n2\.$/m);
 
     await last.start();
     expect((await mustRun(last, 'get', 'a')).stdout).toBe('1');
@@ -76,7 +76,7 @@ describe('the last of three nodes', () => {
     expect(await last.run(['get', 'a', '--rev', `${rev}`])).toMatchObject({ code: 3 });
     expect(await last.run(['set', 'a', 'x', '--if-rev', `${rev}`])).toMatchObject({ code: 4 });
 
-    // Together they are a majority of the old cluster, and lead that without the last one.
+    // These two still form a majority of the old cluster, and elect a leader without the recovered node.
     nodes = [first, second].map((node) =>
       node.with('--bootstrap=false', '--start-join-addrs', `127.0.0.1:${last.ports.gossip}`),
     );
@@ -101,7 +101,7 @@ describe('the last of three nodes', () => {
   });
 });
 
-/** Nothing but what somebody asks for as it is here, until the node is recovered. */
+/** Asserts that the surviving node serves only stale reads before recovery. */
 async function readsAlone(node: NodeProcess): Promise<void> {
   node.spawn();
   const stale = ['get', 'a', '--consistency', 'stale', '-j'];
@@ -116,14 +116,14 @@ async function readsAlone(node: NodeProcess): Promise<void> {
   await node.end('SIGKILL');
 }
 
-describe.each(releasedCommits)('what %s has stored', (commit) => {
+describe.each(releasedCommits)('data written by %s', (commit) => {
   beforeEach(() => {
     const sample = join(releasedSamples, commit, 'one-node.tar.gz');
     execFileSync('tar', ['-xzf', sample, '-C', home]);
     return cp(join(home, 'data'), join(home, 'n3'), { recursive: true });
   });
 
-  it('is recovered, and taken out in the forms of every backup', async () => {
+  it('can be exported, backed up and recovered', async () => {
     const exported = await data('export');
     const backup = join(home, 'backup.snap');
     expect(await data('save', backup)).toMatchObject({ code: 0 });
@@ -148,9 +148,9 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
     expect(await node.run(['get', 'once'], { env })).toMatchObject({ stdout: once });
   });
 
-  it('is what it was or recovered, whenever the recovery is killed', async () => {
+  it('is either unchanged or fully recovered if recovery is killed at any point', async () => {
     const { store, cluster } = JSON.parse((await data('info', '-j')).stdout) as Info;
-    // The releases share the moments among them.
+    // Each release tests a different subset of the kill points.
     const first = 1 + 8 * releasedCommits.indexOf(commit);
     for (let changes = first; changes <= 97; changes += 8 * releasedCommits.length) {
       await killedRecovery(changes);
@@ -164,7 +164,7 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
     }
   });
 
-  /** Killed after so many changes in the data directory, if it makes as many. */
+  /** Runs a recovery and kills it after `changes` file system events, unless it finishes first. */
   async function killedRecovery(changes: number): Promise<void> {
     const dir = join(home, 'n3');
     let left = changes;
@@ -198,7 +198,7 @@ async function clusterOf(node: NodeProcess): Promise<string | null> {
   return cluster?.id ?? null;
 }
 
-/** By key, as an export has them. */
+/** Extracts the key, value, version and expiry from each line of an export. */
 function valuesIn(
   ndjson: string,
   isWanted: (line: string) => boolean = () => true,

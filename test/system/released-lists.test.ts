@@ -21,14 +21,14 @@ beforeAll(async () => {
 describe.each(releasedCommits)('scripts and clients of %s', (commit) => {
   const lists = join(releasedSamples, commit, 'lists');
 
-  it.each(readdirSync(lists))('find all that is in %s', (file) => {
+  it.each(readdirSync(lists))('can still rely on everything in %s', (file) => {
     const frozen = readFileSync(join(lists, file), 'utf8');
     const broken = brokenFacts(frozen, present[file.replace('.txt', '')] ?? []);
     expect(broken.filter((fact) => !keptInEffect.test(fact))).toEqual([]);
   });
 });
 
-it('a list holds every fact that it was made of', () => {
+it('a formatted list preserves every fact', () => {
   for (const facts of Object.values(present)) {
     const all = new Set(facts.map(([subject, item]) => `${subject}: ${item}`));
     expect(brokenFacts(formatList(facts), []).sort()).toEqual([...all].sort());

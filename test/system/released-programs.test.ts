@@ -12,8 +12,8 @@ import { comparison, handWrittenValues, typeErrors } from '../support/released/t
 const built = (entry: string): string => join(import.meta.dirname, `../../dist/${entry}.d.ts`);
 const programs = (pattern: string): string[] => globSync(pattern, { cwd: releasedSamples }).sort();
 
-describe('the declarations of the build', () => {
-  it('compile the programs of each release, and have all that its own had', () => {
+describe('the built type declarations', () => {
+  it("compile each release's programs and cover all of its declarations", () => {
     const files = programs('*/{.,programs}/*.ts').map((file) => join(releasedSamples, file));
     const comparisons = programs('*/types/*.d.ts').flatMap((file) =>
       [comparison, handWrittenValues].map((program) =>
@@ -27,7 +27,7 @@ describe('the declarations of the build', () => {
     expect(typeErrors(files, [...comparisons, reader])).toBe('');
   });
 
-  it('would be found out if they had less', async ({ onTestFinished }) => {
+  it('fail the comparison if a declaration is removed or narrowed', async ({ onTestFinished }) => {
     const losses = [
       [/^ *readonly keepTtl\?.*\n/m, '', 'SetOptions.keepTtl'],
       [" | 'notEqual'", '', 'Compare.relation'],
@@ -60,7 +60,7 @@ describe('the examples of 321f01d', () => {
 
   afterEach(() => rm(home, { recursive: true }));
 
-  it('use the client library beside a node, and end by themselves', async () => {
+  it('use the client library against a node and exit', async () => {
     const node = await NodeProcess.create(home);
     await node.start();
     try {
@@ -83,7 +83,7 @@ describe('the examples of 321f01d', () => {
     }
   });
 
-  it('embed a node in a process, which ends by itself once the node is stopped', async () => {
+  it('embed a node and exit once it is stopped', async () => {
     const [rpc, gossip] = await freePorts(2);
     expect(
       await runProgram('test/released/321f01d/embed.ts', [home, `${rpc}`, `${gossip}`]),
@@ -94,9 +94,9 @@ describe('the examples of 321f01d', () => {
   });
 });
 
-// They mostly wait, for an election or for gossip.
+// Run concurrently, because the programs mostly wait for elections or gossip.
 it.concurrent.for(programs('*/programs/*.ts'))(
-  '%s gets what it got from its release',
+  '%s behaves as it did with its own release',
   async (file, { expect, onTestFinished }) => {
     const own = await mkdtemp(join(tmpdir(), 'mokv-program-'));
     onTestFinished(() => rm(own, { recursive: true }));

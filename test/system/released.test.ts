@@ -34,7 +34,7 @@ const listings = {
   'one-node.retention.ndjson': ['retention', 'list'],
 } as const;
 
-describe.each(releasedCommits)('what %s has stored', (commit) => {
+describe.each(releasedCommits)('data written by %s', (commit) => {
   const sample = (file: string): string => join(releasedSamples, commit, file);
   const backup = sample('backup.mokv');
   const stored = itemsIn(readFileSync(sample('one-node.ndjson'), 'utf8'));
@@ -63,7 +63,7 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
     await rm(home, { recursive: true });
   });
 
-  it('opens whole, and again after a restart', async () => {
+  it('loads completely, including after a restart', async () => {
     execFileSync('tar', ['-xzf', sample('one-node.tar.gz'), '-C', home]);
     await node.start();
     await expectAcrossRestarts(run, async () => {
@@ -74,7 +74,7 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
     });
   });
 
-  it('still knows the answer to a write that is sent again', async () => {
+  it('still deduplicates a retried write', async () => {
     execFileSync('tar', ['-xzf', sample('one-node.tar.gz'), '-C', home]);
     await node.start();
     const once = contents.find(({ key }) => key === 'once');
@@ -112,7 +112,7 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
     });
   }
 
-  it('is restored whole from its backup', async () => {
+  it('is fully restored from its backup', async () => {
     await node.start();
     for (const command of ['verify', 'inspect']) {
       const { code, stdout } = await run('snapshot', command, backup, '-j');
@@ -160,12 +160,12 @@ async function list<Line = object>(run: Run, command: readonly string[]): Promis
   return itemsIn<Line>(result.stdout);
 }
 
-/** The samples outlive their certificates, which a node may then forget. */
+/** The certificates in the samples eventually expire, and a node may then drop them. */
 function dropExpiredCertificates({ certificates, ...subject }: Subject): object {
   return { ...subject, certificates: certificates?.filter((one) => one.expires_ms > Date.now()) };
 }
 
-/** Without the time that is left, which depends on when it was asked for. */
+/** Parses NDJSON and drops the remaining TTL, which depends on the current time. */
 function itemsIn<Line = Exported>(ndjson: string): readonly Line[] {
   return ndjson
     .trimEnd()
@@ -176,7 +176,7 @@ function itemsIn<Line = Exported>(ndjson: string): readonly Line[] {
     });
 }
 
-/** Samples outlive the keys in them that end. */
+/** Keys with a TTL may have expired since the sample was recorded. */
 function isAlive({ expires_at_ms: expiresAtMs }: Exported): boolean {
   return expiresAtMs === undefined || expiresAtMs > Date.now();
 }

@@ -29,7 +29,7 @@ describe('a removed node', () => {
     await rm(home, { recursive: true });
   });
 
-  it('while it was away answers no reads when it is back', async () => {
+  it('rejects reads after a restart if it was removed while down', async () => {
     const [n1, , n3] = nodes as [NodeProcess, NodeProcess, NodeProcess];
     await n1.run(['set', 'k', 'old']);
     await n3.end('SIGKILL');
@@ -39,13 +39,13 @@ describe('a removed node', () => {
     await untilRefused(n3, 'n3');
   });
 
-  it('while it runs answers no reads any more', async () => {
+  it('rejects reads if it was removed while running', async () => {
     const [n1, n2] = nodes as [NodeProcess, NodeProcess];
     expect(await n1.run(['member', 'remove', 'n2', '-y'])).toMatchObject({ code: 0 });
     await untilRefused(n2, 'n2');
   });
 
-  /** A stale read needs no leader. */
+  /** Waits until the node rejects even stale reads, which need no leader. */
   async function untilRefused({ endpoint }: NodeProcess, id: string): Promise<void> {
     const client = new RawClient(endpoint, home);
     const stale = { key: 'k', consistency: api.Consistency.CONSISTENCY_STALE };
@@ -71,7 +71,7 @@ describe('a removed node without its data', () => {
     await rm(home, { recursive: true });
   });
 
-  it('comes back only when somebody adds it', async () => {
+  it('rejoins only when added explicitly', async () => {
     const [n1, n2, n3] = nodes;
     for (const node of nodes) node.spawn();
     await untilVoters(n1, ['n1', 'n2', 'n3']);
@@ -115,8 +115,8 @@ describe('the leader', () => {
     await n4.end('SIGKILL');
     await untilVoters(n1, ['n1', 'n2', 'n3']);
     const reason =
-      'without n4 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters stay';
-    // The log is written a little later.
+      'without n4, 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters remain';
+    // Log output is written asynchronously.
     await until(
       'the reason in a log',
       () => nodes.some(({ log }) => log.includes(reason)) || undefined,

@@ -9,10 +9,10 @@ import { Terminal } from '../support/processes/terminal.ts';
 
 const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 const hasTmux = hasProgram('tmux', 'tests of the shell at a terminal', '-V');
-/** The shell prints it after any command that was slow. */
+/** The elapsed time that the REPL prints after a slow command. */
 const duration = /^\(([\d.]+)(m?s)\)$/m;
 
-describe.skipIf(!hasTmux)('the shell at a terminal', () => {
+describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
   let home: string;
   let node: NodeProcess;
   let terminal: Terminal | undefined;
@@ -29,7 +29,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
   afterEach(async () => {
     await terminal?.close();
     terminal = undefined;
-    // The shell may write its history until it has ended.
+    // Retry, because the REPL may still be writing its history as it exits.
     for (const written of ['.local', '.config']) {
       await rm(join(home, written), { recursive: true, force: true, maxRetries: 5 });
     }
@@ -51,7 +51,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     return terminal;
   }
 
-  it('leaves a Ctrl-C to the editor of mokv edit', async () => {
+  it('lets the editor handle Ctrl-C during mokv edit', async () => {
     const editor = join(home, 'editor');
     await writeFile(editor, '#!/bin/sh\ntrap : INT; kill -INT 0; echo 2 > "$1"\n', { mode: 0o700 });
     terminal = await Terminal.start(`${process.execPath} ${binary} edit zz`, {
@@ -62,7 +62,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     expect(await terminal.shows('OK rev')).not.toContain('interrupted');
   });
 
-  it('runs commands, also over several lines, and leaves on Ctrl-D', async () => {
+  it('runs single-line and multiline commands, and exits on Ctrl-D', async () => {
     const at = await shell();
     await at.type('get a; set -q k "two\r');
     await at.ends('\n... ');
@@ -78,7 +78,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.ends('\nended with 0');
   });
 
-  it('shows what a command takes behind the cursor, and takes it back', async () => {
+  it('shows and clears argument hints after the cursor', async () => {
     const at = await shell();
     await at.type('set');
     await at.ends('n1*> set <key> [value]');
@@ -102,7 +102,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
       await at.ends('^C\nn1*> ');
       return upToMark.exec(screen)?.[1];
     };
-    // A busy machine may not have the candidates in the time that Tab waits for them.
+    // Poll, because Tab completion may time out on a busy machine.
     await expect.poll(() => completed('lead')).toBe('leader ');
     await expect.poll(() => completed('leader sh')).toBe('leader show ');
     await expect.poll(() => completed('leader show --serv')).toBe('leader show --server-name ');
@@ -113,7 +113,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     expect(await completed('get lon')).toBe('get lon');
   });
 
-  it('keeps its history for its user alone, and finds it again with Ctrl-R', async () => {
+  it('saves history to a private file and searches it with Ctrl-R', async () => {
     const first = await shell();
     await first.type('get "a\r');
     await first.ends('... ');
@@ -135,7 +135,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await second.ends('not found\nn1*> ');
   });
 
-  it('keeps no history where MOKV_HISTFILE says so', async () => {
+  it('saves no history with MOKV_HISTFILE=/dev/null', async () => {
     const at = await shell({ MOKV_HISTFILE: '/dev/null' });
     await at.type('get a\r');
     await at.ends('1\nn1*> ');
@@ -156,7 +156,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await second.ends('"value":"1"}\nn1*> ');
   });
 
-  it('stops a command on Ctrl-C, which never leaves', async () => {
+  it('cancels a command on Ctrl-C without exiting', async () => {
     const at = await shell();
     await at.type('wait --nodes 9\r');
     await at.ends('wait --nodes 9');
@@ -168,7 +168,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.ends('1\nn1*> ');
   });
 
-  it('takes the answer to a question, or no answer', async () => {
+  it('lets a prompt be declined or canceled', async () => {
     const at = await shell();
     await at.type('member remove n1\r');
     await at.ends('[y/N] ');
@@ -181,7 +181,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.ends('[y/N] ye^C\nn1*> ');
   });
 
-  it.each(['Enter', 'C-c'])('does not count the time at a question, up to %s', async (key) => {
+  it.each(['Enter', 'C-c'])('excludes time spent at a prompt that ends with %s', async (key) => {
     const at = await shell({}, { showsDurations: true });
     await at.type(':set timing on\r');
     await at.ends('s)\nn1*> ');
@@ -189,18 +189,18 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.type('member remove n1\r');
     await at.ends('[y/N] ');
     const beforeMs = performance.now() - typedAt;
-    // The user looks around before answering.
+    // Let some time pass before answering.
     for (const command of ['status', 'list', 'check']) await node.run([command]);
     const answeredAt = performance.now();
     await at.keys(key);
     const screen = await at.ends('s)\nn1*> ');
     const [, amount, unit] = duration.exec(screen.split('[y/N]')[1] ?? '') ?? [];
-    // Less what rounding may have added.
+    // Subtract the maximum rounding error.
     const shownMs = unit === 's' ? Number(amount) * 1000 - 100 : Number(amount) - 1;
     expect(shownMs).toBeLessThan(beforeMs + performance.now() - answeredAt);
   });
 
-  it('runs nothing of what is pasted before Enter', async () => {
+  it('does not run pasted text until Enter', async () => {
     const at = await shell();
     await at.paste('set p 1\nget p\n');
     await at.ends('n1*> set p 1; get p');
@@ -214,7 +214,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     expect(await node.run(['get', 'p'])).toMatchObject({ code: 0, stdout: '2' });
   });
 
-  it('lends the terminal to an editor, a pager and a pipe, and takes it back', async () => {
+  it('hands the terminal to an editor, a pager and a pipe, and restores it', async () => {
     const [editor, pager] = [join(home, 'ask'), join(home, 'pager')];
     await writeFile(editor, '#!/bin/sh\necho how many; read n; echo "[$(seq -s, $n)]" > "$1"\n', {
       mode: 0o700,
@@ -224,7 +224,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.type('edit numbers\r');
     await at.ends('how many');
     await at.type('40\r');
-    await at.ends('is new\nn1*> ');
+    await at.ends('created "numbers"\nn1*> ');
     await at.type('get numbers\r');
     await at.ends('paged 42\nn1*> ');
     await at.type('watch a | echo $((6 * 7)) begun; cat\r');
@@ -236,7 +236,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.ends('  40\n]\nn1*> ');
     await at.paste('get a\nget a | cat\n');
     await at.keys('Enter');
-    await at.shows('in a single line');
+    await at.shows('on a single line');
   });
 
   it('counts the columns of wide characters', async () => {
@@ -249,7 +249,7 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.ends('n1*> ');
   });
 
-  it('draws its line anew when the window changes', async () => {
+  it('redraws the line when the window is resized', async () => {
     const at = await shell();
     await at.type('list some/long/prefix --limit 10 --after some/long/key');
     await at.resize(40, 10);
@@ -274,11 +274,11 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     }
   });
 
-  it('says when the connection is lost, and once when it is back', async () => {
+  it('reports a lost connection and the reconnect', async () => {
     const at = await shell();
     await node.end('SIGKILL');
     await at.ends('(no connection)> ');
     await node.start();
-    await at.ends('connected to n1 again\nn1*> ');
+    await at.ends('reconnected to n1\nn1*> ');
   });
 });

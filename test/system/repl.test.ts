@@ -23,7 +23,7 @@ function repl(stdin: string, ...flags: readonly string[]): Promise<CommandResult
   return node.run(['repl', ...flags], { stdin });
 }
 
-it('runs a thousand sets over one connection, in their order', async () => {
+it('runs a thousand sets in order over one connection', async () => {
   const sets = Array.from({ length: 1000 }, (_, index) => `set many/${index % 10} ${index}\n`);
   expect(await repl(`.output ${join(home, 'out')}\n${sets.join('')}`)).toEqual({
     code: 0,
@@ -34,11 +34,11 @@ it('runs a thousand sets over one connection, in their order', async () => {
   expect(stdout).toBe('990\n999');
 });
 
-it('has no pipes in a script, and formats no value', async () => {
+it('does not interpret pipes or format values in a script', async () => {
   expect(await repl('set -q | [1,2]; get |')).toEqual({ code: 0, stdout: '[1,2]', stderr: '' });
 });
 
-it('writes output into a file for its owner alone, unless there is one', async () => {
+it('creates output files as private, and keeps the mode of existing ones', async () => {
   const [made, present] = [join(home, 'made'), join(home, 'present')];
   await writeFile(present, '', { mode: 0o644 });
   await repl(`set o 1\n.output ${made}\nget o\n.output ${present}\nget o`);
@@ -46,7 +46,7 @@ it('writes output into a file for its owner alone, unless there is one', async (
   expect(modes.map((mode) => mode & 0o777)).toEqual([0o600, 0o644]);
 });
 
-it('ends with the exit code of the first command that fails', async () => {
+it('exits with the code of the first failed command', async () => {
   const script = 'set -q e 1\nget none\nset -q e 2\n';
   expect(await repl(script)).toMatchObject({ code: 3, stdout: '' });
   expect(await repl('get e')).toMatchObject({ code: 0, stdout: '1' });
@@ -54,14 +54,14 @@ it('ends with the exit code of the first command that fails', async () => {
   expect(await repl('get e')).toMatchObject({ code: 0, stdout: '2' });
 });
 
-it('runs the commands of a file within others', async () => {
+it('runs a nested script with .read', async () => {
   const path = join(home, 'commands');
   await writeFile(path, 'set f 1\nget none\nset f 2\n');
   expect(await repl(`.read ${path}\nget f`)).toMatchObject({ code: 3 });
   expect(await repl('get f')).toMatchObject({ stdout: '1' });
 });
 
-it('does everything of a transaction, or nothing', async () => {
+it('applies a transaction atomically', async () => {
   expect(await repl('multi\nset t/a 1; set t/b 2\nget t/a; delete t/b\nexec')).toEqual({
     code: 0,
     stdout: 'OK\nOK\n1\nOK\n',
@@ -72,25 +72,25 @@ it('does everything of a transaction, or nothing', async () => {
     code: 2,
     stdout: '',
     stderr:
-      'mokv: the commands ended within a transaction\n' +
-      "hint: 'exec' sends it, 'discard' forgets it\n",
+      'mokv: the script ended with an open transaction\n' +
+      "hint: finish with 'exec' to commit or 'discard' to abort\n",
   });
   expect(await repl('multi; list')).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('"list" cannot stand in a transaction'),
+    stderr: expect.stringContaining('"list" is not allowed in a transaction'),
   });
   expect(await repl('exec')).toMatchObject({ code: 2 });
   expect(await repl('get t/a')).toMatchObject({ stdout: '1' });
 });
 
-it('takes the commands of other tools into a transaction', async () => {
+it("accepts other tools' commands in a transaction", async () => {
   const script = 'MSET o/a 1 o/b -2; MULTI; SETEX o/c 90 @x; EXPIRE o/a 3600; MGET o/b o/c; EXEC';
   expect(await repl(script)).toMatchObject({ code: 0, stdout: 'OK\nOK\nOK\nOK\n-2\n@x\n' });
   const { stdout } = await repl('.readonly on; TTL o/a; TTL o/b; TTL o/c');
   expect(stdout).toMatch(/^3\d{3}\nnever\n\d\d?\n$/);
 });
 
-/** Runs the command line with a redirection of bash, in which $gone is a pipe without a reader. */
+/** Runs the CLI with a bash redirection, where $gone is a pipe with no reader. */
 function redirected(redirection: string, words: string[], stdin = ''): Promise<CommandResult> {
   const script = `exec {gone}> >(true); wait $!; exec "$@" ${redirection}`;
   return node.run(words, { stdin, prefix: ['bash', '-c', script, 'bash'] });
@@ -103,14 +103,14 @@ it.each<[redirection: string, line: string, code: number, stderr: RegExp, stdin?
   ['>&$gone', 'repl', 1, /^mokv: stdout was closed/, 'member list\nset never 1'],
   ['>&2', 'repl', 3, /^1\nmokv: key "none"/, 'set -q m 1; get m; get none'],
   ['>&$gone', 'batch', 7, /^mokv: stdout was closed/m, '{"op":"delete","key":"none"}'],
-])('tells what happened with %s in %s', async (...[redirection, line, code, stderr, stdin]) => {
+])('reports the outcome with %s in %s', async (...[redirection, line, code, stderr, stdin]) => {
   expect(await redirected(redirection, line.split(' '), stdin)).toMatchObject({
     code,
     stderr: expect.stringMatching(stderr),
   });
 });
 
-it('says in a line what nobody has caught', async () => {
+it('reports an unhandled rejection in one line', async () => {
   const bug = "process.stdout.write = () => void Promise.reject(new Error('boom'))";
   const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(bug)}` };
   expect(await mokv(['--help'], { env })).toMatchObject({
@@ -125,7 +125,7 @@ it('starts no line editor and writes no escape sequence without a terminal', asy
   expect(stdout).toContain('n1*');
 });
 
-it('joins as a node without a vote, reads there, and leaves with the shell', async () => {
+it('joins as a non-voter, reads locally, and leaves when the REPL exits', async () => {
   const commands = 'set joined yes; get joined -v; member list -o json';
   const { code, stdout, stderr } = await node.run([
     ...['repl', '--join', `127.0.0.1:${node.ports.gossip}`, '-c', commands],
@@ -140,7 +140,7 @@ it('joins as a node without a vote, reads there, and leaves with the shell', asy
   expect(left.members).toMatchObject([{ id: 'n1', raft: 'leader' }]);
 });
 
-it('runs inside a node, which ends with it', async () => {
+it('runs inside a node and stops it on exit', async () => {
   const inside = join(home, 'inside');
   const [rpc, gossip] = await freePorts(2);
   const flags = ['--rpc-port', `${rpc}`, '--bind-addr', `127.0.0.1:${gossip}`];

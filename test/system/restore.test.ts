@@ -21,14 +21,14 @@ beforeAll(async () => {
 
 afterAll(() => cluster.end());
 
-/** Of keys that no other test has, nor the same test before. */
+/** Returns a key prefix that is unique to this test attempt. */
 function ownPrefix(): string {
   prefixes += 1;
   return `${prefixes}/`;
 }
 
-describe('a snapshot that is restored', () => {
-  it('takes the place of everything on all nodes, at one revision', async () => {
+describe('a snapshot restore', () => {
+  it('replaces all data on all nodes at a single revision', async () => {
     const prefix = ownPrefix();
     await client.set(`${prefix}a`, text('before'));
     await client.set(`${prefix}ends`, text('x'), { ttlMs: 600_000 });
@@ -68,11 +68,11 @@ describe('a snapshot that is restored', () => {
     expect((await client.increment(key, 2)).counter).toBe(42n);
   });
 
-  it('brings back authors, counters and kept versions, which also outlast a crash of all nodes', async () => {
+  it('restores authors, counters and retained versions, which survive a full cluster crash', async () => {
     const prefix = ownPrefix();
     const key = `${prefix}n`;
     await client.retention.set(prefix, { versions: 100 });
-    // A follower passes this write on.
+    // This write is forwarded by a follower.
     const unaware = new RawClient((await cluster.follower()).endpoint, cluster.home);
     await unaware.set(key, '10');
     unaware.close();
@@ -119,7 +119,7 @@ describe('a snapshot that is restored', () => {
   });
 
   it.each(['the leader', 'all nodes'])(
-    'leaves the store as it was when %s is killed in the middle, and nothing behind',
+    'leaves the store unchanged and discards staged keys after killing %s midway',
     async (who) => {
       const prefix = ownPrefix();
       await client.set(`${prefix}a`, text('before'));
@@ -158,7 +158,7 @@ describe('a snapshot that is restored', () => {
     },
   );
 
-  it('is completed though nodes wrote Raft snapshots in the middle and one started from its own', async () => {
+  it('completes even if nodes write Raft snapshots midway and one restarts from its snapshot', async () => {
     const prefix = ownPrefix();
     await client.import(
       Array.from({ length: 64 }, (_, index) => ({
@@ -200,7 +200,7 @@ describe('a snapshot that is restored', () => {
   }
 });
 
-/** Gives half of the data, and the rest when it is told to. */
+/** Yields the first half of the data, then pauses until `goOn` is called. */
 function halting(data: readonly Uint8Array[]) {
   const halfway = Promise.withResolvers<void>();
   const goOn = Promise.withResolvers<void>();
@@ -213,7 +213,7 @@ function halting(data: readonly Uint8Array[]) {
   return { halfway: halfway.promise, goOn: goOn.resolve, read };
 }
 
-/** Until several commands of a restore are in the log. */
+/** Waits until several restore commands are in the log. */
 function untilStaged(indexBefore: number): Promise<unknown> {
   return until('staged keys', async () => {
     const { index } = await client.cluster.hash();
@@ -221,7 +221,7 @@ function untilStaged(indexBefore: number): Promise<unknown> {
   });
 }
 
-/** How large the newest snapshot of any node is when all of them write one now. */
+/** Snapshots every node and returns the largest snapshot size. */
 async function snapshotBytes(): Promise<number> {
   const sizes = await Promise.all(
     cluster.nodes.map(async (node) => {

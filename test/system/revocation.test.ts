@@ -12,8 +12,8 @@ import {
   untilVoters,
 } from '../support/processes/node-clusters.ts';
 
-// In order: what is revoked stays so.
-describe('three nodes with a revocation list', () => {
+// The tests run in order, and revocations carry over.
+describe('three nodes with a CRL', () => {
   let home: string;
   let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
 
@@ -45,7 +45,7 @@ describe('three nodes with a revocation list', () => {
     expect(result).toMatchObject({ code: 0, stderr: '' });
   }
 
-  /** As an operator does: where the key of the CA is, and then on the nodes. */
+  /** Revokes like an operator would: updates the CRL next to the CA key, then copies it to the nodes. */
   async function revoke(...names: readonly string[]): Promise<void> {
     await run('cert', 'revoke', ...names.map(file));
     await copyFile(file('crl.pem'), file('nodes-crl.pem'));
@@ -55,25 +55,25 @@ describe('three nodes with a revocation list', () => {
     return { MOKV_CERT: file(`${name}.pem`), MOKV_KEY: file(`${name}-key.pem`) };
   }
 
-  it('take no certificate of a node for that of a user', async () => {
+  it('reject a peer certificate used as a client certificate', async () => {
     const result = await nodes[0].run(['set', 'a', '1'], { env: as('n2-peer') });
     expect(result).toMatchObject({ code: 5, stdout: '' });
     expect(result.stderr).toMatch(
-      /^mokv: the certificate is the node n2's, .*\nhint: .*cert client/,
+      /^mokv: the certificate identifies node n2, .*\nhint: .*cert client/,
     );
   });
 
   it.each([
     [{ maxVersion: 'TLSv1.2' }, 'ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION'],
     [{ ciphers: 'TLS_AES_128_GCM_SHA256' }, 'ERR_SSL_SSL/TLS_ALERT_HANDSHAKE_FAILURE'],
-  ] as const)('speak TLS as they were told, and not with %j', async (options, code) => {
+  ] as const)('enforce the TLS settings and reject %j', async (options, code) => {
     const { rpc: port } = nodes[0].ports;
     const socket = connect({ port, ...options, rejectUnauthorized: false });
     const [error] = await once(socket, 'error');
     expect(error).toMatchObject({ code });
   });
 
-  it('end the watch of a user whose certificate is revoked, and serve the others', async () => {
+  it("close a revoked user's watch and keep serving other users", async () => {
     const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
     const env = { HOME: home, MOKV_ENDPOINTS: endpoints, ...as('alice-client') };
     const watch = new CommandProcess(['watch', 'a'], env);
@@ -93,7 +93,7 @@ describe('three nodes with a revocation list', () => {
     expect(told).toContain('denied  the certificate of "alice" has been revoked');
   });
 
-  it('shut out a node whose certificate is revoked, whoever dials, and go on without it', async () => {
+  it('reject connections to and from a revoked node, and continue without it', async () => {
     const [first, second, third] = nodes;
     await revoke('n3-peer.pem');
     await until('n3 to be left alone', async () => !(await third.isReady()) || undefined);
@@ -108,7 +108,7 @@ describe('three nodes with a revocation list', () => {
   });
 });
 
-it('a node does not start with a list that no CA of its own has signed', async () => {
+it('a node fails to start with a CRL from an untrusted CA', async () => {
   const home = await mkdtemp(join(tmpdir(), 'mokv-foreign-crl-'));
   const env = { HOME: home };
   await mokv(['cert', 'ca', '--dir', join(home, 'other')], { env });
@@ -118,7 +118,7 @@ it('a node does not start with a list that no CA of its own has signed', async (
   for (const command of [['serve', '--check-config'], ['serve']]) {
     expect(await mokv([...command, ...flags, '--tls-crl-file', list], { env })).toMatchObject({
       code: 78,
-      stderr: expect.stringContaining(`${list}: it is signed by none of the CAs that are trusted`),
+      stderr: expect.stringContaining(`${list}: the CRL is not signed by a trusted CA`),
     });
   }
   await rm(home, { recursive: true });

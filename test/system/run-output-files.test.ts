@@ -92,7 +92,7 @@ describe.runIf(hasMounts)('a bind-mounted file', () => {
   it('is rejected if it is the template itself', async () => {
     expect(await run(['--template=in:etc/out'], after('mount --bind in etc/out'))).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('named twice'),
+      stderr: expect.stringContaining('specified more than once'),
     });
   });
 

@@ -26,7 +26,7 @@ function start(flags: string, script: string): CommandProcess {
   return running;
 }
 
-it('passes signals and the exit code on, and still follows the keys after SIGHUP', async () => {
+it('forwards signals and the exit code, and keeps watching keys after SIGHUP', async () => {
   const client = cluster.client();
   await client.set('s/a', '1');
   const traps = 'for s in HUP QUIT USR1 USR2; do trap "echo $s" $s; done; trap "exit 9" TERM';
@@ -44,7 +44,7 @@ it('passes signals and the exit code on, and still follows the keys after SIGHUP
   });
 });
 
-it('starts no program that may not register', async () => {
+it('does not start the program if registration is denied', async () => {
   const nobody = { ...env, ...(await cluster.leader()).credentials('nobody') };
   expect(
     await mokv(['run', '--register', 'web/a', '--', 'echo', 'up'], { env: nobody }),
@@ -62,9 +62,9 @@ it('keeps a program and its key through an election, a lost quorum and a restore
   const { createRevision } = (await client.find('web/a')) ?? {};
   const killed = [await cluster.killLeader(), await cluster.leader()] as const;
   await killed[1].end('SIGKILL');
-  await running.printed('out of touch');
+  await running.printed('disconnected from the cluster');
   await Promise.all(killed.map((node) => node.start()));
-  await running.printed('in touch with the cluster again');
+  await running.printed('reconnected to the cluster');
   expect(await client.find('web/a')).toMatchObject({ createRevision });
   await mokv(['snapshot', 'restore', backup, '-y'], { env });
   await running.printed('a=saved');

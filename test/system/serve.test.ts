@@ -24,7 +24,7 @@ afterEach(async () => {
   await rm(home, { recursive: true });
 });
 
-/** Runs `mokv serve` on the node's ports and home until it gives up. */
+/** Runs `mokv serve` with the node's ports and home directory until it exits. */
 function serve(...flags: readonly string[]): Promise<CommandResult> {
   const { rpc, gossip, metrics } = node.ports;
   const ports = ['--rpc-port', `${rpc}`, '--bind-addr', `127.0.0.1:${gossip}`];
@@ -33,7 +33,7 @@ function serve(...flags: readonly string[]): Promise<CommandResult> {
 }
 
 describe('a first start', () => {
-  it('makes private files, says so, and does not touch them later', async () => {
+  it('generates and logs its credentials, and reuses them on restart', async () => {
     await node.start();
     const dir = join(home, '.mokv');
     const key = await readFile(join(dir, 'ca-key.pem'));
@@ -63,13 +63,13 @@ describe('a running node', () => {
     expect(performance.now() - started).toBeLessThan(5000);
   });
 
-  it('tells who follows its events that it stops', async () => {
+  it('sends a stop event to clients following its events', async () => {
     await node.start();
     const env = { HOME: home, MOKV_ENDPOINTS: node.endpoint };
     const events = new CommandProcess(['events', '-f', '-j'], env);
     try {
       await events.printed('"type":"start"');
-      // Behind the past that was printed: it comes from the stream that follows.
+      // Trigger a new event to confirm that the live stream is open after the backlog.
       await node.run(['node', 'reload']);
       await events.printed('"type":"reload"');
       await node.end('SIGTERM');
@@ -79,7 +79,7 @@ describe('a running node', () => {
     }
   });
 
-  it('keeps a second process off its data directory', async () => {
+  it('locks its data directory against a second process', async () => {
     await node.start();
     const other = await NodeProcess.create(home);
     const result = await mokv(
@@ -100,7 +100,7 @@ describe('a running node', () => {
     expect(text).not.toMatch(/secret|root/);
   });
 
-  it('writes one line for each call that failed, and never a value or a key', async () => {
+  it('logs one line per failed call, without keys or values', async () => {
     await node.start();
     await node.run(['set', 'secret-key', 'secret-value']);
     await node.run(['get', 'secret-other']);
@@ -112,7 +112,7 @@ describe('a running node', () => {
   });
 });
 
-it('starts again with --bootstrap, and founds nothing then', async () => {
+it('ignores --bootstrap on restart', async () => {
   node = node.with('--bootstrap');
   await node.start();
   await node.run(['set', 'a', '1']);
@@ -121,8 +121,8 @@ it('starts again with --bootstrap, and founds nothing then', async () => {
   expect((await node.run(['get', 'a'])).stdout).toBe('1');
 });
 
-describe('a start that cannot be', () => {
-  it('ends with 78 when the RPC port is taken, naming it', async () => {
+describe('a failed start', () => {
+  it('exits 78 and reports the port if the RPC port is in use', async () => {
     const taken = createServer().listen(node.ports.rpc, '127.0.0.1');
     const result = await serve();
     taken.close();
@@ -130,7 +130,7 @@ describe('a start that cannot be', () => {
     expect(result.stderr).toContain(`${node.ports.rpc}`);
   });
 
-  it('ends with 78 when the directory belongs to another node', async () => {
+  it('exits 78 if the directory belongs to another node', async () => {
     await node.start();
     await node.end('SIGTERM');
     const result = await serve('--node-name', 'another');
@@ -138,7 +138,7 @@ describe('a start that cannot be', () => {
     expect(result.stderr).toContain('another');
   });
 
-  it('ends with 78 for a broken policy, naming file and line', async () => {
+  it('exits 78 with the file and line of an invalid policy', async () => {
     await node.start();
     await node.end('SIGTERM');
     await writeFile(join(home, '.mokv', 'policy.csv'), 'p, root, *, produce\np, root\n');
@@ -147,7 +147,7 @@ describe('a start that cannot be', () => {
     expect(result.stderr).toContain('policy.csv:2');
   });
 
-  it('ends with 77 for a key file that others may read', async () => {
+  it('exits 77 for a world-readable key file', async () => {
     await node.start();
     await node.end('SIGTERM');
     await chmod(join(home, '.mokv', 'server-key.pem'), 0o644);
@@ -156,7 +156,7 @@ describe('a start that cannot be', () => {
     expect(result.stderr).toContain('server-key.pem');
   });
 
-  it('ends with 74 when the log is damaged, naming what to do, however often it is tried', async () => {
+  it('exits 74 with a hint on every attempt if the log is corrupt', async () => {
     await node.start();
     for (const key of ['a', 'b', 'c']) await node.run(['set', key, 'x'.repeat(1000)]);
     await node.end('SIGKILL');
@@ -191,7 +191,7 @@ describe('mokv serve --check-config', () => {
     expect(await readdir(home)).not.toContain('.mokv');
   });
 
-  it('names file, line and the nearest key for one that does not exist', async () => {
+  it('reports the file, line and closest match for an unknown setting', async () => {
     const file = join(home, 'mokv.yaml');
     await writeFile(file, '# a comment\nrpc-prot: 9000\n');
     const result = await mokv(['serve', '--check-config', '--config-file', file], {

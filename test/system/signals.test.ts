@@ -21,8 +21,8 @@ function send(signal: NodeJS.Signals): void {
   process.kill(node.pid ?? 0, signal);
 }
 
-describe('SIGHUP at a node', () => {
-  it('reloads what can change, names the rest, and keeps what is bad', async () => {
+describe('SIGHUP to a node', () => {
+  it('applies reloadable settings, logs the others, and ignores invalid files', async () => {
     await node.start();
     await node.end('SIGTERM');
     const file = join(home, 'config.yaml');
@@ -46,7 +46,7 @@ describe('SIGHUP at a node', () => {
     expect(await node.run(['set', 'a', '1'])).toMatchObject({ code: 0 });
   });
 
-  it('that is still starting is followed when it has', async () => {
+  it('is deferred until startup completes', async () => {
     node.spawn();
     await node.logged('"msg":"starting"');
     send('SIGHUP');
@@ -55,7 +55,7 @@ describe('SIGHUP at a node', () => {
   });
 });
 
-it('SIGTERM ends a node at once that still waits for its name to be known', async () => {
+it('SIGTERM immediately stops a node that is waiting for its hostname to resolve', async () => {
   node = node.with('--advertise-addr', 'nobody.invalid');
   node.spawn();
   await node.logged('has no address yet');
@@ -63,18 +63,18 @@ it('SIGTERM ends a node at once that still waits for its name to be known', asyn
   expect(node.log).toContain('stopped before it had started');
 });
 
-it('SIGUSR1 opens no debugger, and SIGUSR2 ends nothing', async () => {
+it('SIGUSR1 does not start the debugger, and SIGUSR2 is ignored', async () => {
   await node.start();
   send('SIGUSR1');
   send('SIGUSR2');
-  // Signals arrive in no order: only what is asked afterwards tells that both were taken.
+  // Signal delivery is unordered, so make a request to confirm that the node has handled both.
   expect(await node.run(['set', 'a', '1'])).toMatchObject({ code: 0 });
   expect(await node.end('SIGTERM')).toBe(0);
   expect(node.log).not.toMatch(/debugger|inspector/i);
 });
 
 describe('SIGHUP, when a terminal is closed', () => {
-  it('ends a command', async () => {
+  it('terminates a command', async () => {
     await node.start();
     const env = { HOME: home, MOKV_ENDPOINTS: node.endpoint };
     const events = new CommandProcess(['events', '-f', '-j'], env);
@@ -82,7 +82,7 @@ describe('SIGHUP, when a terminal is closed', () => {
     expect(await events.end('SIGHUP')).toMatchObject({ code: 129 });
   });
 
-  it('ends a node with a shell in order', async () => {
+  it('shuts down serve --repl gracefully', async () => {
     const { rpc, gossip } = node.ports;
     const ports = ['--rpc-port', `${rpc}`, '--bind-addr', `127.0.0.1:${gossip}`];
     const shell = new CommandProcess(['serve', '--repl', '--metrics-port', '0', ...ports], {

@@ -4,7 +4,10 @@ import { expect, it } from 'vitest';
 
 const mebibyte = 2 ** 20;
 
-/** Runs a load that calls `look` in place of the timer, so that it goes by work and not by time. Returns its `result`. */
+/**
+ * Runs a load and returns its `result`. The load fires the timer by calling `look`, so the test is independent of real
+ * time.
+ */
 async function run(load: string, heapMebibytes: number, garbageMebibytes?: number) {
   const budget = garbageMebibytes && {
     garbageBytes: garbageMebibytes * mebibyte,
@@ -21,7 +24,7 @@ async function run(load: string, heapMebibytes: number, garbageMebibytes?: numbe
     ${load}
     console.log(JSON.stringify(result));
   `;
-  // These make V8 behave as on a large machine, whichever this one is.
+  // These flags make V8 behave as it would on a large machine.
   const flags = [
     `--max-old-space-size=${heapMebibytes}`,
     '--max-semi-space-size=64',
@@ -29,19 +32,19 @@ async function run(load: string, heapMebibytes: number, garbageMebibytes?: numbe
   ];
   const words = [...flags, '--expose-gc', '--input-type=module', '--eval', program];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, words);
-  // V8 would complain of a flag that it does not know.
+  // V8 reports unknown flags on stderr.
   expect(stderr).toBe('');
   return JSON.parse(stdout);
 }
 
-/** Makes objects that live for a while, and notes the largest size of each space. */
+/** Allocates medium-lived objects and records the peak size of each heap space. */
 const objects = `
   const live = new Array(500_000);
   for (let count = 0; count < 4_000_000; count += 1) {
     live[count % live.length] = { count, list: [count] };
     if (count % 10_000 > 0) continue;
     await look();
-    // V8 goes by the contents of the heap only after its first full collection.
+    // V8 sizes the heap from its live data only after its first full collection.
     if (count === live.length) gc();
     for (const { space_name: name, space_size: size } of v8.getHeapSpaceStatistics()) {
       result[name] = Math.max(result[name] ?? 0, size);
@@ -49,7 +52,7 @@ const objects = `
   }
 `;
 
-/** Holds 400 MiB in buffers, and replaces them once. They take no memory, because nothing is written to them. */
+/** Holds 400 MiB of buffers and replaces them once. They use no physical memory because they are never written. */
 const buffers = `
   const live = new Array(400);
   for (let count = 0; count < 2 * live.length; count += 1) {
@@ -59,7 +62,7 @@ const buffers = `
   }
 `;
 
-/** Makes objects and buffers that die young, and counts the full collections meanwhile. */
+/** Allocates short-lived objects and buffers, and counts the full collections. */
 const briefObjects = `
   // V8 leaves a heap of less than 8 MiB alone.
   live[1] = new Array(2_000_000);
@@ -76,7 +79,7 @@ const briefObjects = `
 
 it('keeps both generations smaller than V8 would', async () => {
   const [steady, plain] = await Promise.all([run(objects, 4096, 1024), run(objects, 4096)]);
-  // On its own V8 stops at 64 or 128 MiB, not the same in every run.
+  // By default, V8 grows the new space to 64 or 128 MiB, varying between runs.
   expect(plain.new_space).toBeGreaterThanOrEqual(64 * mebibyte);
   expect(steady.new_space).toBeLessThan(64 * mebibyte);
   expect(steady.old_space).toBeLessThan(plain.old_space * 0.75);
@@ -86,6 +89,6 @@ it('keeps dead buffers within the budget', async () => {
   expect((await run(buffers, 4096, 32)).garbage).toBeLessThan(32);
 });
 
-it('does not collect all the time when buffers take several times the limit of the heap', async () => {
+it('does not collect constantly when buffers are several times the heap limit', async () => {
   expect((await run(buffers + briefObjects, 128, 1024)).collections).toBeLessThan(8);
 });

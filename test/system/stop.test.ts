@@ -5,7 +5,7 @@ import { until } from '../support/poll.ts';
 import { KeyCluster } from '../support/processes/key-cluster.ts';
 import { SteadyWriter } from '../support/processes/steady-writer.ts';
 
-describe('an orderly stop', () => {
+describe('a graceful shutdown', () => {
   let cluster: KeyCluster;
 
   beforeAll(async () => {
@@ -22,13 +22,13 @@ describe('an orderly stop', () => {
     return [term, leader];
   }
 
-  it('of the leader hands leadership over, and fails no write, read or watch of a client', async () => {
+  it('of the leader transfers leadership without failing any write, read or watch', async () => {
     const client = cluster.client();
     await client.set('first', Buffer.from('x'));
     const watched = new Set<string>();
     const ending = new AbortController();
     const watch = client.watch({ prefix: 'w' }, { signal: ending.signal });
-    await watch.next(); // it sees what is written from here on
+    await watch.next(); // the watch is now established
     const watching = collect(watch, watched);
     const alone = cluster.client();
     const write = (key: string) => client.set(key, Buffer.from(key));
@@ -60,7 +60,7 @@ describe('an orderly stop', () => {
     await leader.start();
   });
 
-  it('goes on when the signal comes twice', async () => {
+  it('continues after a second signal', async () => {
     const leader = await cluster.leader();
     const code = leader.end('SIGTERM');
     process.kill(leader.pid ?? 0, 'SIGINT');
@@ -69,7 +69,7 @@ describe('an orderly stop', () => {
     await leader.start();
   });
 
-  it('of a follower leaves the leader alone', async () => {
+  it('of a follower does not trigger an election', async () => {
     const before = await termAndLeader();
     const follower = await cluster.follower();
     expect(await follower.end('SIGTERM')).toBe(0);
@@ -78,11 +78,11 @@ describe('an orderly stop', () => {
     expect(await termAndLeader()).toEqual(before);
   });
 
-  it('ends without a quorum, too', async () => {
+  it('completes without a quorum', async () => {
     const leader = await cluster.leader();
     for (const node of cluster.nodes) if (node !== leader) await node.end('SIGKILL');
     const hopeless = cluster.client({ timeoutMs: 60_000 }).set('hopeless', Buffer.from('x'));
-    hopeless.catch(() => undefined); // it is closed with the cluster
+    hopeless.catch(() => undefined); // the client is closed with the cluster
     expect(await leader.end('SIGTERM')).toBe(0);
   });
 });
@@ -91,7 +91,7 @@ async function allGoOn(writers: readonly SteadyWriter[]): Promise<void> {
   await Promise.all(writers.map((writer) => writer.goOn(10)));
 }
 
-/** Until the watch is ended. */
+/** Adds each written key to `keys` until the watch is canceled. */
 async function collect(watch: AsyncIterable<WatchMessage>, keys: Set<string>): Promise<void> {
   for await (const message of watch) {
     const events = message.type === 'changes' ? message.events : [];

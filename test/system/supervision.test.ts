@@ -31,7 +31,7 @@ afterAll(async () => {
   rmSync(node.home, { recursive: true });
 });
 
-/** Logs its start and its signals, and exits a moment after SIGTERM, in which a second signal would arrive. */
+/** Logs its PID and every signal. Delays its exit after SIGTERM to catch a duplicate signal. */
 const logger = `const log = (text) => require('fs').appendFileSync(__dirname + '/log', text + '\\n');
 for (const name of ['HUP', 'INT', 'QUIT', 'USR1', 'USR2', 'ALRM', 'TTIN', 'WINCH']) process.on('SIG' + name, () => log(name));
 process.on('SIGTERM', () => { log('TERM'); if (!process.env.STUBBORN) setTimeout(() => { log('exit'); process.exit(9) }, 500) });
@@ -52,7 +52,7 @@ beforeEach(async () => {
       try {
         process.kill(pid, 'SIGKILL');
       } catch {
-        // The watchdog or the closed terminal was faster.
+        // Already killed by the watchdog or by closing the terminal.
       }
     }
   });
@@ -66,7 +66,7 @@ const isAlive = (pid: number) => pid > 1 && (findProcess(pid)?.state ?? 'zombie'
 const untilStarted = (count = 1) => expect.poll(pids).toHaveLength(count);
 const set = (value: string) => node.run(['set', `${name}/v`, value]);
 
-/** Runs a line of sh as the leader of a session without a terminal, as a service manager does. */
+/** Runs a shell command as a session leader without a terminal, like a service manager. */
 function start(line: string, variables: Record<string, string> = {}) {
   const child = spawn('sh', ['-c', `exec ${line}`], {
     cwd: home,
@@ -147,7 +147,7 @@ describe('a lock', () => {
     return start(`${commands.lock()} sh -c '${probe}'`);
   };
 
-  it('goes to the next holder only after a stubborn step was killed', async () => {
+  it('passes to the next holder only after a child that ignores SIGTERM is killed', async () => {
     const first = start(`./mokv lock ${name}-lock --grace 1s -- ./job.sh`, { STUBBORN: '1' });
     await untilStarted();
     const second = startNext();
@@ -156,7 +156,7 @@ describe('a lock', () => {
     expect(events()).toEqual(['TERM', 'alone']);
   });
 
-  it('expires after kill -9 only when the watchdog has killed a stubborn step', async () => {
+  it('expires after kill -9 only once the watchdog has killed a child that ignores SIGTERM', async () => {
     const line = `./mokv lock ${name}-lock --ttl 9s --grace 1h -- ./job.sh`;
     const first = start(line, { STUBBORN: '1' });
     await untilStarted();
@@ -188,7 +188,7 @@ describe('without a terminal', () => {
     const { pid, exited } = start(`${commands.lock()} node logger.cjs`);
     await untilStarted();
     const children = (listProcesses() ?? []).filter(({ parent }) => parent === pid);
-    // As systemd does by default.
+    // By default, systemd signals every process in the unit.
     const others = to === 'every process' ? children.map((one) => one.pid) : [];
     for (const signal of signals) {
       for (const target of [...others, to === 'its group' ? -pid : pid])
@@ -199,7 +199,7 @@ describe('without a terminal', () => {
   });
 
   it.each(['sh', 'bash'])(
-    'a %s script that forwards SIGTERM itself decides when',
+    'a %s script that forwards SIGTERM controls the timing',
     async (shell) => {
       const trap = 'sleep 0.2; echo deregistered >> log; kill $server; wait $server; exit';
       save('entry.sh', `trap '${trap}' TERM\nnode logger.cjs & server=$!\nwait\n`);
@@ -240,7 +240,7 @@ describe('without a terminal', () => {
   });
 });
 
-describe.runIf(hasProgram('tmux', 'programs at a terminal', '-V'))('at a terminal', () => {
+describe.runIf(hasProgram('tmux', 'programs at a terminal', '-V'))('on a terminal', () => {
   async function openShell(): Promise<Terminal> {
     const options = { columns: 100, rows: 30, env: { ...env, PS1: 'ready>' } };
     const terminal = await Terminal.start('bash --norc', options);
@@ -298,7 +298,7 @@ describe.runIf(hasProgram('tmux', 'programs at a terminal', '-V'))('at a termina
     expect(events()).toEqual([]);
   });
 
-  it('a restarted program finds the terminal as its predecessor did', async () => {
+  it('a restarted program gets the original terminal settings', async () => {
     const terminal = await openShell();
     save('raw.sh', '#!/bin/sh\nstty -g >> log; stty -echo; echo pid $$ >> log; exec sleep 100');
     await enter(terminal, `./mokv run --prefix ${name}/ --settle 50ms -- ./raw.sh`);
@@ -375,7 +375,7 @@ describe.runIf(canRun('namespaces', 'mokv as PID 1', `${asPid1} --mount-proc tru
   () => {
     const childrenOf = (pid: number) =>
       (listProcesses() ?? []).filter(({ parent }) => parent === pid);
-    // The pids in the log would be those of the namespace.
+    // Don't log PIDs, which are only valid inside the namespace.
     beforeEach(() => save('logger.cjs', logger.replace("'pid ' + process.pid", "'start'")));
 
     it('leaves no zombies after checks that time out', async () => {
@@ -385,7 +385,7 @@ describe.runIf(canRun('namespaces', 'mokv as PID 1', `${asPid1} --mount-proc tru
       await expect.poll(() => events().length).toBeGreaterThan(3);
       const [mokv] = childrenOf(pid);
       const adopted = childrenOf(mokv?.pid as number).filter(({ state }) => state === 'zombie');
-      // mokv's own child may be one for a moment.
+      // mokv's direct child may briefly be a zombie.
       expect(adopted.length).toBeLessThan(2);
     });
 

@@ -1,4 +1,4 @@
-// What a kill cannot show: that a write has reached the disk, and whole, before it is acknowledged.
+// Verifies that a write is fully synced to disk before it is acknowledged, which kill tests cannot show.
 
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
@@ -14,7 +14,7 @@ const writeLog = [
   join(import.meta.dirname, '../support/processes/log-writing-program.ts'),
 ];
 
-/** What a line of strace means for the log; the first pattern that matches counts. */
+/** Maps strace lines to log operations. The first matching pattern wins. */
 const meanings: readonly (readonly [RegExp, string])[] = [
   [/write\(1<.*"(\w+)\\n"/, '$1'],
   [/openat\(.*(\d)\.entries", .*O_DSYNC/, 'open $1 for synced writes'],
@@ -25,7 +25,7 @@ const meanings: readonly (readonly [RegExp, string])[] = [
   [/unlink.*(\d)\.entries"/, 'remove $1'],
 ];
 
-it('syncs frames, heads and names in their order before it acknowledges a write', async (test) => {
+it('syncs frames, the head and the directory in order before acknowledging a write', async (test) => {
   test.skip(!canRun('strace', 'the tests of system calls', ['strace', 'true']));
   const dir = await newDataDirectory();
   const calls = '-etrace=openat,write,pwritev,fsync,fdatasync,/unlink';
@@ -34,7 +34,7 @@ it('syncs frames, heads and names in their order before it acknowledges a write'
     const [pattern, meaning = ''] = meanings.find(([each]) => each.test(line)) ?? [];
     return pattern?.exec(line)?.[0].replace(pattern, meaning) ?? [];
   });
-  // Nobody waits for the removal, so it may come before or after the acknowledgement.
+  // Segment removal is not awaited, so it may happen before or after the acknowledgment.
   expect(
     steps.slice(steps.indexOf('open 1 for synced writes')).filter((step) => step !== 'compact'),
   ).toEqual([
@@ -47,7 +47,7 @@ it('syncs frames, heads and names in their order before it acknowledges a write'
   ]);
 });
 
-it('does not acknowledge a write of which the disk took a part', async () => {
+it('does not acknowledge a partial write', async () => {
   const dir = await newDataDirectory();
   const limited = ['-c', 'ulimit -f 2000; exec "$@"', 'sh', ...writeLog, dir];
   const { stdout, stderr } = spawnSync('sh', limited, { encoding: 'utf8' });

@@ -12,7 +12,7 @@ const canListen = ['systemd-notify', 'python3'].every((program) =>
   hasProgram(program, 'tests of the messages to systemd', '--version'),
 );
 
-/** Prints the datagrams that arrive at a Unix socket, which Node cannot open. */
+/** Prints the messages received on a Unix datagram socket. Uses Python because Node.js cannot open one. */
 const listening = `import socket, sys
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 s.bind(sys.argv[1])
@@ -36,7 +36,7 @@ afterEach(async () => {
   await rm(home, { recursive: true });
 });
 
-describe.skipIf(!canListen)('a node that systemd has started', () => {
+describe.skipIf(!canListen)('a node started by systemd', () => {
   let messages: string[];
   const received = (start: string, count = 1) =>
     until(start, () => messages.filter((message) => message.startsWith(start))[count - 1]);
@@ -49,7 +49,7 @@ describe.skipIf(!canListen)('a node that systemd has started', () => {
     await received('bound');
   });
 
-  it('has started before it has a quorum, and shows that it is not ready', async () => {
+  it('completes startup without a quorum, and reports a not-ready status', async () => {
     node = node.with('--founders', 'n1,n2,n3');
     node.prefix = ['env', `NOTIFY_SOCKET=${socket}`];
     node.spawn();
@@ -61,7 +61,7 @@ describe.skipIf(!canListen)('a node that systemd has started', () => {
     expect(messages).not.toContain('WATCHDOG=1');
   });
 
-  it('gives signs of life, follows its readiness, and says when it stops', async () => {
+  it('sends watchdog pings, readiness updates and a stop notification', async () => {
     node.prefix = ['env', `NOTIFY_SOCKET=${socket}`, 'WATCHDOG_USEC=800000'];
     node.spawn();
     await received(`STATUS=ready at ${node.endpoint}`);

@@ -17,11 +17,11 @@ import {
 
 const refusal = {
   code: 'UNAVAILABLE',
-  message: expect.stringMatching(/belongs to cluster [0-9a-f]{16}, and the call is for cluster/),
+  message: expect.stringMatching(/belongs to cluster [0-9a-f]{16}, but the client expects cluster/),
   metadata: { reason: 'other-cluster' },
 };
 
-describe('an address that was given to a node of another cluster', () => {
+describe('an address reassigned to a node in another cluster', () => {
   let home: string;
   const nodes: NodeProcess[] = [];
   const clients: KvClient[] = [];
@@ -36,7 +36,7 @@ describe('an address that was given to a node of another cluster', () => {
     await rm(home, { recursive: true });
   });
 
-  it('takes no write and gives no read, while the members that are left go on', async () => {
+  it('serves no reads or writes, while the remaining members keep working', async () => {
     const members = await createGossipCluster(home);
     nodes.push(...members);
     for (const node of members) node.spawn();
@@ -45,7 +45,7 @@ describe('an address that was given to a node of another cluster', () => {
     const taken = members[2];
     const attempts: AttemptTrace[] = [];
     const client = await clientOf(members, {
-      // What any server can answer is asked there first.
+      // Requests that any node can serve go to this address first.
       home: parseEndpoint(taken.endpoint),
       trace: (attempt) => attempts.push(attempt),
     });
@@ -73,7 +73,7 @@ describe('an address that was given to a node of another cluster', () => {
     expect(await keysOf(members[0])).toEqual(['a', 'b', 'c', 'k']);
   });
 
-  it('is refused at once when no other one is known, from the first moment of the other cluster on', async () => {
+  it('fails fast if it is the only known address, as soon as the other cluster starts', async () => {
     await mokv(['cert', 'init', '--node-name', 'n1'], { env: { HOME: home } });
     const first = await NodeProcess.create(home, ['--node-name', 'n1', ...dataDir('first')]);
     nodes.push(first);
@@ -115,7 +115,9 @@ describe('an address that was given to a node of another cluster', () => {
     expect(await mokv(['get', 'k'], own)).toMatchObject({ code: 3 });
   });
 
-  /** Of the same CA, so that TLS does not tell the clusters apart. */
+  /**
+   * Creates a new cluster's first node on the same RPC port. It shares the CA, so TLS cannot distinguish the clusters.
+   */
   async function founderAt({ ports }: NodeProcess, name: string): Promise<NodeProcess> {
     const made = await mokv(['cert', 'peer', name, '--force'], { env: { HOME: home } });
     expect(made).toMatchObject({ code: 0 });

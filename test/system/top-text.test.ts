@@ -29,11 +29,11 @@ afterAll(async () => {
 interface Running {
   readonly child: ChildProcessWithoutNullStreams;
   readonly stdout: () => string;
-  /** Its exit code, or the signal that ended it. */
+  /** Resolves with the exit code or terminating signal. */
   readonly ended: Promise<number | string>;
 }
 
-/** One that goes on until it is ended, with a pipe for its output. */
+/** Starts a long-running `mokv top` with its output piped. */
 function start(args: readonly string[], env: Readonly<Record<string, string>> = {}): Running {
   const endpoints = nodes.map(({ endpoint }) => endpoint).join();
   const child = spawn(process.execPath, [binary, 'top', ...args], {
@@ -53,8 +53,8 @@ function first(): NodeProcess {
   return node;
 }
 
-it('one page tells who leads, who follows, and what is done', async () => {
-  // They were added by hand, and find each other's gossip through Raft.
+it('--once shows the leader, followers and load', async () => {
+  // The nodes were added manually, so wait until they discover each other's gossip addresses through Raft.
   expect(await first().run(['wait', '--nodes', '3'])).toMatchObject({ code: 0 });
   await first().run(['set', 'cfg/a', '1']);
   const { code, stdout, stderr } = await first().run(['top', '--once', '--ascii']);
@@ -71,7 +71,7 @@ it('one page tells who leads, who follows, and what is done', async () => {
   expect(stdout).toMatch(/^\d\d:\d\d:\d\d +leader +n\d leads term/m);
 });
 
-it('the load has each key that a transaction writes, once', async () => {
+it('the load counts each key written by a transaction once', async () => {
   const file = join(home, 'keys.json');
   await writeFile(
     file,
@@ -86,11 +86,11 @@ it('the load has each key that a transaction writes, once', async () => {
   await until('the writes in the load', () => rates().find((rate) => rate >= 100));
   top.child.kill('SIGTERM');
   await top.ended;
-  // An average over 5 seconds, or over fewer in a cluster that has just started.
+  // The rate is averaged over 5 seconds, or less if the cluster has just started.
   expect(Math.max(...rates())).toBeLessThan(300);
 });
 
-it('a batch has as many lines as were asked for, below their header', async () => {
+it('batch mode prints a header and the requested number of lines', async () => {
   const { code, stdout } = await first().run(['top', '-b', '-n', '3', '-d', '0.5']);
   const [header, ...lines] = stdout.trimEnd().split('\n');
   expect(code).toBe(0);
@@ -101,7 +101,7 @@ it('a batch has as many lines as were asked for, below their header', async () =
   expect(quiet.stdout).not.toContain('LEADER');
 });
 
-it('programs get a document that its schema describes, one for each line of a batch', async () => {
+it('JSON output prints one document per line, matching the schema', async () => {
   const { stdout } = await first().run(['top', '-o', 'json', '-n', '2', '-d', '500ms']);
   const documents = stdout
     .trimEnd()
@@ -114,21 +114,21 @@ it('programs get a document that its schema describes, one for each line of a ba
   }
 });
 
-it('without a terminal and under TERM=dumb it prints lines, and ends with its reader', async () => {
+it('prints lines when piped under TERM=dumb, and exits when stdout is closed', async () => {
   const piped = start([], { TERM: 'dumb' });
   await until('a line', () => /\d\d:\d\d:\d\d +n\d/.test(piped.stdout()) || undefined);
   piped.child.stdout.destroy();
   expect(await piped.ended).toBe(0);
 });
 
-it('ends with 130 after Ctrl-C', async () => {
+it('exits 130 on Ctrl-C', async () => {
   const running = start(['-b', '-d', '0.5']);
   await until('a line', () => /\d\d:\d\d:\d\d +n\d/.test(running.stdout()) || undefined);
   running.child.kill('SIGINT');
   expect(await running.ended).toBe(130);
 });
 
-it('who may not observe is told so', async () => {
+it('denies a user without the observe permission', async () => {
   const { code, stdout, stderr } = await first().run(['top', '--once'], {
     env: first().credentials('nobody'),
   });
@@ -136,9 +136,9 @@ it('who may not observe is told so', async () => {
   expect(stderr).toMatch(/nobody/);
 });
 
-it('a lost leader shows in every form, and --check says 8', async () => {
+it('shows a lost leader in every format, and --check exits 8', async () => {
   const heard = start(['-d', '0.5'], { INK_SCREEN_READER: 'true' });
-  const leaderIn = (text: string) => /(n\d) leads in term/.exec(text)?.[1];
+  const leaderIn = (text: string) => /(?<!event: )(n\d) is the leader in term/.exec(text)?.[1];
   const leader = await until('the leader', () => leaderIn(heard.stdout()));
   const told = heard.stdout().length;
   await nodes[Number(leader.slice(1)) - 1]?.end('SIGKILL');
@@ -154,7 +154,7 @@ it('a lost leader shows in every form, and --check says 8', async () => {
   expect(check?.stderr).toContain(`${leader}, a voter, is unreachable`);
 });
 
-it('a cluster that does not answer is unavailable', async () => {
+it('reports an unreachable cluster as unavailable', async () => {
   const { code, stdout } = await first().run(['top', '--once', '--timeout', '1s'], {
     env: { MOKV_ENDPOINTS: '127.0.0.1:9' },
   });

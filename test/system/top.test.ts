@@ -21,8 +21,8 @@ const hasTmux = hasProgram('tmux', 'tests of the dashboard at a terminal', '-V')
 const confirm = '\x1b[C\r';
 const limits = { idleFrameBytes: 1024 } as const;
 
-// In order: the leader is killed last.
-describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
+// The tests run in order, and the last one kills the leader.
+describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
   let home: string;
   let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
   let terminal: Terminal | undefined;
@@ -61,7 +61,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
   }
 
   async function leader(): Promise<NodeProcess> {
-    // Any one of them may be the leader that a test has killed.
+    // Pass all endpoints, because a test may have killed any of the nodes.
     const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
     const { stdout } = await nodes[1].run(['leader', 'show', '-j', '-e', endpoints]);
     const { id } = JSON.parse(stdout) as { id: string };
@@ -70,7 +70,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     return node;
   }
 
-  it('shows within its live page of keys what somebody else writes', async () => {
+  it("shows another client's writes in the live key list", async () => {
     const at = await top();
 
     await at.shows('no keys');
@@ -95,16 +95,16 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(load.kinds.map(({ kind }) => kind)).not.toContain('range');
   });
 
-  it('makes, edits, renames and deletes a key, and shows that beside the keys', async () => {
-    // As vim does, it asks the terminal what it is, and ends only when it has read the answer. Its SIGINT is
-    // that of a Ctrl-C for a program that the editor runs.
+  it('creates, edits, renames and deletes a key, and shows the changes next to the keys', async () => {
+    // Like vim, this editor queries the terminal's device attributes and waits for the reply. Its SIGINT simulates
+    // Ctrl-C in a program launched from the editor.
     const editor = join(home, 'editor');
     const asks = `stty raw -echo; printf '\\033[c'; read -r -d c; stty sane; trap : INT; kill -INT 0; echo edited > "$1"`;
     await writeFile(editor, `#!/bin/bash\n${asks}\n`, { mode: 0o700 });
     await nodes[0].run(['delete', '--prefix', 'work/', '-y']);
     const at = await top(undefined, '', editor);
     await at.type('W:watch work/\r');
-    await at.shows('nothing has changed');
+    await at.shows('no changes');
     await at.keys('Escape');
     await at.shows('q quit');
     await at.type(`nwork/a\rfirst\r${confirm}`);
@@ -114,26 +114,26 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.type('e\r');
     expect(await at.shows(' edited ')).not.toContain('FROZEN');
     await at.type('\r');
-    expect(await at.shows('Last versions')).toMatch(/versions.*root\W+edited.*root\W+first/s);
+    expect(await at.shows('Recent versions')).toMatch(/versions.*root\W+edited.*root\W+first/s);
     await at.type(`R2\r${confirm}`);
     expect(await at.shows('▸a2')).toContain('59m');
     await at.type(':get wor');
-    // A busy machine may not have the keys in the time that Tab waits for them.
+    // Retry, because Tab completion may time out on a busy machine.
     await until('the key', async () => {
       await at.keys('Tab');
       return (await at.screen()).includes('> get work/a2') || undefined;
     });
-    // A further Tab may have begun another word.
+    // Retype the line, because an extra Tab may have started another word.
     await at.type('\x15get work/a2\r');
     expect(await at.shows('┃ edited')).toContain('> get work/a2');
     await at.type(':set work/b 1; delete --prefix work/\r');
     await at.shows('Delete 2 keys');
     await at.type('y\r');
-    expect(await at.shows('no keys below work/')).toMatch(/n\d +leader +alive/);
+    expect(await at.shows('no keys under work/')).toMatch(/n\d +leader +alive/);
     await expect.poll(() => at.screen()).toMatch(/deleted +work\/b/);
   });
 
-  it('says where the text is when it is ended while an editor has the terminal', async () => {
+  it('prints the path of unsaved changes when terminated while an editor is open', async () => {
     const editor = join(home, 'ending-editor');
     await writeFile(editor, '#!/bin/sh\necho unsaved > "$1"; echo editing; read -r line\n', {
       mode: 0o700,
@@ -143,14 +143,15 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.shows('editing');
     process.kill(await at.pid(), 'SIGTERM');
     await at.keys('Enter');
-    const [, path = ''] = /what you wrote is in (\S+)/.exec(await at.shows('ended with 143')) ?? [];
+    const [, path = ''] =
+      /your changes are saved in (\S+)/.exec(await at.shows('ended with 143')) ?? [];
     expect(await readFile(path, 'utf8')).toBe('unsaved\n');
     await rm(dirname(path), { recursive: true });
     expect(await at.flags()).toBe('0 1');
     expect(await at.reportsMouse()).toBe(false);
   });
 
-  it('shows who holds a lock and who has written, and breaks the lock', async () => {
+  it('shows lock holders and writers, and breaks a lock', async () => {
     const at = await top();
     const holder = nodes[0].run(['lock', 'job', '--', 'sleep', '100']);
     await at.type('W8');
@@ -164,7 +165,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.shows('▸root');
   });
 
-  it('draws whole frames while the window changes its size over and over', async () => {
+  it('draws complete frames during repeated resizes', async () => {
     const at = await top();
     const sizes = ['100x30', '60x15', '39x7', '45x10', '200x50', '61x16', '80x24'];
     for (const [columns = 0, rows = 0] of sizes.map((size) => size.split('x').map(Number))) {
@@ -179,7 +180,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(screen.filter((line) => line.startsWith('╭─ [1] Nodes'))).toHaveLength(1);
   });
 
-  it('draws anew when the window is back at its size before it has noticed the change', async () => {
+  it('redraws on SIGWINCH even if the size is unchanged', async () => {
     const at = await top();
     await at.overwrite('\x1b[H\x1b[J\x1b[24Hleft over');
     await until(
@@ -190,7 +191,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(await at.shows('Console')).not.toContain('left over');
   });
 
-  it('writes little while nothing happens, and never erases what is above it', async () => {
+  it('writes little when idle, and never clears the screen or scrollback', async () => {
     const at = await top();
     const path = join(home, 'written');
     await at.record(path);
@@ -212,24 +213,21 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(average).toBeLessThan(limits.idleFrameBytes);
   });
 
-  it.each(['TERM', 'HUP', 'INT'] as const)(
-    'leaves the terminal as it was on SIG%s',
-    async (signal) => {
-      const at = await top();
-      expect(await at.flags()).toBe('1 0');
-      expect(await at.reportsMouse()).toBe(true);
-      process.kill(await at.pid(), `SIG${signal}`);
-      await at.shows('ended with');
-      expect(await at.flags()).toBe('0 1');
-      expect(await at.reportsMouse()).toBe(false);
-    },
-  );
+  it.each(['TERM', 'HUP', 'INT'] as const)('restores the terminal on SIG%s', async (signal) => {
+    const at = await top();
+    expect(await at.flags()).toBe('1 0');
+    expect(await at.reportsMouse()).toBe(true);
+    process.kill(await at.pid(), `SIG${signal}`);
+    await at.shows('ended with');
+    expect(await at.flags()).toBe('0 1');
+    expect(await at.reportsMouse()).toBe(false);
+  });
 
   it.each([
-    ['an error that nobody catches', "throw new Error('thrown')"],
+    ['an uncaught exception', "throw new Error('thrown')"],
     ['process.exit', 'process.exit(1)'],
-    ['a rejection that nobody handles', "Promise.reject(new Error('thrown'))"],
-  ])('leaves the terminal as it was after %s', async (_, code) => {
+    ['an unhandled rejection', "Promise.reject(new Error('thrown'))"],
+  ])('restores the terminal after %s', async (_, code) => {
     const trigger = join(home, 'fault.mjs');
     await writeFile(trigger, `process.on('SIGUSR2', () => { ${code} });`);
     const at = await top(undefined, `--import ${trigger}`);
@@ -241,7 +239,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(await at.reportsMouse()).toBe(false);
   });
 
-  it('stops on Ctrl-Z with the terminal as it was, and goes on with "fg" at its new size', async () => {
+  it('restores the terminal on Ctrl-Z, and resumes at the new size after fg', async () => {
     const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
     const env = { HOME: home, MOKV_ENDPOINTS: endpoints, PS1: '$ ' };
     terminal = await Terminal.start('bash --norc -i', { columns: 80, rows: 24, env });
@@ -263,7 +261,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(await terminal.reportsMouse()).toBe(false);
   });
 
-  it('shows a follower that is paused as lost, without numbers, and then as well again', async () => {
+  it('shows a paused follower as lost, without stats, and as healthy once resumed', async () => {
     const at = await top();
     const position = nodes.indexOf(await leader()) === 2 ? 1 : 2;
     const follower = nodes[position];
@@ -272,9 +270,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     const name = `n${position + 1}`;
     process.kill(pid, 'SIGSTOP');
     try {
-      expect(await at.shows('last heard')).toMatch(
-        new RegExp(`✗ +${name} +- +\\w+[- ]+last heard`),
-      );
+      expect(await at.shows('last seen')).toMatch(new RegExp(`✗ +${name} +- +\\w+[- ]+last seen`));
     } finally {
       process.kill(pid, 'SIGCONT');
     }
@@ -282,7 +278,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.shows('quorum 3/3');
   });
 
-  it('marks who is in the gossip pool alone', async () => {
+  it('flags a member that is in gossip but not in Raft', async () => {
     const at = await top();
     const stranger = await startGossipNode({
       bindAddress: { host: '127.0.0.1', port: 0 },
@@ -336,7 +332,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     });
     expect(`n${nodes.indexOf(await leader()) + 1}`).toBe(next);
     await at.shows('quorum 2/3, can lose 0');
-    // A follower may have passed on the set that met the election.
+    // The set sent during the election may have been forwarded by a follower.
     await expect.poll(() => at.screen()).toMatch(/set way between .*\n.*OK/);
     await at.type('set way after\r');
     expect(await setAt('after')).toBe(next);
@@ -344,6 +340,6 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.keys('Escape');
     await at.shows('q quit');
     await at.type('3');
-    await at.shows(new RegExp(`\\[3\\] Events[^]*${next} leads since`));
+    await at.shows(new RegExp(`\\[3\\] Events[^]*${next} elected at`));
   });
 });

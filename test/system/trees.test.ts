@@ -33,7 +33,7 @@ afterAll(async () => {
   }
 });
 
-it('copies to the same prefix in another cluster, wherever -e leads, and not in the same one', async () => {
+it('copies to the same prefix in another cluster regardless of -e, but not within one cluster', async () => {
   await run('set a/x 1');
   await run(`copy -r a a --to-context prod -e ${staging.endpoint}`);
   expect((await run('get a/x -c prod')).stdout).toBe('1');
@@ -50,7 +50,7 @@ it('moves a tree out of production only after its name was typed', async () => {
   expect((await run('get b/x -c prod')).exit).toBe(3);
 });
 
-it('changes as many keys at one revision as a transaction holds, and tells of more', async () => {
+it('applies up to the transaction limit in one revision, and warns beyond it', async () => {
   const stdin = JSON.stringify({ 'c/list': Array.from({ length: limits.txnListMax }, () => 'v') });
   const { rev } = JSON.parse((await run('set c/more v -j')).stdout);
   expect(await run('apply -', { stdin })).toMatchObject({
@@ -59,11 +59,11 @@ it('changes as many keys at one revision as a transaction holds, and tells of mo
   });
   expect(await run('copy -r c d')).toMatchObject({
     stdout: expect.stringContaining(`rev ${rev + 3}\n`),
-    stderr: expect.stringContaining('this takes 2 revisions'),
+    stderr: expect.stringContaining('this change needs 2 revisions'),
   });
 });
 
-it('does not take a hidden key for an absent one', async () => {
+it('does not treat an unreadable key as absent', async () => {
   await run('apply -', { stdin: '{e: {open: 1, secret: 2}, f: {secret: 3}}' });
   await run('cert client ann');
   const path = join(staging.home, 'policy.csv');
@@ -79,7 +79,7 @@ it('does not take a hidden key for an absent one', async () => {
   ]) {
     expect(await run(`${line} --cert ${MOKV_CERT} --key ${MOKV_KEY}`)).toMatchObject({
       exit,
-      stderr: expect.stringContaining('read only part of the keys under "e/"'),
+      stderr: expect.stringContaining('read only some of the keys under "e/"'),
     });
   }
   expect((await run('export f/ -o yaml')).stdout).toBe('open: 1\nsecret: 3\n');

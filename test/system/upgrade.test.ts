@@ -21,10 +21,10 @@ import {
 import { RawClient } from '../support/raw-client.ts';
 import { createUserState } from '../support/released/user-state.ts';
 
-/** Orderly stops of the released leader that the pauses of an upgrade are compared with. */
+/** Number of graceful leader restarts on the old release, used as the baseline for write pauses. */
 const stopsOfLeader = 2;
 
-/** Each test starts a dozen nodes, one after the other. */
+/** Each test starts about a dozen nodes sequentially. */
 const timeoutMs = 300_000;
 
 /** Raft's election timeouts are random between one and two times their setting. */
@@ -68,7 +68,7 @@ function upgradesFrom(commit: string): void {
   afterEach(() => cluster.end());
 
   it(
-    'is upgraded node by node while clients read and write, and none of them notices more than a stop of the leader',
+    'upgrades one node at a time under load, with no more disruption than a leader restart',
     async () => {
       const sendOnce = () =>
         client.set('kept/once', Buffer.from('1'), {
@@ -76,7 +76,7 @@ function upgradesFrom(commit: string): void {
         });
       const once = await sendOnce();
       await client.set('kept/ends', Buffer.from('2'), { ttlMs: 3_600_000 });
-      // The time that is left goes down; the time of the expiry must stay.
+      // Ignore the remaining TTL, which decreases. The expiry time must not change.
       const keptItems = async () =>
         (await client.range({ prefix: 'kept/' })).entries.map((entry) => ({
           ...entry,
@@ -95,7 +95,8 @@ function upgradesFrom(commit: string): void {
           await restart(node, presentProgram);
         }
       });
-      // A leader that hands over needs no election, and then the machine's own pauses are the longest.
+      // A leadership transfer can be faster than scheduling noise, so use at least one election timeout as the
+      // baseline.
       expect(upgradeMs / Math.max(stopMs, electionTimeouts.defaultMs)).toBeLessThan(electionSpread);
       await untilOneCluster();
       expect(await cluster.states()).toSatisfy(isOneState);
@@ -120,7 +121,7 @@ function upgradesFrom(commit: string): void {
   );
 
   it(
-    'takes a node back that led it with the present program and wrote a snapshot, and works with mixed versions',
+    'rolls back a node that led and wrote a snapshot on the new version, and works with mixed versions',
     async () => {
       const expectUserState = hasUsers ? await createUserState(cluster, 'ann') : undefined;
       await load.start();
@@ -139,7 +140,7 @@ function upgradesFrom(commit: string): void {
       if (expectUserState) await expectUserFeatures(node, other, expectUserState);
       else await expectNoUserFeatures(node, other);
       for (const leader of [node, other]) await expectMarkers(leader, other);
-      // The older nodes must come to the same keys, however many of them a new leader takes at once.
+      // Old nodes must end up with the same keys, however large a transaction the upgraded leader accepts.
       await cluster.makeLeader(other);
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
       const applied = await other.run(['apply', '-'], { stdin: long });
@@ -206,12 +207,12 @@ function upgradesFrom(commit: string): void {
         cluster
           .client()
           .cluster.restoreSnapshot({ read: () => snapshotData(backup) }, { withUsers: true }),
-      ).rejects.toThrow('not every member of the cluster can take users');
+      ).rejects.toThrow('not all cluster members support users');
     await cluster.makeLeader(old);
     const stdin = JSON.stringify({ applied: Array.from({ length: 129 }, () => 'v') });
     expect(await upgraded.run(['apply', '-'], { stdin })).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('this takes 2 revisions'),
+      stderr: expect.stringContaining('this change needs 2 revisions'),
     });
     await rejectsUsers();
     await cluster.makeLeader(upgraded);
@@ -219,7 +220,7 @@ function upgradesFrom(commit: string): void {
     expect((await client.get('n')).author).toBeUndefined();
     for (const line of ['incr n', 'user add bob --read a/']) {
       expect(await upgraded.run(line.split(' '))).toMatchObject({
-        stderr: expect.stringContaining('not every member'),
+        stderr: expect.stringContaining('not all cluster members'),
       });
     }
     await rejectsUsers();
@@ -230,14 +231,15 @@ function upgradesFrom(commit: string): void {
     const result = await upgradedLeader.run(['snapshot', 'restore', backup, '-y']);
     expect(result).toMatchObject({ stdout: expect.stringMatching(/^OK rev \d{13}/) });
     if (hasUsers) expect((await client.get('config')).version).toBe(3);
-    else expect(result.stderr).toContain('once all members have run this release');
+    else
+      expect(result.stderr).toContain('only after all members have been upgraded to this release');
     expect(await cluster.states()).toSatisfy(isOneState);
   }
 
-  /** The first release passes no calls on, and does not have etcd's API. */
+  /** The first release supports neither forwarding nor the etcd API. */
   function gainsFeatures(): void {
     it(
-      'names the leader to clients that do not look for it, until that one takes calls from other nodes',
+      'redirects leader-unaware clients until the leader supports forwarding',
       async () => {
         const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
         for (const node of [first, second]) await restart(node, presentProgram);
@@ -260,7 +262,7 @@ function upgradesFrom(commit: string): void {
     );
 
     it(
-      "serves etcd's API once the last member can, with the keys and leases from before",
+      'serves the etcd API with the existing keys and leases once all members are upgraded',
       async () => {
         const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
         const { id: leaseId } = await client.grantLease(3_600_000);
@@ -270,12 +272,10 @@ function upgradesFrom(commit: string): void {
         const put = () => ofEtcd.unary(kvMethods.put, { key: Buffer.of(0xff) }, 30_000);
         for (const leader of [old, first]) {
           await cluster.makeLeader(leader);
-          await expect(put()).rejects.toThrow(
-            "not every member of the cluster can take etcd's API",
-          );
+          await expect(put()).rejects.toThrow('not all cluster members support the etcd API');
         }
         await expect(ofEtcd.set('long', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
-          'not every member',
+          'not all cluster members',
         );
         await restart(old, presentProgram);
         await untilOneCluster();
@@ -293,14 +293,14 @@ function upgradesFrom(commit: string): void {
     );
   }
 
-  /** Followers first. */
+  /** Picks followers first and the leader last. */
   async function nextToUpgrade(): Promise<NodeProcess | undefined> {
     const old = cluster.nodes.filter(({ program }) => program !== presentProgram);
     const leader = await cluster.leader();
     return old.find((node) => node !== leader) ?? old[0];
   }
 
-  /** With an id, which it gets once every node runs the present program. */
+  /** Waits until all nodes are ready and agree on the leader and cluster ID, which is set once all are upgraded. */
   function untilOneCluster(): Promise<unknown> {
     return until('all nodes to be ready under one leader', async () => {
       const statuses = await Promise.all(cluster.nodes.map(statusOf));
@@ -318,7 +318,7 @@ function upgradesFrom(commit: string): void {
     return until(`${count} changes`, () => load.changes >= enough || undefined);
   }
 
-  /** No write was lost or refused without a reason, and no read was stale. */
+  /** Asserts that no write was lost or unexpectedly rejected, and that no read was stale. */
   async function expectHealthyLoad(): Promise<void> {
     const { wrong, outcomes } = await load.finish();
     expect(wrong).toEqual([]);
@@ -331,7 +331,7 @@ function upgradesFrom(commit: string): void {
     });
   }
 
-  /** The command gives up while somebody writes. */
+  /** Call only after the load has stopped, because `mokv hash` fails under concurrent writes. */
   async function expectEqualHashes(): Promise<void> {
     const node = await cluster.leader();
     const { stdout } = await node.run(['hash', '--all', '--contents', '-j']);
@@ -345,7 +345,7 @@ function upgradesFrom(commit: string): void {
 interface Status {
   readonly node: { readonly ready: boolean };
   readonly leader: { readonly id: string } | null;
-  /** Nodes of 321f01d have none. */
+  /** Absent on 321f01d. */
   readonly cluster?: { readonly id: string | null };
 }
 
@@ -353,7 +353,7 @@ async function statusOf(node: NodeProcess): Promise<Status> {
   return JSON.parse((await node.run(['status', '-j'])).stdout);
 }
 
-/** Stops it in order, and starts it with this program on the same data. */
+/** Shuts the node down gracefully and restarts it with `program` on the same data. */
 async function restart(node: NodeProcess, program: string): Promise<void> {
   expect(await node.end('SIGTERM')).toBe(0);
   node.program = program;

@@ -11,7 +11,7 @@ import { until } from '../support/poll.ts';
 import type { NodeProcess } from '../support/processes/mokv-process.ts';
 import { createThreeNodes, formCluster, untilReady } from '../support/processes/node-clusters.ts';
 
-// In order: each test goes on with the users of those before it.
+// The tests run in order and reuse the users created by earlier tests.
 let home: string;
 let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
 const secrets: string[] = [];
@@ -48,7 +48,7 @@ async function must(line: string, options?: CommandRun): Promise<string> {
   return stdout;
 }
 
-/** On a machine that has nothing of the cluster. */
+/** Uses a separate home directory without the cluster's certificates. */
 const asBob = (): CommandRun => ({ environment: { home: join(home, 'bob') } });
 
 async function newToken(user: string): Promise<string> {
@@ -75,7 +75,7 @@ async function watching(options: CommandRun) {
   return { ended };
 }
 
-it('a colleague reads a prefix with one file, and nothing else', async () => {
+it('an access file grants access to the given prefixes only', async () => {
   await must('set config/prod/a 1');
   expect((await run('user add bob --out ~/missing/bob.mokv')).exit).toBe(2);
   await must('user add bob --read config/prod/ --write jobs/ --out ~/bob.mokv -j');
@@ -94,7 +94,7 @@ it('a colleague reads a prefix with one file, and nothing else', async () => {
   expect(await must('acl explain bob read config/prod/a')).toContain('(cluster)');
 });
 
-it('a job has its file in a variable, until the token is revoked', async () => {
+it('an access file in an environment variable works until its token is revoked', async () => {
   await must('role add readers --read config/ -j');
   const access = await must('user add ci --role readers --credential token --out -');
   const job = { environment: { access } };
@@ -145,14 +145,14 @@ it('a password is typed twice, or piped', async () => {
   expect(typed).toEqual({
     exit: 0,
     stdout: 'OK\n',
-    stderr: 'New password of bob: \nOnce more: \n',
+    stderr: 'New password for bob: \nRetype password: \n',
   });
   expect(await must('user passwd ci -j', { stdin: 'correct horse\r\n' })).toContain(
     '"password":true',
   );
 });
 
-it('all survives a restart, and a node without tokens says so', async () => {
+it('users and tokens survive a restart, and a node with tokens disabled is reported', async () => {
   const token = await newToken('ci');
   await must('token create ci --ttl never --out ~/ci.mokv -j');
   const before = await must('user list -j');
@@ -163,22 +163,22 @@ it('all survives a restart, and a node without tokens says so', async () => {
   await untilReady(nodes);
   expect(await must('user list -j')).toBe(before);
   const [on, , off] = nodes.map(({ endpoint }) => endpoint);
-  // The certificate of root is in this home.
+  // This home directory also contains root's certificate.
   const environment = { home, token };
   expect(await must(`get config/prod/a -e ${off},${on}`, { environment })).toBe('1');
   expect((await run(`acl whoami -e ${off}`, { environment })).stderr).toContain('client-auth');
   await until(
     'the finding',
-    async () => (await run('doctor')).stdout.includes('off at n3') || undefined,
+    async () => (await run('doctor')).stdout.includes('disabled on n3') || undefined,
   );
   await rename(join(home, '.mokv', 'ca-key.pem'), join(home, 'hidden'));
   expect((await run(`user add eve --out ~/eve.mokv -e ${off}`)).stderr).toContain(
-    'n3 takes no tokens, and the key',
+    'n3 does not accept tokens, and its CA key',
   );
   expect(await must('user add eve --out ~/eve.mokv')).toContain('with token');
 });
 
-it('removing a user ends its watch, and no node has written a secret down', async () => {
+it('removing a user closes its watch, and no node has logged a secret', async () => {
   const { ended } = await watching(asBob());
   expect(await must('user remove bob')).toMatch(/mokv cert revoke [0-9A-F]+\n/);
   expect((await ended).exit).toBe(5);

@@ -19,7 +19,7 @@ export function computeCost(measured: Measured): number {
   return summarised([measured]).serverCpuMicrosPerOperation;
 }
 
-/** Ratios are taken within each round, because only there did both builds run under the same conditions. */
+/** Ratios are computed per round, because the builds only run under identical conditions within a round. */
 export function formatComparisons(
   baselineName: string,
   comparisons: readonly Comparison[],

@@ -17,7 +17,7 @@ interface TimedWrite {
   readonly timeoutMs: number;
 }
 
-/** The clients of one round, by the titles of their rows. `survivors` are the ports of the two followers. */
+/** Connects the clients for one round, keyed by report row title. `survivors` are the two followers' ports. */
 export async function connectWriters(
   { name, ports }: System,
   survivors: readonly number[],

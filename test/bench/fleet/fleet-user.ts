@@ -8,7 +8,7 @@ import type { FleetCredentials } from './fleet.ts';
 
 const [name, password, prefix] = ['fleet', 'a long fleet password', 'fleet/'];
 
-/** Creates the user as whom all clients log in. `root` is the certificate of an administrator. */
+/** Creates the user that all clients log in as. `root` is an admin certificate. */
 export async function createFleetUser(system: System, root: TlsFiles): Promise<FleetCredentials> {
   const endpoint = `127.0.0.1:${(await system.leader()).port}`;
   const user = `${name}:${password}`;
@@ -31,6 +31,7 @@ export async function createFleetUser(system: System, root: TlsFiles): Promise<F
   ]) {
     await promisify(execFile)(etcdctl, [`--endpoints=https://${endpoint}`, ...files, ...words]);
   }
-  // The benchmark's own calls use a certificate, and etcd then requires one of every client. The login names the user.
+  // The benchmark's own calls use a certificate, so etcd requires one from every client. The login still determines the
+  // user.
   return { ...root, user };
 }

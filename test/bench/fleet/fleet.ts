@@ -1,10 +1,10 @@
 import { ControlledProcess } from '../../interop/controlled-process.ts';
 import type { TlsFiles } from '../load/plan.ts';
 
-/** A process may have an open file for each of its clients and each node. */
+/** Limited by file descriptors: a process may need one per client and node. */
 const clientsPerProcessMax = 5000;
 
-/** What all clients do at once. test/interop/etcd/go/clientv3/fleet.go carries it out. */
+/** A command that all clients run concurrently. Implemented in test/interop/etcd/go/clientv3/fleet.go. */
 type Order =
   | { readonly type: 'connect' | 'join'; readonly roundRobin: boolean; readonly atOnce: boolean }
   | { readonly type: 'list' | 'renew' | 'count' }
@@ -12,10 +12,10 @@ type Order =
   | { readonly type: 'awaitRevision'; readonly revision: number };
 
 interface Counts {
-  /** How often each promise was broken so far, and each error made a program repeat its call. */
+  /** Cumulative counts of violated guarantees (`broken`) and of errors that required a retry (`repeated`). */
   readonly broken: Readonly<Record<string, number>>;
   readonly repeated: Readonly<Record<string, number>>;
-  /** Connections since the start. */
+  /** Total connections opened. */
   readonly opened: number;
 }
 
@@ -23,7 +23,7 @@ interface Counts {
 export type FleetCredentials = Pick<TlsFiles, 'ca'> &
   Partial<TlsFiles> & { readonly user?: string };
 
-/** Clients of clientv3, each with TLS, a watch and a lease. */
+/** A fleet of clientv3 clients, each with a TLS connection, a watch and a lease. */
 export class Fleet implements AsyncDisposable {
   readonly #parts: Part[] = [];
   #counts: readonly Counts[] = [];
@@ -55,7 +55,7 @@ export class Fleet implements AsyncDisposable {
     return this.#counts.reduce((sum, { opened }) => sum + opened, 0);
   }
 
-  /** A line for each thing of this kind that has happened. */
+  /** Returns one line for each distinct violation or retried error. */
   counted(kind: 'broken' | 'repeated'): string[] {
     const sums = new Map<string, number>();
     for (const [what, count] of this.#counts.flatMap((counts) => Object.entries(counts[kind]))) {

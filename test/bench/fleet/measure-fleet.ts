@@ -16,9 +16,9 @@ import { Fleet } from './fleet.ts';
 import { createFleetUser } from './fleet-user.ts';
 
 const limits = {
-  /** The time of a change is the median of so many. */
+  /** Number of samples for the median change propagation time. */
   changes: 9,
-  /** etcd passes a write on to a dead leader, and waits 7 seconds for it. So a further one is sent after this time. */
+  /** Write retry interval. etcd forwards a write to a dead leader and waits 7 seconds, so don't wait for it to fail. */
   writeMs: 250,
   waitMs: 120_000,
 } as const;
@@ -46,27 +46,27 @@ export type Figure = keyof typeof figureTitles;
 
 export interface FleetShape {
   readonly clients: number;
-  /** Whether a client connects to every node. Otherwise it has one connection, and makes another when that is lost. */
+  /** Connect each client to every node. Otherwise a client has one connection and reconnects when it is lost. */
   readonly roundRobin: boolean;
-  /** Whether all start in the same moment. Otherwise a few hundred connect at a time. */
+  /** Start all clients simultaneously. Otherwise a few hundred connect at a time. */
   readonly atOnce: boolean;
-  /** Whether clients log in with a password. The nodes of mokv must accept tokens. */
+  /** Log in with a password. Requires token authentication on the mokv nodes. */
   readonly passwords: boolean;
-  /** How long the fleet is left alone after it has logged in, and after it has joined. */
+  /** How long the fleet idles after logging in, and again after joining. */
   readonly restMs: number;
 }
 
 export interface FleetOutcome {
   /** Leases that were lost, gaps in watches, and elections while clients connected. */
   readonly broken: readonly string[];
-  /** The errors after which a program had to repeat a call. */
+  /** Errors that required an application-level retry. */
   readonly repeated: readonly string[];
 }
 
 interface Node {
   readonly program: NodeProgram;
   readonly target: Target;
-  /** Its memory without clients. */
+  /** The node's memory usage before any clients connect. */
   readonly idleBytes: number;
 }
 
@@ -85,7 +85,7 @@ export async function measureFleet(
   report: Run['report'],
 ): Promise<FleetOutcome> {
   const { tls } = await system.leader();
-  invariant(tls !== undefined, 'a fleet has a certificate');
+  invariant(tls !== undefined, 'a fleet requires TLS');
   const nodes = system.programs.map((program, at) => ({
     program,
     target: onLoopback(system.ports[at] ?? 0, tls),
@@ -107,7 +107,7 @@ export async function measureFleet(
   };
 }
 
-/** A client that has only logged in has used one of its connections. */
+/** Measures login and the idle period after it, during which each client has used only one of its connections. */
 async function logIn(run: Run): Promise<void> {
   const { fleet, report } = run;
   await startClients(run, 'login');
@@ -131,7 +131,7 @@ function startClients(run: Run, figure: 'login' | 'join'): Promise<void> {
   const order = { type: figure === 'join' ? 'join' : 'connect', roundRobin, atOnce } as const;
   return withoutElection(run, nodes, async () => {
     const cpuSeconds = cpuSecondsOf(pidsOf(system));
-    // A node that closes unused connections would keep the clients from having all of theirs at the same time.
+    // Wait for completed handshakes rather than open connections, because a node may close unused ones.
     const connected = () => untilConnected(run, 'awaitHandshakes');
     report(figure, await msOf(() => fleet.all(order).then(connected)));
     report(`${figure}Cpu`, 1000 * (cpuSecondsOf(pidsOf(system)) - cpuSeconds));
@@ -166,7 +166,9 @@ async function restartInTurn(run: Run): Promise<void> {
   }
 }
 
-/** Ends a node, and makes a change while its clients move. Returns the time until that has reached all. */
+/**
+ * Stops a node and writes a change while its clients fail over. Returns the time until all clients have received it.
+ */
 async function msToMove(run: Run, node: Node, signal: 'SIGKILL' | 'SIGTERM'): Promise<number> {
   const others = run.nodes.filter((other) => other !== node);
   invariant(others[0] !== undefined, 'a node is left');
@@ -232,7 +234,10 @@ async function msOfChange({ fleet }: Run, nodes: readonly Node[]): Promise<numbe
 
 const setting = { key: Buffer.from('fleet/settings/colour'), value: Buffer.alloc(128, 'v') };
 
-/** Writes the setting as soon as the node has a leader. Only one attempt changes it: each change goes to all. */
+/**
+ * Writes the setting as soon as the node has a leader. Only one attempt takes effect, since each change fans out to all
+ * clients.
+ */
 function changeSoon(ask: Ask): Promise<{ revision: number; term: number }> {
   const written = Promise.withResolvers<{ revision: number; term: number }>();
   const { key } = setting;
@@ -250,7 +255,7 @@ function changeSoon(ask: Ask): Promise<{ revision: number; term: number }> {
           revision: responses.at(-1)?.responseRange?.kvs?.[0]?.modRevision ?? 0,
           term: header?.raftTerm ?? 0,
         }),
-      () => undefined, // the next one follows
+      () => undefined, // retried by the next attempt
     );
     return within(limits.writeMs, written.promise);
   };

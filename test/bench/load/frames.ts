@@ -1,7 +1,7 @@
 import { frameOf, prefixBytes } from '../../../src/api/message-frame.ts';
 import type { Wire } from './wire.ts';
 
-/** RFC 9113 §6, as far as gRPC needs them. */
+/** The HTTP/2 frame types that gRPC needs (RFC 9113 §6). */
 export const frames = {
   data: 0,
   headers: 1,
@@ -15,7 +15,7 @@ export const flags = { none: 0, ack: 1, endStream: 1, endHeaders: 4 } as const;
 export const settings = { headerTableSize: 1, enablePush: 2, initialWindowSize: 4 } as const;
 
 const limits = {
-  /** What every peer takes (RFC 9113 §4.2). */
+  /** The largest frame payload that every peer must accept (RFC 9113 §4.2). */
   framePayloadBytes: 16_384,
 } as const;
 
@@ -27,7 +27,7 @@ export interface FrameHead {
   readonly stream: number;
 }
 
-/** A message of gRPC in as many DATA frames as it takes; the last one has the flags. */
+/** Splits a gRPC message into DATA frames, setting `lastFlags` on the final one. */
 export function sendMessage(
   wire: Wire,
   stream: number,
@@ -60,7 +60,7 @@ export function sendFrame(wire: Wire, head: FrameHead, payload: Uint8Array): voi
   wire.output.set(payload, at);
 }
 
-/** @returns where the payload goes. */
+/** @returns the payload's offset in the output buffer. */
 function reserveFrame(wire: Wire, head: FrameHead, length: number): number {
   const at = wire.reserve(frameHeaderBytes + length);
   wire.output.writeUInt32BE(length * 256 + head.type, at);

@@ -1,15 +1,15 @@
-/** Entries of the static table of HPACK (RFC 7541, Appendix A). */
+/** HPACK static table entries (RFC 7541, Appendix A). */
 const staticEntries = { post: 0x83, http: 0x86, https: 0x87 } as const;
 const staticNames = { authority: 1, path: 4, contentType: 31 } as const;
 const firstDynamicIndex = 62;
 
 /**
- * The header block of gRPC calls, compressed as every client library does it: what does not change is one
- * byte after the first call of the connection.
+ * Encodes gRPC request headers with HPACK indexing, like real client libraries: after the first call on a connection,
+ * each repeated header takes one byte.
  */
 export class HeaderEncoder {
   readonly #scheme: number;
-  /** Newest first, as HPACK counts; a handful of short entries, so nothing is ever evicted. */
+  /** The dynamic table, newest first. It holds only a few short entries, so eviction is not implemented. */
   readonly #table: string[] = [];
   readonly #blocks = new Map<string, Buffer>();
 
@@ -29,7 +29,7 @@ export class HeaderEncoder {
       this.#field('te', 'trailers'),
     ]);
     if (this.#table.length === size) this.#blocks.set(path, block);
-    else this.#blocks.clear(); // a new entry moves the others
+    else this.#blocks.clear(); // a new entry shifts the other indexes
     return block;
   }
 
@@ -45,7 +45,7 @@ export class HeaderEncoder {
   }
 }
 
-/** A string without Huffman code, shorter than 127 bytes. */
+/** Encodes a string literal of less than 127 bytes without Huffman coding. */
 function text(value: string): Buffer {
   return Buffer.concat([Buffer.of(value.length), Buffer.from(value, 'latin1')]);
 }

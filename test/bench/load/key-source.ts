@@ -1,4 +1,4 @@
-/** With it a key has 23 bytes. NATS allows no colon in one. */
+/** Makes keys 23 bytes long. Uses a slash because NATS does not allow colons in keys. */
 export const keyPrefix = 'user/';
 const digits = 18;
 
@@ -6,7 +6,10 @@ export function keyAt(position: number, prefix = keyPrefix): string {
   return `${prefix}${`${position}`.padStart(digits, '0')}`;
 }
 
-/** The positions of the keys that a load uses. None comes again before all others have: etcd refuses a transaction that puts a key twice. */
+/**
+ * Generates key positions for a load. Visits every key before repeating one, because etcd rejects a transaction that
+ * puts the same key twice.
+ */
 export class KeySource {
   readonly #keys: number;
   readonly #step: number;
@@ -32,7 +35,7 @@ export class KeySource {
   }
 }
 
-/** Steps of the golden ratio keep neighbours in time far apart. Without a common divisor they reach every key. */
+/** A golden-ratio step keeps consecutive keys far apart. It must be coprime with the key count to reach every key. */
 function scatteringStep(keys: number): number {
   const divisor = (a: number, b: number): number => (b === 0 ? a : divisor(b, a % b));
   let step = Math.ceil(keys * 0.618_034);

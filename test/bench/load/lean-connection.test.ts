@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LeanConnection } from './lean-connection.ts';
 import { messagesOfPieces } from './message-pieces.ts';
 
-/** Sends back every message as it comes, unless the path says that the call fails. */
+/** Echoes every message, or fails the call if the path is /fails. */
 function answer(stream: ServerHttp2Stream, path: string | undefined): void {
   if (path === '/fails') {
     stream.respond({ ':status': 200, 'grpc-status': 5 }, { endStream: true });
@@ -16,7 +16,7 @@ function answer(stream: ServerHttp2Stream, path: string | undefined): void {
   stream.pipe(stream);
 }
 
-describe('a connection of the load generator', () => {
+describe("the load generator's connection", () => {
   let server: Http2Server;
   let connection: LeanConnection;
 
@@ -44,24 +44,24 @@ describe('a connection of the load generator', () => {
     });
   }
 
-  it('makes calls of any size that a window takes, one beside the other', async () => {
+  it('makes concurrent calls of any size up to the stream window', async () => {
     const sizes = [0, 1, 128, 16_379, 16_380, 40_000];
     const messages = sizes.map((size) => Buffer.alloc(size, `${size}`));
     const echoes = await Promise.all(messages.map((message) => echoOf('/echo', message)));
     expect(echoes).toEqual(messages.map((message) => [message]));
   });
 
-  it('makes more calls than the window of the connection takes at once', async () => {
+  it('queues calls that exceed the connection window', async () => {
     const messages = Array.from({ length: 100 }, (_, at) => Buffer.alloc(10_000, at));
     const echoes = await Promise.all(messages.map((message) => echoOf('/echo', message)));
     expect(echoes).toEqual(messages.map((message) => [message]));
   });
 
-  it('ends a call that fails without any answer', async () => {
+  it('completes a call that fails without a response', async () => {
     expect(await echoOf('/fails', Buffer.from('a'))).toEqual([]);
   });
 
-  it('sends on a stream more than its window takes at once, in order', async () => {
+  it('sends more than one window of data on a stream, in order', async () => {
     const messages = Array.from({ length: 100 }, (_, at) => Buffer.alloc(10_000, at));
     const echoes = await new Promise<Buffer[]>((resolve) => {
       const found: Buffer[] = [];
@@ -76,7 +76,7 @@ describe('a connection of the load generator', () => {
     expect(echoes).toEqual(messages);
   });
 
-  it('refuses a message that would never fit', () => {
+  it('rejects a message larger than the window', () => {
     const stream = connection.stream('/echo', { data: () => undefined, ended: () => undefined });
     expect(() => stream.send(Buffer.alloc(70_000))).toThrow(
       'a message of 70000 bytes is larger than the window',

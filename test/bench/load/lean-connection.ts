@@ -14,7 +14,7 @@ import { type Carrier, RequestStream } from './request-stream.ts';
 import { type OnLost, Wire } from './wire.ts';
 
 const limits = {
-  /** So much may arrive on a stream unasked: more than any stream of a measurement brings. */
+  /** Larger than any stream in a benchmark, so stream window updates are never needed. */
   streamWindowBytes: 2 ** 31 - 1,
   connectionWindowBytes: 2 ** 30,
   headerTableBytes: 4096,
@@ -24,9 +24,9 @@ const defaultWindowBytes = 65_535;
 const settingBytes = 6;
 
 export interface AnswerListener {
-  /** The next piece of the answer's body, cut anywhere. The bytes are overwritten afterwards. */
+  /** Receives the next chunk of the response body, split at any byte. The buffer is reused afterwards. */
   data(bytes: Buffer, start: number, end: number): void;
-  /** Nothing more comes, for whatever reason. */
+  /** Called when the stream closes for any reason. */
   ended(): void;
 }
 
@@ -37,8 +37,8 @@ interface Request {
 }
 
 /**
- * The client side of one HTTP/2 connection that makes gRPC calls and nothing else. It writes the frames
- * itself, so that the measured servers have the machine and not the client.
+ * A minimal HTTP/2 client connection for gRPC calls. Writes frames directly to leave as much CPU as possible to the
+ * servers under test.
  */
 export class LeanConnection {
   readonly #wire: Wire;
@@ -67,7 +67,7 @@ export class LeanConnection {
     return connection;
   }
 
-  /** A call with one request. It leaves with the others of this turn of the event loop, or by `flush`. */
+  /** Starts a call with one request. It is sent with the other calls of this event loop tick, or on `flush`. */
   call(path: string, message: Uint8Array, listener: AnswerListener): void {
     if (!this.#take(message.length + prefixBytes)) {
       this.#blocked.push({ path, message, listener });
@@ -76,7 +76,7 @@ export class LeanConnection {
     sendMessage(this.#wire, this.#opened(path, listener), message, flags.endStream);
   }
 
-  /** A call whose request goes on. */
+  /** Starts a client-streaming call. */
   stream(path: string, listener: AnswerListener): RequestStream {
     const id = this.#opened(path, listener);
     const request = new RequestStream(id, this.#carrier, this.#streamWindow);
@@ -169,7 +169,7 @@ export class LeanConnection {
       const value = payload.readUInt32BE(at + 2);
       const id = payload.readUInt16BE(at);
       if (id === settings.headerTableSize && value < limits.headerTableBytes) {
-        throw new Error(`the server keeps a header table of ${value} bytes only`);
+        throw new Error(`the server's header table is too small: ${value} bytes`);
       }
       if (id === settings.initialWindowSize) this.#streamWindowIs(value);
     }
@@ -179,7 +179,7 @@ export class LeanConnection {
 
   #streamWindowIs(bytes: number): void {
     if (bytes < defaultWindowBytes) {
-      throw new Error(`the server takes ${bytes} bytes of a request at once only`);
+      throw new Error(`the server's stream window is too small: ${bytes} bytes`);
     }
     const grown = bytes - this.#streamWindow;
     this.#streamWindow = bytes;

@@ -6,12 +6,12 @@ import { pidsOf, type System } from '../systems/system.ts';
 import type { LoadPlan, Measured } from './plan.ts';
 
 const limits = {
-  /** For the reply to an order. No server lets a call wait longer. */
+  /** Timeout for the child process's reply. No server keeps a call waiting longer. */
   replyMs: 35_000,
-  /** Of the sets before a load. Without batches a system may take minutes for all keys. */
+  /** Time limits for preloading keys. Without batching, a system could take minutes to write them all. */
   fillMs: 30_000,
   fillWithoutBatchesMs: 5000,
-  /** Larger values would not fit into what a server takes of a request at once. */
+  /** A batch of larger values would exceed the server's flow control window. */
   batchedValueBytes: 512,
 } as const;
 
@@ -19,7 +19,7 @@ export type Order =
   | { readonly type: 'begin'; readonly plan: LoadPlan }
   /** The warm-up is over. */
   | { readonly type: 'count' }
-  /** After so long, unless the load ends by itself before. */
+  /** Stops the load after `afterMs`, unless it finishes earlier. */
   | { readonly type: 'end'; readonly afterMs: number };
 
 export interface Reply {
@@ -29,7 +29,7 @@ export interface Reply {
 
 export type SystemLoad = Omit<LoadPlan, 'system' | 'nodes' | 'target' | 'pids'>;
 
-/** The client of one system. Its process lasts over all loads, so that no load pays for compiling it. */
+/** Generates load for one system. The child process is reused across loads to avoid repeated JIT warm-up. */
 export class LoadGenerator implements Disposable {
   readonly system: System;
   readonly #child: ChildProcess = fork(new URL('../load-process.ts', import.meta.url));
@@ -38,7 +38,7 @@ export class LoadGenerator implements Disposable {
     this.system = system;
   }
 
-  /** The load counts after the warm-up, for so many milliseconds or while `measured` works. */
+  /** Warms up, then measures for `measured` milliseconds or, if it is a function, until it resolves. */
   async measure(
     load: SystemLoad,
     warmUpMs: number,
@@ -52,7 +52,7 @@ export class LoadGenerator implements Disposable {
     return await this.#end(0);
   }
 
-  /** Sets the keys in their order. @returns how many there are: fewer when the system is too slow for all. */
+  /** Writes the keys in order. @returns the number written, which is less than `keys` if time ran out. */
   async fill(keys: number, valueBytes: number): Promise<number> {
     const hasBatches = this.system.name in scenarioOf('pipeline').loads;
     const isBatched = hasBatches && valueBytes <= limits.batchedValueBytes;
@@ -85,7 +85,7 @@ export class LoadGenerator implements Disposable {
 
   async #end(afterMs: number): Promise<Measured> {
     const { measured } = await this.#ask({ type: 'end', afterMs });
-    if (measured === undefined) throw new Error('the load has measured nothing');
+    if (measured === undefined) throw new Error('the load returned no measurements');
     return measured;
   }
 
@@ -94,7 +94,7 @@ export class LoadGenerator implements Disposable {
     this.#child.send(order);
     const signal = AbortSignal.timeout(limits.replyMs + (order.type === 'end' ? order.afterMs : 0));
     const [reply]: Reply[] = await once(this.#child, 'message', { signal }).catch(() => []);
-    if (reply === undefined) throw new Error('calls were left without an answer');
+    if (reply === undefined) throw new Error('timed out waiting for responses');
     if (reply.error !== undefined) throw new Error(reply.error);
     return reply;
   }

@@ -1,18 +1,18 @@
 import type { KeySource } from './key-source.ts';
 import type { LoadPlan } from './plan.ts';
 
-/** How one system is given the work of a scenario. */
+/** A scenario's implementation for one system. */
 export interface Load {
-  /** Of one call. */
+  /** Operations per call. */
   readonly operations: number;
   connect(plan: LoadPlan, keys: KeySource): Promise<Channel>;
 }
 
 /** A connection that several callers share. */
 export interface Channel {
-  /** @returns what makes a call. `answered` gets how many of its operations failed. */
+  /** @returns a function that starts a call. `answered` receives the number of failed operations. */
   caller(answered: (failures: number) => void): () => void;
-  /** Sends the calls that were not made in reply to an answer. */
+  /** Sends buffered calls. Only needed for calls made outside a response handler. */
   flush(): void;
   close(): void;
 }

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { frameOf } from '../../../src/api/message-frame.ts';
 import { messagesOfPieces } from './message-pieces.ts';
 
-it('gives the messages of a body that is cut anywhere', () => {
+it('reassembles messages from arbitrary chunks', () => {
   fc.assert(
     fc.property(fc.array(fc.string()), fc.array(fc.nat()), (texts, cuts) => {
       const body = Buffer.concat(texts.map((text) => frameOf(Buffer.from(text))));

@@ -1,7 +1,7 @@
 import { prefixBytes } from '../../../src/api/message-frame.ts';
 import type { AnswerListener } from './lean-connection.ts';
 
-/** Calls `take` for each message of a body that arrives in pieces, cut anywhere. It must not keep the bytes. */
+/** Reassembles gRPC messages from arbitrary chunks and passes each to `take`, which must not retain the buffer. */
 export function messagesOfPieces(take: (message: Buffer) => void): AnswerListener['data'] {
   let unread: Buffer[] = [];
   let missing = 0;

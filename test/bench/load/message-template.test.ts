@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { KeySource, keyAt } from './key-source.ts';
 import { anyKey, MessageTemplate } from './message-template.ts';
 
-it('puts other keys into a message and leaves the rest', () => {
+it('replaces only the keys in a message', () => {
   const template = new MessageTemplate(`a ${anyKey} b ${anyKey}`);
   const keys = new KeySource(11, 'ascending');
   const messages = Array.from({ length: 7 }, () => `${template.filled(keys)}`);
@@ -14,7 +14,7 @@ it('puts other keys into a message and leaves the rest', () => {
   ]);
 });
 
-it('draws every key before one comes again', () => {
+it('draws every key before repeating any', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 500 }), (length) => {
       const keys = new KeySource(length, 'scattered');

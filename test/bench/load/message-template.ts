@@ -1,16 +1,16 @@
 import { type KeySource, keyAt } from './key-source.ts';
 
-/** The key that a message has wherever a template puts another one. */
+/** The placeholder key that a template replaces. */
 export const anyKey = keyAt(0);
 
 /** Enough for 100 million keys. */
 const changingDigits = 8;
 const zero = 0x30;
 
-/** A message that is encoded once and then only changes its keys, so that the machine is left to the servers. */
+/** A pre-encoded message whose keys are patched in place, to minimize client CPU. */
 export class MessageTemplate {
   readonly #bytes: Buffer;
-  /** Where each key ends. */
+  /** The end offset of each key. */
   readonly #ends: number[] = [];
 
   constructor(message: Uint8Array | string) {
@@ -21,7 +21,7 @@ export class MessageTemplate {
     }
   }
 
-  /** With the next keys, in the same buffer each time. */
+  /** Fills in the next keys. Returns the same buffer on every call. */
   filled(keys: KeySource): Buffer {
     for (const end of this.#ends) {
       let rest = keys.next();

@@ -2,10 +2,10 @@ import { createHistogram } from 'node:perf_hooks';
 import type { LongWait, Measured } from './plan.ts';
 import { cpuSecondsOf } from './process-cpu.ts';
 
-/** A busy machine makes anybody wait for less. */
+/** Threshold for a long wait. Shorter waits are normal on a busy machine. */
 export const longMs = 25;
 
-/** Of a wait that ends now; undefined when it was short. */
+/** Returns the time span of a wait that just finished, or undefined if it was below the threshold. */
 export function longWaitOf(waitedMs: number): LongWait | undefined {
   if (waitedMs < longMs) return undefined;
   const toMs = performance.timeOrigin + performance.now();
@@ -14,7 +14,7 @@ export function longWaitOf(waitedMs: number): LongWait | undefined {
 
 type Outcome = 'latencyMs' | 'failures' | 'longWaits';
 
-/** Counts what a load does and how long that takes, from its start or the last `restart`. */
+/** Records a load's throughput and latency since construction or the last `restart`. */
 export class Meter {
   readonly #pids: readonly number[];
   readonly #micros = createHistogram({ figures: 3 });
@@ -23,13 +23,13 @@ export class Meter {
   #longWaits: LongWait[] = [];
   #began = { atMs: 0, serverCpuSeconds: 0, leaderCpuSeconds: 0, clientCpu: process.cpuUsage() };
 
-  /** @param pids the processes of the servers, the leader first */
+  /** @param pids the server PIDs, leader first */
   constructor(pids: readonly number[]) {
     this.#pids = pids;
     this.restart();
   }
 
-  /** What was counted so far was to warm up. */
+  /** Discards the measurements taken during warm-up. */
   restart(): void {
     this.#micros.reset();
     this.#operations = 0;
@@ -43,14 +43,14 @@ export class Meter {
     };
   }
 
-  /** One call has ended. */
+  /** Records a completed call. */
   count(waitedMs: number, operations: number, failures: number): void {
     this.#micros.record(Math.max(1, Math.round(waitedMs * 1000)));
     this.#operations += operations;
     this.#failures += failures;
   }
 
-  /** Notes when a call has waited, if that was long. */
+  /** Records the time span of a call if it was slow. */
   place(waitedMs: number): void {
     const wait = longWaitOf(waitedMs);
     if (wait !== undefined) this.#longWaits.push(wait);

@@ -1,8 +1,8 @@
-/** `floor` is the bare loop of floor-process.ts. */
+/** `floor` is the minimal baseline server in floor-process.ts. */
 export const systemNames = ['mokv', 'etcd', 'NATS', 'Redis', 'floor'] as const;
 export type SystemName = (typeof systemNames)[number];
 
-/** What a load process is asked to do. */
+/** The parameters sent to a load process. */
 export interface LoadPlan {
   readonly system: SystemName;
   readonly nodes: number;
@@ -10,21 +10,21 @@ export interface LoadPlan {
   readonly target: Target;
   /** Processes whose CPU is counted: all nodes of the system, the leader first. */
   readonly pids: readonly number[];
-  /** So many callers each wait for their answer before they call again. */
+  /** Number of concurrent callers. Each waits for its response before calling again. */
   readonly inFlight: number;
-  /** Keys are drawn from so many. */
+  /** Size of the key space. */
   readonly keys: number;
   readonly valueBytes: number;
-  /** The keys are taken in their order, and the load ends after the last. */
+  /** Use each key once, in order, and then stop. */
   readonly isEveryKeyOnce?: boolean;
-  /** Of a caller, before each call. */
+  /** Delay before each call, per caller. */
   readonly pauseMs?: number;
 }
 
 export interface Target {
   readonly host: string;
   readonly port: number;
-  /** Files of the client's certificate; undefined: without TLS. */
+  /** Client certificate files, or undefined for plaintext. */
   readonly tls: TlsFiles | undefined;
 }
 
@@ -35,18 +35,18 @@ export interface TlsFiles {
 }
 
 export interface Measured {
-  /** Keys read and written, or events that arrived. */
+  /** Keys read or written, or watch events received. */
   readonly operations: number;
-  /** Those of them that failed. */
+  /** Number of failed operations. */
   readonly failures: number;
   readonly seconds: number;
-  /** Of all nodes and all their threads. */
+  /** Summed over all nodes and threads. */
   readonly serverCpuSeconds: number;
   readonly leaderCpuSeconds: number;
   readonly clientCpuSeconds: number;
-  /** Of a call, however many operations it carries. */
+  /** Per call, regardless of how many operations it contains. */
   readonly latencyMs: { readonly p50: number; readonly p99: number; readonly longest: number };
-  /** Only of a load with pauses. */
+  /** Only recorded for loads with `pauseMs`. */
   readonly longWaits: readonly LongWait[];
 }
 

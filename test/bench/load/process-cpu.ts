@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** How /proc counts on Linux (USER_HZ). */
+/** The unit of CPU times in /proc on Linux (USER_HZ). */
 const ticksPerSecond = 100;
 const field = { userTicks: 13, systemTicks: 14, childrenUserTicks: 15, childrenSystemTicks: 16 };
 
@@ -11,26 +11,26 @@ export function cpuSecondsOf(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => sum + ticksOf(`${pid}`, ['userTicks', 'systemTicks']), 0);
 }
 
-/** CPU seconds of the children of this process that have ended. */
+/** CPU seconds used by child processes that have exited. */
 export function cpuSecondsOfEndedChildren(): number {
   return ticksOf('self', ['childrenUserTicks', 'childrenSystemTicks']);
 }
 
 function ticksOf(pid: string, names: readonly (keyof typeof field)[]): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-  // The second field is the program's name in brackets and may hold blanks.
+  // The second field is the program name in parentheses, which may contain spaces.
   const values = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return names.reduce((sum, name) => sum + Number(values[field[name] - 2]), 0) / ticksPerSecond;
 }
 
-/** Returns a function that tells for which share of the time since this call the cores of the machine had work. */
+/** Returns a function that reports the machine's CPU utilization since this call. */
 export function machineBusy(): () => number {
   const idleMs = () => cpus().reduce((sum, { times }, _, all) => sum + times.idle / all.length, 0);
   const before = { idleMs: idleMs(), ms: performance.now() };
   return () => 1 - (idleMs() - before.idleMs) / (performance.now() - before.ms);
 }
 
-/** Resolves when none of the processes uses 0.4 of a core, or after `atMostMs`. */
+/** Resolves when every process uses less than 0.4 cores, or after `atMostMs`. */
 export async function untilQuiet(
   pids: readonly number[],
   atMostMs: number,
@@ -44,7 +44,7 @@ export async function untilQuiet(
   }
 }
 
-/** Of all the processes together. `RssAnon` leaves out the pages of files, which processes share. */
+/** Returns the total resident memory of the processes. `RssAnon` excludes shared file-backed pages. */
 export function residentBytesOf(
   pids: readonly number[],
   part: 'VmRSS' | 'RssAnon' = 'VmRSS',

@@ -2,14 +2,14 @@ import { prefixBytes } from '../../../src/api/message-frame.ts';
 import { flags, sendMessage } from './frames.ts';
 import type { Wire } from './wire.ts';
 
-/** The connection, as a stream on it sees it. */
+/** The part of a connection that a stream needs. */
 export interface Carrier {
-  /** False when the window of the connection has no room for so much. */
+  /** Reserves bytes in the connection window. Returns false if they don't fit. */
   take(bytes: number): boolean;
   readonly wire: Wire;
 }
 
-/** A call whose request goes on. What the server's windows have no room for waits its turn. */
+/** A client-streaming call. Queues messages that don't fit in the server's flow control windows. */
 export class RequestStream {
   readonly #id: number;
   readonly #carrier: Carrier;
@@ -24,7 +24,7 @@ export class RequestStream {
     this.#window = windowBytes;
   }
 
-  /** The message must stay as it is until it is answered. */
+  /** The caller must not modify the message until its response arrives. */
   send(message: Uint8Array): void {
     if (message.length + prefixBytes > this.#initialWindowBytes) {
       throw new RangeError(`a message of ${message.length} bytes is larger than the window`);

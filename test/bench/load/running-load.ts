@@ -3,10 +3,10 @@ import type { Channel, Load } from './load.ts';
 import { Meter } from './meter.ts';
 import type { LoadPlan, Measured } from './plan.ts';
 
-/** As many calls as servers commonly let one connection have in flight. */
+/** A common server limit for concurrent calls per connection. */
 const callersPerChannel = 128;
 
-/** Callers that each make a new call for every answer. */
+/** A closed-loop load: each caller starts a new call when its previous one completes. */
 export class RunningLoad {
   readonly meter: Meter;
   readonly #plan: LoadPlan;
@@ -36,12 +36,12 @@ export class RunningLoad {
     }
   }
 
-  /** Resolves when no caller is left. */
+  /** Resolves when all callers have stopped. */
   get over(): Promise<void> {
     return this.#over.promise;
   }
 
-  /** The calls that are under way count with their waits and failures, but not for the rate. */
+  /** Stops the load. Calls still in flight count toward latency and failures, but not throughput. */
   async end(): Promise<Measured> {
     this.#isEnding = true;
     const counts = this.meter.counts();

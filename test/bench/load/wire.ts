@@ -6,18 +6,21 @@ import type { Target } from './plan.ts';
 const bufferBytes = 1024 * 1024;
 const nothing = Buffer.alloc(0);
 
-/** Takes what has arrived, which is overwritten afterwards. @returns how many bytes it has used; the rest comes again. */
+/**
+ * Parses received data; the buffer is reused afterwards. @returns the bytes consumed. The rest is passed again with
+ * more data.
+ */
 export type Parser = (bytes: Buffer) => number;
 
-/** The connection was lost, or never stood. */
+/** Called when the connection is lost or cannot be established. */
 export type OnLost = (error: Error) => void;
 
 /**
- * A socket as the clients of all systems use it. It makes no buffer for a call or an answer, and what is
- * sent in reply to one read leaves in one write.
+ * The socket wrapper used by every system's client. Avoids per-call buffer allocations, and coalesces all output
+ * triggered by one read into one write.
  */
 export class Wire {
-  /** Where `reserve` has made room. */
+  /** The output buffer. Write to it at offsets returned by `reserve`. */
   output = Buffer.allocUnsafe(bufferBytes);
   readonly #socket: Socket;
   readonly #parse: Parser;
@@ -25,7 +28,7 @@ export class Wire {
   #flushed = 0;
   #reserved = 0;
 
-  /** Without `onLost` the process ends with the connection. */
+  /** Without `onLost`, losing the connection terminates the process. */
   constructor({ host, port, tls }: Target, parse: Parser, onLost: OnLost = fail) {
     this.#parse = parse;
     const buffer = Buffer.allocUnsafe(bufferBytes);
@@ -44,10 +47,10 @@ export class Wire {
     this.#socket.on('end', () => onLost(new Error('the server closed the connection')));
   }
 
-  /** @returns where in `output` so many bytes are to be written. */
+  /** Reserves space in `output`. @returns the offset to write at. */
   reserve(bytes: number): number {
     if (this.#reserved + bytes > this.output.length) {
-      // The socket may still hold parts of the full buffer.
+      // Allocate a new buffer, because the socket may still reference the full one.
       this.flush();
       this.output = Buffer.allocUnsafe(Math.max(bufferBytes, bytes));
       this.#flushed = 0;
@@ -57,7 +60,7 @@ export class Wire {
     return this.#reserved - bytes;
   }
 
-  /** The bytes leave after the current read, or by `flush`. */
+  /** Buffers the bytes until the current read has been handled, or until `flush`. */
   send(bytes: Uint8Array): void {
     const at = this.reserve(bytes.length);
     this.output.set(bytes, at);
@@ -85,7 +88,7 @@ function fail(error: Error): never {
   throw error;
 }
 
-/** The decimal number that ends before `end`, in a line of a text protocol. */
+/** Parses the decimal number that precedes offset `end` in a text protocol line. */
 export function numberBefore(bytes: Buffer, end: number): number {
   let value = 0;
   for (let at = end - 1, weight = 1; ; at -= 1, weight *= 10) {

@@ -1,6 +1,6 @@
 import type { Shape } from '../systems/system.ts';
 
-/** One scenario at one load. */
+/** One benchmark case: a scenario with a given cluster shape, value size and concurrency. */
 export interface Cell extends Shape {
   readonly scenario: string;
   readonly valueBytes: number;
@@ -11,7 +11,7 @@ const plain = { nodes: 3, security: 'plain' } as const;
 const tls = { nodes: 3, security: 'TLS' } as const;
 const single = { nodes: 1, security: 'plain' } as const;
 
-/** Everything that is measured, in the order of the report. */
+/** All benchmark cases, in report order. */
 export const cells: readonly Cell[] = [
   ...row('set', [plain, tls, single], 128, [1, 16, 128, 512]),
   ...row('get', [plain, tls], 128, [1, 16, 128, 512]),
@@ -19,7 +19,7 @@ export const cells: readonly Cell[] = [
   ...row('get', [plain, tls], 4096, [16, 128]),
   ...row('pipeline', [plain, tls], 128, [16]),
   ...row('follower', [tls], 128, [1, 128]),
-  // mokv lets a user have four ranges under way.
+  // mokv allows four concurrent ranges per user.
   ...row('range', [tls], 128, [4]),
   ...row('watch', [tls], 128, [1]),
   ...row('etcd-put', [tls], 128, [1, 128]),
@@ -29,7 +29,7 @@ export const cells: readonly Cell[] = [
   ...row('etcd-txn', [tls], 128, [128]),
 ];
 
-/** `loads` are the numbers of calls in flight. */
+/** `loads` lists the concurrency levels. */
 function row(
   scenario: string,
   shapes: readonly Shape[],

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const stolenAtStartMs = stolenMs();
 
-/** With the date, and with how much a virtual machine has had to wait for its host since this program began. */
+/** Describes the hardware, with the date and the CPU steal time since this process started. */
 export function describeMachine(): string {
   const processors = cpus();
   const memory = `${Math.round(totalmem() / 1024 ** 3)} GiB`;
@@ -17,13 +17,13 @@ export function describeMachine(): string {
   return percent > 0 ? `${machine}, with ${percent} % of steal time` : machine;
 }
 
-/** Of all cores together. It is the eighth number of /proc/stat, in hundredths of a second. */
+/** Total steal time of all cores: the eighth number in /proc/stat, in hundredths of a second. */
 function stolenMs(): number {
   if (process.platform !== 'linux') return 0;
   return 10 * Number(readFileSync('/proc/stat', 'latin1').split(/\s+/)[8]);
 }
 
-/** A directory that goes with this process, also when that is interrupted. */
+/** Creates a temporary directory that is removed on exit, even after a signal. */
 export async function scratchDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'mokv-bench-'));
   process.once('exit', () => rmSync(directory, { recursive: true, maxRetries: 5 }));

@@ -26,7 +26,7 @@ const nothing: Command = {
   env: {},
 };
 
-/** Whole processes, from their start to their end, that call one node. */
+/** Measures CLI commands against one node, from process start to exit. */
 export async function measureCommands(
   run: BenchRun,
   runs: number,
@@ -43,14 +43,14 @@ export async function measureCommands(
       commands.push(...(await commandsOf(system, run)));
     }
     const samples = commands.map((command) => ({ command, wallMs: [], cpuMs: [] }) as Samples);
-    for (const { command } of [...samples, ...samples]) runOnce(command); // fills caches of files and code
+    for (const { command } of [...samples, ...samples]) runOnce(command); // warm the file and compile caches
     for (let round = 0; round < runs; round += 1) {
       for (const sample of samples) addTo(sample);
     }
     return samples.map(({ command, wallMs, cpuMs }) => ({
       command: command.title,
       medianMs: median(wallMs),
-      // Ticks of 10 ms are too coarse for one run, not for the mean of many.
+      // 10 ms ticks are too coarse for a single run, so report the mean.
       cpuMs: cpuMs.reduce((sum, ms) => sum + ms, 0) / runs,
     }));
   });
@@ -70,7 +70,7 @@ function addTo({ command, wallMs, cpuMs }: Samples): void {
   cpuMs.push((cpuSecondsOfEndedChildren() - cpu) * 1000);
 }
 
-/** What no command in Node can do without: one call over node:http2, with a client certificate. */
+/** The baseline for any Node.js CLI: a single node:http2 call with a client certificate. */
 function bareCall({ host, port, tls }: Target): Command {
   const script = `
     const [ca, cert, key] = process.argv.slice(1).map((file) => require('fs').readFileSync(file));
@@ -93,7 +93,7 @@ async function commandsOf(system: System, { directory, settings }: BenchRun): Pr
     return [{ title: 'etcdctl get', program, args: [...args, 'get', key], env: {} }];
   }
   const env = {
-    // mokv keeps compiled code there.
+    // mokv stores its compile cache under HOME.
     HOME: directory,
     MOKV_ENDPOINTS: `${target.host}:${target.port}`,
     MOKV_CACERT: target.tls?.ca,

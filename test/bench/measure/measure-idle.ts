@@ -7,7 +7,7 @@ import { type Contender, pidsOf, shapeText } from '../systems/system.ts';
 import type { IdleResult } from './results.ts';
 import { type BenchRun, withSystems } from './start-systems.ts';
 
-/** Empty clusters that nobody calls. They all run at the same time, because together they leave the cores idle. */
+/** Measures empty clusters without clients. They run concurrently, since their combined CPU usage is negligible. */
 export async function measureIdle(
   run: BenchRun,
   contenders: readonly Contender[],
@@ -19,7 +19,7 @@ export async function measureIdle(
     const args = [...nodeFlags, '-e', "require('tls').createServer().listen(0, '127.0.0.1')"];
     const bare = new NodeProgram(process.execPath, args, join(run.directory, 'bare.log'));
     try {
-      // What the start has left to compile and to collect does not count.
+      // Wait for JIT compilation and GC to settle after startup.
       await delay(idleMs);
       return await Promise.all([
         ...systems.map((one) => watch(`${one.name}, ${shapeText(one)}`, pidsOf(one), idleMs)),

@@ -9,14 +9,14 @@ import { type CellResult, summarised } from './results.ts';
 import { type BenchRun, remarking, withSystems } from './start-systems.ts';
 
 const limits = {
-  /** A system may finish what it does in the background, such as a snapshot, before another has its turn. */
+  /** Time allowed for background work, such as a snapshot, to finish before the next system is measured. */
   settleMs: 1500,
   lookMs: 70,
-  /** The first turn of a system on a path through its code warms up so many times as long, until that is compiled. */
+  /** Warm-up multiplier for a system's first run of a code path, to allow for JIT compilation. */
   firstWarmUps: 4,
 } as const;
 
-/** Every cell on every system. Only clusters of one shape run at a time: an idle node takes some of a core. */
+/** Runs every case on every system. Only one cluster shape runs at a time, because even idle nodes use some CPU. */
 export async function measureLoads(
   run: BenchRun,
   contenders: readonly Contender[],
@@ -36,7 +36,7 @@ export async function measureLoads(
   return results;
 }
 
-/** The most in flight come first: code is compiled when it runs often, which takes long with one call at a time. */
+/** Runs the highest concurrency first, because JIT warm-up is slow with one call at a time. */
 function inOrder(cells: readonly CellResult[]): CellResult[] {
   const rows = Map.groupBy(cells, ({ scenario }) => scenario).values();
   return [...rows].flatMap((row) => row.toSorted((a, b) => b.inFlight - a.inFlight));
@@ -46,20 +46,20 @@ function takesPart(name: SystemName, cell: Cell): boolean {
   if (!(name in scenarioOf(cell.scenario).loads)) return false;
   if (name === 'floor') return cell.nodes === 1 && cell.inFlight === 1;
   if (name === 'mokv' || name === 'etcd') return true;
-  // The others run fewer loads, to keep the run short.
+  // The other systems run fewer cases to save time.
   const loads = cell.valueBytes < 1024 ? [1, 16, 128] : [128];
   return cell.security === 'plain' && loads.includes(cell.inFlight);
 }
 
 interface Player {
   readonly generator: LoadGenerator;
-  /** How many it has of the current size. */
+  /** Number of preloaded keys with the current value size. */
   keys: number;
-  /** The paths through its code that it has run. */
+  /** Code paths that are already warmed up. */
   readonly warm: Set<string>;
 }
 
-/** The systems take turns, so that what the machine does meanwhile hits all of them. One that fails drops out. */
+/** Interleaves the systems so that background noise affects them equally. A system that fails is dropped. */
 class Turns implements Disposable {
   readonly #run: BenchRun;
   readonly #players: Map<System, Player>;
@@ -93,7 +93,7 @@ class Turns implements Disposable {
     }
   }
 
-  /** Puts what it measures into the cell. */
+  /** Stores the results in `cell`. */
   async measure(cell: CellResult): Promise<void> {
     const { settings, progress } = this.#run;
     const { scenario, inFlight, valueBytes } = cell;

@@ -3,14 +3,14 @@ import type { Measured } from '../load/plan.ts';
 import { median, summarised } from './results.ts';
 
 describe('the median', () => {
-  it('is the middle one, or what is between the two', () => {
+  it('is the middle value, or the mean of the middle two', () => {
     expect(median([9, 1, 5])).toBe(5);
     expect(median([9, 1, 5, 6])).toBe(5.5);
   });
 });
 
-describe('the summary of some rounds', () => {
-  it('has the median of each figure by itself, without what failed, and all failures', () => {
+describe('the summary of several rounds', () => {
+  it('takes the median of each metric, excluding failed operations, and totals the failures', () => {
     const rounds = [
       round({ operations: 160, failures: 60, p99: 3 }),
       round({ operations: 480, failures: 0, p99: 9 }),

@@ -3,16 +3,16 @@ import type { Cell } from './cells.ts';
 
 /** One system under one load: the median of each figure over all rounds. */
 export interface Summary {
-  /** Those that failed do not count. */
+  /** Excludes failed operations. */
   readonly operationsPerSecond: number;
-  /** The same, of each round. */
+  /** Operations per second in each round. */
   readonly rates: readonly number[];
   readonly serverCpuMicrosPerOperation: number;
   readonly leaderCpuMicrosPerOperation: number;
   readonly clientCpuMicrosPerOperation: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Of all rounds. */
+  /** Total across all rounds. */
   readonly failures: number;
 }
 
@@ -20,7 +20,7 @@ export interface CellResult extends Cell {
   readonly systems: Partial<Record<SystemName, Summary>>;
 }
 
-/** The command with which the others are compared. */
+/** The baseline for the CLI comparison. */
 export const bareCallTitle = 'node -e CALL';
 
 export interface CommandResult {
@@ -29,7 +29,7 @@ export interface CommandResult {
   readonly cpuMs: number;
 }
 
-/** The mean of the nodes of one system. */
+/** Idle resource usage, averaged over a system's nodes. */
 export interface IdleResult {
   readonly title: string;
   readonly coreShare: number;

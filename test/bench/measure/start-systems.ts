@@ -18,7 +18,7 @@ import {
 export interface BenchRun {
   readonly settings: BenchSettings;
   readonly directory: string;
-  /** What went wrong, for the report. */
+  /** Collects problems to include in the report. */
   readonly remarks?: string[];
   progress(line: string): void;
 }
@@ -31,21 +31,21 @@ const finders: Record<SystemName, (options: MokvOptions) => Promise<Contender>> 
   floor: async () => floorContender,
 };
 
-/** Those of the systems that this machine has or can build. */
+/** Returns the systems that are installed or can be built. */
 export async function contendersOf(
   run: Pick<BenchRun, 'remarks' | 'progress'> & { readonly settings: MokvOptions },
   names: readonly SystemName[],
 ): Promise<Contender[]> {
   const contenders: Contender[] = [];
   for (const name of names) {
-    await remarking(run, `${name} is left out`, async () => {
+    await remarking(run, `skipped ${name}`, async () => {
       contenders.push(await finders[name](run.settings));
     });
   }
   return contenders;
 }
 
-/** Calls `use` with a cluster of each system that starts, and removes them all. */
+/** Starts a cluster of each system, calls `use` with those that started, and then removes them. */
 export async function withSystems<Result>(
   run: BenchRun,
   contenders: readonly Contender[],
@@ -68,7 +68,7 @@ export async function withSystems<Result>(
   }
 }
 
-/** A failure of the work does not end the run. @returns whether there was none. */
+/** Runs `work` and records a failure as a remark instead of throwing. @returns whether it succeeded. */
 export async function remarking(
   run: Pick<BenchRun, 'remarks' | 'progress'>,
   consequence: string,
@@ -78,7 +78,7 @@ export async function remarking(
     await work();
     return true;
   } catch (error) {
-    const reason = messageOf(error).replace(/spawn\w* (\S+) ENOENT/, 'there is no $1 on PATH');
+    const reason = messageOf(error).replace(/spawn\w* (\S+) ENOENT/, '$1 not found on PATH');
     run.progress(`${consequence}: ${reason}`);
     run.remarks?.push(`${consequence}: ${reason.split('\n')[0]}`);
     return false;

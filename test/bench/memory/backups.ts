@@ -9,7 +9,7 @@ import { type Bench, mebibyte, secondsSince } from './traffic.ts';
 
 const fileOf = ({ cluster }: Bench): string => join(cluster.home, 'backup.snap');
 
-/** Runs `mokv snapshot save -`, and reads its output at a rate at which the store takes at least `slowMs`. */
+/** Runs `mokv snapshot save -`, throttling the reader so that the backup takes at least `slowMs`. */
 export async function saveBackup(bench: Bench, slowMs: number): Promise<string> {
   const { cluster, kv } = bench;
   const { storeBytes } = await kv.cluster.leaderStatus({});

@@ -10,7 +10,7 @@ class Child extends ControlledProcess<Order> {
   }
 }
 
-/** Clients in a process of their own, so that they and the benchmark's other clients do not delay each other. */
+/** Runs clients in a separate process so that they don't interfere with the benchmark's other clients. */
 export class ClientProcess implements AsyncDisposable {
   readonly #child = new Child('a client process', {
     command: process.execPath,

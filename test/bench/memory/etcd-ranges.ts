@@ -7,7 +7,7 @@ import { type Bench, findRoles, mebibyte } from './traffic.ts';
 
 const steps = 16;
 
-/** Reads ever more of the keys in one response. The leader may reject a range for its size, but must survive it. */
+/** Reads increasingly large ranges in a single response. The leader may reject one as too large, but must not crash. */
 export async function readGrowingRanges(bench: Bench, keys: KeySet): Promise<string> {
   const { endpoint } = (await findRoles(bench)).leader;
   const client = await new LightClient(endpoint, tlsOf(bench.cluster.home, 'root')).connected();

@@ -5,7 +5,7 @@ import { repeat } from './repeat.ts';
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
-/** Keys of 23 bytes that are numbered from 0, and have values of one size. */
+/** Sequentially numbered 23-byte keys with fixed-size values. */
 export class KeySet {
   readonly prefix: string;
   readonly value: Buffer;
@@ -34,7 +34,7 @@ interface Fill {
   readonly keys: KeySet;
   /** Values of 1 MiB. Only the large store has any. */
   readonly huge: KeySet;
-  /** The number of `keys`, and the size of all keys and values, before a full store was trimmed. */
+  /** The peak key count and total size, measured before a full store is trimmed. */
   readonly most: { readonly keys: number; readonly bytes: number; readonly isFull: boolean };
 }
 
@@ -46,7 +46,7 @@ export function isStoreFull(error: unknown): boolean {
   return error instanceof MokvError && error.metadata?.reason === 'store-full';
 }
 
-/** Keeps the keys below `k/` from one load to the next, as long as the loads ask for the same shape. */
+/** Reuses the keys under `k/` across consecutive loads that need the same store shape. */
 export class FilledStore {
   readonly capBytes: number;
   readonly #kv: KvClient;
@@ -83,7 +83,7 @@ export class FilledStore {
     await this.#kv.deleteRange({ prefix: 'k/' });
   }
 
-  /** Imports keys and values of this size, and sets their count. Returns false if the store became full first. */
+  /** Imports `bytes` of keys and values and updates `keys.count`. Returns false if the store fills up first. */
   async import(keys: KeySet, bytes: number): Promise<boolean> {
     const itemBytes = 23 + keys.value.length;
     const count = Math.ceil(bytes / itemBytes);
@@ -97,7 +97,8 @@ export class FilledStore {
       return this.#kv.import(items, { patienceMs: 120_000 });
     };
     try {
-      // One import would wait for each commit. The gaps that several leave in a full store are in its last tenth.
+      // Import in parallel, since a single import waits for each commit. If the store fills up, any gaps are in the
+      // last tenth.
       await repeat(8, (part) => part * partSize < count, importPart);
       keys.count = count;
       return true;

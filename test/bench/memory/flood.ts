@@ -7,7 +7,7 @@ import { LightClient, messageHeader, tlsOf } from './light-client.ts';
 import { repeat } from './repeat.ts';
 
 const loginPath = '/etcdserverpb.Auth/Authenticate';
-/** Just below what a node accepts without a credential. */
+/** Just below the size limit for unauthenticated requests. */
 const requestBytes = 8000;
 
 const get = kvService.get.requestSerialize({ key: 'k' });
@@ -31,8 +31,8 @@ const behaviors: readonly ((client: LightClient) => Promise<unknown>)[] = [
 ];
 
 /**
- * Clients without a credential, which reconnect when their calls are over. A third each reads a key, sends wrong
- * passwords, and leaves requests unfinished. Resolves with the number of connections that the node accepted.
+ * Runs unauthenticated clients that keep reconnecting. They are split evenly between reading a key, sending wrong
+ * passwords and leaving requests unfinished. Resolves with the number of connections that the node accepted.
  */
 export async function flood(
   home: string,

@@ -19,7 +19,7 @@ export function tlsOf(home: string, user?: 'root' | 'nobody'): SecureContext {
 
 interface Call {
   readonly stream: ClientHttp2Stream;
-  /** Resolves when the call is over: with nothing if it succeeded, or else with its gRPC status and message. */
+  /** Resolves when the call completes: undefined on success, otherwise the gRPC status and message. */
   readonly failure: Promise<string | undefined>;
 }
 
@@ -29,11 +29,11 @@ export class LightClient {
 
   constructor(endpoint: string, secureContext: SecureContext, localAddress = '127.0.0.1') {
     const options = { secureContext, localAddress, maxSessionMemory: 100_000 };
-    // The calls report a failure of their connection.
+    // Connection errors surface as call failures.
     this.session = connect(`https://${endpoint}`, options).on('error', () => {});
   }
 
-  /** Calls that start earlier could exceed the node's limit of streams. */
+  /** Waits for the server's settings. Calls started earlier could exceed its stream limit. */
   async connected(): Promise<this> {
     await once(this.session, 'remoteSettings');
     return this;

@@ -22,11 +22,11 @@ export interface Load {
   readonly title: string;
   /** The load is skipped on nodes with less memory. */
   readonly bytesMin?: number;
-  /** Resolves with a remark on how it went. */
+  /** Resolves with a short summary for the report. */
   readonly run: (bench: Bench) => Promise<string>;
 }
 
-/** Loads with the same shape of store are neighbors, so that they share one fill. */
+/** Loads that use the same store shape are adjacent, so the store is filled only once for them. */
 export const loads: Readonly<Record<string, Load>> = {
   fleet: {
     title: '2,048 connections and 20,000 watches at the leader of a small store',
@@ -165,7 +165,7 @@ export const loads: Readonly<Record<string, Load>> = {
       return remark;
     },
   },
-  // It comes last, because revoking the leases would take as long as granting them.
+  // Runs last to skip cleanup: revoking the leases would take as long as granting them.
   leases: { title: 'leases with a key each until the store is full', run: fillWithLeases },
 };
 
@@ -189,7 +189,7 @@ async function timed(what: string, work: Promise<unknown>): Promise<string> {
   return `${what} after ${secondsSince(startedMs)} s`;
 }
 
-/** What 0.2.0 admits on any node. */
+/** Holds as many connections and watches as 0.2.0 accepted on a node of any size. */
 async function holdReleasedFleet(bench: Bench): Promise<string> {
   const keys = new KeySet('k/', 100);
   await bench.store.clear();
@@ -205,7 +205,7 @@ async function holdReleasedFleet(bench: Bench): Promise<string> {
   });
 }
 
-/** Every node gets all the connections and watches that it admits, less room for the other clients of the load. */
+/** Fills every node with connections and watches, leaving room for the load's other clients. */
 function withFullFleet(bench: Bench, work: () => Promise<string>): Promise<string> {
   const plans = bench.cluster.nodes.map(({ endpoint }) => ({
     endpoint,
@@ -241,11 +241,11 @@ async function freezeFollower(bench: Bench): Promise<string> {
   const before = countSnapshots();
   follower.signal('SIGSTOP');
   try {
-    // More than the log that a leader keeps for a silent follower, and than the sockets hold.
+    // Write more than the leader's log and the socket buffers can hold for an unresponsive follower.
     const filler = new KeySet('k/extra/', 100 * 1024, 1);
     await overwrite(bench, filler, (n) => n < 300);
     await kv.deleteRange({ prefix: filler.prefix });
-    // It is rejected while another snapshot is being written.
+    // Retry, because compaction is rejected while another snapshot is being written.
     const at = { host: '127.0.0.1', port: leader.ports.rpc };
     const compact = () => kv.cluster.compact({ at }).catch(() => undefined);
     await until('the leader to cut its log', compact, 120_000);
@@ -258,14 +258,16 @@ async function freezeFollower(bench: Bench): Promise<string> {
   return remark;
 }
 
-/** Overwrites fill the last tenth with versions, and each deleted key then keeps its value too. */
+/**
+ * Overwrites fill the remaining tenth of the store with retained versions. Deleted keys then retain their values too.
+ */
 async function deleteUnderRetention(bench: Bench): Promise<string> {
   const { kv, store } = bench;
   const { keys } = await store.fill('small');
   await kv.retention.set(keys.prefix, { versions: 3 });
   try {
     await overwrite(bench, keys, (n) => n < keys.count / 4).catch(ignoreStoreFull);
-    // One command may delete 10,000 keys that have a rule.
+    // A single command can delete at most 10,000 keys under a retention rule.
     for (let n = 0; n < keys.count; n += 5000) {
       await kv.deleteRange({ start: keys.key(n), end: keys.key(n + 5000) });
     }
@@ -286,7 +288,7 @@ async function fillWithLeases({ kv, store }: Bench): Promise<string> {
     await kv.set(keys.key(n), keys.value, { leaseId: id });
     keys.count += 1;
   };
-  // A cap allows about as many leases as small keys.
+  // With a size cap, create about as many leases as there would be small keys (123 bytes each).
   await repeat(256, (n) => n < store.capBytes / 123, addLease).catch(ignoreStoreFull);
   return `${keys.count} leases`;
 }

@@ -6,7 +6,7 @@ import type { NodeProcess } from '../../support/processes/mokv-process.ts';
 import { createGossipCluster, createJoiner } from '../../support/processes/node-clusters.ts';
 import { clientFilesIn } from '../systems/client-files.ts';
 
-/** Only a hang takes this long. */
+/** Long enough that only a hang reaches it. */
 const deadlineMs = 600_000;
 
 interface NodeSettings {
@@ -53,12 +53,12 @@ export class SmallCluster {
     return !this.#broken.signal.aborted;
   }
 
-  /** The most memory of each node that the kernel could not reclaim, in MiB. */
+  /** Each node's peak unreclaimable memory in MiB. */
   get peaks(): string {
     return this.#members.map(({ peakBytes }) => Math.round(peakBytes / 2 ** 20)).join(', ');
   }
 
-  /** Also forgets a fourth member that has been removed. */
+  /** Also cleans up any fourth member added by the previous load. */
   resetPeaks(): void {
     for (const member of this.#members.splice(3)) remove(member);
     for (const member of this.#members) member.peakBytes = 0;
@@ -178,7 +178,7 @@ async function untilReady(node: NodeProcess): Promise<void> {
   await until(`${node.endpoint} to be ready`, isReady, deadlineMs);
 }
 
-/** It needs cgroup v1: in v2 a group with processes cannot limit the groups inside it. */
+/** Requires cgroup v1. In v2, a cgroup that contains processes cannot limit its children. */
 function createGroup(name: string, bytes: number): string | undefined {
   const own = /:memory:(.*)/.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
   if (own === undefined) return undefined;
@@ -195,7 +195,7 @@ function createGroup(name: string, bytes: number): string | undefined {
   return group;
 }
 
-/** It is synchronous, so that it also works when the benchmark is interrupted. */
+/** Synchronous so that it also works when the benchmark is interrupted. */
 function remove({ node, group }: Member): void {
   void node.end('SIGKILL');
   if (group === undefined) return;

@@ -19,7 +19,7 @@ export interface Bench {
   readonly kv: KvClient;
   readonly store: FilledStore;
   readonly probe: ClientProcess;
-  /** The share of the full traffic. */
+  /** Fraction of the full traffic to generate. */
   readonly scale: number;
 }
 
@@ -94,7 +94,7 @@ export async function measureOverwrites(
   return [
     rate,
     `${Math.round((1e6 * (after.cpuSeconds - before.cpuSeconds)) / count)} µs of CPU per write`,
-    // The kernel counts nothing on tmpfs.
+    // The kernel does not count writes to tmpfs.
     `${diskShare > 0 ? diskShare.toFixed(1) : 'unknown'} B to disk per B stored`,
     `${snapshots.length} snapshots`,
     `p50/p99/max of small writes ${formatLatencies(writes)}`,
@@ -116,7 +116,7 @@ function formatLatencies(samples: readonly Sample[]): string {
   return `${[0.5, 0.99, 1].map((share) => Math.round(quantile(all, share))).join('/')} ms`;
 }
 
-/** Opens 300 watches and 300 lists along the way, so that each list pins the store as it was at another time. */
+/** Opens 300 unread watches and 300 unread lists during the overwrites, so that each list pins a different revision. */
 export async function overwriteUnread(bench: Bench, keys: KeySet, count: number): Promise<string> {
   using clients = await connectToAll(bench.cluster);
   let readers = 0;

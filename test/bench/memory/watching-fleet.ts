@@ -10,7 +10,7 @@ export interface FleetPlan {
   /** The fleet stops at these numbers, or at the first rejection. */
   readonly connections: number;
   readonly watches: number;
-  /** It then closes this many connections, to leave room for other clients. */
+  /** Number of connections to close afterwards, to leave room for other clients. */
   readonly spareConnections: number;
 }
 
@@ -22,7 +22,7 @@ interface Watch {
 
 const request = keysService.watch.requestSerialize({ range: { prefix: fleetPrefix } });
 const isExhausted = /^status 8,/;
-/** A node that falls behind sends its watches elsewhere, and a real client resumes them there. */
+/** A lagging node closes its watches with UNAVAILABLE, and a real client would resume them on another node. */
 const isUnavailable = /^status 14,/;
 
 /** Idle clients of one node, each with one or more watches. */
@@ -37,7 +37,7 @@ export class WatchingFleet {
     this.#home = home;
   }
 
-  /** Two users at four loopback addresses, so that only the limits of the whole node apply. */
+  /** Spreads clients over two users and four loopback addresses, so that only node-wide limits apply. */
   async open(plan: FleetPlan): Promise<{ connections: number; watches: number }> {
     const clients = this.#clients;
     const [root, nobody] = [tlsOf(this.#home, 'root'), tlsOf(this.#home, 'nobody')];
@@ -75,7 +75,7 @@ export class WatchingFleet {
     return { failures: this.#failures.take(), remarks: this.#remarks.take() };
   }
 
-  /** Resolves with whether the node has room for the watch. */
+  /** Opens a watch. Resolves with false if the node is at capacity. */
   #watch(client: LightClient): Promise<boolean> {
     const { stream, failure } = client.send(keysService.watch.path, request);
     const watch = { client, tail: '' };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { type ProfileNode, summaryOf } from './cpu-profile.ts';
 
-it('sums the own time of each function, without what is idle, the collector apart', () => {
+it('sums self time per function, excluding idle time and reporting GC separately', () => {
   const nodes = [
     node(1, '(idle)'),
     node(2, '(garbage collector)'),

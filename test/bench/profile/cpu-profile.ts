@@ -1,9 +1,9 @@
-/** What `node --cpu-prof` leaves, as far as it is read here (V8's Profiler.Profile). */
+/** The subset of the `node --cpu-prof` format (V8's Profiler.Profile) used here. */
 export interface CpuProfile {
   readonly nodes: readonly ProfileNode[];
-  /** Ids of nodes: what ran at each sample. */
+  /** The ID of the profile node that was running at each sample. */
   readonly samples: readonly number[];
-  /** Microseconds from each sample's predecessor to it. */
+  /** Microseconds since the previous sample. */
   readonly timeDeltas: readonly number[];
 }
 
@@ -12,32 +12,32 @@ export interface ProfileNode {
   readonly callFrame: {
     readonly functionName: string;
     readonly url: string;
-    /** Counted from 0. */
+    /** Zero-based. */
     readonly lineNumber: number;
   };
 }
 
 export interface ProfileSummary {
-  /** Not idle. */
+  /** Total time excluding idle samples. */
   readonly busySeconds: number;
-  /** Of the busy time. */
+  /** Fraction of busy time spent in garbage collection. */
   readonly collectorShare: number;
-  /** Largest first. */
+  /** Sorted by self time, descending. */
   readonly functions: readonly FunctionCost[];
 }
 
 export interface FunctionCost {
   readonly name: string;
-  /** File and line; empty for what is V8's or Node's own. */
+  /** File and line, or empty for V8 and Node.js internals. */
   readonly place: string;
-  /** Of the busy time, without what it calls. */
+  /** Self time as a fraction of busy time. */
   readonly selfShare: number;
 }
 
 const idle = '(idle)';
 const collector = '(garbage collector)';
 
-/** Where the busy time of a process went. */
+/** Breaks down a process's busy time by function. */
 export function summaryOf(profile: CpuProfile): ProfileSummary {
   const self = selfMicros(profile);
   let busy = 0;
@@ -67,7 +67,7 @@ export function summaryOf(profile: CpuProfile): ProfileSummary {
   };
 }
 
-/** A sample stands for the time up to the next one. */
+/** Attributes the time between two samples to the earlier one. */
 function selfMicros({ samples, timeDeltas }: CpuProfile): Map<number, number> {
   const self = new Map<number, number>();
   for (const [at, id] of samples.entries()) {

@@ -12,7 +12,7 @@ const panel = { width: 420, height: 200, gap: 30, left: 60, top: 30, bottom: 20 
 const columns = 2;
 const legendHeight = 40;
 
-/** Operations a second as bars, a panel for each row of sets and gets. */
+/** Renders throughput as an SVG bar chart, with one panel per Set or Get row. */
 export function chartOf({ cells }: Results): string {
   const shown = cells.filter(({ scenario }) => scenario === 'set' || scenario === 'get');
   const panels = [...Map.groupBy(shown, titleOf)];
@@ -91,7 +91,7 @@ function bar({ x, y, width, height, system }: Bar): string {
   return `<rect x="${left}" y="${top}" width="${w}" height="${h}" fill="${colours.get(system)}"/>`;
 }
 
-/** 1, 2 or 5 times a power of ten, not below the value. */
+/** Rounds up to 1, 2 or 5 times a power of ten. */
 function niceCeiling(value: number): number {
   const power = 10 ** Math.floor(Math.log10(value));
   return ([1, 2, 5, 10].find((factor) => factor * power >= value) ?? 10) * power;

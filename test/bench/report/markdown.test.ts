@@ -25,7 +25,7 @@ describe('the report', () => {
     expect(linesOf({ cells }).join('\n')).toContain('| mokv | 12 | 4.0 |');
   });
 
-  it('says where operations failed or a system is missing', () => {
+  it('notes failed operations and missing systems', () => {
     const lines = linesOf({
       cells: [
         cell(1, { mokv: { ...summary(3000, 2), failures: 7 }, etcd: summary(1000, 4) }),

@@ -2,7 +2,7 @@ import type { Cell } from '../measure/cells.ts';
 import { scenarioOf } from '../scenarios/scenarios.ts';
 import { shapeText } from '../systems/system.ts';
 
-/** What cells have in common that differ only in how much is in flight. */
+/** Returns the title shared by cases that differ only in concurrency. */
 export function titleOf(cell: Cell): string {
   const size = cell.valueBytes < 1024 ? '' : ` of ${cell.valueBytes / 1024} KiB`;
   return `${scenarioOf(cell.scenario).title}${size}, ${shapeText(cell)}`;
@@ -12,7 +12,7 @@ export function countText(count: number): string {
   return count.toLocaleString('en-US', { maximumFractionDigits: 0 });
 }
 
-/** A table of Markdown. Columns after the first `textColumns` hold numbers, and are set right. */
+/** Renders a Markdown table. Columns after the first `textColumns` are numeric and right-aligned. */
 export function table(
   header: readonly string[],
   rows: readonly (readonly string[])[],

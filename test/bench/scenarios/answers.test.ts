@@ -7,8 +7,8 @@ const good: mokv.v1.IOperationResult = { set: { revision: 5, created: true } };
 const failed: mokv.v1.IOperationResult = { failure: { code: 'NOT_FOUND', message: 'no key' } };
 const resultOf = (isGood: boolean): mokv.v1.IOperationResult => (isGood ? good : failed);
 
-describe('what is read of an answer', () => {
-  it('is each id of a pipeline and whether its operation went well', () => {
+describe('response parsing', () => {
+  it('extracts the ID and status of each pipeline result', () => {
     const results = fc.array(fc.record({ id: fc.nat(), isGood: fc.boolean() }));
     fc.assert(
       fc.property(results, (wanted) => {
@@ -22,7 +22,7 @@ describe('what is read of an answer', () => {
     );
   });
 
-  it('is how many events a watch brings', () => {
+  it('counts the events in a watch response', () => {
     const item = { key: 'a', value: Buffer.from('b') };
     const message = mokv.v1.WatchResponse.encode({
       kind: mokv.v1.WatchResponse.Kind.CHANGES,

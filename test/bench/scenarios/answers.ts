@@ -1,18 +1,18 @@
 import protobuf from 'protobufjs/minimal.js';
 
-/** Of OperationResult in mokv.v1, with the wire type of a message: this operation failed. */
+/** The protobuf tag of the failure field in mokv.v1.OperationResult. */
 const failureTag = (15 << 3) | 2;
-/** Of `results`, the first field of PipelineResponse. */
+/** The protobuf tag of PipelineResponse.results. */
 const firstMessageTag = (1 << 3) | 2;
 const idTag = (1 << 3) | 0;
 const resultTag = (2 << 3) | 2;
 
-/** Calls `take` with the id of each result in a message of a pipeline, and whether it is good. */
+/** Calls `take` with the ID and success status of each result in a pipeline response. */
 export function forEachResult(message: Uint8Array, take: (id: number, isGood: boolean) => void) {
   const reader = protobuf.Reader.create(message);
   while (reader.pos < reader.len) {
     if (reader.uint32() !== firstMessageTag)
-      throw new Error('a pipeline answers with results only');
+      throw new Error('unexpected field in a pipeline response');
     const end = reader.uint32() + reader.pos;
     let id = 0;
     let isGood = false;
@@ -29,7 +29,7 @@ export function forEachResult(message: Uint8Array, take: (id: number, isGood: bo
   }
 }
 
-/** How many submessages of this number a message has. */
+/** Counts the submessages with the given field number. */
 export function countOf(field: number, message: Uint8Array): number {
   const reader = protobuf.Reader.create(message);
   let count = 0;

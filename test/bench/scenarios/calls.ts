@@ -4,26 +4,26 @@ import { keysService, kvService } from '../../../src/api/services.ts';
 import { keyAt, keyPrefix } from '../load/key-source.ts';
 import { anyKey } from '../load/message-template.ts';
 
-/** A call of gRPC. Wherever its message has `anyKey`, each call has the next key of the load. */
+/** A gRPC call template. Each call replaces every `anyKey` in the message with the load's next key. */
 export interface Call {
   readonly path: string;
   readonly message: Uint8Array;
-  /** A good answer has so many bytes at least. */
+  /** Minimum size of a successful response. */
   readonly answerBytes?: number;
-  /** A good answer has a message in the field of this number. */
+  /** The number of a message field that a successful response must contain. */
   readonly answerField?: number;
 }
 
-/** A call that brings the changes of all keys for as long as it lasts. */
+/** A call that streams changes to all keys. */
 export interface WatchCall extends Pick<Call, 'path' | 'message'> {
-  /** Whether the request ends with the message, or the server takes its end for the end of the watch. */
+  /** Whether to half-close after the request. False if the server would treat that as canceling the watch. */
   readonly requestEnds: boolean;
-  /** Of an answer: each of them is an event. */
+  /** The number of the repeated event field in a response. */
   readonly eventField: number;
 }
 
 const consistency = api.Consistency.CONSISTENCY_LINEARIZABLE;
-/** Ranges begin at one key, so that none of them runs out of keys. */
+/** All ranges start at the same key so that none runs past the end of the key space. */
 const rangeStart = keyAt(1);
 
 export const mokvCalls = {
@@ -49,14 +49,14 @@ export const mokvCalls = {
   } satisfies WatchCall,
 };
 
-/** Of so many sets, whose ids count up from `firstId`. */
+/** Encodes `length` sets with consecutive IDs starting at `firstId`. */
 export function pipelineMessage(value: Buffer, firstId: number, length: number): Uint8Array {
   const operation = { set: { key: anyKey, value } };
   const operations = Array.from({ length }, (_, at) => ({ id: firstId + at, operation }));
   return mokv.v1.PipelineRequest.encode({ operations }).finish();
 }
 
-/** All keys of the loads, in etcd's API. */
+/** The etcd key range that covers all benchmark keys. */
 export const allKeys = { key: Buffer.from(keyPrefix), rangeEnd: Buffer.from(`${keyPrefix}~`) };
 
 export const etcdCalls = {
@@ -65,7 +65,7 @@ export const etcdCalls = {
     message: pb.PutRequest.encode({ key: Buffer.from(key), value }).finish(),
   }),
   get: (value: Buffer, key = anyKey): Call => etcdRange({ key: Buffer.from(key) }, value.length),
-  /** With an end in place of a limit: etcd counts all keys up to the end. */
+  /** Uses a range end instead of a limit, because etcd counts all keys in the range regardless of the limit. */
   range: (value: Buffer, count: number): Call => {
     const range = { key: Buffer.from(rangeStart), rangeEnd: Buffer.from(keyAt(1 + count)) };
     return etcdRange(range, count * value.length);
@@ -99,7 +99,7 @@ function etcdRange(request: pb.IRangeRequest, answerBytes: number): Call {
   return { path: '/etcdserverpb.KV/Range', message, answerBytes };
 }
 
-/** Without a branch for failure, the answer has `responses` only if the comparisons held. */
+/** With no failure branch, the response contains `responses` only if the comparisons succeeded. */
 function etcdTxn(request: pb.ITxnRequest): Call {
   const message = pb.TxnRequest.encode(request).finish();
   return { path: '/etcdserverpb.KV/Txn', message, answerField: 3 };

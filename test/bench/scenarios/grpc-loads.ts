@@ -10,7 +10,7 @@ import { type Call, pipelineMessage, type WatchCall } from './calls.ts';
 
 const watchersPerConnection = 50;
 
-/** Calls with one request each. A caller makes those of the list in turns. */
+/** A load of unary calls. Each caller cycles through `callsFor`. */
 export function unary(operations: number, ...callsFor: ((value: Buffer) => Call)[]): Load {
   return {
     operations,
@@ -27,7 +27,7 @@ export function unary(operations: number, ...callsFor: ((value: Buffer) => Call)
   };
 }
 
-/** A call that fails has no body, and a read that finds nothing has a short one. */
+/** Checks success by response size: a failed call has no body, and a read of a missing key has a short one. */
 class UnaryCaller implements AnswerListener {
   readonly #connection: LeanConnection;
   readonly #call: Call;
@@ -77,7 +77,7 @@ interface PipelineCaller {
   answered(failures: number): void;
 }
 
-/** Messages of so many sets on one stream of mokv.v1.KV/Pipeline. */
+/** Sends messages of `operations` sets each on one mokv.v1.KV/Pipeline stream. */
 export function pipeline(operations: number): Load {
   return {
     operations,
@@ -86,7 +86,7 @@ export function pipeline(operations: number): Load {
       const callers: PipelineCaller[] = [];
       const take = (id: number, isGood: boolean): void => {
         const caller = callers[Math.floor(id / operations)];
-        if (caller === undefined) throw new Error(`the server answers ${id}, which nobody asked`);
+        if (caller === undefined) throw new Error(`received a response with unknown ID ${id}`);
         caller.unanswered -= 1;
         if (!isGood) caller.failures += 1;
         if (caller.unanswered === 0) caller.answered(caller.failures);
@@ -108,7 +108,7 @@ export function pipeline(operations: number): Load {
   };
 }
 
-/** For one caller, whose write counts as answered when it has reached all watchers. */
+/** A single-writer load in which a write completes once all watchers have received it. */
 export function fanOut(watchers: number, watch: WatchCall, set: (value: Buffer) => Call): Load {
   return {
     operations: watchers,
@@ -130,7 +130,7 @@ export function fanOut(watchers: number, watch: WatchCall, set: (value: Buffer) 
       const writing = await LeanConnection.open(plan.target);
       const { path, message } = set(valueFor(plan));
       const template = new MessageTemplate(message);
-      const ignored = { data: () => undefined, ended: () => undefined }; // the events prove the write
+      const ignored = { data: () => undefined, ended: () => undefined }; // the watch events confirm the write
       const caller: Channel['caller'] = (answered) => {
         reachedAll = () => answered(0);
         return () => {
@@ -147,7 +147,7 @@ export function fanOut(watchers: number, watch: WatchCall, set: (value: Buffer) 
   };
 }
 
-/** Resolves with the first message, which says that the watch stands. */
+/** Resolves on the first message, which confirms that the watch is established. */
 function openWatch(
   connection: LeanConnection,
   { path, message, requestEnds, eventField }: WatchCall,
@@ -168,7 +168,7 @@ function openWatch(
 
 function endless(what: string, take: (message: Buffer) => void): AnswerListener {
   const ended = (): never => {
-    throw new Error(`the server ended ${what}`);
+    throw new Error(`the server closed ${what}`);
   };
   return { data: messagesOfPieces(take), ended };
 }

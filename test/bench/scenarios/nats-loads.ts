@@ -10,14 +10,14 @@ export const natsBucket = { name: 'KV_bench', subjectPrefix: '$KV.bench.' } as c
 const lineFeed = 0x0a;
 const [letterH, letterM, letterS] = Buffer.from('HMs');
 
-/** An acknowledgement begins with {"stream", a refusal with {"error". */
+/** An acknowledgment starts with {"stream", and a rejection with {"error". */
 export const natsSet = natsLoad(
   (inbox, value) =>
     `PUB ${natsBucket.subjectPrefix}${anyKey} ${inbox} ${value.length}\r\n${value}\r\n`,
   (bytes, start, end) => end > start && bytes[start + 2] === letterS,
 );
 
-/** A direct get, as the clients of NATS make it by default. */
+/** A direct get, which NATS clients use by default. */
 export const natsGet = natsLoad(
   (inbox) =>
     `PUB $JS.API.DIRECT.GET.${natsBucket.name}.${natsBucket.subjectPrefix}${anyKey} ${inbox} 0\r\n\r\n`,
@@ -48,13 +48,13 @@ function natsLoad(
   };
 }
 
-/** Gets the payload of a message, without its headers. */
+/** Receives a message's payload without its headers. */
 type Receiver = (bytes: Buffer, start: number, end: number) => void;
 
-/** As much of the protocol of NATS as requests and their replies need. */
+/** A minimal NATS client that supports only request-reply. */
 export class NatsConnection {
   readonly wire: Wire;
-  /** An inbox is this and the number of its receiver in three digits. */
+  /** An inbox subject is this prefix followed by the three-digit receiver index. */
   readonly #prefix = `_INBOX.${randomBytes(4).toString('hex')}.`;
   readonly #receivers: Receiver[] = [];
 
@@ -69,7 +69,7 @@ export class NatsConnection {
     this.wire.send(Buffer.from(`CONNECT ${options}\r\nSUB ${this.#prefix}* 1\r\n`));
   }
 
-  /** @returns the subject whose messages the receiver gets. */
+  /** Registers a receiver. @returns its inbox subject. */
   inbox(receiver: Receiver): string {
     return this.#prefix + `${this.#receivers.push(receiver) - 1}`.padStart(3, '0');
   }

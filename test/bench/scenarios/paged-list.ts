@@ -9,12 +9,12 @@ import type { LoadPlan } from '../load/plan.ts';
 import { etcdCalls } from './calls.ts';
 import { unary } from './grpc-loads.ts';
 
-/** Of RangeResponse.kvs. */
+/** The protobuf tag of RangeResponse.kvs. */
 const keyValueTag = (2 << 3) | 2;
 
 /**
- * Lists all keys again and again as Kubernetes does: the first page at the present revision, and the others at the
- * revision of the first. Meanwhile so many writers put these keys, which does not count.
+ * Repeatedly lists all keys the way Kubernetes does, pinning later pages to the first page's revision. `writers`
+ * clients overwrite the keys concurrently; their puts are not counted.
  */
 export function pages(limit: number, writers: number): Load {
   return {
@@ -24,7 +24,7 @@ export function pages(limit: number, writers: number): Load {
       const writing = await unary(1, etcdCalls.put).connect(plan, keys);
       for (let writer = 0; writer < writers; writer += 1) {
         const put: () => void = writing.caller((failures) => {
-          if (failures > 0) throw new Error('a put beside the list has failed');
+          if (failures > 0) throw new Error('a concurrent put failed');
           put();
         });
         put();
@@ -42,7 +42,7 @@ export function pages(limit: number, writers: number): Load {
   };
 }
 
-/** Returns what asks for the next page. */
+/** Returns a function that requests the next page. */
 function lister(
   connection: LeanConnection,
   { keys, valueBytes }: LoadPlan,
@@ -51,8 +51,8 @@ function lister(
 ): () => void {
   const rangeEnd = Buffer.from(keyAt(keys));
   const pagesOfList = Math.floor(keys / limit);
-  // The first pages cost etcd most, because it counts the rest, and a round may end before a list does. So the pages
-  // come from both ends in turns.
+  // Early pages are the most expensive for etcd because it counts the remaining keys, and a round may stop mid-list.
+  // Alternate between both ends to avoid that bias.
   const startOf = (page: number): number =>
     limit * (page % 2 === 0 ? page / 2 : pagesOfList - (page + 1) / 2);
   let page = 0;
@@ -83,7 +83,7 @@ function lister(
   };
 }
 
-/** Counts the keys and decodes only the last, to leave the machine to the servers. */
+/** Counts the keys and decodes only the last one, to minimize client CPU. */
 function pageOf(message: Buffer) {
   const reader = protobuf.Reader.create(message);
   const fields: Buffer[] = [];

@@ -8,8 +8,8 @@ const lineFeed = 0x0a;
 const [simple, integer, bulk, array, minus] = Buffer.from('+:$*-');
 
 /**
- * Waits until the primary and one replica have synced all writes of this connection. A replica that is asked
- * answers before it syncs, and by itself only once a second: after WAIT, WAITAOF asks it a second time.
+ * Waits until the primary and one replica have synced this connection's writes. A polled replica acknowledges before it
+ * syncs, and otherwise reports only once per second, so WAIT followed by WAITAOF polls it twice.
  */
 const waitForDisks = Buffer.from(command('WAIT', '1', '0') + command('WAITAOF', '1', '1', '0'));
 
@@ -31,8 +31,8 @@ function command(...words: string[]): string {
 type Answered = (failures: number) => void;
 
 /**
- * Commands on one connection, which are answered in their order. WAITAOF holds up all that follows it, so
- * the sets that leave together share one, and count as answered with it.
+ * Pipelines commands on one connection. WAITAOF blocks all later commands, so sets sent together share one WAITAOF and
+ * complete when it returns.
  */
 class RedisChannel implements Channel {
   readonly #wire: Wire;
@@ -41,7 +41,7 @@ class RedisChannel implements Channel {
   readonly #valueBytes: number;
   readonly #isReplicated: boolean;
   readonly #sent: Answered[] = [];
-  /** Sets that only the primary has so far. */
+  /** Sets acknowledged by the primary but not yet by a replica. */
   readonly #written: Answered[] = [];
   #hasNewCalls = false;
 
@@ -86,13 +86,14 @@ class RedisChannel implements Channel {
     if (type === integer) return;
     if (type === array) for (const answered of this.#written.splice(0)) answered(0);
     else if (type === bulk) this.#sent.shift()?.(end - at > this.#valueBytes ? 0 : 1);
-    else if (type !== simple) throw new Error(`Redis says ${bytes.toString('latin1', at, end)}`);
+    else if (type !== simple)
+      throw new Error(`unexpected Redis reply: ${bytes.toString('latin1', at, end)}`);
     else if (this.#isReplicated) this.#written.push(...this.#sent.splice(0, 1));
     else this.#sent.shift()?.(0);
   }
 }
 
-/** Where the reply that begins at `at` ends; beyond the bytes when it is not whole. */
+/** Returns the end offset of the reply starting at `at`, or an offset past the buffer if the reply is incomplete. */
 function endOf(bytes: Buffer, at: number): number {
   const feed = at < bytes.length ? bytes.indexOf(lineFeed, at) : -1;
   if (feed < 0) return Number.POSITIVE_INFINITY;

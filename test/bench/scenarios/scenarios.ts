@@ -7,16 +7,16 @@ import { natsGet, natsSet } from './nats-loads.ts';
 import { pages } from './paged-list.ts';
 import { redisGet, redisSet } from './redis-loads.ts';
 
-/** The same work for all systems that have it. */
+/** A workload, with an equivalent implementation for each system that supports it. */
 export interface Scenario {
   readonly title: string;
   readonly loads: Partial<Record<SystemName, Load>>;
-  /** All other calls go to the leader, where every system is fastest. */
+  /** Send the calls to a follower. The default is the leader, where every system is fastest. */
   readonly isAtFollower?: boolean;
 }
 
 const set = { mokv: unary(1, mokvCalls.set), etcd: unary(1, etcdCalls.put) };
-/** It stays when all keys of the loads are deleted. */
+/** Outside the benchmark prefix, so it survives deleting all benchmark keys. */
 const ownKey = keyAt(0, 'mine/');
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -73,7 +73,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 
 export function scenarioOf(name: string): Scenario {
   const scenario = scenarios[name];
-  if (scenario === undefined) throw new Error(`there is no scenario "${name}"`);
+  if (scenario === undefined) throw new Error(`unknown scenario "${name}"`);
   return scenario;
 }
 

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import * as z from 'zod';
 import { mokvBinary } from '../systems/mokv-system.ts';
 
-/** Of what `mokv dev -j` prints. */
+/** The schema of the `mokv dev -j` output. */
 const devRecord = z.object({
   endpoints: z.string(),
   cacert: z.string(),
@@ -13,7 +13,7 @@ const devRecord = z.object({
   nodes: z.array(z.object({ name: z.string(), pid: z.int() })),
 });
 
-/** Three nodes of `mokv dev`, in the built binary. */
+/** A three-node `mokv dev` cluster run from the built binary. */
 export class DevCluster {
   readonly record: z.infer<typeof devRecord>;
   readonly #child: ChildProcess;
@@ -23,7 +23,7 @@ export class DevCluster {
     this.#child = child;
   }
 
-  /** It is ready when this resolves. */
+  /** Resolves when the cluster is ready. */
   static async start(): Promise<DevCluster> {
     const child = spawn(process.execPath, [mokvBinary, 'dev', '-j'], {
       env: { PATH: process.env.PATH },
@@ -32,7 +32,7 @@ export class DevCluster {
     for await (const line of createInterface({ input: child.stdout })) {
       return new DevCluster(devRecord.parse(JSON.parse(line)), child);
     }
-    throw new Error('mokv dev ended before it was ready');
+    throw new Error('mokv dev exited before it was ready');
   }
 
   async stop(): Promise<void> {

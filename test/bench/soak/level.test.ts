@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemOf } from './level.ts';
 
-describe('the memory of a node', () => {
+describe("a node's memory usage", () => {
   it.each([
     ['that grows at first and then comes and goes', [100, 150, 220, 260, 230, 270], undefined],
     [

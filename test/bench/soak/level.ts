@@ -2,11 +2,11 @@ import { median } from '../measure/results.ts';
 
 const limits = {
   residentBytesMax: 300e6,
-  /** Of the median of the last third over that of the third before: V8 collects in long waves. */
+  /** Maximum growth of the median from the middle third of the run to the last. Allows for V8's long GC cycles. */
   growthMax: 0.15,
 } as const;
 
-/** What is wrong with how the memory of a node went; undefined when it levelled off low enough. */
+/** Describes the problem with a node's memory trend, or returns undefined if it leveled off below the limit. */
 export function problemOf(residentBytes: readonly number[]): string | undefined {
   const third = Math.floor(residentBytes.length / 3);
   const before = median(residentBytes.slice(third, -third));

@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { KvClient } from '../../../src/client/index.ts';
 
 const limits = {
-  /** Sets that wait for their answers. When a machine is held up, the load waits, too. */
-  underWayMax: 1000,
+  /** Maximum sets in flight. Provides backpressure when the machine stalls. */
+  inFlightMax: 1000,
 } as const;
 
 export interface SteadyLoad {
@@ -13,8 +13,8 @@ export interface SteadyLoad {
 }
 
 /**
- * Sets one key after the other, evenly over time, so that most sets are a log entry of their own: that is
- * what costs a node the most memory. Resolves with their number once `signal` is aborted; rejects when one fails.
+ * Writes keys at an even rate, so that most sets get their own log entry, which is the worst case for memory. Resolves
+ * with the number of sets once `signal` is aborted, and rejects if a set fails.
  */
 export async function steadySets(
   client: KvClient,
@@ -27,7 +27,7 @@ export async function steadySets(
   let sets = 0;
   while (!signal.aborted) {
     const due = ((performance.now() - startedMs) * setsPerSecond) / 1000;
-    for (; sets < due && underWay.size < limits.underWayMax; sets += 1) {
+    for (; sets < due && underWay.size < limits.inFlightMax; sets += 1) {
       const set = client.set(`user:${sets % keys}`, value).finally(() => underWay.delete(set));
       underWay.add(set);
     }

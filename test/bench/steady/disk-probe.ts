@@ -1,4 +1,4 @@
-// A bare writer beside the nodes. When the disk holds its writes, it holds theirs, too.
+// Detects disk stalls with an independent writer. Any stall that delays it also delays the nodes.
 import { constants, openSync, writeSync } from 'node:fs';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { longWaitOf } from '../load/meter.ts';
@@ -6,7 +6,7 @@ import type { LongWait } from '../load/plan.ts';
 
 const limits = { pauseMs: 5, recordBytes: 256, fileBytes: 1024 * 1024 } as const;
 
-/** Writes small synced records to a file, in a thread of its own. */
+/** Writes small synced records to a file from a worker thread. */
 export class DiskProbe implements AsyncDisposable {
   readonly #worker: Worker;
   readonly #stalls: LongWait[] = [];
@@ -16,7 +16,7 @@ export class DiskProbe implements AsyncDisposable {
     this.#worker.on('message', (stall: LongWait) => this.#stalls.push(stall));
   }
 
-  /** What is left of a wait without the time in which the disk held the probe. */
+  /** Returns the duration of a wait, minus its overlap with disk stalls. */
   without({ fromMs, toMs }: LongWait): number {
     const shared = (stall: LongWait) => Math.min(toMs, stall.toMs) - Math.max(fromMs, stall.fromMs);
     return this.#stalls.reduce((ms, stall) => ms - Math.max(shared(stall), 0), toMs - fromMs);

@@ -16,11 +16,11 @@ import {
   valueBytes,
 } from './operation.ts';
 
-/** The most that etcd takes in one transaction. */
+/** etcd's limit on operations per transaction. */
 const putsPerTxn = 128;
 const value = Buffer.alloc(valueBytes, 'v');
 
-/** mokv has this operation in etcd's API only. */
+/** Shared by both systems, because mokv offers this operation only through the etcd API. */
 export const compaction: Operation = ({ leader, keys, many }, measured) =>
   withEtcdApi(leader, async (ask) => {
     await put(ask, Math.min(many, keys), keyPrefix);
@@ -29,7 +29,10 @@ export const compaction: Operation = ({ leader, keys, many }, measured) =>
     await measured(() => ask(kvMethods.compact, request));
   });
 
-/** etcd restores only offline, has no keys with a time to live, and lets 1,000 leases expire in a second. */
+/**
+ * Some operations are omitted: etcd restores only offline, has no per-key TTL, and expires only 1,000 leases per
+ * second.
+ */
 export const etcdOperations: Operations = {
   import: ({ leader, keys }, measured) =>
     withEtcdApi(leader, (ask) => measured(() => put(ask, keys, keyPrefix))),
@@ -65,7 +68,7 @@ export const etcdOperations: Operations = {
     ),
 };
 
-/** Writes a file and syncs it once, as etcdctl does. Like mokv's client it also checks the SHA-256, which comes last. */
+/** Writes the backup and syncs it once, as etcdctl does. Also verifies the trailing SHA-256, as mokv's client does. */
 async function saveBackup(ask: Ask, path: string): Promise<void> {
   const file = createWriteStream(path, { flush: true });
   const hash = createHash('sha256');
@@ -76,7 +79,7 @@ async function saveBackup(ask: Ask, path: string): Promise<void> {
     file.write(last);
   });
   await Promise.all([received.finally(() => file.end()), finished(file)]);
-  if (!hash.digest().equals(last)) throw new Error('the backup does not have its SHA-256');
+  if (!hash.digest().equals(last)) throw new Error('backup checksum mismatch');
 }
 
 function put(ask: Ask, count: number, prefix: string, lease = 0n): Promise<void> {
@@ -89,6 +92,6 @@ function put(ask: Ask, count: number, prefix: string, lease = 0n): Promise<void>
       yield { success: Array.from({ length }, () => puts.next().value ?? {}) };
     }
   }
-  // As many keys at a time as an import of mokv has.
+  // Keep as many keys in flight as a mokv import does.
   return inParallel(transactions(), 8, (txn) => ask(kvMethods.txn, txn));
 }

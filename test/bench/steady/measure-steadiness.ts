@@ -21,18 +21,18 @@ import {
 } from './operation.ts';
 
 const limits = {
-  /** To do nothing takes about as long as the import, so that it meets the stalls that the machine has by itself. */
+  /** The idle baseline runs about as long as the import, so it sees a similar number of background stalls. */
   idleMsPerKey: 0.06,
   warmUpMs: 300,
-  /** The waits count from so long before an operation that begins by itself. */
+  /** How early to start measuring before a timer-triggered operation such as expiry. */
   earlyMs: 100,
-  /** What the nodes do after they have answered belongs to the operation, for so long at most. */
+  /** Maximum time to keep measuring background work after the operation has returned. */
   aftermathMs: 8000,
-  /** Millions of keys take their time to load. */
+  /** Loading millions of keys is slow. */
   restartMs: 300_000,
 } as const;
 
-/** With its pauses the other client takes little of the machine. */
+/** The latency probe. It pauses between calls to keep its own load low. */
 const otherLoad = {
   scenario: 'set-and-get',
   inFlight: 1,
@@ -46,28 +46,28 @@ export interface Row {
   readonly operation: OperationName;
   readonly system: System['name'];
   many: number;
-  /** Until the operation was answered. */
+  /** Time until the operation returned. */
   seconds?: number;
-  /** Of a restart: until a follower that restarted alone answered. */
+  /** Restarts only: time until a single restarted follower served a read. */
   followerSeconds?: number;
-  /** Of one node, the mean. */
+  /** Mean per node. */
   cpuSeconds?: number;
-  /** Of the largest node, afterwards. */
+  /** Maximum across nodes after the operation. */
   residentBytes?: number;
-  /** Of the other client. */
+  /** The probe client's latency. */
   waits?: Measured['latencyMs'];
-  /** The longest of them without the time in which the disk held a bare writer. */
+  /** The probe's maximum latency, excluding disk stalls. */
   longestWithoutDiskMs?: number;
-  /** Of the event loops of the nodes; only mokv has them. */
+  /** The longest event loop delay on any node (mokv only). */
   longestTurnMs?: number;
-  /** The share of the time in which the cores of the machine had work. */
+  /** The machine's CPU utilization, from 0 to 1. */
   busy?: number;
   readonly remarks: string[];
 }
 
 type Size = Omit<Store, 'leader'>;
 
-/** The operations that the system has of these. One that fails gets a remark, and the others follow. */
+/** Runs the given operations that the system supports. A failure is recorded as a remark and does not stop the run. */
 export async function* measureSteadiness(
   system: System,
   size: Size,
@@ -99,12 +99,12 @@ export async function* measureSteadiness(
   }
 }
 
-/** A restore brings back the keys that the delete before it has removed, which saves an import. */
+/** A restore needs no import if a backup already exists, since it brings back the previously deleted keys. */
 function needsKeys(name: OperationName, { backupFile }: Size): boolean {
   return name === 'restore' ? !existsSync(backupFile) : name !== 'import';
 }
 
-/** Does the work while the other client calls the leader. */
+/** Runs `work` while the probe client measures latency on the leader. */
 async function beside(
   { other, disk }: { readonly other: LoadGenerator; readonly disk: DiskProbe },
   row: Row,
@@ -134,11 +134,11 @@ async function beside(
   const left = longWaits.map((wait) => disk.without(wait));
   row.longestWithoutDiskMs = Math.max(Math.min(latencyMs.longest, longMs), ...left);
   row.cpuSeconds = serverCpuSeconds / system.nodes;
-  if (failures > 0) row.remarks.push(`${failures} calls of the other client failed`);
+  if (failures > 0) row.remarks.push(`${failures} probe calls failed`);
   if ((await system.leader()).port !== port) row.remarks.push('the leader changed');
 }
 
-/** A follower alone, as in an upgrade, and then all nodes at once. */
+/** Restarts one follower, as in an upgrade, and then all nodes simultaneously. */
 async function restart(system: System, { leader, keys }: Store, row: Row): Promise<void> {
   const place = system.ports.findIndex((port) => port !== leader.port);
   const [follower, port] = [system.programs[place], system.ports[place]];
@@ -151,7 +151,7 @@ async function restart(system: System, { leader, keys }: Store, row: Row): Promi
   row.cpuSeconds = cpuSecondsOf(pidsOf(system)) / system.nodes;
 }
 
-/** From the start of the processes until the target answers a linearizable read. */
+/** Measures from process start until the target serves a linearizable read. */
 async function secondsToRestart(
   programs: System['programs'],
   target: Target,

@@ -25,13 +25,13 @@ import {
 
 const call = { timeoutMs: 600_000 } as const;
 const callers = 512;
-/** The time that is allowed for writing what is to expire, and what is left free after it. */
+/** The time budget for writing the expiring keys, and the margin before they expire. */
 const writingMsPerKey = 0.1;
 const marginMs = 1500;
 const value = Buffer.alloc(valueBytes, 'v');
 const all = { prefix: keyPrefix } as const;
 
-/** Through the client library, as the commands do them. */
+/** Uses the client library, as the CLI does. */
 export const mokvOperations: Operations = {
   import: withClient((client, { keys }, measured) =>
     measured(async () => {
@@ -94,20 +94,20 @@ export const mokvOperations: Operations = {
 
   'watched-delete': withClient(async (client, store, measured) => {
     const watch = client.watch(all, { signal: AbortSignal.timeout(call.timeoutMs) });
-    await watch.next(); // it stands
+    await watch.next(); // the watch is now established
     const watched = async (): Promise<void> => {
       let events = 0;
       for await (const message of watch) {
         if (message.type === 'changes') events += message.events.length;
         if (events >= store.keys) break;
       }
-      expectCount('seen to go', events, store.keys);
+      expectCount('reported as deleted', events, store.keys);
     };
     await measured(() => Promise.all([watched(), deleteAll(client, store)]));
   }),
 };
 
-/** The longest time by which the event loop of any node was late, in the seconds from this Unix time until now. */
+/** Returns the longest event loop delay on any node since the Unix time `sinceMs`. */
 export async function longestTurnMs(system: System, sinceMs: number): Promise<number> {
   const { host, port, tls } = await system.leader();
   await using client = await connect(`${host}:${port}`, tls ?? { tls: false });
@@ -158,7 +158,7 @@ async function saveBackup(client: KvClient, { backupFile }: Store): Promise<void
   await writeSnapshotFile(backupFile, pieces);
 }
 
-/** Has `write` store up to `wanted` keys that all end at one moment, and measures until they are gone. */
+/** Uses `write` to store up to `wanted` keys that expire simultaneously, and measures until all are deleted. */
 async function expiry(
   client: KvClient,
   wanted: number,

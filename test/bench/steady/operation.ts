@@ -4,31 +4,30 @@ import { countText } from '../report/words.ts';
 export const valueBytes = 128;
 export const largeValues = { count: 100, bytes: 1024 * 1024 } as const;
 
-/** What an operation works on. */
+/** The store that an operation runs against. */
 export interface Store {
   readonly leader: Target;
-  /** How many keys with `keyPrefix` there are. */
+  /** Number of keys under `keyPrefix`. */
   readonly keys: number;
-  /** How many other keys expire or hang on a lease, and how many are overwritten before a compaction. */
+  /** Number of extra keys to expire or attach to a lease, and of keys to overwrite before a compaction. */
   readonly many: number;
-  /** Where the backup is kept. */
   readonly backupFile: string;
 }
 
-/** Prepares, and gives `measured` the part during which the other client's waits count. */
+/** Does any setup, then passes the work to be timed to `measured`. */
 export type Operation = (store: Store, measured: Measure) => Promise<void>;
 
 export type Measure = (work: () => Promise<unknown>, expiry?: Expiry) => Promise<void>;
 
-/** An operation that begins by itself. */
+/** An operation triggered by a timer rather than a call. */
 export interface Expiry {
   /** In Unix milliseconds. */
   readonly atMs: number;
-  /** As many as `Store.many`, unless there was no time to write them all before they expire. */
+  /** Equal to `Store.many`, unless not all keys could be written before the expiry. */
   readonly many: number;
 }
 
-/** In the order in which they are measured. A restart is the same for all systems, and no `Operation`. */
+/** Listed in measurement order. Restart is not an `Operation` because it works the same way for all systems. */
 export const titles = {
   import: ({ keys }) => `import of ${countText(keys)} keys`,
   idle: () => 'nothing',
@@ -49,10 +48,10 @@ export const titles = {
 
 export type OperationName = keyof typeof titles;
 
-/** Every system can import. What else it lacks, or takes too long for, is left out. */
+/** Only import is required. A system omits operations that are unsupported or too slow. */
 export type Operations = Partial<Record<OperationName, Operation>> & { readonly import: Operation };
 
-/** An item for every position below `count`. Neighbours in time are far apart in the order of the keys. */
+/** Yields an item for every position below `count`, with consecutive items far apart in key order. */
 export function* scattered<Item>(
   count: number,
   itemAt: (position: number) => Item,
@@ -61,7 +60,7 @@ export function* scattered<Item>(
   for (let step = 0; step < count; step += 1) yield itemAt((step * prime) % count);
 }
 
-/** Calls `use` for each item, so many at a time. */
+/** Calls `use` for each item, with `callers` concurrent calls. */
 export async function inParallel<Item>(
   items: Generator<Item>,
   callers: number,

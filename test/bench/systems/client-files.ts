@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { TlsFiles } from '../load/plan.ts';
 
-/** The certificate of the user that may do everything, in a directory that prepareDevCluster filled. */
+/** Returns root's certificate files in a directory set up by prepareDevCluster. */
 export function clientFilesIn(directory: string): TlsFiles {
   return {
     ca: join(directory, 'ca.pem'),

@@ -2,7 +2,7 @@ import { LeanConnection } from '../load/lean-connection.ts';
 import { messagesOfPieces } from '../load/message-pieces.ts';
 import type { Target } from '../load/plan.ts';
 
-/** For all calls of a connection: an import of millions of keys takes minutes. */
+/** Total time limit for a connection's calls. Importing millions of keys takes minutes. */
 const timeLimitMs = 600_000;
 
 interface Method<Request, Response> {
@@ -11,20 +11,23 @@ interface Method<Request, Response> {
   responseDeserialize(bytes: Buffer): Response;
 }
 
-/** Makes a call, and gives the last message of the answer, without the contents of its bytes. `take` sees every message whole. */
+/**
+ * Makes a call and returns the last response message, whose byte fields are no longer valid. `take` receives every
+ * message intact.
+ */
 export type Ask = <Request, Response>(
   method: Method<Request, Response>,
   request: Request,
   take?: (response: Response) => void,
 ) => Promise<Response>;
 
-/** A connection to etcd's API, on etcd or on mokv, for as long as `use` needs it. */
+/** Connects to the etcd API of either system for the duration of `use`. */
 export async function withEtcdApi<Result>(
   target: Target,
   use: (ask: Ask) => Promise<Result>,
 ): Promise<Result> {
   const lost = Promise.withResolvers<never>();
-  setTimeout(() => lost.reject(new Error('no answer')), timeLimitMs).unref();
+  setTimeout(() => lost.reject(new Error('no response')), timeLimitMs).unref();
   const connection = await Promise.race([LeanConnection.open(target, lost.reject), lost.promise]);
   const ask: Ask = (method, request, take) =>
     new Promise((resolve, reject) => {

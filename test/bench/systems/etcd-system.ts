@@ -18,10 +18,10 @@ import {
 
 /** etcd keeps every revision; its default of 2 GiB could fill up during a run. */
 const storeBytes = 8 * 1024 ** 3;
-/** Under TLS etcd is much faster when gRPC has its port to itself. Old versions cannot do that. */
+/** With TLS, etcd is much faster when gRPC has a dedicated port. Old versions don't have this flag. */
 const httpFlag = '--listen-client-http-urls';
 
-/** Built from the Go modules of test/interop/etcd; without Go, the one on PATH. */
+/** Builds the program from the Go module in test/interop/etcd, or uses the one on PATH if Go is unavailable. */
 export async function etcdCommand(name: 'etcd' | 'etcdctl'): Promise<string> {
   return spawnSync('go', ['version']).status === 0 ? etcdProgram(name) : name;
 }
@@ -44,7 +44,7 @@ export async function etcdContender(): Promise<Contender> {
   };
 }
 
-/** Under TLS clients and peers show certificates, as mokv's do. */
+/** With TLS, both clients and peers present certificates, as they do for mokv. */
 async function startEtcd(
   request: SystemRequest,
   etcd: string,

@@ -23,17 +23,17 @@ import {
 
 export const mokvBinary = fileURLToPath(new URL('../../../dist/mokv.js', import.meta.url));
 
-/** For profiles: the built binary has no names to speak of. */
+/** Profiling runs from source, because the built binary has no useful function names. */
 const source = fileURLToPath(new URL('../../../src/cli/main.ts', import.meta.url));
 
 const profiledProcess = new URL('../profiled-process.ts', import.meta.url).href;
 
 export interface MokvOptions {
-  /** Another build than that in dist. */
+  /** The mokv build to run. Defaults to the one in dist. */
   readonly program?: string | undefined;
-  /** Where the nodes leave CPU profiles, from SIGUSR2 until SIGTERM. */
+  /** Directory for the nodes' CPU profiles, which are recorded from SIGUSR2 until SIGTERM. */
   readonly profileDirectory?: string | undefined;
-  /** What is added to the configuration file of each node. */
+  /** Extra settings for each node's config file. */
   readonly configuration?: string;
 }
 
@@ -47,7 +47,7 @@ export function mokvContender(options: MokvOptions): Contender {
   };
 }
 
-/** Nodes of the built binary, as `mokv dev` lays them out. */
+/** Starts a cluster from the built binary, with the same layout as `mokv dev`. */
 export async function startMokv(request: SystemRequest & MokvOptions): Promise<System> {
   const { nodes: count, directory, security, configuration = '' } = request;
   const nodes = await prepareDevCluster({
@@ -84,7 +84,7 @@ export async function startMokv(request: SystemRequest & MokvOptions): Promise<S
   return { name: 'mokv', nodes: count, security, programs, ports, leader };
 }
 
-/** A node without TLS has no use for certificates and rights, and refuses to be given any. */
+/** Removes the certificate and ACL settings, which a node without TLS rejects. */
 async function dropSecurity(configFile: string): Promise<void> {
   const lines = (await readFile(configFile, 'utf8')).split('\n');
   const kept = lines.filter((line) => !/^(acl|server-tls|peer-tls|gossip-key)-/.test(line));

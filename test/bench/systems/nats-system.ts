@@ -14,7 +14,7 @@ import {
   untilFound,
 } from './system.ts';
 
-/** A module of its own, so that the tests do not build it. */
+/** A separate Go module, so that the tests don't have to build NATS. */
 const goDirectory = fileURLToPath(new URL('./nats', import.meta.url));
 const replyMs = 2000;
 
@@ -62,7 +62,7 @@ async function startNats({ nodes, directory }: SystemRequest, program: string): 
   return { name: 'NATS', nodes, security: 'plain', programs, ports, leader };
 }
 
-/** The stream that the clients of NATS make for a bucket with their defaults. */
+/** The stream config that NATS clients create by default for a key-value bucket. */
 function bucketOf(replicas: number): object {
   return {
     name: natsBucket.name,

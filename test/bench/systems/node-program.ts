@@ -2,16 +2,16 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 
-/** Then a process that was asked to end is killed. */
+/** Grace period before a stopping process is killed. */
 const stopMs = 15_000;
 
 const running = new Set<ChildProcess>();
-// However a run ends, it leaves no server running.
+// Never leave a server running after the benchmark exits.
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });
 
-/** A server process that writes its log to a file, so that nobody's time goes into reading it. */
+/** A server process that logs to a file, so that no CPU is spent reading its output. */
 export class NodeProgram {
   readonly #command: string;
   readonly #args: readonly string[];
@@ -29,11 +29,11 @@ export class NodeProgram {
     return this.#child.pid ?? 0;
   }
 
-  /** @throws when the process has ended, with the end of its log. */
+  /** @throws with the tail of the log if the process has exited. */
   assertRunning(): void {
     if (running.has(this.#child)) return;
     const words = readFileSync(this.#logFile, 'utf8').slice(-2000);
-    throw new Error(`a node ended (${this.#child.signalCode ?? this.#child.exitCode}): ${words}`);
+    throw new Error(`a node exited (${this.#child.signalCode ?? this.#child.exitCode}): ${words}`);
   }
 
   async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
@@ -50,7 +50,7 @@ export class NodeProgram {
     this.#child.kill('SIGSTOP');
   }
 
-  /** After `stop`, with the same data. */
+  /** Restarts the process with the same data after `stop`. */
   startAgain(): void {
     this.#child = this.#spawn();
   }
@@ -61,7 +61,7 @@ export class NodeProgram {
     const env = { PATH, NODE_OPTIONS };
     const child = spawn(this.#command, this.#args, { env, stdio: ['ignore', log, log] });
     closeSync(log);
-    child.on('error', () => undefined); // without a pid, see below
+    child.on('error', () => undefined); // spawn errors are caught by the PID check below
     if (child.pid === undefined) throw new Error(`${this.#command} could not be started`);
     running.add(child);
     child.once('exit', () => running.delete(child));

@@ -50,7 +50,7 @@ async function startRedis({ nodes, directory }: SystemRequest): Promise<System> 
   return { name: 'Redis', nodes, security: 'plain', programs, ports, leader };
 }
 
-/** It answers as Redis does, and has the same client. */
+/** The baseline server speaks the Redis protocol, so it shares the Redis client. */
 export const floorContender: Contender = {
   name: 'floor',
   description:

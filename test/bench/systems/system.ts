@@ -4,7 +4,7 @@ import type { NodeProgram } from './node-program.ts';
 
 export interface Shape {
   readonly nodes: number;
-  /** Whether clients and peers show certificates, or nothing is encrypted at all. */
+  /** Mutual TLS for clients and peers, or no encryption. */
   readonly security: 'TLS' | 'plain';
 }
 
@@ -12,21 +12,21 @@ export interface Shape {
 export interface System extends Shape {
   readonly name: SystemName;
   readonly programs: readonly NodeProgram[];
-  /** Where each node answers clients. */
+  /** Each node's client port. */
   readonly ports: readonly number[];
-  /** As it is now. */
+  /** Returns the current leader. */
   leader(): Promise<Target>;
 }
 
 export interface SystemRequest extends Shape {
-  /** Of its own, for data, logs and certificates. */
+  /** A dedicated directory for data, logs and certificates. */
   readonly directory: string;
 }
 
 /** A system that this machine can run. */
 export interface Contender {
   readonly name: SystemName;
-  /** Its version, how it is set up, and what it promises so. */
+  /** The system's version, configuration and resulting guarantees. */
   readonly description: string;
   start(request: SystemRequest): Promise<System>;
 }
@@ -42,7 +42,7 @@ export async function stopSystem(
   await Promise.all(programs.map((program) => program.stop(signal)));
 }
 
-/** Waits for what `probe` finds; when it throws it is asked again. Programs that never get there are stopped. */
+/** Polls `probe` until it returns a value, retrying on errors. Stops the programs if it never does. */
 export async function untilFound<Found>(
   programs: readonly NodeProgram[],
   what: string,

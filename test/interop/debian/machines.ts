@@ -19,14 +19,14 @@ export function canBootDebian(what: string): boolean {
 export async function installDebian(directory: string): Promise<void> {
   await execute('mmdebstrap', [
     ...['--quiet', '--variant=apt', '--include=systemd,systemd-sysv,sudo,man-db'],
-    // Without this hook it installs all of Perl, to merge /bin with /usr/bin.
+    // Without this hook, mmdebstrap installs all of Perl just to merge /bin into /usr/bin.
     '--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr',
     '--dpkgopt=force-unsafe-io',
     ...['bookworm', directory],
   ]);
 }
 
-/** Runs a program to its end, whatever its exit code. */
+/** Runs a program to completion. Does not reject on a non-zero exit code. */
 export function run([command = '', ...args]: readonly string[]): Promise<CommandResult> {
   return new Promise((resolve) => {
     const child = execFile(command, args, (_error, stdout, stderr) =>
@@ -36,17 +36,17 @@ export function run([command = '', ...args]: readonly string[]): Promise<Command
   });
 }
 
-/** A Debian that systemd runs in a container, with a disk and a network interface of its own. */
+/** A Debian container running systemd, with its own disk and network interface. */
 export class DebianMachine {
   readonly name: string;
   readonly network: LabMachine;
-  /** Its root file system. */
+  /** Path of the machine's root file system. */
   readonly root: string;
   readonly #container: string;
   readonly #hostsFile: string;
   #initPid = '';
 
-  /** `directory` has a Debian in debian/, and the names of all machines in the file hosts. */
+  /** `directory` must contain a Debian root in debian/ and a hosts file that lists all machines. */
   constructor(name: string, network: LabMachine, directory: string) {
     this.name = name;
     this.network = network;
@@ -56,7 +56,7 @@ export class DebianMachine {
     execFileSync('cp', ['-a', join(directory, 'debian'), this.root]);
   }
 
-  /** A command that runs the rest of the command line as root of the running machine. */
+  /** A command prefix that runs its arguments as root inside the machine. */
   get prefix(): readonly string[] {
     const env = ['env', '-i', '-C', '/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin'];
     return ['nsenter', '--all', '--target', this.#initPid, ...env];
@@ -84,7 +84,7 @@ export class DebianMachine {
     return run([...this.prefix, 'sh', '-ec', script]);
   }
 
-  /** Kills all its processes at once. */
+  /** Kills all of the machine's processes, simulating a crash. */
   kill(): void {
     spawnSync('podman', ['rm', '--force', '--time', '0', this.#container]);
     this.#initPid = '';

@@ -1,9 +1,9 @@
-// A service that uses the cluster of its context. It writes until its input ends, and prints each key that was
-// acknowledged, and each failure behind a "!".
+// Writes to the current context's cluster until stdin closes. Prints each acknowledged key, and each failure prefixed
+// with "!".
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '../../../src/client/index.ts';
 
-/** The writers leave most of the processors to the machines. */
+/** Throttle the writers to leave most of the CPU to the nodes. */
 const pauseMs = 50;
 
 await using client = await connect();

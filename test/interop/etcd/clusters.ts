@@ -12,30 +12,30 @@ import { etcdProgram } from './programs.ts';
 
 export interface ClusterShape {
   readonly nodes: 1 | 3;
-  /** With TLS, clients and peers show certificates. */
+  /** With TLS, both clients and peers present certificates. */
   readonly security: 'TLS' | 'plain';
 }
 
-/** Processes of etcd or of mokv, named n1, n2 and n3, as a client of etcd sees them. */
+/** An etcd or mokv cluster with nodes n1, n2 and n3, as seen by an etcd client. */
 export interface Cluster {
-  /** Holds the data of each node under its name, and the certificates in `.mokv`. */
+  /** Contains a data directory named after each node, and the certificates in `.mokv`. */
   readonly home: string;
   readonly nodes: readonly ClusterNode[];
-  /** The files of the user root; undefined without TLS. */
+  /** Root's certificate files, or undefined without TLS. */
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
   leader(): Promise<ClusterNode>;
-  /** Kills the nodes and removes the home. */
+  /** Kills the nodes and removes the home directory. */
   end(): Promise<void>;
 }
 
 export interface ClusterNode {
   readonly name: string;
-  /** With `http://` or `https://`. */
+  /** Includes the `http://` or `https://` scheme. */
   readonly url: string;
   log(): string;
-  /** Resolves when the node answers clients, for which it needs a quorum. */
+  /** Resolves when the node serves clients, which requires a quorum. */
   start(): Promise<void>;
-  /** kill -9. */
+  /** Sends SIGKILL. */
   kill(): Promise<void>;
 }
 
@@ -45,14 +45,14 @@ export interface MokvCluster extends Cluster {
   readonly processes: readonly NodeProcess[];
 }
 
-/** The flags with which etcdctl talks to these nodes. */
+/** Returns the etcdctl flags for connecting to these nodes. */
 export function clientFlags(cluster: Cluster, nodes = cluster.nodes): string[] {
   const { tls } = cluster;
   const files = tls ? [`--cacert=${tls.ca}`, `--cert=${tls.cert}`, `--key=${tls.key}`] : [];
   return [`--endpoints=${nodes.map(({ url }) => url)}`, ...files];
 }
 
-/** The prefix is that of NodeProcess. */
+/** `prefix` is a wrapper command for each node; see `NodeProcess.prefix`. */
 export async function startMokvCluster(
   shape: ClusterShape,
   flags: readonly string[] = [],
@@ -123,14 +123,14 @@ export async function startEtcdCluster(
       ...['--listen-metrics-urls', metrics],
       ...['--initial-cluster', members.map((member) => `${member.name}=${member.peer}`).join()],
       ...(tls ? etcdTlsFlags(join(home, '.mokv')) : []),
-      // etcd's gateway is a client of its own node.
+      // etcd's HTTP gateway connects to its own node over gRPC, so it needs a client certificate.
       ...(tls ? ['--client-cert-file', tls.cert, '--client-key-file', tls.key] : []),
     ];
     const program = new ProgramProcess({ command, args });
     const start = async () => {
       program.spawn(flags);
       await until(`etcd at ${url} to be ready`, () => {
-        if (!program.isRunning) throw new Error(`etcd ended: ${program.log.slice(-4000)}`);
+        if (!program.isRunning) throw new Error(`etcd exited: ${program.log.slice(-4000)}`);
         return pageAt(`${metrics}/readyz`);
       });
     };
@@ -144,7 +144,7 @@ export async function startEtcdCluster(
   return started({ home, nodes, tls, leader, end: () => endNodes(home, nodes) });
 }
 
-/** Gives etcd the certificates that prepareDevCluster has put into the directory. */
+/** Returns the etcd flags for the certificates that prepareDevCluster created in the directory. */
 export function etcdTlsFlags(directory: string): string[] {
   const file = (name: string): string => join(directory, name);
   return [
@@ -161,7 +161,7 @@ async function pageAt(url: string): Promise<string | undefined> {
     const text = await answer.text();
     return answer.ok ? text : undefined;
   } catch {
-    return undefined; // nobody listens
+    return undefined; // the node is not listening
   }
 }
 

@@ -4,7 +4,7 @@ import { onTestFinished } from 'vitest';
 import { until } from '../../support/poll.ts';
 import { type Cluster, type ClusterNode, clientFlags } from './clusters.ts';
 
-/** etcdctl for one node of a cluster. A command line is split at its spaces. */
+/** Runs etcdctl against one node. Command lines are split on spaces. */
 export class Etcdctl {
   readonly cluster: Cluster;
   readonly node: ClusterNode;
@@ -30,7 +30,7 @@ export class Etcdctl {
     return JSON.parse(await this.run(`${line} -w json`));
   }
 
-  /** In hexadecimal, as the commands take it. */
+  /** Returns the ID in hexadecimal, as etcdctl commands expect. */
   async memberId(name: string): Promise<string> {
     const members: { name: string; ID: string }[] = (await this.json('member list --hex')).members;
     return `${members.find((member) => member.name === name)?.ID}`;
@@ -40,7 +40,7 @@ export class Etcdctl {
     const { home, tls } = this.cluster;
     const patience = ['--dial-timeout=30s', '--command-timeout=30s'];
     const words = [...clientFlags(this.cluster, [this.node]), ...patience, ...line.split(' ')];
-    // `check datascale` trusts only the CAs of the system.
+    // `check datascale` trusts only the system CAs.
     const env = { PATH: process.env.PATH, SSL_CERT_FILE: tls?.ca };
     const child = spawn(this.#program, words, { cwd: home, env });
     onTestFinished(() => void child.kill('SIGKILL'));
@@ -52,10 +52,10 @@ export class Etcdctl {
       });
     }
     return {
-      stdin: child.stdin.on('error', () => {}), // it may end before it has read everything
+      stdin: child.stdin.on('error', () => {}), // etcdctl may exit before reading all input
       printed: (text: string) =>
         until(`"${text}" from etcdctl ${line}`, () => output.stdout.includes(text) || undefined),
-      /** Gives stdout, then stderr without the log of the client library, then the exit code unless it is 0. */
+      /** Returns stdout, then stderr without the client library's log, then the exit code if non-zero. */
       end: async (signal?: NodeJS.Signals): Promise<string> => {
         if (signal !== undefined) child.kill(signal);
         const [code] = await closed;
@@ -66,7 +66,7 @@ export class Etcdctl {
   }
 }
 
-/** Takes out what differs between two clusters of etcd, too. */
+/** Strips output that would differ even between two etcd clusters. */
 export function withoutIdsAndTimes(output: string): string {
   return output
     .replaceAll(/("(?:cluster_?id|member_?id|raft_?term|lease|id)" ?: ?)[1-9]\d*/gi, '$1ID')

@@ -4,7 +4,7 @@ import { type ClusterShape, startEtcdCluster, startMokvCluster } from './cluster
 import { Etcdctl } from './etcdctl.ts';
 import { etcdProgram } from './programs.ts';
 
-/** An etcd, an empty mokv, and the command between them. */
+/** Starts etcd and an empty mokv cluster, and returns them with a function that runs `mokv from-etcd`. */
 export async function prepareMigration(security: ClusterShape['security']) {
   const program = await etcdProgram('etcdctl');
   const etcd = await startEtcdCluster({ nodes: 1, security }, ['--bcrypt-cost=4']);

@@ -6,7 +6,7 @@ const goDirectory = fileURLToPath(new URL('./go', import.meta.url));
 /** Go names each executable after its package. */
 const tools = { etcd: 'server', etcdctl: 'etcdctl', clientv3: 'clientv3' } as const;
 
-/** The time limit for a hook that builds: with an empty cache that takes minutes. */
+/** Timeout for hooks that build Go programs, which takes minutes with a cold cache. */
 export const buildMs = 900_000;
 
 /** Whether the programs can be built here. */

@@ -9,7 +9,7 @@ import { fetched } from '../soak/clients.ts';
 export interface WatchState {
   readonly changes: [key: string, value: string][];
   keepAlives: number;
-  /** How often a stream has ended or could not be opened. */
+  /** Number of times the stream closed or failed to open. */
   retries: number;
   /** Why the watch has stopped permanently. */
   failure?: string;
@@ -24,12 +24,12 @@ export class ClientProcess extends ControlledProcess<{
   command: string;
   args: string[];
 }> {
-  /** Creates, reads, replaces, lists and deletes keys under the prefix, and rejects at a wrong result. */
+  /** Creates, reads, replaces, lists and deletes keys under the prefix. Rejects on an unexpected result. */
   exercise(prefix: string): Promise<unknown> {
     return this.ask({ command: 'exercise', args: [prefix] });
   }
 
-  /** Resolves with the status. */
+  /** Resolves with the HTTP status. */
   write(key: string): Promise<unknown> {
     return this.ask({ command: 'write', args: [key] });
   }
@@ -63,7 +63,7 @@ export async function installPythonClients(what: string): Promise<string | undef
   );
 }
 
-/** Writes the Python package `generated` into the directory. A warning, such as a skipped operation, rejects. */
+/** Generates the Python package `generated` in the directory. Rejects on any warning, such as a skipped operation. */
 export async function generateClient(packages: string, directory: string): Promise<void> {
   const flags = ['--path', 'proto/openapi.yaml', '--meta', 'none', '--fail-on-warning'];
   const PATH = `${join(packages, 'bin')}:${process.env.PATH}`;

@@ -15,7 +15,7 @@ const library: { EventSource: new (url: string, options: { fetch: Fetch }) => Ev
   createRequire(import.meta.url)(directory);
 const state: WatchState = { changes: [], keepAlives: 0, retries: 0 };
 
-/** It passes no `after`, so only the library knows where to resume. */
+/** Omits `after`, so resuming depends entirely on the library's Last-Event-ID. */
 function watch(prefix: string): void {
   const authorization = `Bearer ${process.env.MOKV_TOKEN}`;
   const source = new library.EventSource(`${url}/v1/keys/${encodeURI(prefix)}?prefix&watch`, {

@@ -10,9 +10,9 @@ import type { Cluster } from '../etcd/clusters.ts';
 
 const limits = { startMs: 180_000 } as const;
 
-/** A kube-apiserver that keeps its objects in a cluster with TLS, and its administrator's client. */
+/** A kube-apiserver backed by a TLS cluster, with an admin client. */
 export class ApiServer extends ProgramProcess {
-  /** The file with which kubectl, helm and the controllers are the administrator. */
+  /** Path of the admin kubeconfig used by kubectl, helm and the controllers. */
   readonly kubeconfig: string;
   readonly #port: number;
   readonly #token: string;
@@ -32,7 +32,7 @@ export class ApiServer extends ProgramProcess {
       'etcd-keyfile': pem('root-client-key'),
       'bind-address': '127.0.0.1',
       'advertise-address': '127.0.0.1',
-      // It would refuse to publish a loopback address.
+      // The endpoint reconciler refuses to publish a loopback address.
       'endpoint-reconciler-type': 'none',
       'secure-port': port,
       'tls-cert-file': pem('server'),
@@ -66,7 +66,7 @@ export class ApiServer extends ProgramProcess {
 
   async ready(): Promise<void> {
     const isReady = async () => {
-      if (!this.isRunning) throw new Error(`kube-apiserver ended: ${this.log.slice(-4000)}`);
+      if (!this.isRunning) throw new Error(`kube-apiserver exited: ${this.log.slice(-4000)}`);
       const answer = await this.call('GET', '/readyz').catch(() => undefined);
       return answer?.status === 200 || undefined;
     };
@@ -78,7 +78,7 @@ export class ApiServer extends ProgramProcess {
     return { status: response.statusCode ?? 0, text: await text(response) };
   }
 
-  /** The document that the server answers with. Throws unless the call succeeds. */
+  /** Returns the parsed response body. Throws if the call fails. */
   async json<Answer>(method: string, path: string, body?: object): Promise<Answer> {
     const answer = await this.call(method, path, body);
     if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.text}`);

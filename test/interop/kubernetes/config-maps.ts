@@ -24,7 +24,7 @@ interface Page {
 /** Writes ConfigMaps and remembers what was acknowledged, to check lists and watches against it. */
 export class ConfigMaps {
   readonly stored = new Map<string, ConfigMap>();
-  /** How many writes were answered with an error of the server, and made again. */
+  /** Number of writes retried after a server error. */
   repeated = 0;
   readonly #server: ApiServer;
   readonly #changes: Change[] = [];
@@ -38,7 +38,7 @@ export class ConfigMaps {
     this.#keep('ADDED', await this.#server.json('POST', path, body));
   }
 
-  /** Adds one to the count, unless somebody else is faster: then the answer is false. */
+  /** Increments the count. Returns false on a conflict. */
   async tryIncrement(name: string): Promise<boolean> {
     const read = await this.#server.json<ConfigMap>('GET', `${path}/${name}`);
     const { status, text } = await this.#server.call('PUT', `${path}/${name}`, incremented(read));
@@ -48,7 +48,7 @@ export class ConfigMaps {
     return true;
   }
 
-  /** Adds one to a count that nobody else changes, although calls may fail with an unknown outcome. */
+  /** Increments an uncontended count exactly once, even if calls fail with an unknown outcome. */
   async incrementThroughFailures(name: string): Promise<void> {
     const wanted = incremented(this.stored.get(name) ?? assert.fail(name));
     let hasFailed = false;
@@ -74,7 +74,7 @@ export class ConfigMaps {
     this.stored.delete(name);
   }
 
-  /** All pages must show the moment of the first, whatever happens between them. A limit of 0 is none. */
+  /** Checks that all pages reflect the same snapshot despite concurrent changes. A limit of 0 disables paging. */
   async checkList(limit: number, betweenPages?: () => Promise<unknown>): Promise<void> {
     const wanted = [...this.stored.keys()].sort().map((name) => lineOf(this.stored.get(name)));
     const listed: string[] = [];
@@ -92,7 +92,7 @@ export class ConfigMaps {
     return (await this.#server.json<Page>('GET', `${path}?limit=1`)).metadata.resourceVersion;
   }
 
-  /** Does the work under a watch, which must see each of its changes once, in order, and nothing else. */
+  /** Runs `work` and checks that a watch sees exactly its changes, once each and in order. */
   async watching(work: () => Promise<void>): Promise<void> {
     this.#changes.length = 0;
     const from = await this.resourceVersion();
@@ -100,7 +100,7 @@ export class ConfigMaps {
     const lines: string[] = [];
     createInterface(response)
       .on('line', (line) => lines.push(line))
-      .on('error', () => {}); // what is missing then is reported below
+      .on('error', () => {}); // missing events are reported below
     await work();
     await until('the watch to see all changes', () => {
       assert(!response.closed, `the watch has ended with ${lines.at(-1)}`);
@@ -119,7 +119,7 @@ export class ConfigMaps {
   #keep(type: string, object: ConfigMap): void {
     this.#changes.push({ type, object });
     const { name, resourceVersion } = object.metadata;
-    // Answers on different connections overtake each other.
+    // Responses on different connections can arrive out of order.
     const known = this.stored.get(name)?.metadata.resourceVersion ?? 0;
     if (Number(resourceVersion) > Number(known)) this.stored.set(name, object);
   }
@@ -133,7 +133,7 @@ function lineOf(object: ConfigMap | undefined): string {
   return JSON.stringify([object?.metadata.name, object?.metadata.resourceVersion, object?.data]);
 }
 
-/** The answer to a deletion does not tell its version. */
+/** A delete response has no resource version, so deletions are compared by data. */
 function eventLineOf({ type, object }: Change): string {
   return `${type} ${type === 'DELETED' ? JSON.stringify(object.data) : lineOf(object)}`;
 }

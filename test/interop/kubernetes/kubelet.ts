@@ -17,7 +17,7 @@ export interface KubeletOptions {
   readonly namespace: string;
 }
 
-/** A pod as this machine runs it. */
+/** The local runtime state of a pod. */
 export interface RunningPod {
   readonly pod: Pod;
   readonly token: string;
@@ -27,15 +27,15 @@ export interface RunningPod {
 }
 
 /**
- * Stands in for the scheduler, the kubelet and the DNS of one namespace: it runs each pod as a container, with the
- * arguments, variables, mounts, limits and probes of its specification. Each pod gets a new address. It starts no
- * container twice and kills none: what would need that is recorded as a problem.
+ * Simulates the scheduler, kubelet and DNS for one namespace. Runs each pod as a container with a new address and the
+ * arguments, environment, mounts, limits and probes from its spec. Where a real kubelet would restart or kill a
+ * container, this one records a problem instead.
  */
 export class Kubelet {
   readonly problems: string[] = [];
-  /** All pods that there were, by their uid. */
+  /** All current and past pods, by UID. */
   readonly pods = new Map<string, RunningPod>();
-  /** Pods of these names are not started, as if their machine were down. */
+  /** Pods with these names are not started, as if their host were down. */
   readonly #down = new Set<string>();
   readonly #options: KubeletOptions;
   readonly #path: string;
@@ -50,7 +50,7 @@ export class Kubelet {
     this.#done = this.#run();
   }
 
-  /** The pods of the StatefulSet whose containers run. */
+  /** The running pods of the StatefulSet. */
   nodes(): RunningPod[] {
     return [...this.pods.values()].filter(
       ({ pod, container }) => pod.spec.restartPolicy === 'Always' && isRunning(container),
@@ -70,7 +70,7 @@ export class Kubelet {
     });
   }
 
-  /** Kills the container of a pod, and starts no pod of this name until `mend`. */
+  /** Kills a pod's container, and keeps pods with this name down until `mend` is called. */
   async fail(name: string): Promise<void> {
     this.#down.add(name);
     const { container } = this.nodes().find(({ pod }) => pod.metadata.name === name) ?? {};
@@ -124,7 +124,7 @@ export class Kubelet {
       .items;
   }
 
-  /** Undefined if the pod is gone again, or if it must wait: the scheduler places no pod without its claims. */
+  /** Returns undefined if the pod was deleted, or cannot be scheduled yet because its claims are missing. */
   async #admit(pod: Pod, claims: readonly Metadata[]): Promise<RunningPod | undefined> {
     const usable = claims.filter((one) => one.deletionTimestamp === undefined);
     const lacksClaim = pod.spec.volumes.some(
@@ -176,7 +176,7 @@ export class Kubelet {
       'status.podIP': address,
     };
     const variables = new Map([
-      // With this the C library gives all addresses that the file of hosts has for a name, as DNS does.
+      // Makes glibc return all of a name's addresses from the hosts file, as DNS would.
       ['RESOLV_MULTI', 'on'],
       ['KUBERNETES_SERVICE_HOST', anyServerName],
       ['KUBERNETES_SERVICE_PORT', String(apiPort)],
@@ -219,7 +219,7 @@ export class Kubelet {
     const code = await container.ended;
     const wasToEnd = running.isStopping || spec.restartPolicy === 'Never';
     if ((code !== 0 || !wasToEnd) && !this.#down.has(metadata.name) && !this.#isClosed) {
-      this.problems.push(`${metadata.name} ended with ${code}: ${container.log.slice(-2000)}`);
+      this.problems.push(`${metadata.name} exited with ${code}: ${container.log.slice(-2000)}`);
     }
   }
 
@@ -230,14 +230,14 @@ export class Kubelet {
       running.isStopping = true;
     } else if (!running.isStopping) {
       running.isStopping = true;
-      // A container that podman is still creating takes no signal.
+      // Signaling fails while podman is still creating the container, so retry on the next pass.
       running.container.signal('SIGTERM').catch(() => {
         running.isStopping = false;
       });
     }
   }
 
-  /** A write that conflicts is made again by the next pass. */
+  /** Updates the pod's status. A conflicting write is retried on the next pass. */
   async #report({ container, isReady }: RunningPod, pod: Pod): Promise<void> {
     if (container === undefined) return;
     const hasEnded = pod.spec.restartPolicy === 'Never' && container.exitCode !== undefined;
@@ -258,7 +258,7 @@ export class Kubelet {
     return join(this.#options.podman.directory, 'hosts');
   }
 
-  /** The API server has a certificate of mokv, and so the name of all of mokv's servers. */
+  /** The API server uses a mokv certificate, so it is listed under the server name shared by all mokv nodes. */
   #writeHosts(): void {
     const lines = this.#services.flatMap(({ metadata: { name, namespace } }) =>
       this.endpointsOf(name).map(
@@ -266,7 +266,8 @@ export class Kubelet {
       ),
     );
     const hosts = `${this.#options.podman.gateway} ${anyServerName}\n${lines.join('')}`;
-    // The file is mounted, so it cannot be replaced. It is not cut either, because a pod may be reading it.
+    // Overwrite in place: the file is bind-mounted, so it cannot be replaced, and truncating it could race with a
+    // reading pod.
     const flag = this.#hosts === '' ? 'w' : 'r+';
     if (hosts !== this.#hosts) writeFileSync(this.#hostsFile, hosts.padEnd(4096, '\n'), { flag });
     this.#hosts = hosts;
@@ -277,7 +278,7 @@ function isRunning(container: Container | undefined): container is Container {
   return container !== undefined && container.exitCode === undefined;
 }
 
-/** Yields true for each success and false for each failure from the threshold on, while the container runs. */
+/** While the container runs, yields true for each success, and false for each failure once the threshold is reached. */
 async function* probeResults(
   probe: Probe | undefined,
   { ports }: ContainerSpec,

@@ -1,5 +1,5 @@
-// Kubernetes' API server on three nodes with mutual TLS. Without --apiserver, Go builds it, which
-// takes up to half an hour the first time. With --etcd the nodes are etcd's, for comparison.
+// Runs kube-apiserver against three nodes with mutual TLS. Without --apiserver, it is built with Go, which takes up to
+// half an hour the first time. --etcd uses etcd instead, for comparison.
 //   npm run test:kubernetes -- [--apiserver FILE] [--etcd] [--log FILE]
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -36,14 +36,14 @@ let log = '';
 try {
   await withWatchCache();
   await withoutWatchCache();
-  process.stdout.write(`All is as expected. ${maps.repeated} writes had to be made again.\n`);
+  process.stdout.write(`All checks passed. ${maps.repeated} writes were retried.\n`);
 } finally {
   await stopServer();
   await cluster.end();
   if (values.log !== undefined) writeFileSync(values.log, log);
 }
 
-/** As it usually runs: lists and watches come from a cache that one watch of the store keeps current. */
+/** The default mode: lists and watches are served from a cache fed by a single watch on the store. */
 async function withWatchCache(): Promise<void> {
   await step('start', () => server.start([]));
   await server.json('POST', '/api/v1/namespaces', { metadata: { name: namespace } });
@@ -56,7 +56,7 @@ async function withWatchCache(): Promise<void> {
   await step('list', () => maps.checkList(0));
 }
 
-/** Every list and watch goes to the store, which has nothing but its disks to go by. */
+/** Restarts everything from disk and sends every list and watch directly to the store. */
 async function withoutWatchCache(): Promise<void> {
   await step('kill everything, start without the watch cache', async () => {
     await stopServer();
@@ -92,7 +92,7 @@ async function updateWithConflicts(): Promise<void> {
   await forEach(Array(100).fill(name), async () => {
     while (!(await maps.tryIncrement(name))) conflicts += 1;
   });
-  assert(conflicts > 0, 'no update has met a conflict');
+  assert(conflicts > 0, 'expected at least one update conflict');
   assert.equal(maps.stored.get(name)?.data.count, '100');
   assert.equal((await server.call('POST', path, { metadata: { name } })).status, 409);
 }

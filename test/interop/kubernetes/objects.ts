@@ -1,4 +1,4 @@
-// The fields of Kubernetes' objects that the stand-in for the kubelet reads.
+// The Kubernetes object fields that the fake kubelet reads.
 
 export interface Metadata {
   readonly name: string;
@@ -69,7 +69,7 @@ export interface Source {
   readonly secret?: Projection;
   readonly configMap?: Projection;
   readonly serviceAccountToken?: { readonly path: string };
-  /** Only that of the service account is known: it has the file `namespace`. */
+  /** Only the service account's projection is supported, which provides the `namespace` file. */
   readonly downwardAPI?: object;
 }
 

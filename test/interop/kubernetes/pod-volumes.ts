@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { sha256Of } from '../../../src/shared/sha256.ts';
 import type { DataObject, Pod, Projection, Source, Volume } from './objects.ts';
 
-/** What the files of a pod come from. */
+/** The sources for a pod's projected files. */
 export interface Contents {
   readonly secrets: readonly DataObject[];
   readonly configMaps: readonly DataObject[];
@@ -20,7 +20,7 @@ export interface Contents {
 
 type File = readonly [path: string, text: string];
 
-/** An empty volume as the kubelet leaves it: it belongs to root, and the pod's group may write. */
+/** Creates an empty volume as the kubelet would: owned by root and writable by the pod's group. */
 export function prepareClaim(directory: string, { spec }: Pod): void {
   mkdirSync(directory, { recursive: true });
   chownSync(directory, 0, spec.securityContext.fsGroup);
@@ -28,8 +28,8 @@ export function prepareClaim(directory: string, { spec }: Pod): void {
 }
 
 /**
- * Writes or updates a volume of Secrets and ConfigMaps in the kubelet's layout: each file is a link through `..data`,
- * which is replaced in one step. Returns false while one of the objects is missing.
+ * Writes or updates a Secret or ConfigMap volume in the kubelet's layout: each file is a symlink through `..data`,
+ * which is replaced atomically. Returns false if a source object is missing.
  */
 export function project(directory: string, volume: Volume, pod: Pod, contents: Contents): boolean {
   const { secret, configMap, projected } = volume;

@@ -22,19 +22,25 @@ const controllers = [
   ...['persistentvolumeclaim-protection', 'root-ca-certificate-publisher'],
 ].map((name) => `${name}-controller`);
 
-/** Kubernetes' own API server and controllers, with podman in the place of machines. */
+/** A real Kubernetes API server and controllers, with podman in place of worker nodes. */
 export interface TestCluster {
   readonly podman: Podman;
   readonly kubelet: Kubelet;
-  /** Both work in a namespace that admits only restricted pods. They resolve with the output, and reject on failure. */
+  /**
+   * `helm` and `kubectl` run in a namespace that admits only restricted pods. They resolve with the output and reject
+   * on failure.
+   */
   helm(words: string): Promise<string>;
   kubectl(words: string): Promise<string>;
-  /** Runs a block of docs/running/kubernetes.md in `directory`, which has the chart where a clone has it. */
+  /**
+   * Runs a code block from docs/running/kubernetes.md in `directory`, where the chart has the same path as in a
+   * checkout.
+   */
   readonly shell: PageShell;
   readonly directory: string;
 }
 
-/** `ending` gets what must be ended, also when the start fails. */
+/** Adds cleanup functions to `ending`, which the caller must run even if startup fails. */
 export async function startTestCluster(ending: (() => unknown)[]): Promise<TestCluster> {
   const store = await startMokvCluster({ nodes: 1, security: 'TLS' });
   ending.push(() => store.end());
@@ -44,7 +50,7 @@ export async function startTestCluster(ending: (() => unknown)[]): Promise<TestC
   api.spawn([]);
   const podman = await Podman.start();
   ending.push(() => podman.close());
-  // The network has its gateway only while a container runs. This one waits for its input.
+  // The network's gateway exists only while a container is running, so start one that blocks on stdin.
   podman.run(['--interactive', Podman.image, 'set', 'key', '-']);
   const addresses = () => Object.values(networkInterfaces()).flat();
   await until('the gateway', () => addresses().find((one) => one?.address === podman.gateway));
@@ -83,8 +89,8 @@ export async function startTestCluster(ending: (() => unknown)[]): Promise<TestC
 }
 
 /**
- * There is no registry: the pods run from podman's store, so a push only gives the image its new name. There is no
- * kubelet that could serve `kubectl exec` either, so podman runs the command in the container of the pod.
+ * Shell stubs for the docs samples. Pods run from podman's local store, so a push only tags the image. With no real
+ * kubelet, `kubectl exec` is mapped to `podman exec`.
  */
 function standIns(podman: Podman): string {
   return `

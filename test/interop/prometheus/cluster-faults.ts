@@ -6,10 +6,10 @@ import { canSlowDisks, slowDisk } from '../../support/processes/slow-disk.ts';
 import type { Fault } from './fault.ts';
 import type { WatchedCluster } from './watched-cluster.ts';
 
-/** Faults of members, and of what they must agree on. */
+/** Member failures and inconsistencies between members. */
 export const clusterFaults: readonly Fault[] = [
   {
-    name: 'five nodes, which lose one after the other',
+    name: 'five nodes that fail one by one',
     cluster: { size: 5 },
     stages: [
       {
@@ -55,7 +55,7 @@ export const clusterFaults: readonly Fault[] = [
     ],
   },
   {
-    name: 'three nodes, whose leaders crash',
+    name: 'three nodes with repeated leader crashes',
     cluster: { size: 3 },
     stages: [
       { act: (cluster) => crashLeader(cluster, 'n1'), minutes: 2, firing: [] },
@@ -69,7 +69,7 @@ export const clusterFaults: readonly Fault[] = [
     ],
   },
   {
-    name: 'three nodes, of which one hangs, gets other access rules, and is removed',
+    name: 'three nodes, where one hangs, gets different access rules and is removed',
     cluster: { size: 3 },
     stages: [
       {
@@ -131,7 +131,7 @@ function untilTolerance(cluster: WatchedCluster, voters: number): Promise<void> 
   return untilLeaderHas(cluster, 'mokv_raft_failure_tolerance', voters);
 }
 
-/** Asks all nodes, because on a busy machine leadership moves. */
+/** Polls all nodes, because leadership can move on a busy machine. */
 async function untilLeaderHas(
   cluster: WatchedCluster,
   metric: string,
@@ -142,10 +142,10 @@ async function untilLeaderHas(
   );
 }
 
-/** The node gives up a tenth of a second before the deadline. */
+/** Writes until the node reports that there is no leader, which it does 100 ms before the deadline. */
 async function writeInVain(cluster: WatchedCluster): Promise<void> {
   const client = cluster.rawClient('n2');
-  await until('a write to be refused for want of a leader', () =>
+  await until('a write to fail with no leader', () =>
     client.unary(kvService.set, { key: 'key' }, 150).then(
       () => undefined,
       (error: Error) => error.message.includes('no leader') || undefined,
@@ -170,7 +170,7 @@ function slowFollower(): Fault {
   const hangs = 'mokv_alarms{kind="disk-hangs",severity="critical"}';
   let minute = 0;
   return {
-    name: 'three nodes, of which a follower has a disk that hangs, and then both have slow ones',
+    name: 'three nodes with one hung follower disk, then two slow ones',
     cluster: { size: 3 },
     isPossible: canSlowDisks,
     stages: [
@@ -190,7 +190,7 @@ function slowFollower(): Fault {
           await cluster.until('n3', hangs, 0);
           for (const name of ['n2', 'n3']) await slowDown(cluster, name, 600);
         },
-        // One write in four minutes keeps the test short and no window empty.
+        // Writing every four minutes keeps the test short without leaving a rate window empty.
         load: async (cluster) => {
           minute += 1;
           if (minute % 4 !== 1) return;

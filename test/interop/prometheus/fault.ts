@@ -4,22 +4,22 @@ import type { ClusterPlan, WatchedCluster } from './watched-cluster.ts';
 
 type Step = (cluster: WatchedCluster) => Promise<unknown> | unknown;
 
-/** Something happens to a cluster, and then time passes. */
+/** An action on the cluster, followed by a number of simulated minutes. */
 export interface Stage {
   readonly act?: Step;
   readonly minutes: number;
-  /** What clients do in each of these minutes; by default a write and a read. */
+  /** The client load for each minute. Defaults to one write and one read. */
   readonly load?: Step;
-  /** All alerts that fire at the end. One that is about a node has its name behind it: `MokvNodeDown n3`. */
+  /** The alerts firing at the end of the stage. Per-node alerts include the node name: `MokvNodeDown n3`. */
   readonly firing: readonly string[];
 }
 
 export interface Fault {
   readonly name: string;
   readonly cluster: ClusterPlan;
-  /** Whether this machine can make the fault. It says why not. */
+  /** Whether the fault can be injected on this machine. Prints the reason if not. */
   readonly isPossible?: () => boolean;
-  /** The last one has mended it. */
+  /** The last stage repairs the fault. */
   readonly stages: readonly Stage[];
 }
 
@@ -30,7 +30,7 @@ export async function writeAndRead({ client }: WatchedCluster): Promise<void> {
 
 export function noLoad(): void {}
 
-/** Goes through the stages. Gives what must hold: the alerts at the end of each, and that no other one ever fired. */
+/** Runs the stages and returns the expectations: the alerts firing after each stage, and that no others ever fired. */
 export async function record(
   cluster: WatchedCluster,
   stages: readonly Stage[],

@@ -6,7 +6,7 @@ import { type Stage, writeAndRead } from './fault.ts';
 import { lastBackup } from './node-faults.ts';
 import type { ClusterPlan, WatchedCluster } from './watched-cluster.ts';
 
-/** It uses everything that has a metric. */
+/** Enables every feature that exports a metric. */
 export const healthyCluster: ClusterPlan = {
   size: 3,
   flags: (home, name) => [
@@ -15,7 +15,10 @@ export const healthyCluster: ClusterPlan = {
   ],
 };
 
-/** An hour of all that is no fault of the cluster. Each node is restarted while it leads, and is away for two minutes. */
+/**
+ * An hour of normal activity that must not fire alerts. Each node is restarted while leader, with two minutes of
+ * downtime.
+ */
 export const healthyHour: readonly Stage[] = [
   {
     act: (cluster) => cluster.until('n1', lastBackup, (seconds) => seconds > 0),
@@ -37,7 +40,7 @@ export const healthyHour: readonly Stage[] = [
   { load: mixedLoad, minutes: 26, firing: [] },
 ];
 
-/** At every node: a write that a follower passes on, one that it redirects, an absent key and a bad request. */
+/** Sends each node a write to forward, a write to redirect, a read of a missing key and an invalid request. */
 async function mixedLoad(cluster: WatchedCluster): Promise<void> {
   await writeAndRead(cluster);
   const findsLeader = new Metadata();

@@ -14,7 +14,7 @@ import { dayMs, type WatchedCluster } from './watched-cluster.ts';
 
 const mebibyte = 1024 * 1024;
 
-/** Faults that one node shows by itself. */
+/** Faults that can be reproduced on a single node. */
 export const nodeFaults: readonly Fault[] = [
   {
     name: 'one node, whose store fills up, and which is killed',
@@ -70,7 +70,7 @@ export const nodeFaults: readonly Fault[] = [
     stages: [
       {
         act: async ({ client }) => {
-          // 180 MiB, beside the 20 that a node needs for itself.
+          // Writes 180 MiB, on top of the node's baseline of 20 MiB.
           const value = Buffer.alloc(mebibyte / 16, 'v');
           for (let round = 0; round < 180; round += 1) {
             await Promise.all(
@@ -167,7 +167,7 @@ export const nodeFaults: readonly Fault[] = [
         act: async (cluster) => {
           await symlink('/dev/full', join(cluster.home, 'full'));
           await rename(join(cluster.home, 'full'), join(cluster.home, 'audit.log'));
-          // 16 MiB of records may wait.
+          // Overflow the audit log's 16 MiB queue.
           const key = 'a'.repeat(4000);
           for (let round = 0; round < 200; round += 1) {
             await Promise.all(Array.from({ length: 500 }, () => cluster.client.find(key)));
@@ -205,7 +205,7 @@ export const nodeFaults: readonly Fault[] = [
       {
         act: async (cluster) => {
           const ballast = Buffer.alloc(16 * mebibyte);
-          await writeFile(ballastIn(cluster, 'backups'), ballast).catch(() => {}); // it fills what is left
+          await writeFile(ballastIn(cluster, 'backups'), ballast).catch(() => {}); // fills the remaining space
           await cluster.until('n1', backupFailed, 1);
           await cluster.until('n1', lastBackup, (seconds) => isPast(seconds + 2));
         },
@@ -243,7 +243,7 @@ function logAlarms(cluster: WatchedCluster, count: number): Promise<true> {
   );
 }
 
-/** 16 MiB that only the node sees, and that vanish with it. A file of ballast takes so many of them. */
+/** Mounts a private 16 MiB tmpfs for the node's lifetime, with a ballast file of `mebibytes`. */
 function withSmallDisk(directory: string, mebibytes: number): string[] {
   const script = [
     'mkdir "$0" && mount -t tmpfs -o size=16m,mode=700 none "$0"',
@@ -256,7 +256,7 @@ function ballastIn(cluster: WatchedCluster, directory: string): string {
   return join(`/proc/${cluster.node('n1').pid}/root`, cluster.home, directory, 'ballast');
 }
 
-/** Puts a server certificate in force that was made some time ago. */
+/** Installs a backdated server certificate. */
 async function giveCertificate(
   cluster: WatchedCluster,
   days: number,
@@ -287,12 +287,12 @@ async function makeRoomForBackups(cluster: WatchedCluster): Promise<void> {
   await cluster.until('n1', backupFailed, 0);
 }
 
-/** On a busy machine a backup can take longer than two of these periods. */
+/** Waits for a recent backup. On a busy machine, one can take longer than two backup intervals. */
 function untilNewBackup(cluster: WatchedCluster): Promise<void> {
   return cluster.until('n1', lastBackup, (seconds) => !isPast(seconds + 1.5));
 }
 
-/** With 128 files a node can take 96 connections. */
+/** With a limit of 128 open files, a node accepts 96 connections. */
 function manyConnections(): Fault {
   const sockets: TLSSocket[] = [];
   const open = async (cluster: WatchedCluster, localAddress: string): Promise<void> => {
@@ -303,7 +303,7 @@ function manyConnections(): Fault {
       ...{ cert: await read('root-client.pem'), key: await read('root-client-key.pem') },
     };
     for (let count = 0; count < 42; count += 1) {
-      const socket = connect(options).on('error', () => {}); // the node may end first
+      const socket = connect(options).on('error', () => {}); // the node may exit first
       sockets.push(socket.resume());
       await once(socket, 'secureConnect');
     }

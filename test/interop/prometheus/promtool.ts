@@ -24,12 +24,12 @@ interface Rule {
 const { groups } = parse(readFileSync(rulesFile, 'utf8')) as { groups: { rules: Rule[] }[] };
 export const rules = groups.flatMap((group) => group.rules);
 
-/** The metrics of nodes that a text names, without those that rules record. */
+/** Returns the node metrics mentioned in `text`, excluding recording rules. */
 export function metricsIn(text: string): string[] {
   return [...new Set(text.match(/(?<![\w:])(?:mokv|nodejs|process)_\w+/g))];
 }
 
-/** A query, and the labels of the series that it must give at this minute. Their values must be 1. */
+/** A query and the label sets that it must return at the given minute, each with the value 1. */
 export interface Expectation {
   readonly query: string;
   readonly minute: number;
@@ -48,7 +48,7 @@ export function promtool(
   });
 }
 
-/** Evaluates the rules over these recordings, all in one Prometheus. Gives promtool's complaints, or an empty text. */
+/** Evaluates the rules over all recordings together. Returns promtool's failures, or an empty string on success. */
 export async function unmet(
   recordings: readonly Recording[],
   expectations: readonly Expectation[],

@@ -1,4 +1,4 @@
-/** Each series of a page of metrics, as the page writes it, with its value. */
+/** Maps each series, as written in the /metrics output, to its value. */
 export type Samples = ReadonlyMap<string, number>;
 
 export function samplesOf(page: string): Samples {
@@ -11,12 +11,12 @@ export function samplesOf(page: string): Samples {
   );
 }
 
-/** Prometheus's clock begins at 0 in a test. This many minutes in front keep the times of the recent past above 0. */
+/** Prometheus's test clock starts at 0. This offset keeps recent timestamps positive. */
 const firstMinute = 10;
 
 /**
- * What Prometheus would have stored of a cluster, on a stretched time axis: one scrape of all nodes is one minute,
- * however long it took. No value is changed, except that a point in time keeps its distance from the scrape.
+ * A cluster's scraped series on a simulated time axis, where each scrape of all nodes counts as one minute. Values are
+ * unchanged, except that timestamps are shifted to keep their offset from the scrape.
  */
 export class Recording {
   readonly namespace: string;
@@ -28,7 +28,7 @@ export class Recording {
     this.namespace = namespace;
   }
 
-  /** Takes the samples of each node; undefined for one that gave no answer. */
+  /** Adds one scrape per node, with undefined for a node that did not respond. */
   add(scrapes: ReadonlyMap<string, Samples | undefined>): void {
     this.minute += 1;
     const shiftSeconds = this.minute * 60 - Date.now() / 1000;
@@ -41,7 +41,7 @@ export class Recording {
     }
   }
 
-  /** The series of these metrics, as `promtool test rules` takes them. */
+  /** Returns the series for these metrics in the input format of `promtool test rules`. */
   inputSeries(names: ReadonlySet<string>): { series: string; values: string }[] {
     return [...this.#values]
       .filter(([series]) => names.has(series.slice(0, series.indexOf('{'))))

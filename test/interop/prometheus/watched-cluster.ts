@@ -13,7 +13,7 @@ import { RawClient } from '../../support/raw-client.ts';
 import { type Samples, samplesOf } from './recording.ts';
 
 const limits = {
-  /** For a node that is held by SIGSTOP. The others get as long as a busy machine needs. */
+  /** Scrape timeout for a node paused with SIGSTOP. Running nodes get a generous timeout for busy machines. */
   pausedScrapeMs: 20,
   scrapeMs: 20_000,
 } as const;
@@ -22,17 +22,17 @@ export const dayMs = 24 * 60 * 60 * 1000;
 
 export interface ClusterPlan {
   readonly size: number;
-  /** Of every node. They may name files in the home of the cluster. */
+  /** Returns each node's flags, which may refer to files in the cluster's home directory. */
   readonly flags?: (home: string, name: string) => readonly string[];
-  /** A command that runs each node. */
+  /** A wrapper command for each node. */
   readonly prefix?: (home: string) => readonly string[];
 }
 
-/** Nodes n1, n2 and so on, each with its own folder of certificates that live two days. n1 leads at first. */
+/** Nodes n1, n2 and so on, each with its own directory of two-day certificates. n1 is the initial leader. */
 export class WatchedCluster implements AsyncDisposable {
   readonly home: string;
   readonly nodes = new Map<string, NodeProcess>();
-  /** By process, because a channel to a node that was down waits before it dials again. */
+  /** Keyed by PID, because an existing channel to a restarted node would be in reconnect backoff. */
   readonly #rawClients = new Map<number | undefined, RawClient>();
   readonly #paused = new Set<string>();
   readonly #cleanUp = new AsyncDisposableStack();
@@ -93,16 +93,16 @@ export class WatchedCluster implements AsyncDisposable {
 
   node(name: string): NodeProcess {
     const node = this.nodes.get(name);
-    if (node === undefined) throw new Error(`there is no node ${name}`);
+    if (node === undefined) throw new Error(`unknown node ${name}`);
     return node;
   }
 
-  /** In the directory of the CA. */
+  /** Returns a path in the CA directory. */
   file(name: string): string {
     return join(this.home, '.mokv', name);
   }
 
-  /** A client of this node that does not look for the leader itself. */
+  /** Returns a leader-unaware client for the node. */
   rawClient(name: string): RawClient {
     const { pid, endpoint } = this.node(name);
     const client =
@@ -112,7 +112,7 @@ export class WatchedCluster implements AsyncDisposable {
     return client;
   }
 
-  /** Runs this at the end, before the nodes are ended. */
+  /** Registers a cleanup to run before the nodes are stopped. */
   defer(cleanUp: () => void): void {
     this.#cleanUp.defer(cleanUp);
   }
@@ -120,7 +120,7 @@ export class WatchedCluster implements AsyncDisposable {
   async lead(name: string): Promise<void> {
     await until(`${name} to lead`, async () => {
       if ((await this.scrape(name))?.get('mokv_raft_role{role="leader"}') === 1) return true;
-      await this.client.cluster.transferLeadership(name, {}).catch(() => {}); // it is tried again
+      await this.client.cluster.transferLeadership(name, {}).catch(() => {}); // retried by the next poll
       return undefined;
     });
   }
@@ -139,14 +139,14 @@ export class WatchedCluster implements AsyncDisposable {
     );
   }
 
-  /** An empty list, whose successor is due at this time. */
+  /** Writes an empty CRL with its next update due at `nextMs`. */
   async writeRevocationList(nextMs: number): Promise<void> {
     const times = { madeAt: new Date(Date.now() - dayMs), nextAt: new Date(nextMs) };
     const content = { number: BigInt(Date.now()), revoked: [], ...times };
     await writeFile(this.file('crl.pem'), signRevocationList(await this.authority(), content));
   }
 
-  /** Undefined if the node gives no answer. */
+  /** Returns the node's /metrics output, or undefined if it does not respond. */
   async page(name: string): Promise<string | undefined> {
     const limitMs = this.#paused.has(name) ? limits.pausedScrapeMs : limits.scrapeMs;
     const url = `http://127.0.0.1:${this.node(name).ports.metrics}/metrics`;
@@ -167,7 +167,7 @@ export class WatchedCluster implements AsyncDisposable {
     );
   }
 
-  /** Waits until a node has noticed a fault, or its end. The time axis leaves it no real minutes for that. */
+  /** Waits until a node's metric reflects a fault or its repair. Simulated minutes pass too quickly to rely on. */
   async until(
     name: string,
     series: string,

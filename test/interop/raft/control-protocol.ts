@@ -1,6 +1,6 @@
 /**
- * How a test steers a Raft node of either kind: a request is one line of JSON on its stdin, the answer
- * one on its stdout, with the id of the request. Values are base64.
+ * The protocol for controlling a Go or mokv Raft node: newline-delimited JSON requests on stdin, and responses with
+ * matching IDs on stdout. Values are base64.
  */
 export interface ControlRequest {
   readonly id: number;
@@ -16,9 +16,9 @@ export type ControlCommand =
   | 'delete'
   /** Commits the value as a log entry. */
   | 'append'
-  /** Answers Contents, or fails where the state machine did not know a command that it got. */
+  /** Returns Contents, or fails if the state machine has received an unknown command. */
   | 'dump'
-  /** Answers NodeState. */
+  /** Returns NodeState. */
   | 'state'
   | 'add-voter'
   | 'add-nonvoter'
@@ -26,19 +26,19 @@ export type ControlCommand =
   | 'remove'
   | 'transfer';
 
-/** The state machine: its values in base64. */
+/** The state machine's keys, with base64 values. */
 export type Contents = Readonly<Record<string, string>>;
 
 export interface NodeState {
   readonly role: 'leader' | 'follower' | 'candidate' | 'shutdown';
   readonly term: number;
-  /** The id of the known leader, or empty. */
+  /** The leader's ID, or empty if unknown. */
   readonly leader: string;
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;
   readonly snapshotIndex: number;
-  /** The peers for which a leader of mokv keeps its log. */
+  /** The responsive peers for which a mokv leader retains log entries. */
   readonly answering?: readonly string[];
   readonly servers: readonly ServerState[];
 }

@@ -16,14 +16,14 @@ export const goDirectory = fileURLToPath(new URL('./go', import.meta.url));
 
 const mokvProgram = await bundledProgram(new URL('./mokv-node.ts', import.meta.url));
 
-/** Snapshots come early and little of the log survives them, so that who lags needs one. */
+/** Snapshot often and retain few entries, so that a lagging follower needs a snapshot. */
 const flags = [
   ...['--election-timeout', '1000ms'],
   ...['--snapshot-threshold', '32'],
   ...['--trailing-logs', '8'],
 ];
 
-/** With the default of half a second, a Go leader steps down whenever a busy machine holds up its follower. */
+/** With the default of 500 ms, a Go leader steps down whenever a busy machine delays its follower. */
 const longestLease = ['--lease-timeout', '1000ms'];
 
 interface Member {
@@ -31,13 +31,13 @@ interface Member {
   readonly node: RaftProcess;
 }
 
-/** Go nodes and mokv nodes that trust each other's certificates. None runs before it is started. */
+/** Go and mokv nodes that trust each other's certificates. Nodes must be started explicitly. */
 export class MixedCluster {
   readonly #home: string;
   readonly #members: readonly Member[];
-  /** What the acknowledged writes have left. */
+  /** The expected contents after all acknowledged writes. */
   readonly #acknowledged = new Map<string, string>();
-  /** Keys whose only write nobody acknowledged. */
+  /** Keys whose only write was not acknowledged. */
   readonly #uncertain = new Set<string>();
   #lastKey = 0;
 
@@ -46,7 +46,7 @@ export class MixedCluster {
     this.#members = members;
   }
 
-  /** Nodes of these kinds, called go1, mokv2, ... after their positions. */
+  /** Creates nodes named after their kind and position: go1, mokv2, and so on. */
   static async create(goBinary: string, ...kinds: readonly NodeKind[]): Promise<MixedCluster> {
     const home = await mkdtemp(join(tmpdir(), 'mokv-mixed-'));
     const pki = await testPki();
@@ -70,7 +70,7 @@ export class MixedCluster {
     return this.#members.map(({ node }) => node);
   }
 
-  /** Those that run and do not hang. */
+  /** The nodes that are running and not paused. */
   get running(): readonly RaftProcess[] {
     return this.nodes.filter((node) => node.isRunning);
   }
@@ -79,7 +79,7 @@ export class MixedCluster {
     return this.#members.filter((member) => member.kind === kind).map(({ node }) => node);
   }
 
-  /** Founds a cluster with the first node and adds the others as voters. */
+  /** Bootstraps a cluster on the first node and adds the others as voters. */
   async found(first: RaftProcess, ...others: readonly RaftProcess[]): Promise<void> {
     await Promise.all([first.start('--bootstrap'), ...others.map((node) => node.start())]);
     await first.until('leads', ({ role }) => role === 'leader');
@@ -97,7 +97,7 @@ export class MixedCluster {
     });
   }
 
-  /** Sets and deletes, all acknowledged when it resolves. */
+  /** Sends a mix of sets and deletes, and resolves when all are acknowledged. */
   async write(leader: RaftProcess, count: number): Promise<void> {
     const writes = Array.from({ length: count }, async () => {
       const [key, value] = this.#nextItem();
@@ -110,7 +110,7 @@ export class MixedCluster {
     this.#acknowledged.delete(doomed);
   }
 
-  /** Sets amid which the leader is killed: of those that are not acknowledged nothing is known. */
+  /** Kills the leader during a burst of sets. The unacknowledged ones have an unknown outcome. */
   async writeUntilKilled(leader: RaftProcess): Promise<void> {
     const first = Promise.withResolvers<void>();
     const writes = Array.from({ length: 200 }, async () => {
@@ -144,7 +144,7 @@ export class MixedCluster {
     await rm(this.#home, { recursive: true });
   }
 
-  /** Keys of all kinds of UTF-8, and values from none to some hundred bytes of any kind. */
+  /** Generates varied UTF-8 keys, and binary values of up to a few hundred bytes. */
   #nextItem(): readonly [string, Buffer] {
     this.#lastKey += 1;
     const count = this.#lastKey;

@@ -1,6 +1,6 @@
 import { peerState } from '../../../src/shared/cluster/member-state.ts';
-// A mokv node without gRPC: Raft, the loop, the storage, the state machine and the transport, steered
-// like the Go node beside it. It keeps so little of its log that a test can make snapshots necessary.
+// A mokv node without gRPC (Raft, storage, state machine and transport), controlled like the Go test node. It retains
+// very little log so that tests can force snapshots.
 
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
@@ -185,11 +185,11 @@ async function receiveSnapshot(
   }
 }
 
-/** What the port multiplexer of a whole node does. */
+/** Replaces the port multiplexer of a full node. */
 async function listen(address: string, transport: RaftTransport): Promise<void> {
   const { hostname, port } = new URL(`tcp://${address}`);
   const server = createServer((socket: Socket) => {
-    socket.on('error', () => {}); // its end shows in 'close'
+    socket.on('error', () => {}); // handled through 'close'
     socket.once('readable', () => {
       const first: Buffer | null = socket.read(1);
       if (first?.[0] === 1) transport.accept(socket);
@@ -212,7 +212,7 @@ async function execute(node: Node, request: ControlRequest): Promise<unknown> {
       await node.port.propose({ type: 'delete', key: byteStringOfText(key) });
       return undefined;
     case 'append':
-      throw new Error('only Go nodes append bytes as they are');
+      throw new Error('only Go nodes can append raw entries');
     case 'dump':
       return dump(node.replica.store);
     case 'state':
@@ -230,7 +230,10 @@ async function execute(node: Node, request: ControlRequest): Promise<unknown> {
   }
 }
 
-/** MemberChanges hands leadership over first; the core lets a leader remove itself, as hashicorp/raft does. */
+/**
+ * Bypasses MemberChanges, which would transfer leadership first. The Raft core lets a leader remove itself, as
+ * hashicorp/raft does.
+ */
 async function remove({ replica }: Node, id: string): Promise<void> {
   const answer = replica.changeConfiguration({ type: 'removeServer', id });
   if (answer.type !== 'proposed') throw new Error(JSON.stringify(answer));
@@ -274,6 +277,6 @@ function fail(error: unknown): void {
   process.exit(70);
 }
 
-// Node would write the cache at the exit, but tests kill this process.
+// Node.js normally writes the compile cache on exit, but tests kill this process.
 flushCompileCache();
 await main(await parseOptions());

@@ -8,7 +8,7 @@ import { RaftProcess } from './raft-process.ts';
 
 export type Wire = 'TLS' | 'plain text';
 
-/** Go nodes named go1 to go3, and the `mokv serve` processes that take their places. */
+/** Go nodes named go1 to go3, and the `mokv serve` processes that replace them. */
 export class MovingCluster {
   readonly home = mkdtempSync(join(tmpdir(), 'mokv-moving-'));
   readonly #program: string;
@@ -42,7 +42,7 @@ export class MovingCluster {
     return node;
   }
 
-  /** Returns a node without data that is not started yet. */
+  /** Creates an empty mokv node without starting it. */
   async mokvNode(id: string): Promise<NodeProcess> {
     const flags = ['--node-name', id, '--bootstrap=false', '--data-dir', join(this.home, id)];
     if (this.#isPlain) flags.push('--insecure');

@@ -3,13 +3,13 @@ import type { Program } from '../../support/processes/program-process.ts';
 import { ControlledProcess } from '../controlled-process.ts';
 import type { Contents, ControlCommand, ControlRequest, NodeState } from './control-protocol.ts';
 
-/** Whom a change of the membership or of leadership is about. */
+/** The target of a membership change or leadership transfer. */
 export interface Peer {
   readonly id: string;
   readonly address: string;
 }
 
-/** A Raft node in a process of its own, steered over its standard streams (control-protocol.ts). */
+/** A Raft node in a child process, controlled over stdin and stdout (control-protocol.ts). */
 export class RaftProcess extends ControlledProcess<ControlRequest> implements Peer {
   readonly address: string;
 
@@ -18,7 +18,7 @@ export class RaftProcess extends ControlledProcess<ControlRequest> implements Pe
     this.address = address;
   }
 
-  /** Starts it and waits until it answers. */
+  /** Starts the node and waits until it responds. */
   async start(...flags: readonly string[]): Promise<void> {
     this.spawn(flags);
     await this.state();
@@ -32,7 +32,7 @@ export class RaftProcess extends ControlledProcess<ControlRequest> implements Pe
     return this.#ask('delete', { key });
   }
 
-  /** Commits an entry with these bytes, whatever they mean. Only Go nodes do that. */
+  /** Commits a raw log entry. Only supported by Go nodes. */
   append(data: Uint8Array): Promise<unknown> {
     return this.#ask('append', { value: Buffer.from(data).toString('base64') });
   }
@@ -61,12 +61,12 @@ export class RaftProcess extends ControlledProcess<ControlRequest> implements Pe
     return this.#ask('remove', { server: id });
   }
 
-  /** Hands its leadership to the target; resolves once it is rid of it. */
+  /** Transfers leadership to the target. Resolves once this node has stepped down. */
   transferTo({ id, address }: Peer): Promise<unknown> {
     return this.#ask('transfer', { server: id, address });
   }
 
-  /** The state, once it fulfils the condition. */
+  /** Polls until the node's state satisfies the condition, and returns it. */
   until(what: string, holds: (state: NodeState) => boolean): Promise<NodeState> {
     return until(`${this.id} ${what}`, async () => {
       const state = await this.state();

@@ -1,22 +1,22 @@
 /**
- * How a test steers a member of mokv's gossip: a request is one line of JSON on its stdin, the answer one
- * on its stdout, with the id of the request. Payloads are text, keys base64.
+ * The protocol for controlling a mokv gossip member: newline-delimited JSON requests on stdin, and responses with
+ * matching IDs on stdout. Payloads are text, and keys are base64.
  */
 export type ControlRequest = { readonly id: number } & ControlCommand;
 
 export type ControlCommand =
-  /** Answers MemberState[]. */
+  /** Returns MemberState[]. */
   | { readonly command: 'members' }
-  /** Answers Happening[], of all that happened since the start. */
+  /** Returns every `Happening` since startup. */
   | { readonly command: 'happenings' }
   | { readonly command: 'set-tags'; readonly tags: Tags }
   | { readonly command: 'user-event'; readonly name: string; readonly payload: string }
-  /** Answers QueryResult when no more answers come. */
+  /** Returns QueryResult once the query has finished. */
   | { readonly command: 'query'; readonly name: string; readonly payload: string }
-  /** Answers KeyAnswers. */
+  /** Returns `KeyAnswers`. */
   | { readonly command: 'keys'; readonly operation: KeyOperation; readonly key: string }
   | { readonly command: 'force-leave'; readonly name: string; readonly prune: boolean }
-  /** Answers when the member has left; it runs on without being of use. */
+  /** Returns once the member has left. The process keeps running but is no longer usable. */
   | { readonly command: 'leave' };
 
 export type Tags = Readonly<Record<string, string>>;
@@ -30,7 +30,7 @@ export interface MemberState {
   readonly tags: Tags;
 }
 
-/** What the pool did to the member and a test may want to know. */
+/** A gossip event recorded for test assertions. */
 export type Happening =
   | { readonly type: 'userEvent'; readonly name: string; readonly payload: string }
   | { readonly type: 'joinFailed'; readonly reason: string }
@@ -41,7 +41,7 @@ export interface QueryResult {
   readonly responses: Tags;
 }
 
-/** By the name of the member. */
+/** Keyed by member name. */
 export type KeyAnswers = Readonly<
   Record<string, { readonly result: boolean; readonly keys: readonly string[] }>
 >;

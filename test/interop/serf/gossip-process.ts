@@ -15,15 +15,15 @@ const program = await bundledProgram(new URL('./mokv-member.ts', import.meta.url
 
 export interface MemberOptions {
   readonly name: string;
-  /** Where gossip listens. */
+  /** The gossip bind address. */
   readonly address: string;
   readonly tags: Tags;
-  /** JSON array of keys in base64; the pool is encrypted. */
+  /** Path of a JSON array of base64 keys. Enables encryption. */
   readonly keyFile: string | undefined;
   readonly snapshotFile: string;
 }
 
-/** A member of mokv's gossip in a process of its own. */
+/** A mokv gossip member in a child process. */
 export class GossipProcess extends ControlledProcess<ControlRequest> {
   readonly address: string;
 
@@ -37,7 +37,7 @@ export class GossipProcess extends ControlledProcess<ControlRequest> {
     this.address = address;
   }
 
-  /** Starts it and waits until it answers; it joins in the background. */
+  /** Starts the member and waits until it responds. It joins in the background. */
   async start(...seeds: readonly { readonly address: string }[]): Promise<void> {
     this.spawn(seeds.flatMap(({ address }) => ['--join', address]));
     await this.members();
@@ -71,7 +71,7 @@ export class GossipProcess extends ControlledProcess<ControlRequest> {
     return this.#ask({ command: 'force-leave', name, prune });
   }
 
-  /** Leaves for good and ends. */
+  /** Leaves the pool and stops the process. */
   async leave(): Promise<void> {
     await this.#ask({ command: 'leave' });
     await this.kill();

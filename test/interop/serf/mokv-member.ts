@@ -1,5 +1,4 @@
-// A member of mokv's gossip without a node around it, steered by a test (control-protocol.ts). It answers
-// every query with the payload of the query.
+// A standalone mokv gossip member controlled by a test (control-protocol.ts). It echoes the payload of every query.
 import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
@@ -96,7 +95,7 @@ class Member {
     if (event.type === 'nameLost') this.#happenings.push({ type: 'nameLost' });
   }
 
-  /** All events of one turn come after the id is known, except those of this member itself. */
+  /** This member's own replies can arrive before the query ID is known. All others arrive afterwards. */
   async #query(name: string, payload: string): Promise<QueryResult> {
     const finished = Promise.withResolvers<void>();
     const seen: GossipEvent[] = [];
@@ -141,7 +140,7 @@ async function keys(
 
 function hostPortOf(text: string): HostPort {
   const address = parseHostPort(text);
-  if (address === undefined) throw new Error(`${text} is no address`);
+  if (address === undefined) throw new Error(`invalid address: ${text}`);
   return address;
 }
 
@@ -171,6 +170,6 @@ function fail(error: unknown): void {
   process.exit(70);
 }
 
-// Node would write the cache at the exit, but tests kill this process.
+// Node.js normally writes the compile cache on exit, but tests kill this process.
 flushCompileCache();
 await main();

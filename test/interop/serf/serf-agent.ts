@@ -8,14 +8,14 @@ import type { MemberOptions } from './gossip-process.ts';
 const run = promisify(execFile);
 
 export interface AgentOptions extends MemberOptions {
-  /** The command `serf` of some version. */
+  /** The `serf` executable to run. */
   readonly program: string;
   readonly rpcAddress: string;
-  /** Where its event handler appends `NAME PAYLOAD` for each user event. */
+  /** The file to which the event handler appends `NAME PAYLOAD` for each user event. */
   readonly eventFile: string;
 }
 
-/** A real Serf agent and the commands that steer it. It answers the query `echo` with its payload. */
+/** A real Serf agent, controlled through its CLI. It responds to `echo` queries with their payload. */
 export class SerfAgent extends ProgramProcess {
   readonly id: string;
   readonly address: string;
@@ -46,7 +46,7 @@ export class SerfAgent extends ProgramProcess {
     this.#rpc = ['-rpc-addr', rpcAddress];
   }
 
-  /** Starts it and waits until it takes commands. It ends when it cannot join. */
+  /** Starts the agent and waits until it accepts commands. The agent exits if it cannot join. */
   async start(...seeds: readonly { readonly address: string }[]): Promise<void> {
     this.#earlierTroubles.push(...troublesIn(this.log));
     const child = this.spawn(seeds.flatMap(({ address }) => ['-join', address]));
@@ -76,19 +76,19 @@ export class SerfAgent extends ProgramProcess {
     return { acks: [...answer.Acks].sort(), responses: answer.Responses };
   }
 
-  /** Makes it leave for good; the agent ends. */
+  /** Leaves the pool and waits for the agent to exit. */
   async leave(): Promise<void> {
     await this.serf('leave');
     await until(`the agent ${this.id} to end`, () => !this.isRunning || undefined);
   }
 
-  /** Runs a command against the agent and gives its output; rejects when the command fails. */
+  /** Runs a command against the agent and returns its output. Rejects on failure. */
   async serf(command: string, ...args: readonly string[]): Promise<string> {
     const { stdout } = await run(this.#program, [command, ...this.#rpc, ...args]);
     return stdout;
   }
 
-  /** The warnings and errors in its log, without their times, since it was started the first time. */
+  /** All warnings and errors logged across restarts, without timestamps. */
   get troubles(): readonly string[] {
     return [...this.#earlierTroubles, ...troublesIn(this.log)];
   }
@@ -107,7 +107,7 @@ function eventHandler({ eventFile }: AgentOptions): string {
   return `user=(printf '%s ' "$SERF_USER_EVENT"; cat) >> ${eventFile}`;
 }
 
-/** What it says about its commands is not about the pool. */
+/** Ignore agent.ipc messages, which concern CLI commands rather than gossip. */
 const trouble = /\[(?:WARN|ERR)\] (?!agent\.ipc:).*/;
 
 function troublesIn(log: string): readonly string[] {

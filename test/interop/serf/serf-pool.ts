@@ -12,7 +12,7 @@ import { GossipProcess } from './gossip-process.ts';
 import { SerfAgent } from './serf-agent.ts';
 
 export interface PoolOptions {
-  /** The command `serf` of some version. */
+  /** The `serf` executable to run. */
   readonly program: string;
   readonly isEncrypted: boolean;
 }
@@ -20,17 +20,17 @@ export interface PoolOptions {
 export type PoolMember = SerfAgent | GossipProcess;
 
 /**
- * A probe that only TCP answered: the machine held its member up for longer than a probe waits. Where UDP
- * does not work an agent says it for every probe. Serf 0.9 and 0.10 word it differently.
+ * Logged when only the TCP fallback probe succeeds. A few are expected on a busy machine, whereas broken UDP would log
+ * one for every probe. Serf 0.9 and 0.10 word it differently.
  */
 const heldUp =
   /\[WARN\] memberlist: Was able to connect to \S+ (but other|over TCP but UDP) probes failed/;
 const heldUpMax = 2;
 
-/** Members of both kinds, their files and what they know of each other. None runs before its start. */
+/** A gossip pool of Serf agents and mokv members. Members must be started explicitly. */
 export class SerfPool {
   readonly home: string;
-  /** The key of the pool in base64; undefined: it is in plain text. */
+  /** The base64 encryption key, or undefined for a plaintext pool. */
   readonly key: string | undefined;
   readonly #program: string;
   readonly #members: PoolMember[] = [];
@@ -45,7 +45,7 @@ export class SerfPool {
     return new SerfPool(await mkdtemp(join(tmpdir(), 'mokv-serf-')), options);
   }
 
-  /** A real agent, by default with the key of the pool. */
+  /** Creates a Serf agent, by default with the pool's key. */
   async agent(name: string, { key }: Pick<SerfPool, 'key'> = this): Promise<SerfAgent> {
     const [port, rpcPort] = await freePorts(2);
     const agent = new SerfAgent({
@@ -65,7 +65,7 @@ export class SerfPool {
     return member;
   }
 
-  /** Starts the first of each pair, which joins through the second, once all before it have met. */
+  /** Starts each [member, seed] pair in order, waiting for the pool to converge in between. */
   async assemble(...pairs: readonly (readonly [PoolMember, PoolMember?])[]): Promise<void> {
     for (const [position, [member, seed]] of pairs.entries()) {
       await member.start(...(seed === undefined ? [] : [seed]));
@@ -75,7 +75,7 @@ export class SerfPool {
     }
   }
 
-  /** Waits until these members know these and no others, in these states, with the same tags. */
+  /** Waits until all viewers see exactly the members in `states`, with those states and identical tags. */
   async expectViews(
     viewers: readonly PoolMember[],
     states: Readonly<Record<string, string>>,
@@ -93,8 +93,8 @@ export class SerfPool {
   }
 
   /**
-   * Waits until the snapshot files of these members name the others, so that they find them again. An
-   * agent writes its last lines only when more of them come: hence the events.
+   * Waits until each member's snapshot file lists the others, so that it can rejoin after a restart. Sends user events,
+   * because a Serf agent flushes the file only on later writes.
    */
   async untilRemembered(...members: readonly PoolMember[]): Promise<void> {
     for (const { id } of members) {
@@ -108,7 +108,7 @@ export class SerfPool {
     }
   }
 
-  /** What the agents complained of, except what an agent would also say about another agent. */
+  /** Returns the agents' warnings, except those that would also occur in an all-Serf pool. */
   troubles(...expected: readonly RegExp[]): readonly string[] {
     const agents = this.#members.filter((member) => member instanceof SerfAgent);
     const lines = agents.flatMap(({ id, troubles }) =>
@@ -150,7 +150,7 @@ export class SerfPool {
   }
 }
 
-/** A key for AES-256 in base64. */
+/** Generates a base64 AES-256 key. */
 export function newKey(): string {
   return randomBytes(32).toString('base64');
 }
@@ -163,7 +163,7 @@ function sorted(members: readonly MemberState[]): readonly MemberState[] {
   return members.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Waits until `probe` gives this value; fails like `expect` otherwise. Fit for concurrent tests. */
+/** Waits until `probe` returns the expected value, or fails like `expect`. Safe in concurrent tests. */
 export async function untilEqual<Value>(
   what: string,
   probe: () => Promise<Value>,

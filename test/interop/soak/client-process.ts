@@ -4,19 +4,19 @@ import type { Writable } from 'node:stream';
 import { type Program, ProgramProcess } from '../../support/processes/program-process.ts';
 
 /**
- * The program of one client. It does what it is told in the ordinary way of its library, and repeats nothing itself.
+ * The driver process for one client library. It uses the library idiomatically and adds no retries.
  *
- * It reads lines of `ID COMMAND ARGUMENTS`, and works on all of them at once:
+ * It reads lines of `ID COMMAND ARGUMENTS` and runs them concurrently:
  *
- *     put KEY BYTES               answers with the revision
- *     watch KEY                   answers when the watch is created
- *     slow-watch KEY SECONDS      the same on a connection of its own; its handler sleeps at the first event
- *     register KEY TTL            puts the key with a lease, which it keeps alive
- *     lock NAME TTL PATIENCE      answers when it holds the lock; a library that needs a time limit takes PATIENCE
- *     release ID                  ends the watch, the lease or the lock of that request
+ *     put KEY BYTES               responds with the revision
+ *     watch KEY                   responds when the watch is created
+ *     slow-watch KEY SECONDS      like watch, on a separate connection; the handler sleeps on the first event
+ *     register KEY TTL            puts the key with a lease and keeps it alive
+ *     lock NAME TTL TIMEOUT       responds once the lock is held; TIMEOUT is for libraries that require one
+ *     release ID                  releases that request's watch, lease or lock
  *
- * It prints `ID ok [REVISION]`, `ID event REVISION` and, at any time, `ID error TEXT`. The id 0 is the connection, of
- * which `0 remark TEXT` tells what is no fault.
+ * It prints `ID ok [REVISION]`, `ID event REVISION` and, at any time, `ID error TEXT`. ID 0 refers to the connection,
+ * and `0 remark TEXT` is an informational message about it.
  */
 export class ClientProcess extends ProgramProcess {
   readonly name: string;
@@ -24,7 +24,7 @@ export class ClientProcess extends ProgramProcess {
   readonly #stdin: Writable | null;
   #lastId = 0;
 
-  /** The listeners hear what belongs to no request. */
+  /** `complain` and `remark` receive messages that are not tied to a request. */
   constructor(
     name: string,
     program: Program,
@@ -35,7 +35,7 @@ export class ClientProcess extends ProgramProcess {
     const child = this.spawn([]);
     this.#stdin = child.stdin;
     child.once('exit', (code) => {
-      if (this.isRunning) complain(`the program ended with ${code}: ${this.log.slice(-2000)}`);
+      if (this.isRunning) complain(`the program exited with ${code}: ${this.log.slice(-2000)}`);
     });
     if (child.stdout === null) return;
     createInterface(child.stdout).on('line', (line) => {
@@ -48,7 +48,7 @@ export class ClientProcess extends ProgramProcess {
     });
   }
 
-  /** `fail` hears of an error whenever it comes, also long after the answer. */
+  /** `fail` is called on any error for this request, even long after its response. */
   send(command: string, fail: (text: string) => void): Request {
     this.#lastId += 1;
     const request = new Request(this.#lastId, command, fail);
@@ -61,9 +61,9 @@ export class ClientProcess extends ProgramProcess {
 export class Request extends EventEmitter<{ heard: [] }> {
   readonly id: number;
   readonly command: string;
-  /** The revisions of the events that nobody has taken yet. */
+  /** Revisions of the events that have not been consumed yet. */
   readonly events: number[] = [];
-  /** The revision of a put, else 0. */
+  /** The revision for a put, or 0 for other commands. */
   answer: number | undefined;
   readonly #fail: (text: string) => void;
 

@@ -17,7 +17,7 @@ export interface Client {
   program(url: string, files: Files): Program;
 }
 
-/** Each returns undefined if its client is missing and excused. */
+/** Each installer returns undefined if its client is unavailable and allowed to be skipped. */
 const installers = {
   clientv3: installClientv3,
   'python-etcd3': installPythonEtcd3,
@@ -25,17 +25,17 @@ const installers = {
   mokv: async () => positional(process.execPath, [source('mokv-client.ts')]),
 } satisfies Record<string, (what: string) => Promise<Client['program'] | undefined>>;
 
-/** Without their optimising compiler and parallel collector, short programs in Java take half the processor time. */
+/** Disabling the optimizing compiler and parallel GC halves the CPU time of short Java programs. */
 const lightJava = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 
 const run = promisify(execFile);
 
-/** The clients that this machine has or can install, and the names of the others. */
+/** Installs the available clients, and also returns the names of the skipped ones. */
 export async function installClients(): Promise<{ clients: Client[]; skipped: string[] }> {
   const clients: Client[] = [];
   const skipped: string[] = [];
   for (const [name, install] of Object.entries(installers)) {
-    const program = await install(`the parts of ${name} in the soak`);
+    const program = await install(`the ${name} soak tests`);
     if (program) clients.push({ name, program });
     else skipped.push(name);
   }
@@ -57,7 +57,7 @@ async function installPythonEtcd3(what: string) {
   return positional('env', [`PYTHONPATH=${packages}`, 'python3', source('python/client.py')]);
 }
 
-/** The directory that has python-etcd3. */
+/** Returns the directory where python-etcd3 is installed. */
 export async function pythonPackages(what: string): Promise<string | undefined> {
   if (!hasProgram('python3', what, '--version')) return undefined;
   const pins = source('python/requirements.txt');
@@ -72,7 +72,7 @@ async function installJetcd(what: string) {
   return program && positional(program.command, program.args);
 }
 
-/** Runs a file of the folder `java` with jetcd. */
+/** Returns a command that runs a file from the `java` directory with jetcd. */
 export async function jetcdProgram(what: string, file: string): Promise<Program | undefined> {
   if (!hasProgram('javac', what, '-version') || !hasProgram('mvn', what, '-v')) return undefined;
   const pom = source('java/pom.xml');
@@ -82,12 +82,12 @@ export async function jetcdProgram(what: string, file: string): Promise<Program 
     run('mvn', ['-B', '-q', '-f', pom, goal, `-DoutputDirectory=${directory}`], { env }),
   );
   if (!jars) return undefined;
-  // Java compiles a program of one file as it starts.
+  // Java compiles a single-file program on launch.
   const args = [...lightJava, '-Dfile.encoding=UTF-8', '-cp', `${jars}/*`, source(`java/${file}`)];
   return { command: 'java', args };
 }
 
-/** The directory in the user's cache that has what these pins name. It is filled once. */
+/** Returns a cache directory for the pinned packages, calling `fill` to populate it on first use. */
 export async function fetched(
   what: string,
   pins: string,
@@ -103,7 +103,7 @@ export async function fetched(
     await rename(unfinished, directory);
   } catch (error) {
     await rm(unfinished, { recursive: true, force: true });
-    if (existsSync(directory)) return directory; // another run was faster
+    if (existsSync(directory)) return directory; // a concurrent run populated it first
     missing('registries', what, `cannot fetch their packages: ${error}`);
     return undefined;
   }

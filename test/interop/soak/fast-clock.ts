@@ -1,5 +1,5 @@
-// Loaded into a node with --import: its timers of ten minutes and more run so fast that an hour takes 24 seconds.
-// Shorter ones stay, because clients and peers answer in real time.
+// Preloaded into a node with --import. Accelerates timers of ten minutes or more so that an hour takes 24 seconds.
+// Shorter timers are unchanged, because clients and peers respond in real time.
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
@@ -7,7 +7,7 @@ import promises from 'node:timers/promises';
 const longMs = 600_000;
 const speed = 150;
 
-/** `at` is the place of the time among the arguments. */
+/** `at` is the index of the delay argument. */
 function hasten<Name extends string>(owner: Record<Name, object>, name: Name, at: number): void {
   owner[name] = new Proxy(owner[name], {
     apply(timer: () => unknown, self, args) {

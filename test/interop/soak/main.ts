@@ -1,5 +1,5 @@
-// Four clients keep watches, leases and locks on three nodes of mokv, and those of etcd do the same on three nodes of
-// etcd. Exit code 1 when a client notices something on mokv alone, and 2 when a client or etcd is not to be had.
+// Four clients hold watches, leases and locks on a three-node mokv cluster, while the etcd clients do the same on etcd.
+// Exits 1 if a client sees a problem only on mokv, and 2 if a client or etcd is unavailable.
 //   node scripts/build.ts && node test/interop/soak/main.ts [--minutes 70]
 import { parseArgs } from 'node:util';
 import {
@@ -13,15 +13,15 @@ import { soak } from './workload.ts';
 
 const { values } = parseArgs({ options: { minutes: { type: 'string', default: '70' } } });
 const minutes = Number(values.minutes);
-if (!(minutes >= 2)) throw new Error('--minutes needs a number from 2 on');
+if (!(minutes >= 2)) throw new Error('--minutes must be at least 2');
 
-// The times are long, so that a busy machine does not look like a fault.
+// Generous timeouts keep a busy machine from looking like a fault.
 const plan = {
   seconds: minutes * 60,
   restMs: 10_000,
   ttlSeconds: 60,
   pauseSeconds: 100,
-  patienceSeconds: 120,
+  timeoutSeconds: 120,
 };
 const electionMs = 5000;
 const shape = { nodes: 3, security: 'TLS' } as const;
@@ -35,7 +35,7 @@ const metrics = [
 ];
 
 const { clients, skipped } = await installClients();
-// etcd is built from the module of clientv3.
+// etcd is built from the same Go module as clientv3.
 if (skipped.includes('clientv3')) {
   say('INCOMPLETE: without Go there is no etcd to compare with');
   process.exit(2);
@@ -70,7 +70,7 @@ if (skipped.length > 0) say(`INCOMPLETE: ${skipped.join(' and ')} did not run`);
 if (differences.length > 0) process.exitCode = 1;
 else if (skipped.length > 0) process.exitCode = 2;
 
-/** Without the numbers, which differ from one cluster to the next. */
+/** Runs the soak and returns the problems seen, with numbers stripped so that clusters can be compared. */
 async function noticedOn(store: string, cluster: Cluster, clients: readonly Client[]) {
   const notices = new Set<string>();
   await soak(cluster, clients, plan, {

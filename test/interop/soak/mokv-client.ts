@@ -1,11 +1,11 @@
-// The program of the soak for mokv's own library. client-process.ts describes what it reads and prints.
+// The soak test driver for mokv's own library. See client-process.ts for the protocol.
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ClientState, connect, type KvClient, lock } from 'mokv';
 
 const [url = '', ca = '', cert = '', key = ''] = process.argv.slice(2);
 
-/** By the id of its request, the function that ends a watch or frees a lock. */
+/** Maps a request ID to the function that cancels its watch or releases its lock. */
 const releases = new Map<string, () => unknown>();
 
 const client = await connected();
@@ -21,7 +21,7 @@ function say(...words: unknown[]): void {
 
 function connected(): Promise<KvClient> {
   let alarm: NodeJS.Timeout | undefined;
-  // The library says so when its servers are silent for seconds, and on a busy machine they are.
+  // The client leaves the ready state after a few seconds without a response, which is normal on a busy machine.
   const onState = (state: ClientState): void => {
     if (alarm || state !== 'ready') say(0, 'remark', `it is ${state}`);
     if (state !== 'ready') {
@@ -51,7 +51,7 @@ async function obey(id: string, command: string, name: string, number: number): 
       releases.delete(name);
       return say(id, 'ok');
   }
-  throw new Error(`there is no command "${command}"`);
+  throw new Error(`unknown command "${command}"`);
 }
 
 async function follow(kv: KvClient, id: string, key: string, pauseMs: number): Promise<void> {

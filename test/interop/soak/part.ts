@@ -4,20 +4,20 @@ import type { ClientProcess, Request } from './client-process.ts';
 
 export interface Plan {
   readonly seconds: number;
-  /** Between two rounds of the busy parts. */
+  /** Pause between rounds of the busy workloads. */
   readonly restMs: number;
-  /** Of leases and locks. */
+  /** TTL for leases and locks. */
   readonly ttlSeconds: number;
   /** How long the slow watcher sleeps. */
   readonly pauseSeconds: number;
-  /** What takes longer than this hangs. */
-  readonly patienceSeconds: number;
+  /** Timeout after which an operation is considered hung. */
+  readonly timeoutSeconds: number;
 }
 
-/** One thing that one client does during the soak. It stops at the first thing that it notices. */
+/** One workload run by one client during the soak test. Stops at the first problem. */
 export class Part {
   readonly plan: Plan;
-  /** The key of its own. */
+  /** A key used only by this workload. */
   readonly key: string;
   readonly #client: ClientProcess;
   readonly #endsAt: number;
@@ -32,12 +32,12 @@ export class Part {
     signal.addEventListener('abort', () => notice(signal.reason));
   }
 
-  /** Gives undefined if something was noticed. */
+  /** Returns undefined if a problem was detected. */
   run<Result>(work: (part: Part) => Promise<Result>): Promise<Result | undefined> {
     return work(this).catch((error: Error) => void this.#failed.abort(error.message));
   }
 
-  /** Repeats the step until the soak is over, with a rest after each. Gives how often. */
+  /** Repeats the step until the soak is over, pausing after each round. Returns the number of rounds. */
   async repeat(restMs: number, step: (round: number) => Promise<unknown>): Promise<number> {
     let round = 0;
     for (; performance.now() < this.#endsAt; round += 1) {
@@ -69,22 +69,22 @@ export class Part {
     return this.answerTo(this.send(`put ${key} ${bytes}`));
   }
 
-  answerTo(request: Request, seconds = this.plan.patienceSeconds): Promise<number> {
+  answerTo(request: Request, seconds = this.plan.timeoutSeconds): Promise<number> {
     return this.#hear(request, 'answer', seconds, () => request.answer);
   }
 
-  /** The next event of the watch must be that of this revision. */
-  async expectEvent(watch: Request, revision: number, seconds = this.plan.patienceSeconds) {
+  /** Asserts that the watch's next event has this revision. */
+  async expectEvent(watch: Request, revision: number, seconds = this.plan.timeoutSeconds) {
     const next = await this.#hear(watch, 'event', seconds, () => watch.events.shift());
     if (next === revision) return;
-    const fault = next > revision ? 'a gap' : 'an event too many';
+    const fault = next > revision ? 'a gap' : 'unexpected event';
     throw new Error(`${watch.command}: ${fault}: revision ${next} came instead of ${revision}`);
   }
 
   async release(request: Request): Promise<void> {
     await this.ask(`release ${request.id}`);
     if (request.events.length === 0) return;
-    throw new Error(`${request.command}: events too many: revisions ${request.events}`);
+    throw new Error(`${request.command}: unexpected events at revisions ${request.events}`);
   }
 
   async #hear(request: Request, what: string, seconds: number, take: () => number | undefined) {

@@ -4,12 +4,12 @@ import type { Client } from './clients.ts';
 import { Part, type Plan } from './part.ts';
 
 const load = {
-  /** Of each round. Writes in a burst share their log entries, and so cost the nodes little. */
+  /** Per round. Writes in a burst share log entries, so they are cheap for the nodes. */
   busyPuts: 8,
   briefWatches: 5,
-  /** More than 256, a usual limit on the streams of a connection. */
+  /** More than 256, a common limit on streams per connection. */
   watchesAtOnce: 300,
-  /** 16 MiB, more than the buffers and windows between a node and a client take. */
+  /** 16 MiB in total, more than the buffers and flow control windows between a node and a client can hold. */
   flood: { key: 'flood', puts: 64, bytes: 256 * 1024 },
   /** Java starts slowly on a busy machine. */
   startSeconds: 120,
@@ -21,7 +21,7 @@ export interface Listener {
   finished(client: string, part: string, summary: string): void;
 }
 
-/** Gives a summary of what it has done. */
+/** Returns a summary of the work done. */
 type Work = (part: Part) => Promise<string>;
 
 const parts: Record<string, Work> = {
@@ -34,7 +34,9 @@ const parts: Record<string, Work> = {
   'lock-in-turns': lockInTurns,
 };
 
-/** Has every client play every part, all at once. Each client is given one node, so that it has one connection. */
+/**
+ * Runs every workload on every client concurrently. Each client is pinned to one node so that it uses one connection.
+ */
 export async function soak(
   { nodes, tls }: Cluster,
   clients: readonly Client[],
@@ -112,12 +114,12 @@ async function briefWatches(part: Part): Promise<string> {
   return `${load.briefWatches * rounds} watches opened and closed`;
 }
 
-/** All clients sleep through one flood. The quickest of them writes it, when all have their watch. */
+/** All slow watchers share one burst of writes, which the fastest client sends once every watch is open. */
 function slowWatches(clients: number): Work {
   const flood = Promise.withResolvers<number[] | undefined>();
   const watching: Part[] = [];
   return async (part) => {
-    const { pauseSeconds, patienceSeconds } = part.plan;
+    const { pauseSeconds, timeoutSeconds } = part.plan;
     const watch = await part.ask(`slow-watch ${load.flood.key} ${pauseSeconds}`).finally(() => {
       watching.push(part);
       if (watching.length === clients) flood.resolve(watching[0]?.run(writeFlood));
@@ -125,14 +127,14 @@ function slowWatches(clients: number): Work {
     const revisions = await flood.promise;
     if (!revisions) throw new Error('the client that wrote the flood has failed');
     for (const revision of revisions) {
-      await part.expectEvent(watch, revision, pauseSeconds + patienceSeconds);
+      await part.expectEvent(watch, revision, pauseSeconds + timeoutSeconds);
     }
     await part.release(watch);
     return `${revisions.length} events, with a pause of ${pauseSeconds} s`;
   };
 }
 
-/** One more put at the end shows that a watch which has caught up goes on. */
+/** A final extra put verifies that the watch still works after catching up. */
 async function writeFlood(part: Part): Promise<number[]> {
   const { key, puts, bytes } = load.flood;
   const revisions: number[] = [];
@@ -145,7 +147,7 @@ async function lease(part: Part): Promise<string> {
   const registration = await part.ask(`register ${part.key} ${part.plan.ttlSeconds}`);
   const watch = await part.ask(`watch ${part.key}`);
   await part.untilTheEnd();
-  // Had the key gone with its lease, that event would come first.
+  // If the lease had expired, the key's delete event would arrive first.
   await part.expectEvent(watch, await part.put(part.key));
   await part.release(watch);
   await part.release(registration);
@@ -153,16 +155,16 @@ async function lease(part: Part): Promise<string> {
 }
 
 async function heldLock(part: Part): Promise<string> {
-  const { seconds, ttlSeconds, patienceSeconds } = part.plan;
-  const command = `lock ${part.key} ${ttlSeconds} ${seconds + 2 * patienceSeconds}`;
+  const { seconds, ttlSeconds, timeoutSeconds } = part.plan;
+  const command = `lock ${part.key} ${ttlSeconds} ${seconds + 2 * timeoutSeconds}`;
   const holder = await part.ask(command);
   await part.release(await handOver(part, holder, () => part.untilTheEnd()));
   return 'handed to its waiter at the end';
 }
 
 async function lockInTurns(part: Part): Promise<string> {
-  const { restMs, ttlSeconds, patienceSeconds } = part.plan;
-  let holder = await part.ask(`lock ${part.key} ${ttlSeconds} ${patienceSeconds}`);
+  const { restMs, ttlSeconds, timeoutSeconds } = part.plan;
+  let holder = await part.ask(`lock ${part.key} ${ttlSeconds} ${timeoutSeconds}`);
   const rounds = await part.repeat(0, async () => {
     holder = await handOver(part, holder, () => part.rest(2 * restMs));
   });
@@ -170,7 +172,7 @@ async function lockInTurns(part: Part): Promise<string> {
   return `${rounds} turns, with one holder at a time`;
 }
 
-/** Gives the next holder, who has waited while the first one did its work. */
+/** Queues a waiter, runs `work`, and then passes the lock to the waiter, which is returned. */
 async function handOver(part: Part, holder: Request, work: () => Promise<void>): Promise<Request> {
   const waiter = part.send(holder.command);
   await work();

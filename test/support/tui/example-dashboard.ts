@@ -170,7 +170,7 @@ const examplePeers: readonly PeerRow[] = [
   },
 ];
 
-const what = 'n3 does not answer';
+const what = 'n3 is not responding';
 
 export const exampleCluster: ClusterState = {
   clusterId: '3fa9c1d27b40e865',
@@ -333,7 +333,7 @@ export const exampleDetails: readonly Update[] = [
         certificates: [
           { use: 'server', subject: 'CN=n1', expiryMs: exampleNowMs + 21.5 * 86_400_000 },
         ],
-        log: ['12:01:02 became the leader of term 7', '12:03:39 n3 does not answer \x1b[31m'],
+        log: ['12:01:02 became the leader of term 7', '12:03:39 n3 is not responding \x1b[31m'],
       }),
     },
   },

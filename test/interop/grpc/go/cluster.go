@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	_ "google.golang.org/grpc/health" // makes channels follow healthCheckConfig
+	_ "google.golang.org/grpc/health" // enables healthCheckConfig
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/resolver"
 	"google.golang.org/grpc/resolver/manual"
@@ -66,7 +66,7 @@ func overTransfers(ctx context.Context, all *grpc.ClientConn) (any, error) {
 	return written.Load(), err
 }
 
-// whileDrained returns the nodes that get calls while one says that it does not serve.
+// whileDrained returns the nodes that receive calls while one reports NOT_SERVING.
 func whileDrained(ctx context.Context, all, one *grpc.ClientConn) (any, error) {
 	_, before := untilServedBy(ctx, all, 3)
 	drained := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), 1)
@@ -77,7 +77,7 @@ func whileDrained(ctx context.Context, all, one *grpc.ClientConn) (any, error) {
 	return serving, errors.Join(before, during, after)
 }
 
-// untilServedBy writes until a series of calls has gone to so many nodes.
+// untilServedBy writes until a series of calls is spread over count nodes.
 func untilServedBy(ctx context.Context, all *grpc.ClientConn, count int) (map[string]bool, error) {
 	for {
 		serving := map[string]bool{}
@@ -94,8 +94,8 @@ func untilServedBy(ctx context.Context, all *grpc.ClientConn, count int) (map[st
 	}
 }
 
-// hedged sends each read twice and cancels one, by hand since grpc-go has no hedging policy. A watch on the same
-// connection must outlast that.
+// hedged sends each read twice and cancels one, manually because grpc-go has no hedging policy. A watch on the same
+// connection must survive the cancellations.
 func hedged(ctx context.Context, conn *grpc.ClientConn) error {
 	key := field(nil, 1, "hedged")
 	watch := begin(ctx, conn, watchPath, field(nil, 1, string(key)))

@@ -1,5 +1,4 @@
-// Calls a mokv node as any Go program would, with google.golang.org/grpc and messages written by hand,
-// and prints what came of each call as JSON.
+// Calls a mokv node with google.golang.org/grpc and hand-encoded messages, and prints each call's outcome as JSON.
 package main
 
 import (
@@ -33,7 +32,7 @@ type outcome struct {
 	Result  any    `json:"result,omitempty"`
 }
 
-// rawCodec passes messages through as they are on the wire.
+// rawCodec passes encoded messages through unchanged.
 type rawCodec struct{}
 
 func (rawCodec) Name() string                        { return "proto" }
@@ -160,7 +159,7 @@ func setAndGet(ctx context.Context, conn *grpc.ClientConn, key string, value []b
 	return fieldOf(response, 2), err
 }
 
-// list writes more than fits into a window and reads it slowly.
+// list writes more data than fits in a flow control window, then reads it back slowly.
 func list(ctx context.Context, conn *grpc.ClientConn) (any, error) {
 	value := string(make([]byte, 64<<10))
 	for index := range 32 {

@@ -17,8 +17,8 @@ import (
 
 type reflectionStream = reflection.ServerReflection_ServerReflectionInfoClient
 
-// reflected does as grpcurl: it asks for the services, has each described, and makes a call by that description.
-// Health must know each of them, too.
+// reflected mimics grpcurl: it lists the services, fetches their descriptors, and uses them to make a call. Each
+// service must also be registered with the health service.
 func reflected(ctx context.Context, conn *grpc.ClientConn) (any, error) {
 	stream, err := reflection.NewServerReflectionClient(conn).ServerReflectionInfo(ctx)
 	if err != nil {
@@ -42,7 +42,7 @@ func reflected(ctx context.Context, conn *grpc.ClientConn) (any, error) {
 	return map[string]any{"services": names, "batch": protojson.Format(response)}, err
 }
 
-// describe ends the program unless the files of the service are valid and complete.
+// describe exits unless the service's file descriptors are valid and complete.
 func describe(stream reflectionStream, service string) protoreflect.ServiceDescriptor {
 	answer := ask(stream, &reflection.ServerReflectionRequest{
 		MessageRequest: &reflection.ServerReflectionRequest_FileContainingSymbol{FileContainingSymbol: service},

@@ -1,6 +1,6 @@
 //go:build tools
 
-// Package http2 names h2spec, so that go.mod keeps what it requires.
+// Package http2 imports h2spec to keep its dependencies in go.mod.
 package http2
 
 import _ "github.com/summerwind/h2spec/cmd/h2spec"

@@ -15,7 +15,7 @@ import (
 
 const applyTimeout = 5 * time.Second
 
-// request is one line on stdin. Values are base64, as encoding/json has it.
+// request is one line on stdin. Values are base64, the encoding/json default.
 type request struct {
 	ID      int    `json:"id"`
 	Command string `json:"command"`
@@ -25,7 +25,7 @@ type request struct {
 	Address string `json:"address"`
 }
 
-// response is one line on stdout, in the order in which the work is done.
+// response is one line on stdout, written in completion order.
 type response struct {
 	ID     int    `json:"id"`
 	Result any    `json:"result,omitempty"`
@@ -49,7 +49,7 @@ type state struct {
 	Servers       []server `json:"servers"`
 }
 
-// serveControl runs the commands, each on its own so that writes can overlap, until the input ends.
+// serveControl runs commands concurrently, so that writes can overlap, until EOF.
 func serveControl(in io.Reader, out io.Writer, n *node) {
 	var mu sync.Mutex
 	encoder := json.NewEncoder(out)

@@ -18,14 +18,14 @@ const (
 	commandDelete = 1
 )
 
-// recordMax bounds what a snapshot can make this program reserve.
+// recordMax limits the allocation for a single snapshot record.
 const recordMax = 4 << 20
 
 // fsm is mökv's state machine: a map.
 type fsm struct {
 	mu    sync.Mutex
 	items map[string][]byte
-	// Commands that mökv does not know: where there are any, the nodes have diverged.
+	// Number of commands unknown to mökv. If non-zero, the nodes have diverged.
 	rejected   int
 	valuesOnly bool
 }
@@ -69,14 +69,14 @@ func (f *fsm) dump() (map[string][]byte, int) {
 	return maps.Clone(f.items), f.rejected
 }
 
-// Snapshot takes an image; values are never changed in place, so copying the map suffices.
+// Snapshot makes a shallow copy of the map, which is safe because values are never modified in place.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	items, _ := f.dump()
 	return snapshot{items, f.valuesOnly}, nil
 }
 
-// Restore reads mökv's form of a snapshot: for each key an 8-byte big-endian length and an
-// api.GetResponse. A record without a key is the header of one that mokv wrote.
+// Restore reads mökv's snapshot format: an 8-byte big-endian length and an api.GetResponse per key. A record without a
+// key is the header that mokv adds.
 func (f *fsm) Restore(source io.ReadCloser) error {
 	defer source.Close()
 	items := map[string][]byte{}

@@ -1,6 +1,5 @@
-// A small node in the manner of mökv, built on the real hashicorp/raft: one TCP port on which a
-// connection for Raft begins with the byte 1 and goes on in TLS with certificates on both sides, mökv's
-// log commands, mökv's form of a snapshot. The interoperability tests steer it over stdin and stdout.
+// A minimal mökv-style node built on hashicorp/raft, with mökv's log commands and snapshot format. Raft connections
+// start with the byte 1 and then use mutual TLS. The interop tests control the node over stdin and stdout.
 package main
 
 import (

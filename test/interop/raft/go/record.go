@@ -43,7 +43,7 @@ func parseRecord(bytes []byte) (record, error) {
 	return r, nil
 }
 
-// encodeRecord leaves out what is empty, as proto3 does.
+// encodeRecord omits empty fields, as proto3 does.
 func encodeRecord(r record) []byte {
 	var bytes []byte
 	if r.key != "" {

@@ -13,12 +13,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// raftByte begins each connection that carries Raft; the others of mökv's port are gRPC.
+// raftByte is the first byte of a Raft connection. mökv treats other connections on the port as gRPC.
 const raftByte = 1
 
 const firstByteTimeout = 5 * time.Second
 
-// stream is a raft.StreamLayer: TCP, the byte 1, then TLS with certificates on both sides, or plain text.
+// stream is a raft.StreamLayer over TCP that sends raftByte and then uses mutual TLS or plaintext.
 type stream struct {
 	net.Listener
 	client, server *tls.Config

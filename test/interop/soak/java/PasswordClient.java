@@ -31,12 +31,12 @@ public class PasswordClient {
       System.exit(0);
     } catch (Throwable error) {
       error.printStackTrace();
-      System.exit(1); // the threads of the client would keep the process alive
+      System.exit(1); // the client's threads would keep the process alive
     }
   }
 
   static void run(String[] args) throws Exception {
-    // Not an argument or a variable, because Java decodes those by the locale.
+    // The password is hard-coded because Java decodes arguments and environment variables using the locale.
     Client client = Client.builder()
         .endpoints(args[0].split(","))
         .user(bytes("shop"))

@@ -41,7 +41,7 @@ public class SoakClient {
   static Client connect() throws SSLException {
     return Client.builder()
         .endpoints(flags[0])
-        // It is also how long a lease waits for its first keep-alive.
+        // This timeout also limits how long a lease waits for its first keep-alive.
         .keepaliveTimeout(Duration.ofMinutes(1))
         .sslContext(
             tls -> tls.trustManager(new File(flags[1])).keyManager(new File(flags[2]), new File(flags[3])))

@@ -10,7 +10,7 @@ import etcd3
 
 url, ca, cert, key = sys.argv[1:]
 printing = threading.Lock()
-# By the id of its request, the function that ends a watch or frees a lock.
+# Maps a request ID to the function that cancels its watch or releases its lock.
 releases = {}
 
 
@@ -73,7 +73,7 @@ def register(request, name, ttl):
 
 
 def lock(request, name, ttl, patience):
-    # The library misses a release that comes before its watch has begun, and then tries again at its time limit.
+    # python-etcd3 misses a release that happens before its watch starts, and only retries when the timeout expires.
     held = client.lock(name, ttl=int(ttl))
     if not held.acquire(timeout=int(patience)):
         raise RuntimeError("the lock was not free in time")

@@ -21,14 +21,14 @@ const differencesMax = 10
 
 var anySize = grpc.MaxCallRecvMsgSize(math.MaxInt32)
 
-// A comparison sends each request to etcd and to the next node of mokv, and wants equal answers.
+// A comparison sends each request to etcd and to a mokv node (round robin), and expects equal responses.
 type comparison struct {
 	etcd        *clientv3.Client
 	nodes       []*clientv3.Client
 	turn        int
 	revision    int64
 	differences int
-	// seen holds the errors of etcd, as their texts.
+	// seen holds the error messages that etcd has returned.
 	seen map[string]bool
 }
 
@@ -37,7 +37,7 @@ type answer interface {
 	GetHeader() *pb.ResponseHeader
 }
 
-// streamed is a range that is asked for with RangeStream.
+// streamed is a range request sent through RangeStream.
 type streamed struct{ *pb.RangeRequest }
 
 func newComparison() *comparison {
@@ -60,7 +60,7 @@ func (c *comparison) nextNode() *clientv3.Client {
 	return c.nodes[c.turn%len(c.nodes)]
 }
 
-// send tells whether etcd has accepted the request.
+// send reports whether etcd accepted the request.
 func (c *comparison) send(request proto.Message) bool {
 	node := c.nextNode()
 	if mayBeStale(request) {
@@ -93,12 +93,12 @@ func (c *comparison) differ(request proto.Message, difference string) {
 	expect(catchUp(c.etcd) == catchUp(c.nodes[0]), "the revisions differ from here on")
 }
 
-// catchUp waits until the node has applied everything, and gives its revision.
+// catchUp waits until the node has applied everything, and returns its revision.
 func catchUp(node *clientv3.Client) int64 {
 	return must(node.Get(ctx, "absent")).Header.Revision
 }
 
-// mayBeStale tells whether a follower may answer from what it has, at least with its own revision.
+// mayBeStale reports whether a follower's response, or at least its header revision, may come from local state.
 func mayBeStale(request proto.Message) bool {
 	switch r := request.(type) {
 	case interface{ GetSerializable() bool }:
@@ -113,7 +113,7 @@ func mayBeStale(request proto.Message) bool {
 	return false
 }
 
-// forEtcd gives the request to which etcd answers what mokv, on purpose, answers to this one.
+// forEtcd rewrites a request so that etcd matches mokv where mokv deviates on purpose.
 func forEtcd(request proto.Message) proto.Message {
 	switch r := request.(type) {
 	case *pb.RangeRequest:
@@ -124,7 +124,7 @@ func forEtcd(request proto.Message) proto.Message {
 		}
 		return r
 	case streamed:
-		// etcd does not stream what is sorted or filtered.
+		// etcd does not stream sorted or filtered ranges.
 		filters := r.MinModRevision | r.MaxModRevision | r.MinCreateRevision | r.MaxCreateRevision
 		if filters != 0 || r.SortTarget != pb.RangeRequest_KEY || r.SortOrder == pb.RangeRequest_DESCEND {
 			return forEtcd(r.RangeRequest)
@@ -138,7 +138,7 @@ func forEtcd(request proto.Message) proto.Message {
 			case *pb.RequestOp_RequestTxn:
 				o.RequestTxn = forEtcd(o.RequestTxn).(*pb.TxnRequest)
 			case *pb.RequestOp_RequestDeleteRange:
-				// etcd overlooks a put into a deleted range that has no end.
+				// etcd does not detect a put that overlaps an open-ended delete range.
 				if bytes.Equal(o.RequestDeleteRange.RangeEnd, []byte{0}) {
 					o.RequestDeleteRange.RangeEnd = bytes.Repeat([]byte{0xff}, 16)
 				}
@@ -149,7 +149,7 @@ func forEtcd(request proto.Message) proto.Message {
 	return request
 }
 
-// call goes below the methods of clientv3, which refuse or correct some requests themselves.
+// call uses the raw gRPC stubs, because clientv3 rejects or corrects some requests itself.
 func call(conn *grpc.ClientConn, request proto.Message) (answer, error) {
 	kv, lease := pb.NewKVClient(conn), pb.NewLeaseClient(conn)
 	switch r := request.(type) {
@@ -197,7 +197,7 @@ func merged(stream pb.KV_RangeStreamClient) (answer, error) {
 	}
 }
 
-// normalized takes out of an answer what would differ between two clusters of etcd, too.
+// normalized clears the response fields that would differ even between two etcd clusters.
 func normalized(a answer) answer {
 	h := a.GetHeader()
 	expect(h.GetClusterId() != 0 && h.MemberId != 0 && h.RaftTerm != 0, "%T has the header %v", a, h)

@@ -15,7 +15,7 @@ const (
 	requestBytesMax = 1536 * 1024
 )
 
-// edgeRequests compares what is malformed, or at a limit.
+// edgeRequests compares malformed requests and boundary cases.
 func edgeRequests() {
 	c := newComparison()
 	key, noEnd := []byte("edge"), []byte{0}
@@ -75,7 +75,7 @@ func edgeRequests() {
 	c.end()
 }
 
-// largeRequests compares the largest values, and answers above the 4 MiB that gRPC usually allows.
+// largeRequests compares the largest values, and responses above gRPC's default 4 MiB limit.
 func largeRequests() {
 	c := newComparison()
 	first, end := []byte("large/"), []byte("large0")

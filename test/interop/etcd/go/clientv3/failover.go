@@ -18,10 +18,10 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// A client gives its session up when no node answers for so long.
+// A client abandons its session if no node responds for this long.
 const sessionSeconds = 20
 
-// failover needs a cluster in which nobody else writes, so that every revision is known.
+// failover must be the cluster's only writer, so that it can account for every revision.
 func failover() {
 	client := connect(endpoints()...)
 	session := must(concurrency.NewSession(client, concurrency.WithTTL(sessionSeconds)))
@@ -73,14 +73,14 @@ func failover() {
 	check(session.Close())
 }
 
-// lagging watches at a node that misses so much of the log that it is sent a snapshot.
+// lagging watches on a node that falls far enough behind to need a snapshot.
 func lagging() {
 	clients := connectEach()
 	writer, paused := clients[0], clients[len(clients)-1]
 	start := must(writer.Delete(ctx, "failover/", clientv3.WithPrefix())).Header.Revision + 1
 	watch := watchFrom(paused, start)
 	ask("pause the last")
-	// The branch that is not taken fills the log and leaves the history small.
+	// A large put in the untaken branch grows the Raft log without growing the history.
 	filler := clientv3.OpPut("never", strings.Repeat("x", 1<<20))
 	for turn := range 30 {
 		must(writer.Txn(ctx).Then(clientv3.OpPut("failover/0", fmt.Sprint(turn))).Else(filler).Commit())
@@ -96,7 +96,7 @@ func watchFrom(client *clientv3.Client, start int64) clientv3.WatchChan {
 	return client.Watch(ctx, "failover/", clientv3.WithPrefix(), clientv3.WithRev(start), clientv3.WithPrevKV())
 }
 
-// history reads up to the last write. Every revision must come once, in order, with what it replaced.
+// history reads events up to the last write. Every revision must arrive once, in order, with its previous value.
 func history(watch clientv3.WatchChan, start int64) (events []*clientv3.Event) {
 	latest, written := map[string]*clientv3.Event{}, map[string]bool{}
 	for latest["failover/done"] == nil {

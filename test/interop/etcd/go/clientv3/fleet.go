@@ -22,18 +22,19 @@ import (
 
 const (
 	settingsPrefix = "fleet/settings/"
-	// The default of concurrency.Session.
+	// The default TTL of concurrency.Session.
 	fleetLeaseSeconds = 60
-	// Of each process. If all join at once on two cores, etcd loses their leases and does not recover.
+	// Concurrent joins per process. If all clients join at once on two cores, etcd loses their leases and does not
+	// recover.
 	fleetJoiningMax = 250
 )
 
-// fleet runs many clients, and does with all of them at once what test/bench/fleet/fleet.ts orders.
+// fleet runs many clients, and executes each command from test/bench/fleet/fleet.ts on all of them concurrently.
 func fleet() {
 	var members []*fleetMember
 	counts := &fleetCounts{Broken: map[string]int{}, Repeated: map[string]int{}}
 	config := configFor(endpoints())
-	config.DialTimeout = fleetLeaseSeconds * time.Second // it also limits the wait for the first renewal
+	config.DialTimeout = fleetLeaseSeconds * time.Second // also limits the wait for the first renewal
 	each := func(work func(*fleetMember)) {
 		var all sync.WaitGroup
 		for _, member := range members {
@@ -41,7 +42,7 @@ func fleet() {
 		}
 		all.Wait()
 	}
-	// The fleet ends with its input, also in the middle of an order.
+	// Exit when stdin closes, even in the middle of a command.
 	input, relay := io.Pipe()
 	go func() {
 		must(io.Copy(relay, stdin))
@@ -113,7 +114,7 @@ func (c *fleetCounts) add(to map[string]int, what string) {
 	to[what]++
 }
 
-// A fleetMember announces itself with a leased key, and follows the settings that all share.
+// A fleetMember registers itself with a leased key and watches the shared settings.
 type fleetMember struct {
 	connectionCounter
 	counts   *fleetCounts
@@ -129,7 +130,7 @@ func (m *fleetMember) connect(config clientv3.Config, roundRobin bool) {
 		config.Endpoints = config.Endpoints[:1]
 		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(dialAny))
 	}
-	m.client = insist(m, func() (*clientv3.Client, error) { return clientv3.New(config) })
+	m.client = retry(m, func() (*clientv3.Client, error) { return clientv3.New(config) })
 }
 
 func (m *fleetMember) join() {
@@ -139,7 +140,7 @@ func (m *fleetMember) join() {
 	<-renewals
 	go m.follow(watch, listed.Kvs[0])
 	go func() {
-		// A client that stayed without a lease would cost its cluster less than the others do.
+		// Replace a lost lease, or the client would put less load on the cluster than the others.
 		for ; ; renewals = m.announce() {
 			for range renewals {
 			}
@@ -149,22 +150,22 @@ func (m *fleetMember) join() {
 }
 
 func (m *fleetMember) announce() <-chan *clientv3.LeaseKeepAliveResponse {
-	lease := insist(m, func() (*clientv3.LeaseGrantResponse, error) {
+	lease := retry(m, func() (*clientv3.LeaseGrantResponse, error) {
 		return m.client.Grant(ctx, fleetLeaseSeconds)
 	}).ID
 	m.lease.Store(int64(lease))
 	renewals := must(m.client.KeepAlive(ctx, lease))
-	insist(m, func() (*clientv3.PutResponse, error) {
+	retry(m, func() (*clientv3.PutResponse, error) {
 		response, err := m.client.Put(ctx, fmt.Sprint("fleet/members/", lease), "here", clientv3.WithLease(lease))
 		if err == rpctypes.ErrLeaseNotFound {
-			return nil, nil // the renewals end too, and that is counted
+			return nil, nil // the renewals also stop, which is counted as a lost lease
 		}
 		return response, err
 	})
 	return renewals
 }
 
-// dialAny does what a load balancer would: it connects to any node that runs.
+// dialAny connects to any running node, like a load balancer.
 func dialAny(ctx context.Context, _ string) (conn net.Conn, err error) {
 	urls := endpoints()
 	for _, at := range rand.Perm(len(urls)) {
@@ -178,7 +179,7 @@ func dialAny(ctx context.Context, _ string) (conn net.Conn, err error) {
 
 // With a password, opening a watch includes a login, which can fail.
 func (m *fleetMember) watchAfter(revision int64) clientv3.WatchChan {
-	return insist(m, func() (clientv3.WatchChan, error) {
+	return retry(m, func() (clientv3.WatchChan, error) {
 		watch := m.client.Watch(ctx, settingsPrefix,
 			clientv3.WithPrefix(), clientv3.WithRev(revision+1), clientv3.WithCreatedNotify())
 		created := <-watch
@@ -186,7 +187,7 @@ func (m *fleetMember) watchAfter(revision int64) clientv3.WatchChan {
 	})
 }
 
-// There is one setting, so its versions show a change that is missing or repeated.
+// There is only one setting, so its version reveals missed or duplicate events.
 func (m *fleetMember) follow(watch clientv3.WatchChan, setting *mvccpb.KeyValue) {
 	for ; ctx.Err() == nil; watch = m.watchAfter(setting.ModRevision) {
 		for response := range watch {
@@ -205,7 +206,7 @@ func (m *fleetMember) follow(watch clientv3.WatchChan, setting *mvccpb.KeyValue)
 }
 
 func (m *fleetMember) list() *clientv3.GetResponse {
-	return insist(m, func() (*clientv3.GetResponse, error) {
+	return retry(m, func() (*clientv3.GetResponse, error) {
 		return m.client.Get(ctx, settingsPrefix, clientv3.WithPrefix())
 	})
 }
@@ -216,8 +217,8 @@ func (m *fleetMember) renew() {
 	}
 }
 
-// insist repeats a call that clientv3 has given up, as a program would, and counts that.
-func insist[T any](m *fleetMember, call func() (T, error)) T {
+// retry repeats a call that clientv3 gave up on, as an application would, and counts the retries.
+func retry[T any](m *fleetMember, call func() (T, error)) T {
 	for {
 		response, err := call()
 		if err == nil || ctx.Err() != nil {
@@ -228,8 +229,7 @@ func insist[T any](m *fleetMember, call func() (T, error)) T {
 	}
 }
 
-// A connectionCounter is a stats.Handler that knows how many connections are past their handshake, and how many
-// have been so far.
+// A connectionCounter is a stats.Handler that counts established connections, both current and total.
 type connectionCounter struct{ connections, opened atomic.Int64 }
 
 func (c *connectionCounter) HandleConn(_ context.Context, event stats.ConnStats) {

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// lockServices compares the locks and elections that a server runs for clients without such recipes.
+// lockServices compares the server-side Lock and Election services, used by clients without their own recipes.
 func lockServices() {
 	const lease, unknown = math.MaxInt64 - 5, 404
 	c := newComparison()
@@ -64,7 +64,7 @@ func callLockService(conn *grpc.ClientConn, request proto.Message) (answer, erro
 	panic(fmt.Sprintf("no method takes a %T", request))
 }
 
-// These services of etcd give the errors of KV the code Unknown. mokv keeps their codes on purpose.
+// etcd's Lock and Election services report KV errors as Unknown. mokv deliberately preserves the original codes.
 func withInnerCode(request proto.Message, err error) error {
 	switch request.(type) {
 	case *lockpb.LockRequest, *lockpb.UnlockRequest, *electionpb.CampaignRequest:

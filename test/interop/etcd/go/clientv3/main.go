@@ -1,5 +1,5 @@
-// Command clientv3 plays one scenario with etcd's own client against a cluster. It ends with 0 when
-// everything was as etcd promises, and otherwise says on stderr what was not.
+// Command clientv3 runs one scenario against a cluster with etcd's own client. It exits 0 if all of etcd's guarantees
+// held, and otherwise reports the violations on stderr.
 package main
 
 import (
@@ -53,7 +53,7 @@ var scenarios = map[string]func(){
 	"passwords":      passwords,
 }
 
-// ctx ends when the scenario has taken too long, so that whatever waits fails with its stack.
+// ctx expires when the scenario times out, so that any blocked call fails with a stack trace.
 var ctx context.Context
 
 func main() {
@@ -83,7 +83,7 @@ func configFor(urls []string) clientv3.Config {
 	return config
 }
 
-// connectEach gives a client for each node, which talks to no other.
+// connectEach returns one client per node, each pinned to that node.
 func connectEach() (clients []*clientv3.Client) {
 	for _, url := range endpoints() {
 		clients = append(clients, connect(url))
@@ -93,7 +93,7 @@ func connectEach() (clients []*clientv3.Client) {
 
 var stdin = bufio.NewReader(os.Stdin)
 
-// ask has the test do something to the cluster, and waits for the line that says it is done.
+// ask requests a fault from the test and waits for the acknowledgment on stdin.
 func ask(fault string) {
 	fmt.Println(fault)
 	must(stdin.ReadString('\n'))

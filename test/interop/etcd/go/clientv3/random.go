@@ -14,15 +14,15 @@ import (
 
 const requestsPerRound = 70
 
-// Up to twelve keys, the sort of etcd leaves ties in the order of their keys, as that of mokv always
-// does. Some are not UTF-8, and U+FFFD and U+1F600 would change places in UTF-16.
+// etcd's sort is stable only for up to twelve keys, whereas mokv's always is. Some keys are not valid UTF-8, and U+FFFD
+// and U+1F600 would sort the other way in UTF-16.
 var keys = []string{
 	"\x00", "a", "a\x00", "a/1", "a/2", "a\xff", "b", "é", "\ufffd", "\U0001f600", "\xfe", "\xff\xff",
 }
 
 var values = []string{"", "1", "10", "2", "\x00", "\x80\xff", "é"}
 
-// Neighbours above 2^53 are the same number to a double.
+// Adjacent integers above 2^53 are indistinguishable as doubles.
 var leases = []int64{1, 1 << 53, 1<<53 + 1, math.MaxInt64 - 1, math.MaxInt64}
 
 type generator struct {
@@ -150,8 +150,8 @@ func (g *generator) operations(depth int) (operations []*pb.RequestOp) {
 		if depth > 0 && g.oneIn(5) {
 			request = g.txn(depth - 1)
 		}
-		// etcd lets a nested transaction delete what one before it has put. mokv refuses that on
-		// purpose, because a key has one event per revision.
+		// etcd lets a nested transaction delete a key put by an earlier one. mokv deliberately rejects this, because a key
+		// can have only one event per revision.
 		if op := operation(request); !(isTxn(op) && deletes(op) && slices.ContainsFunc(operations, isTxn)) {
 			operations = append(operations, op)
 		}
@@ -197,13 +197,13 @@ func (g *generator) watch(latestStart int64) *pb.WatchCreateRequest {
 	return r
 }
 
-// keyRange gives one key, a prefix, all keys from one on, or any two ends, also in the wrong order.
+// keyRange returns a single key, a prefix, an open-ended range, or two arbitrary bounds that may be reversed.
 func (g *generator) keyRange() (key, end []byte) {
 	first := pick(g, pick(g, keys...), pick(g, keys[:4]...))
 	return []byte(first), []byte(pick(g, "", clientv3.GetPrefixRangeEnd(first), "\x00", pick(g, keys...)))
 }
 
-// someRevision prefers both ends of the history, and goes one beyond each.
+// someRevision is biased toward both ends of the history, including one revision past each.
 func (g *generator) someRevision() int64 {
 	between := g.compacted + g.Int64N(g.revision-g.compacted+1)
 	return max(1, pick(g, g.compacted, between, between, g.revision)+g.Int64N(3)-1)
@@ -215,7 +215,7 @@ func (g *generator) oneIn(count int) bool { return g.IntN(count) == 0 }
 
 func pick[T any](g *generator, choices ...T) T { return choices[g.IntN(len(choices))] }
 
-// maybe gives the value in one of so many cases, and otherwise the zero of its type.
+// maybe returns value with probability 1/cases, and the zero value otherwise.
 func maybe[T any](g *generator, cases int, value T) (zero T) {
 	if g.oneIn(cases) {
 		return value

@@ -115,7 +115,7 @@ func stm() {
 		concurrency.SerializableSnapshot, concurrency.Serializable, concurrency.RepeatableReads,
 	}
 	add := func(s concurrency.STM, account string, amount int) {
-		balance, _ := strconv.Atoi(s.Get(account)) // an absent account has 0
+		balance, _ := strconv.Atoi(s.Get(account)) // a missing account has a balance of 0
 		s.Put(account, strconv.Itoa(balance+amount))
 	}
 	together(func(_ int, client *clientv3.Client) {
@@ -215,8 +215,8 @@ func nextEvents(watch clientv3.WatchChan) []*clientv3.Event {
 	return response.Events
 }
 
-// The package ordering repeats a stale read until its header is as new as all before. So a client
-// reads its own writes at any node, provided that headers tell the truth.
+// The ordering package retries a stale read until its header revision is at least the highest seen. A client therefore
+// reads its own writes on any node, provided that the headers are accurate.
 func ordered() {
 	client := connect(endpoints()...)
 	kv := ordering.NewKV(client.KV, func(op clientv3.Op, _ clientv3.OpResponse, revision int64) error {

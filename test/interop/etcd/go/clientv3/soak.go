@@ -14,10 +14,10 @@ import (
 	"google.golang.org/grpc/connectivity"
 )
 
-// releases has, by the id of its request, the function that ends a watch or frees a lock.
+// releases maps a request ID to the function that cancels its watch or releases its lock.
 var releases sync.Map
 
-// soak is clientv3's program of the soak. test/interop/soak/client-process.ts describes what it reads and prints.
+// soak is the clientv3 driver for the soak test. See test/interop/soak/client-process.ts for the protocol.
 func soak() {
 	client := connectPatiently()
 	for {
@@ -36,14 +36,14 @@ func soak() {
 
 func connectPatiently() *clientv3.Client {
 	config := configFor(endpoints())
-	// It is also how long a session waits for its first keep-alive.
+	// The dial timeout also limits how long a session waits for its first keep-alive.
 	config.DialTimeout = time.Minute
 	client := must(clientv3.New(config))
 	go reportReconnect(client)
 	return client
 }
 
-// The client opens its streams again without a word, so only its connection shows that they were ended.
+// clientv3 reopens streams silently, so only the connection state reveals an interruption.
 func reportReconnect(client *clientv3.Client) {
 	connection := client.ActiveConnection()
 	for state := connection.GetState(); state != connectivity.Ready; state = connection.GetState() {
@@ -108,7 +108,7 @@ func follow(client *clientv3.Client, id, key string, pause time.Duration) error 
 	return nil
 }
 
-// inSession keeps what `take` attaches to a session until it is released.
+// inSession calls `take` with a new session, and keeps the session alive until it is released.
 func inSession(client *clientv3.Client, id string, ttl int, take func(*concurrency.Session) error) error {
 	session, err := concurrency.NewSession(client, concurrency.WithTTL(ttl))
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// timedWrites serves test/bench/failover.ts. Each request retries one Put, with this timeout for each attempt, until it
-// is acknowledged. Requests with the same name share a client.
+// timedWrites is the driver for test/bench/failover.ts. Each request retries one Put with the given per-attempt timeout
+// until it is acknowledged. Requests with the same name share a client.
 func timedWrites() {
 	clients := map[string]*clientv3.Client{}
 	var output sync.Mutex

@@ -8,10 +8,10 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// The id of responses that concern a whole stream.
+// The watch ID of responses that apply to the whole stream.
 const noWatch = clientv3.InvalidWatchID
 
-// A watchPair is a stream to etcd and one to a node of mokv, with the same watches.
+// A watchPair is an etcd stream and a mokv stream with the same watches.
 type watchPair struct {
 	*comparison
 	node      *clientv3.Client
@@ -50,16 +50,16 @@ func (p *watchPair) exchange(request *pb.WatchRequest) *pb.WatchResponse {
 	return want
 }
 
-// compareEvents compares what each watch has got since the last time, however it was batched.
+// compareEvents compares the events that each watch received since the last call, ignoring batching.
 func (p *watchPair) compareEvents(compacted int64) {
 	if len(p.open) == 0 {
-		return // etcd reports no progress then
+		return // etcd reports no progress without watches
 	}
 	want, got := p.want.eventsUpTo(p.revision), p.got.eventsUpTo(p.revision)
 	for id, create := range p.open {
 		for _, event := range got[id] {
 			if event.Kv.ModRevision == compacted {
-				event.PrevKv = nil // mokv still has it, and etcd does not
+				event.PrevKv = nil // only mokv keeps the compacted previous value
 			}
 		}
 		p.compare(create, &pb.WatchResponse{Events: want[id]}, &pb.WatchResponse{Events: got[id]})
@@ -68,7 +68,7 @@ func (p *watchPair) compareEvents(compacted int64) {
 	expect(len(got) == 0, "events came for watches that are not open: %v", got)
 }
 
-// watchCompacted compares how a watch from a forgotten revision ends.
+// watchCompacted compares how a watch from a compacted revision is canceled.
 func (c *comparison) watchCompacted(revision int64) {
 	p := c.newWatchPair()
 	create := &pb.WatchCreateRequest{Key: []byte("a"), StartRevision: revision}
@@ -82,7 +82,7 @@ type watchStream struct {
 	pb.Watch_WatchClient
 	responses chan *pb.WatchResponse
 	events    map[int64][]*mvccpb.Event
-	// complete is for each watch the revision of which no further event may come.
+	// complete maps each watch to the last revision whose events have all been delivered.
 	complete  map[int64]int64
 	fragments int
 }
@@ -103,7 +103,7 @@ func newWatchStream(client *clientv3.Client) *watchStream {
 	return s
 }
 
-// nextStatus waits for the response that says that a watch was created or has ended.
+// nextStatus waits for the next created or canceled response.
 func (s *watchStream) nextStatus() *pb.WatchResponse {
 	for {
 		if response := s.keep(<-s.responses); response.Created || response.Canceled {
@@ -113,10 +113,10 @@ func (s *watchStream) nextStatus() *pb.WatchResponse {
 	}
 }
 
-// eventsUpTo relies on the promise that progress is reported after all events up to its revision.
+// eventsUpTo relies on the guarantee that a progress notification follows all events up to its revision.
 func (s *watchStream) eventsUpTo(revision int64) map[int64][]*mvccpb.Event {
 	progress := &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}
-	// etcd drops the request while a watch lags, so it is repeated.
+	// etcd ignores a progress request while a watch lags, so keep resending it.
 	for again := time.After(0); ; {
 		select {
 		case <-again:
