@@ -173,7 +173,7 @@ describe('a node that cannot start', () => {
     const port = await listenOn(server, { host: '127.0.0.1', port: 0 });
     await expect(startNode({ port })).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `cannot listen on 127.0.0.1:${port}: another process listens there`,
+      message: `cannot listen on 127.0.0.1:${port}: address already in use`,
     });
     server.close();
     expect(await readdir(temporary)).toEqual([]);

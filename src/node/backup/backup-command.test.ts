@@ -25,7 +25,7 @@ it('gives the command the path in a variable', async () => {
 it('reports the exit code and the tail of long output on one line', async () => {
   const running = runBackupCommand('seq 100000; printf "no\\nspace"; exit 3', file, never);
   await expect(running).rejects.toThrow(
-    /^backup-command ended with exit code 3: [\d ]{300,400} 100000 no space$/,
+    /^backup-command exited with code 3: [\d ]{300,400} 100000 no space$/,
   );
 });
 
@@ -41,7 +41,7 @@ it('kills the whole process tree', async () => {
     () => (existsSync(file) && readFileSync(file, 'utf8').trim()) || undefined,
   );
   step.abort(new Error('it took too long'));
-  await expect(running).rejects.toThrow('backup-command was killed, because it took too long');
+  await expect(running).rejects.toThrow('backup-command was killed because it took too long');
   await until('the end of its child', async () => {
     const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => ') Z');
     return stat.includes(') Z') || undefined;
@@ -58,6 +58,6 @@ it('accepts a program and its arguments when there is no shell', () => {
     's3://b/',
   ]);
   expect(() => wordsWithoutShell('gzip < $MOKV_BACKUP_FILE', '/a')).toThrow(
-    'backup-command has < in it, but there is no /bin/sh',
+    'backup-command contains shell syntax (<), but /bin/sh does not exist',
   );
 });

@@ -35,7 +35,7 @@ it('names the file after its origin', async () => {
 it('removes a file that fails verification', async () => {
   const view = { ...new Store().view(), keys: 1 };
   const parts = snapshotParts(view, source, drainKeys(view));
-  await expect(directory.save(origin, parts, never)).rejects.toThrow('has 0 keys, and announces 1');
+  await expect(directory.save(origin, parts, never)).rejects.toThrow('found 0 keys, expected 1');
   expect(await readdir(dir)).toEqual([]);
 });
 
@@ -45,7 +45,7 @@ it('removes a file that would use the space reserved for the data directory', as
   reserve.snapshotBytes = () => Number.MAX_SAFE_INTEGER;
   const parts = snapshotParts(new Store().view(), source);
   const saved = new BackupDirectory(dir, 'c1', reserve).save(origin, parts, never);
-  await expect(saved).rejects.toThrow('its disk is nearly full');
+  await expect(saved).rejects.toThrow('the disk is nearly full');
   expect(await readdir(dir)).toEqual([]);
 });
 

@@ -45,7 +45,7 @@ describe.concurrent('Backups', () => {
     const { start, dataDir } = await createPlace(context);
     const { backups, journal } = start(new FakeNode(), 'sleep 600');
     await until('a file', () => journal.after(0)[0]);
-    context.expect((await readRecord(dataDir))?.failure?.reason).toContain('the node ended while');
+    context.expect((await readRecord(dataDir))?.failure?.reason).toContain('the node exited while');
     await backups.close();
     const { failure, saved } = (await readRecord(dataDir)) ?? {};
     context.expect([failure, saved]).toEqual([undefined, undefined]);

@@ -55,8 +55,8 @@ it('rejects a wildcard on a machine without an address, and suggests advertise-a
   expect(() => advertisedValues(values, () => undefined)).toThrow(
     expect.objectContaining({
       code: 'CONFIG',
-      message: 'bind-addr [::]:8401 is every address, and this machine has none',
-      hint: 'set advertise-addr to the host where the other nodes reach this one',
+      message: 'bind-addr [::]:8401 is a wildcard, but this machine has no address to advertise',
+      hint: 'set advertise-addr to a host at which other nodes can reach this node',
     }),
   );
   const told = { ...values, 'advertise-addr': { host: 'n1.lan', port: undefined } };

@@ -127,7 +127,7 @@ describe('checkTlsFiles', () => {
     await installPair('server', await issueOldServer());
     expect(await check('0.0.0.0:1', now, 'localhost')).toEqual([]);
     expect(await check('0.0.0.0:1', now, '203.0.113.1:443')).toEqual([
-      `${path('server.pem')} is for localhost, 127.0.0.1, ::1, node1.example.com, and clients are told to call 203.0.113.1: mokv cert server --dir ${home} --name server --host localhost,127.0.0.1,::1,node1.example.com,203.0.113.1 --force`,
+      `${path('server.pem')} is valid for localhost, 127.0.0.1, ::1, node1.example.com, but the advertised client host is 203.0.113.1: mokv cert server --dir ${home} --name server --host localhost,127.0.0.1,::1,node1.example.com,203.0.113.1 --force`,
     ]);
   });
 
@@ -137,7 +137,7 @@ describe('checkTlsFiles', () => {
       await installPair('server', await issueOldServer());
       await expect(check(`${host}:8401`)).rejects.toMatchObject({
         code: 'CONFIG',
-        message: `${path('server.pem')} is for localhost, 127.0.0.1, ::1, node1.example.com, and bind-addr says ${host}`,
+        message: `${path('server.pem')} is valid for localhost, 127.0.0.1, ::1, node1.example.com, but bind-addr uses ${host}`,
         hint: `mokv cert server --dir ${home} --name server --host localhost,127.0.0.1,::1,node1.example.com,${host} --force`,
       });
     },
@@ -146,22 +146,22 @@ describe('checkTlsFiles', () => {
   it('rejects an expired certificate and gives both dates', async () => {
     await expect(check(undefined, new Date('2027-06-02T00:00:00Z'))).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('server.pem')} expired on 2027-06-01T00:00:00.000Z, and now is 2027-06-02T00:00:00.000Z`,
-      hint: `where the key of its CA is, 'mokv cert renew' makes a new one; put it and its key in ${home}`,
+      message: `${path('server.pem')} expired on 2027-06-01T00:00:00.000Z (current time: 2027-06-02T00:00:00.000Z)`,
+      hint: `run 'mokv cert renew' on the machine with the CA key, then copy the new certificate and key to ${home}`,
     });
   });
 
   it('does not suggest mokv cert for externally issued certificates', async () => {
     await installPair('server', await issueFor('clientAuth'));
     await expect(check(undefined, later)).rejects.toMatchObject({
-      hint: 'have its CA make a new one for 127.0.0.1, and put it in its place',
+      hint: 'replace the certificate with one issued by its CA for 127.0.0.1',
     });
   });
 
   it('rejects a certificate that is not valid yet and reports both dates', async () => {
     await expect(check(undefined, new Date('2026-05-01T00:00:00Z'))).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('server.pem')} is not valid before 2026-05-31T23:55:00.000Z, and now is 2026-05-01T00:00:00.000Z`,
+      message: `${path('server.pem')} is not valid before 2026-05-31T23:55:00.000Z (current time: 2026-05-01T00:00:00.000Z)`,
     });
   });
 
@@ -186,8 +186,8 @@ describe('checkTlsFiles', () => {
     const other = await createAuthority(builtInProfiles.ca, now);
     await install('ca.pem', other.certificatePem);
     expect(await check()).toEqual([
-      `${path('server.pem')} comes from none of the CAs in ${path('ca.pem')}`,
-      `${path('peer.pem')} comes from none of the CAs in ${path('ca.pem')}`,
+      `${path('server.pem')} was not issued by any CA in ${path('ca.pem')}`,
+      `${path('peer.pem')} was not issued by any CA in ${path('ca.pem')}`,
     ]);
   });
 
@@ -199,15 +199,15 @@ describe('checkTlsFiles', () => {
     await install('ca-key.pem', ca.keyPem);
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('peer.pem')} is for the node n2, and node-name is n1`,
-      hint: `mokv cert peer n1 --dir ${home} makes one; start with --peer-tls-cert-file ${path('n1-peer.pem')} --peer-tls-key-file ${path('n1-peer-key.pem')}`,
+      message: `${path('peer.pem')} was issued for node n2, but node-name is n1`,
+      hint: `run mokv cert peer n1 --dir ${home}, then start with --peer-tls-cert-file ${path('n1-peer.pem')} --peer-tls-key-file ${path('n1-peer-key.pem')}`,
     });
   });
 
   it("warns about a peer certificate without a node, such as mökv's", async () => {
     await installPair('peer', await issue({ type: 'client', user: 'root' }));
     expect(await check()).toEqual([
-      `${path('peer.pem')} names no node: the policy must allow its user the action peer on cluster`,
+      `${path('peer.pem')} contains no node name: the policy must grant its user the peer action on cluster`,
     ]);
   });
 
@@ -215,13 +215,13 @@ describe('checkTlsFiles', () => {
     await installPair('server', await issueFor('clientAuth'));
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('server.pem')} is for clientAuth, and serverAuth is needed`,
+      message: `${path('server.pem')} is valid for clientAuth, but serverAuth is required`,
     });
     await installPair('server', server);
     await installPair('peer', await issueFor('serverAuth'));
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('peer.pem')} is for serverAuth, and clientAuth is needed`,
+      message: `${path('peer.pem')} is valid for serverAuth, but clientAuth is required`,
     });
   });
 
@@ -243,26 +243,30 @@ describe('checkTlsFiles with corrupt files', () => {
   const certificate = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
 
   it.each([
-    ['server-key.pem', () => peer.keyPem, ' is not the key of SERVER'],
-    ['server-key.pem', () => server.certificatePem, ' holds no private key, only CERTIFICATE'],
-    ['server-key.pem', () => '', ' holds no private key: it is empty'],
+    ['server-key.pem', () => peer.keyPem, 'key FILE does not match certificate SERVER'],
+    [
+      'server-key.pem',
+      () => server.certificatePem,
+      'FILE contains no private key, only CERTIFICATE',
+    ],
+    ['server-key.pem', () => '', 'FILE contains no private key: the file is empty'],
     [
       'server-key.pem',
       () => '-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n',
-      ':1: the private key is damaged',
+      'FILE:1: malformed private key',
     ],
-    ['server.pem', () => certificate, ':1: the certificate is damaged'],
-    ['server.pem', () => server.keyPem, ' holds no certificate, only PRIVATE KEY'],
-    ['ca.pem', () => '', ' holds no certificate: it is empty'],
-    ['ca.pem', () => ca.keyPem + ca.certificatePem, ':1: a private key stands among the CAs'],
-    ['ca.pem', () => server.certificatePem, ':1: the certificate is not one of a CA'],
-    ['ca.pem', () => certificate, ':1: the certificate is damaged'],
+    ['server.pem', () => certificate, 'FILE:1: malformed certificate'],
+    ['server.pem', () => server.keyPem, 'FILE contains no certificate, only PRIVATE KEY'],
+    ['ca.pem', () => '', 'FILE contains no certificate: the file is empty'],
+    ['ca.pem', () => ca.keyPem + ca.certificatePem, 'FILE:1: the CA file contains a private key'],
+    ['ca.pem', () => server.certificatePem, 'FILE:1: not a CA certificate'],
+    ['ca.pem', () => certificate, 'FILE:1: malformed certificate'],
   ])('refuses %s with %s', async (name, text, message) => {
     await install(name, text());
-    const expected = message.replace('SERVER', path('server.pem'));
+    const expected = message.replace('FILE', path(name)).replace('SERVER', path('server.pem'));
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path(name)}${expected}`,
+      message: expected,
     });
   });
 
@@ -275,7 +279,7 @@ describe('checkTlsFiles with corrupt files', () => {
     await install('server-key.pem', encrypted.privateKey);
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('server-key.pem')} is encrypted, and mokv asks for no passphrase`,
+      message: `${path('server-key.pem')} is encrypted; passphrase-protected keys are not supported`,
       hint: `decrypt it with: openssl pkey -in ${path('server-key.pem')} -out new-key.pem`,
     });
   });
@@ -288,7 +292,7 @@ describe('checkTlsFiles with corrupt files', () => {
     await install('peer-key.pem', peer.keyPem, mode);
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('peer-key.pem')} has mode ${shown}: a key must be its owner's alone`,
+      message: `${path('peer-key.pem')} has mode ${shown}: a key must be accessible only to its owner`,
       hint: `chmod 600 ${path('peer-key.pem')}`,
     });
   });

@@ -44,7 +44,7 @@ describe('readConfigFile', () => {
     await symlink(path, path);
     await expect(readConfigFile(path)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `cannot read ${path}: its symbolic links form a loop`,
+      message: `cannot read ${path}: too many levels of symbolic links`,
     });
   });
 
@@ -133,7 +133,7 @@ describe('parseConfigText', () => {
     ['a: 1\nb: "x', 'f:2:6: Missing closing "quote'],
     ['a: b: c', 'f:1:4: Nested mappings are not allowed in compact mappings'],
     ['a: 1\nb: 2\na: 3', 'f:3:1: "a" is set twice, first on line 1'],
-    ['a: 1\n---\nb: 2', 'f:2:1: a second document starts here'],
+    ['a: 1\n---\nb: 2', 'f:2:1: expected a single document, found a second one'],
     ['a: &x 1', 'f:1:7: anchors are not supported'],
     ['a: 1\nb: *x', 'f:2:4: aliases are not supported'],
     ['a: !!binary aGk=', 'f:1:13: tags are not supported'],

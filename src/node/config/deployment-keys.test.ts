@@ -50,7 +50,7 @@ describe('backup-dir', () => {
   ])('rejects %s without backup-dir', async (key, text) => {
     await expect(loadFlags({ [key]: text })).rejects.toMatchObject({
       code: 'USAGE',
-      message: `--${key}: without backup-dir there are no backups`,
+      message: `--${key}: requires backup-dir`,
     });
   });
 });
@@ -69,7 +69,7 @@ describe('statefulset', () => {
     ['leave-on-terminate', 'true'],
   ])('conflicts with %s', async (key, text) => {
     await expect(loadFlags({ statefulset: 'mokv', [key]: text })).rejects.toThrow(
-      `statefulset and ${key} contradict each other`,
+      `statefulset and ${key} are mutually exclusive`,
     );
   });
 });

@@ -54,7 +54,10 @@ describe('expandPath', () => {
     const lost = { home: '/h', base: undefined };
     expect([expandPath('/x', lost), expandPath('x', lost)]).toEqual([
       { type: 'path', path: '/x' },
-      { type: 'refused', reason: 'it is relative and the working directory is gone' },
+      {
+        type: 'refused',
+        reason: 'the path is relative, but the working directory no longer exists',
+      },
     ]);
   });
 });

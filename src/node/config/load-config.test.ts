@@ -97,7 +97,7 @@ describe('loadConfig without a file', () => {
       load({ flags: { [key]: '/etc/file' }, env: { MOKV_INSECURE: 'true' } }),
     ).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `insecure and ${key} contradict each other (env MOKV_INSECURE, flag --${key})`,
+      message: `insecure and ${key} are mutually exclusive (env MOKV_INSECURE, flag --${key})`,
     });
   });
 
@@ -164,8 +164,8 @@ describe('loadConfig without a file', () => {
   it('needs HOME only for the defaults of paths', async () => {
     await expect(load({ home: undefined })).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'data-dir: its default is ~/.mokv/data, and HOME is not set',
-      hint: 'set HOME, or give --data-dir',
+      message: 'data-dir: cannot use the default ~/.mokv/data: HOME is not set',
+      hint: 'set HOME, or pass --data-dir',
     });
     const { config } = await load({
       home: undefined,
@@ -185,7 +185,8 @@ describe('loadConfig without a file', () => {
     const relative = load({ cwd: undefined, flags: { 'data-dir': 'data' } });
     await expect(relative).rejects.toMatchObject({
       code: 'USAGE',
-      message: '--data-dir: "data": it is relative and the working directory is gone',
+      message:
+        '--data-dir: "data": the path is relative, but the working directory no longer exists',
     });
   });
 });
@@ -224,7 +225,7 @@ describe('loadConfig with wrong values', () => {
     ],
     ...['10', '9s', '24h', '1m1h', 'off', ''].map(
       (text) =>
-        ['remove-dead-after', text, 'never, or a time such as 10m, from 10s to 23h'] as const,
+        ['remove-dead-after', text, 'never, or a duration such as 10m, from 10s to 23h'] as const,
     ),
     ['log-level', 'loud', 'one of debug, info, warn, error'],
     ['log-format', 'xml', 'one of auto, json, text'],
@@ -237,7 +238,7 @@ describe('loadConfig with wrong values', () => {
     await expect(loadFlags({ [key]: text })).rejects.toMatchObject({
       code: 'USAGE',
       message: `--${key}: expected ${expected}, got ${JSON.stringify(text)}`,
-      hint: 'mokv serve --help explains every key',
+      hint: 'see mokv serve --help for all settings',
     });
   });
 
@@ -267,7 +268,8 @@ describe('loadConfig with contradictions', () => {
     expect(config).toMatchObject({ founders: ['n1', 'n2', 'n3'], bootstrap: false });
     await expect(loadFlags({ founders: 'n1,n1' })).rejects.toMatchObject({ code: 'USAGE' });
     await expect(loadFlags({ founders: 'n1,n2', bootstrap: true })).rejects.toMatchObject({
-      message: 'bootstrap founds a cluster of this node alone, and founders name several',
+      message:
+        'bootstrap and founders are mutually exclusive: bootstrap creates a single-node cluster',
     });
   });
 
@@ -276,7 +278,7 @@ describe('loadConfig with contradictions', () => {
     await expect(loadFlags(both)).rejects.toMatchObject({
       code: 'USAGE',
       message:
-        'bootstrap founds a new cluster and start-join-addrs joins one: a node does one of them',
+        'bootstrap and start-join-addrs are mutually exclusive: a node either creates a cluster or joins one',
     });
     const mixed = load({ flags: { bootstrap: true }, env: { MOKV_START_JOIN_ADDRS: 'a:1' } });
     await expect(mixed).rejects.toMatchObject({ code: 'CONFIG' });
@@ -285,19 +287,22 @@ describe('loadConfig with contradictions', () => {
   it('rejects bootstrap on a non-voter', async () => {
     await expect(loadFlags({ 'non-voter': true })).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'bootstrap founds a cluster, and a non-voter cannot be its only node',
+      message: 'bootstrap and non-voter are mutually exclusive: the first node must be a voter',
     });
     const joining = { 'non-voter': true, 'start-join-addrs': 'a:1' };
     expect((await loadFlags(joining)).config).toMatchObject({ nonVoter: true, bootstrap: false });
   });
 
   it.each([
-    [{ 'rpc-port': '8401' }, 'bind-addr and rpc-port both take port 8401, and gossip uses TCP too'],
-    [{ 'metrics-port': '8400' }, 'rpc-port and metrics-port both take port 8400'],
-    [{ 'metrics-port': '8401' }, 'bind-addr and metrics-port both take port 8401'],
+    [
+      { 'rpc-port': '8401' },
+      'bind-addr and rpc-port both use port 8401 (gossip also listens on TCP)',
+    ],
+    [{ 'metrics-port': '8400' }, 'rpc-port and metrics-port both use port 8400'],
+    [{ 'metrics-port': '8401' }, 'bind-addr and metrics-port both use port 8401'],
     [
       { 'bind-addr': '10.0.0.1:4000', 'metrics-addr': '0.0.0.0' },
-      'bind-addr and metrics-port both take port 4000',
+      'bind-addr and metrics-port both use port 4000',
     ],
   ])('rejects two listeners on one port: %j', async (flags, message) => {
     await expect(loadFlags(flags)).rejects.toMatchObject({ code: 'CONFIG', message });
@@ -321,7 +326,7 @@ describe('loadConfig with contradictions', () => {
   ])('refuses %s without %s', async (given, missing) => {
     await expect(loadFlags({ [given]: '/x.pem' })).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${given} is given without ${missing}`,
+      message: `${given} is set without ${missing}`,
     });
   });
 });
@@ -411,20 +416,24 @@ describe('loadConfig with a file', () => {
     [
       'node-name: n1\nrpc-port: "84a"\n',
       ':2: rpc-port: expected a whole number from 1 to 65535, got "84a"',
-      'mokv serve --help explains every key',
+      'see mokv serve --help for all settings',
     ],
     [
       'rpc-port: [1, 2]\n',
       ':1: rpc-port: expected a whole number from 1 to 65535, got the list ["1", "2"]',
-      'mokv serve --help explains every key',
+      'see mokv serve --help for all settings',
     ],
     ['rcp-port: 1\n', ':1: unknown key "rcp-port"', 'did you mean rpc-port?'],
     ['boot-strap: true\n', ':1: unknown key "boot-strap"', 'did you mean bootstrap?'],
-    ['colour: red\n', ':1: unknown key "colour"', 'the keys are the flags of mokv serve --help'],
+    [
+      'colour: red\n',
+      ':1: unknown key "colour"',
+      'valid keys are the flag names listed by mokv serve --help',
+    ],
     [
       'config-file: x\n',
       ':1: unknown key "config-file"',
-      'the keys are the flags of mokv serve --help',
+      'valid keys are the flag names listed by mokv serve --help',
     ],
     ['data-dir: $X\n', ':1: data-dir: "$X": only $HOME and ~ are expanded, not $X', undefined],
   ])('refuses %j', async (text, message, hint) => {

@@ -46,7 +46,7 @@ describe('provision', () => {
     await rm(join(home, '.mokv', 'server-key.pem'));
     await expect(provision(loaded, new Date())).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'server.pem is there but server-key.pem is missing',
+      message: 'server.pem exists but server-key.pem is missing',
     });
   });
 
@@ -54,7 +54,7 @@ describe('provision', () => {
     await writeFile(join(home, '.mokv'), '');
     await expect(provision(await load(), new Date())).rejects.toMatchObject({
       code: 'ALREADY_EXISTS',
-      message: `cannot make the directory ${join(home, '.mokv')}: it exists already`,
+      message: `cannot create directory ${join(home, '.mokv')}: file already exists`,
     });
   });
 });

@@ -20,7 +20,7 @@ describe('tls-crl-file', () => {
     expect(loaded.provisionDirectory).toBe('/h/.mokv');
     await expect(load({ ...flags, insecure: 'true' })).rejects.toMatchObject({
       code: 'CONFIG',
-      message: expect.stringContaining('insecure and tls-crl-file contradict each other'),
+      message: expect.stringContaining('insecure and tls-crl-file are mutually exclusive'),
     });
   });
 });
@@ -69,7 +69,7 @@ describe('tls-ciphers', () => {
     const flags = { 'tls-min-version': '1.3', 'tls-ciphers': 'ECDHE-RSA-AES256-GCM-SHA384' };
     await expect(tlsWith(flags)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'tls-ciphers names none of TLS 1.3 (flag --tls-ciphers)',
+      message: 'tls-ciphers contains no TLS 1.3 cipher (flag --tls-ciphers)',
     });
   });
 });

@@ -4,7 +4,7 @@ import { loadConfig } from './load-config.ts';
 import { memoryWarnings } from './warnings.ts';
 
 const meaning =
-  'insecure: no TLS, no certificates, no access control; whoever reaches the port reads and changes everything';
+  'insecure: TLS and access control are disabled; anyone who can reach the port can read and modify all data';
 
 it.each([
   ['127.0.0.1:8401', []],
@@ -13,12 +13,12 @@ it.each([
   ['localhost:8401', []],
   [
     '0.0.0.0:8401',
-    ['insecure: 0.0.0.0:8400 (and gossip on 0.0.0.0:8401) is open to other machines'],
+    ['insecure: 0.0.0.0:8400 (and gossip on 0.0.0.0:8401) is exposed to other machines'],
   ],
-  ['[::]:8401', ['insecure: [::]:8400 (and gossip on [::]:8401) is open to other machines']],
+  ['[::]:8401', ['insecure: [::]:8400 (and gossip on [::]:8401) is exposed to other machines']],
   [
     '127.example:1',
-    ['insecure: 127.example:8400 (and gossip on 127.example:1) is open to other machines'],
+    ['insecure: 127.example:8400 (and gossip on 127.example:1) is exposed to other machines'],
   ],
 ])('a node without TLS at %s warns about its exposure', async (address, more) => {
   const { config } = await loadConfig({
@@ -41,17 +41,17 @@ it.each([
   [
     { 'memory-max': '512MiB', 'sessions-bytes-max': '128MiB' },
     [
-      'history and sessions may take 192.0 MiB, too much for 512.0 MiB of memory: lower history-bytes-max and sessions-bytes-max',
+      'history and sessions may use 192.0 MiB, too much for 512.0 MiB of memory: lower history-bytes-max and sessions-bytes-max',
     ],
   ],
   [
     { 'memory-max': '384MiB', 'history-bytes-max': '8MiB', 'sessions-bytes-max': '8MiB' },
-    ['384.0 MiB of memory are too little for a node under full load: raise memory-max'],
+    ['384.0 MiB of memory is not enough for a node under full load: raise memory-max'],
   ],
   [
     { 'memory-max': '1GiB', 'store-bytes-max': '1GiB' },
     [
-      'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 384.0 MiB: leave it out, or raise memory-max',
+      'store-bytes-max is 1.0 GiB, but 1.0 GiB of memory only supports 384.0 MiB: unset it, or raise memory-max',
     ],
   ],
 ])('warns about limits that exceed memory with %o', async (flags, warnings) => {

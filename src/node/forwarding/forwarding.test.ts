@@ -149,7 +149,7 @@ describe('a call for the leader', () => {
     n2.members.delete('n1');
     await expect(write(n1)).rejects.toMatchObject({
       code: 'UNAVAILABLE',
-      message: 'n1 is no member of this cluster',
+      message: 'n1 is not a member of this cluster',
     });
     expect(n2.executed).toEqual([]);
   });

@@ -65,6 +65,6 @@ it('gives up on a name that never resolves', async () => {
   );
   await expect(told).rejects.toMatchObject({
     code: 'UNAVAILABLE',
-    message: 'advertise-addr: the host name n1 has no address',
+    message: 'advertise-addr: cannot resolve host name n1',
   });
 });

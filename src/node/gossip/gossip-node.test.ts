@@ -196,7 +196,7 @@ describe('GossipNode', () => {
     const one = await start('one');
     await expect(start('two', { bindAddress: one.node.address })).rejects.toMatchObject({
       code: 'CONFIG',
-      message: expect.stringContaining('another process listens there'),
+      message: expect.stringContaining('address already in use'),
     });
   });
 });

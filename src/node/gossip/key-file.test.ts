@@ -90,18 +90,18 @@ describe('readKeyFile', () => {
   });
 
   it.each([
-    ['nothing', '', 'it holds no key'],
-    ['an empty array', '[]', 'it holds no key'],
+    ['nothing', '', 'no keys found'],
+    ['an empty array', '[]', 'no keys found'],
     [
       'a key of another length',
       Buffer.alloc(15).toString('base64'),
       'key size must be 16, 24 or 32',
     ],
-    ['text', 'a secret key', 'a key is not base64'],
-    ['base64 without its padding', one.toString('base64').replaceAll('=', ''), 'not base64'],
-    ['base64 with spaces', ` A${one.toString('base64url')} b`, 'not base64'],
-    ['broken JSON', `["${one.toString('base64')}"`, 'it is no JSON array of keys'],
-    ['JSON of something else', '[1]', 'it is no JSON array of keys'],
+    ['text', 'a secret key', 'a key is not valid base64'],
+    ['base64 without its padding', one.toString('base64').replaceAll('=', ''), 'not valid base64'],
+    ['base64 with spaces', ` A${one.toString('base64url')} b`, 'not valid base64'],
+    ['broken JSON', `["${one.toString('base64')}"`, 'expected a JSON array of keys'],
+    ['JSON of something else', '[1]', 'expected a JSON array of keys'],
     ['a long file', 'A'.repeat(70_000), 'is larger than'],
   ])('rejects %s and does not quote it', async (_, text, reason) => {
     await put(text);

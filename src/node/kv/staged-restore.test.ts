@@ -76,11 +76,11 @@ it('treats records and keys the same, in any order and across restarts', () => {
 });
 
 it.each([
-  ['a record is cut short', 9, recordsOf([staged, staged]).subarray(0, -1)],
-  ['a record is no staged key', 9, Buffer.concat([recordsOf([staged]), Buffer.alloc(8)])],
-  ['a record is no staged key', 9, withPaddedLength(recordsOf([staged]))],
+  ['truncated record', 9, recordsOf([staged, staged]).subarray(0, -1)],
+  ['invalid staged key record', 9, Buffer.concat([recordsOf([staged]), Buffer.alloc(8)])],
+  ['invalid staged key record', 9, withPaddedLength(recordsOf([staged]))],
   ['a key is empty', 9, recordsOf([staged, { ...staged, key: byteStringOfText('') }])],
-  ['a restore of records', 8, recordsOf([staged])],
+  ['a record-format restore', 8, recordsOf([staged])],
 ])('stages none of the records: %s', (reason, version, records) => {
   const store = raiseVersion(new Store(), version);
   expect(apply(store, { ...stage, records })).toEqual({ type: 'rejected', reason });

@@ -129,10 +129,10 @@ describe('startBootstrap', () => {
   });
 
   it.each<[hosts: string[], reason: string]>([
-    [['10.0.0.1'], 'start-join-addrs names only this node itself'],
-    [['localhost'], 'start-join-addrs names only this node itself'],
-    [[], 'start-join-addrs names no node'],
-    [['10.0.0.1', 'n2'], 'it has found no other node at n2:8401'],
+    [['10.0.0.1'], 'start-join-addrs lists only this node'],
+    [['localhost'], 'start-join-addrs lists only this node'],
+    [[], 'start-join-addrs is empty'],
+    [['10.0.0.1', 'n2'], 'no other node found at n2:8401'],
   ])('warns once that a node which joins %j stays alone', async (hosts, reason) => {
     start({ startJoinAddresses: hosts.map((host) => ({ host, port: 8401 })) });
     await vi.advanceTimersByTimeAsync(60_000);
@@ -148,8 +148,8 @@ describe('startBootstrap', () => {
     [term, members] = [3, []];
     await vi.advanceTimersByTimeAsync(60_000);
     expect(log.lines.map(({ facts }) => facts.reason)).toEqual([
-      'no node of the gossip pool has a cluster',
-      'the gossip pool has a cluster, but no leader has called',
+      'no node in the gossip pool belongs to a cluster',
+      'found a cluster through gossip, but no leader has contacted this node',
     ]);
   });
 

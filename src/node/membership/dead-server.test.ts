@@ -22,13 +22,13 @@ const usual = {
 
 const verdict = {
   id: 'n4',
-  reason: 'without n4 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters stay',
+  reason: 'without n4, 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters remain',
 };
 
 describe('the next dead server to remove', () => {
   it.each<[what: string, changes: Partial<typeof usual>, found: typeof verdict | undefined]>([
     ['is one that gossip and Raft have not heard from for long enough', {}, verdict],
-    ['is one that never answered this leader', { contactMs: undefined }, verdict],
+    ['is one that never responded to this leader', { contactMs: undefined }, verdict],
     ['is none on a follower', { role: 'follower' }, undefined],
     ['is none that gossip failed just now', { failedMs: afterMs - 1 }, undefined],
     ['is none that still answers the leader', { contactMs: afterMs - 1 }, undefined],
@@ -52,7 +52,7 @@ describe('the next dead server to remove', () => {
       {
         id: 'n4',
         reason:
-          'without n4 3 of 5 voters would be up and caught up; a quorum needs 3; 4 voters stay',
+          'without n4, 3 of 5 voters would be up and caught up; a quorum needs 3; 4 voters remain',
       },
     ],
     [
@@ -61,7 +61,7 @@ describe('the next dead server to remove', () => {
       {
         id: 'n4',
         reason:
-          'without n4 3 of 3 voters would be up and caught up; a quorum needs 2; 3 voters stay',
+          'without n4, 3 of 3 voters would be up and caught up; a quorum needs 2; 3 voters remain',
       },
     ],
   ])('%s', (_, changes, found) => {

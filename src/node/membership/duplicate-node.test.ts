@@ -32,7 +32,7 @@ describe('a node registered at a different address', () => {
     await watch('other');
     expect(told).toEqual([]);
     expect(failures[0]?.message).toBe(
-      'n3 runs at old:8400, where the cluster knows it: this one at new:8400 has a copy of its data',
+      'n3 is already running at its registered address old:8400; the node at new:8400 has a copy of its data',
     );
   });
 

@@ -44,8 +44,8 @@ describe('GossipAccess', () => {
     one.subscribe(listening(seen));
     expect(await one.join([other, own, 'nowhere.invalid:1'])).toEqual([
       { addr: other, failure: '' },
-      { addr: own, failure: 'it is the address of this node' },
-      { addr: 'nowhere.invalid:1', failure: 'the host name nowhere.invalid is unknown' },
+      { addr: own, failure: "this is the node's own address" },
+      { addr: 'nowhere.invalid:1', failure: 'cannot resolve host name nowhere.invalid' },
     ]);
     await expect(one.join(['n2'])).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
     const named = { name: 'n2', address: other, status: 'alive' };
@@ -107,7 +107,7 @@ describe('GossipAccess', () => {
     const keys = [key.toString('base64')];
     expect(await access.keys('list', Buffer.alloc(0))).toEqual([
       { name: 'n1', ok: true, message: '', keys, primaryKey: keys[0] },
-      { name: 'silent', ok: false, message: 'no answer in time' },
+      { name: 'silent', ok: false, message: 'timed out waiting for a response' },
     ]);
     silent.close();
     await rm(directory, { recursive: true });

@@ -32,12 +32,12 @@ describe('the leader of a cluster with an ID', () => {
     [
       'with an older program',
       { speaksMokv: true, clusterId: undefined, clusterVersion: 1 },
-      'n2 runs an older program: it follows cluster version 1, and this cluster has 2',
+      'n2 runs an older version: it supports cluster version 1, but this cluster requires 2',
     ],
     [
       'of mökv',
       { speaksMokv: false, clusterId: undefined, clusterVersion: 1 },
-      'n2 is a node of mökv and cannot read this log',
+      "n2 is a mökv node and cannot read this cluster's log",
     ],
   ])('rejects a node %s', async (_, found, message) => {
     const added = membershipThatFinds(found).add(newMember);
@@ -61,7 +61,7 @@ describe('the leader of a cluster with an ID', () => {
       Promise.reject(new Error('refused')),
     );
     await expect(membership.add(newMember, 1)).rejects.toMatchObject({
-      message: 'n2 is not at host:2: refused',
+      message: 'cannot find n2 at host:2: refused',
       metadata: { reason: 'absent-member' },
     });
   });
@@ -100,7 +100,7 @@ it('a leader rejects an older node while a higher cluster version is being commi
     { nonVoter: true },
   );
   harness.settle();
-  await expect(added).rejects.toThrow('n2 runs an older program');
+  await expect(added).rejects.toThrow('n2 runs an older version');
   expect(replica.isMember('n2')).toBe(false);
 });
 
@@ -128,5 +128,5 @@ it('a leader keeps a voter if the quorum would otherwise depend on an empty node
   expect(harness.replica.status().peers.map((peer) => peer.lastContactMs)).toEqual([0, 0]);
   await expect(
     new MemberChanges(harness.replica, () => Promise.reject()).remove('n3'),
-  ).rejects.toThrow('of the 2 voters left, 1 can vote and a quorum needs 2');
+  ).rejects.toThrow('1 of 2 remaining voters can vote, but a quorum needs 2');
 });

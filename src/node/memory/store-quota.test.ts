@@ -78,7 +78,7 @@ describe('with the budget of a pool', () => {
     expect(pooled(1024, 300, { clients: 100 }).refusalToGrow(0)).toBeUndefined();
     const quota = pooled(1024, 300, { clients: 250 });
     const refusal = quota.refusalToGrow(0);
-    expect(refusal?.message).toContain('next to the connections and watches on n1');
+    expect(refusal?.message).toContain('given the connections and watches on n1');
     expect(refusal?.hint).toContain('close connections or watches on n1');
     expect(storeAlarms({ storeBytes: 300 * MiB, quota }, memory)).toMatchObject([
       { kind: 'store-full', remedy: expect.stringContaining('close connections') },
@@ -175,7 +175,7 @@ it.each([512, 1024, 4096, 32_768])(
     const bytes = 1.25 * store.bytes + historyBytes + sessionsBytes + budget.floors.log;
     expect(() => checkFit(found, { ...store, bytes })).not.toThrow();
     expect(() => checkFit(found, { ...store, bytes: found.bytes })).toThrow(
-      'of memory, and this node has',
+      'of memory, but this node has',
     );
     expect(() => checkFit(found, { bytes, heapBytes: 300 * MiB })).toThrow('300.0 MiB of heap');
   },

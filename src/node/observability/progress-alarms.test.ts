@@ -17,7 +17,7 @@ it('logs a flapping alarm once, and leaves other alarms alone', () => {
     diagnose(leaderStatus('n1', ['n1', 'n2'], { n2: { unreachedMs } })),
   );
   for (unreachedMs of [3000, 0, 3000, 0]) vi.advanceTimersByTime(2000);
-  expect(alarms.raised.at(-1)?.message).toBe('entries do not reach n2, heartbeats do');
+  expect(alarms.raised.at(-1)?.message).toBe('n2 receives heartbeats but no log entries');
   vi.advanceTimersByTime(10_000);
   stop();
   expect(alarms.raised.map(({ kind }) => kind)).toEqual(['damaged-file']);

@@ -119,15 +119,15 @@ describe('inspecting a data directory', () => {
     const { storage } = await openNode(dir);
     await storage.close();
     const files = await readdir(dir);
-    await expect(lookAt(dir)).rejects.toThrow('holds nothing of a cluster');
+    await expect(lookAt(dir)).rejects.toThrow('contains no cluster data');
     expect(await readdir(dir)).toEqual(files);
   });
 
   it('is rejected while a node is running, or with the wrong node name', async () => {
     const dir = await dataOfThree();
-    await expect(lookAt(dir, 'n2')).rejects.toThrow('the data is of node "n1"');
+    await expect(lookAt(dir, 'n2')).rejects.toThrow('the data belongs to node "n1"');
     const { storage } = await openNode(dir);
-    await expect(lookAt(dir)).rejects.toThrow(`a node runs on ${dir}`);
+    await expect(lookAt(dir)).rejects.toThrow(`${dir} is in use by a running node`);
     await storage.close();
   });
 });

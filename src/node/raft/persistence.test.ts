@@ -105,11 +105,11 @@ describe('Persistence', () => {
     const persistence = persistenceWith(entry(1, 1));
     const vote = { term: 1, votedFor: 'a', votedForAddress: 'a:1' };
     persistence.setHardState(vote);
-    expect(() => persistence.setHardState({ ...vote, votedFor: 'b' })).toThrow('second vote');
-    expect(() => persistence.setHardState({ ...vote, term: 0 })).toThrow('go back');
-    expect(() => persistence.written(1, 0)).toThrow('not the one under way');
+    expect(() => persistence.setHardState({ ...vote, votedFor: 'b' })).toThrow('vote twice');
+    expect(() => persistence.setHardState({ ...vote, term: 0 })).toThrow('would decrease');
+    expect(() => persistence.written(1, 0)).toThrow('is not in flight');
     persistence.append([entry(2, 1)]);
     expect(() => persistence.compactThrough(2)).toThrow('only durable');
-    expect(() => persistence.sequenceOf(3)).toThrow('cannot become durable');
+    expect(() => persistence.sequenceOf(3)).toThrow('is beyond the end of the log');
   });
 });

@@ -116,16 +116,16 @@ describe('Raft', () => {
   });
 
   it.each<[string, AppendEntries]>([
-    ['entry 3 where 2 must be', append({ entries: [command(3, 2, 'x')] })],
-    ['entry 2 of term 3 out of order', append({ entries: [command(2, 3, 'x')] })],
-    ['entry 2 of term 0 out of order', append({ entries: [command(2, 0, 'x')] })],
+    ['expected entry 2, got 3', append({ entries: [command(3, 2, 'x')] })],
+    ['entry 2 has out-of-order term 3', append({ entries: [command(2, 3, 'x')] })],
+    ['entry 2 has out-of-order term 0', append({ entries: [command(2, 0, 'x')] })],
     ['entry 2 is an empty command', append({ entries: [command(2, 2, '')] })],
     [
-      'entry 2 holds a malformed msgpack: no map where one must be',
+      'entry 2 contains malformed msgpack: expected map header',
       append({ entries: [{ ...command(2, 2, 'x'), type: entryTypes.configuration }] }),
     ],
-    ['a heartbeat with entries', append({ heartbeat: true })],
-    ['it carries the id of this node', append({ from: 'a' })],
+    ['heartbeat contains entries', append({ heartbeat: true })],
+    ["the sender has this node's ID", append({ from: 'a' })],
     ['term 9000000 is too far ahead', append({ term: 9_000_000 })],
   ])('rejects a malformed request: %s', (reason, request) => {
     const raft = raftOf(durableOf(voters('a', 'b', 'c')));
@@ -140,7 +140,7 @@ describe('Raft', () => {
     const raft = raftOf(durableOf(voters('a', 'b', 'c')));
     raft.step(append(), 10);
     expect(() => raft.step(append({ from: 'c', fromAddress: 'c:1' }), 10)).toThrow(
-      'c and b lead in term 2',
+      'two leaders in term 2: c and b',
     );
   });
 
@@ -300,7 +300,7 @@ describe('Raft', () => {
 
     it('rejects a log that starts after a gap, or with terms that it never saw', () => {
       const gap = [command(7, 2, 'x')];
-      expect(() => raftOf({ hardState, snapshot, entries: gap })).toThrow('nothing covers');
+      expect(() => raftOf({ hardState, snapshot, entries: gap })).toThrow('no snapshot covers');
       const future = [command(1, 3, 'x')];
       expect(() => raftOf({ hardState, snapshot: undefined, entries: future })).toThrow(
         'older than',

@@ -224,7 +224,7 @@ function faultOfData(decode: () => unknown): string | undefined {
     decode();
     return undefined;
   } catch (error) {
-    return `contains a ${(error as MokvError).message}`;
+    return `contains ${(error as MokvError).message}`;
   }
 }
 

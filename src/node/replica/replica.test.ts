@@ -82,7 +82,7 @@ describe('a replica that is the only voter', () => {
   it('rejects commands while too many bytes are queued, then accepts them again', () => {
     const command = { type: 'set', key: bytes('a'), value: Buffer.alloc(1024 * 1024) } as const;
     for (let count = 0; count <= 256; count += 1) harness.replica.propose(command, answer('a'));
-    expect(answers).toEqual([['a', '256 commands already wait on this node']]);
+    expect(answers).toEqual([['a', '256 commands are already queued on this node']]);
     harness.turn();
     set('b');
     expect(answers).toHaveLength(1);
@@ -165,7 +165,7 @@ describe('a replica that is the only voter', () => {
     expect(answers).toEqual([
       [
         'a',
-        'leadership was lost before the write was acknowledged: it may or may not be in effect',
+        'leadership was lost before the write was acknowledged: it may or may not have taken effect',
       ],
       ['b', 'the node is stopping'],
     ]);
@@ -411,7 +411,7 @@ describe('a command that needs a later cluster version', () => {
 
   it('is rejected until every member has reported support for the version', () => {
     expect(answersOf(['n1', 'n2'])).toEqual([
-      'not every member of the cluster can take a value of 1048577 bytes, above 1048576',
+      'not all cluster members support a value of 1048577 bytes (limit: 1048576)',
     ]);
   });
 });

@@ -23,7 +23,7 @@ it('blames the disk for a write that does not return', async () => {
   shutdown.addWriter(never);
   await expect(shutdown.stop(deadline)).rejects.toMatchObject({
     code: 'DISK',
-    message: 'the stop was given up after 0.01 s: a write to /data has not returned',
+    message: 'shutdown timed out after 0.01 s: a write to /data is still pending',
   });
 });
 

@@ -45,7 +45,7 @@ it.each([
   ['/log/000001.entries', remove, 'was deleted or moved'],
   ['/log/000002.entries', remove, 'was deleted or moved'],
   ['/log/000002.entries', replace, 'was replaced by another file'],
-  ['/log/000002.entries', truncate, 'was cut off or overwritten'],
+  ['/log/000002.entries', truncate, 'was truncated or overwritten'],
   ['/log/LOCK', remove, 'was deleted or moved'],
   ['/high-water', replace, 'was replaced by another file'],
   ['/node.json', move, 'was deleted or moved'],
@@ -54,7 +54,7 @@ it.each([
   await using watched = await watchedStorage();
   await harm(watched.dir + name);
   await watched.storage.watchFiles();
-  expect(watched.failures).toEqual([`DIR${name} ${problem} while the node ran`]);
+  expect(watched.failures).toEqual([`DIR${name} ${problem} while the node was running`]);
   const written = watched.writer.write({ entries: entriesBetween(5, 5, 1) });
   await expect(written).rejects.toMatchObject({ code: 'DISK' });
 });
@@ -65,7 +65,9 @@ it('detects the loss of the LevelDB file that holds the vote', async () => {
   const name = (await readdir(log)).find((file) => file.endsWith('.log')) ?? '';
   await rm(join(log, name));
   await watched.storage.watchFiles();
-  expect(watched.failures).toEqual([`DIR/log/${name} was deleted or moved while the node ran`]);
+  expect(watched.failures).toEqual([
+    `DIR/log/${name} was deleted or moved while the node was running`,
+  ]);
 });
 
 it('ignores files that the storage itself adds and removes', async () => {

@@ -78,8 +78,8 @@ describe('the data directory', () => {
     const dir = await nodeWithLog();
     await expect(openNode(dir, 'n2')).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${join(dir, 'node.json')}: the data is of node "n1", and node-name is n2`,
-      hint: 'start with --node-name n1 to go on with it; a further node needs a data-dir of its own',
+      message: `${join(dir, 'node.json')}: the data belongs to node "n1", but node-name is n2`,
+      hint: 'start with --node-name n1 to use this data; each additional node needs its own data-dir',
     });
   });
 
@@ -91,7 +91,7 @@ describe('the data directory', () => {
     await cp(join(other, 'log'), join(dir, 'log'), { recursive: true });
     await expect(openNode(dir)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${join(dir, 'log')}: the data is of node "n2", and node-name is n1`,
+      message: `${join(dir, 'log')}: the data belongs to node "n2", but node-name is n1`,
     });
   });
 
@@ -141,7 +141,7 @@ describe('a first start', () => {
       for (const name of names) await rm(join(dir, name), { recursive: true });
       await expect(openNode(dir)).rejects.toMatchObject({
         code: 'CORRUPT',
-        message: `${join(dir, 'node.json')}: is gone, though the directory holds the state of a node`,
+        message: `${join(dir, 'node.json')}: file is missing, but the directory contains node state`,
       });
     }
   });
@@ -153,7 +153,7 @@ describe('a log that lost data', () => {
     await rm(join(dir, 'log'), { recursive: true });
     await expect(openNode(dir)).rejects.toMatchObject({
       code: 'CORRUPT',
-      message: `${join(dir, 'log')}: the log of this node is gone`,
+      message: `${join(dir, 'log')}: the Raft log is missing`,
     });
     expect(await readdir(dir)).not.toContain('log');
   });
@@ -168,7 +168,7 @@ describe('a log that lost data', () => {
     await writeFile(table, bytes);
     await expect(openNode(dir)).rejects.toMatchObject({
       code: 'CORRUPT',
-      message: `${table}: its block at offset 0 is damaged`,
+      message: `${table}: corrupt block at offset 0`,
     });
   });
 
@@ -203,7 +203,7 @@ describe('a log that lost data', () => {
     await cp(join(sibling, 'log'), join(dir, 'log'), { recursive: true });
     await expect(openNode(dir)).rejects.toMatchObject({
       code: 'CORRUPT',
-      message: `${join(dir, 'log')}: it is not the log that ${join(dir, 'high-water')} knows`,
+      message: `${join(dir, 'log')}: the log does not match ${join(dir, 'high-water')}`,
     });
   });
 
@@ -261,7 +261,7 @@ describe('snapshots and the log', () => {
     expect(durable.snapshot).toEqual(snapshotMeta(10, 2));
     expect(durable.entries).toEqual(entriesBetween(11, 30, 2));
     expect(repairs).toMatchObject([
-      { code: 'CORRUPT', message: `${damaged}: the header of the snapshot is damaged` },
+      { code: 'CORRUPT', message: `${damaged}: the snapshot header is corrupt` },
     ]);
     expect(await readdir(join(dir, 'snapshots'))).toEqual(['10-2.snap']);
   });
@@ -278,7 +278,7 @@ describe('snapshots and the log', () => {
     for (const _ of [1, 2]) {
       await expect(openNode(dir)).rejects.toMatchObject({
         code: 'CORRUPT',
-        message: `${damaged}: the header of the snapshot is damaged`,
+        message: `${damaged}: the snapshot header is corrupt`,
       });
     }
   });
@@ -292,7 +292,7 @@ describe('snapshots and the log', () => {
     await rm(join(dir, 'snapshots'), { recursive: true });
     await expect(openNode(dir)).rejects.toMatchObject({
       code: 'CORRUPT',
-      message: `${join(dir, 'snapshots')}: the log begins after index 20, but no snapshot reaches it`,
+      message: `${join(dir, 'snapshots')}: the log begins after index 20, but no snapshot covers that index`,
     });
   });
 

@@ -52,20 +52,20 @@ describe('what LevelDB holds', () => {
 
   const other = rowsOf([...entriesBetween(11, 13, 2), entry(14, 2, 'another')]).rows.at(-1) as Row;
   it.each<[string, Row[], string]>([
-    ['nothing', [], 'the record of term, vote and log ends is missing or damaged'],
-    ['no head', rows, 'the record of term, vote and log ends is missing or damaged'],
+    ['nothing', [], 'the head record (term, vote and log bounds) is missing or corrupt'],
+    ['no head', rows, 'the head record (term, vote and log bounds) is missing or corrupt'],
     ['no first entry', [head, second], 'entry 11 is missing'],
     ['no entry in the middle', [head, first, third, fourth], 'entry 12 is missing'],
-    ['no last entry', [head, first, second, third], 'the log ends at 13, but was written to 14'],
+    ['no last entry', [head, first, second, third], 'the log ends at index 13, expected 14'],
     [
       'another last entry',
       [head, first, second, third, other],
-      'entry 14 is not the one that was written last',
+      'entry 14 does not match the last entry written',
     ],
     [
       'two entries swapped',
       [head, first, [second[0], third[1]], [third[0], second[1]], fourth],
-      'entry 12 is damaged: its checksum does not match',
+      'entry 12 is corrupt: checksum mismatch',
     ],
     [
       'a deleted entry',

@@ -87,7 +87,7 @@ describe('entries', () => {
     await writeFile(join(dir, 'high-water'), mark);
     await durableIn(dir);
     await writeFile(firstSegment(dir), '');
-    await expect(openNode(dir)).rejects.toThrow('acknowledged writes are lost');
+    await expect(openNode(dir)).rejects.toThrow('acknowledged writes were lost');
   });
 
   it('are stored with the commit index', async () => {
@@ -125,7 +125,7 @@ describe('a segment', () => {
     await flipBit(firstSegment(dir), 8_000_000);
     await expect(openNode(dir)).rejects.toMatchObject({
       code: 'CORRUPT',
-      message: `${firstSegment(dir)}: it is damaged at byte 4200065`,
+      message: `${firstSegment(dir)}: corrupt data at byte 4200065`,
     });
     await rm(firstSegment(dir));
     await expect(openNode(dir)).rejects.toMatchObject({ code: 'CORRUPT' });
@@ -140,7 +140,7 @@ describe('a segment', () => {
     const damaged = await readFile(firstSegment(dir));
     await expect(openNode(dir)).rejects.toMatchObject({
       code: 'CORRUPT',
-      message: `${firstSegment(dir)}: it is damaged at byte 0`,
+      message: `${firstSegment(dir)}: corrupt data at byte 0`,
     });
     expect(damaged.equals(await readFile(firstSegment(dir)))).toBe(true);
   });
@@ -152,7 +152,7 @@ describe('a segment', () => {
     await cp(firstSegment(dir), firstSegment(older));
     await expect(openNode(older)).rejects.toMatchObject({
       code: 'CORRUPT',
-      message: `${firstSegment(older)}: it goes on from write 4, which is missing`,
+      message: `${firstSegment(older)}: write 4 is missing, but the log continues after it`,
     });
   });
 
@@ -162,7 +162,9 @@ describe('a segment', () => {
     await write(dir, { hardState: hardState(3), entries: [entry(2, 1)] });
     const segment = await readFile(firstSegment(dir));
     await writeFile(firstSegment(older), Buffer.concat([segment, Buffer.from('torn')]));
-    await expect(openNode(older)).rejects.toThrow('it goes on from write 4, which is missing');
+    await expect(openNode(older)).rejects.toThrow(
+      'write 4 is missing, but the log continues after it',
+    );
   });
 });
 

@@ -55,7 +55,7 @@ describe('a LevelDB table file', () => {
   it('is detected as corrupt after any truncation', () => {
     for (const table of tables) {
       for (let length = table.length - 1; length >= 0; length -= 97) {
-        expect(findTableDamage(table.subarray(0, length))).toBe('its footer is damaged');
+        expect(findTableDamage(table.subarray(0, length))).toBe('corrupt footer');
       }
     }
   });

@@ -73,12 +73,12 @@ async function follow(log = new CapturedLog()): Promise<Certificates> {
 const otherCa = (): Promise<NewAuthority> => createAuthority(builtInProfiles.ca, new Date());
 
 it.each<[string, () => Promise<KeyedCertificate>]>([
-  ['is for the node n2', () => issue({ ...n1, nodeId: 'n2' })],
-  ['comes from none of the CAs', async () => issue(n1, new Date(), await otherCa())],
+  ['was issued for node n2', () => issue({ ...n1, nodeId: 'n2' })],
+  ['was not issued by any CA', async () => issue(n1, new Date(), await otherCa())],
   ['expired on', () => issue(n1, inDays(-400))],
-  ['clientAuth is needed', () => issue({ type: 'server', hosts: [] })],
+  ['clientAuth is required', () => issue({ type: 'server', hosts: [] })],
   [
-    'has no end',
+    'has no END line',
     async () => ({ ...(await issue(n1)), certificatePem: '-----BEGIN CERTIFICATE-----\nMII' }),
   ],
 ])('keeps its certificate when a new one %s', async (reason, make) => {
@@ -93,7 +93,7 @@ it.each<[string, () => Promise<KeyedCertificate>]>([
 it('does not drop the CA of its own certificate', async () => {
   const { server } = await follow();
   await writeFile(join(home, 'ca.pem'), (await otherCa()).certificatePem);
-  await expect(server.reload()).rejects.toThrow('comes from none of the CAs');
+  await expect(server.reload()).rejects.toThrow('was not issued by any CA');
 });
 
 it('activates a not-yet-valid certificate once it becomes valid', async () => {

@@ -61,12 +61,12 @@ it('closes only the connections whose CA is removed', () => {
   const nowMs = Date.now();
   const look = open([ca, other]);
   expect(look([ca], nowMs)).toBe('open');
-  expect(look([other], nowMs)).toBe('the CA of "alice" is trusted no longer');
+  expect(look([other], nowMs)).toBe('the CA for "alice" is no longer trusted');
   expect(look([other], nowMs + 5000)).toBe('closed');
 });
 
 it('closes a connection with an unknown issuer when any CA is removed', () => {
   const look = open([other]);
   expect(look([other, third], Date.now())).toBe('open');
-  expect(look([third], Date.now())).toBe('the CA of "alice" may be trusted no longer');
+  expect(look([third], Date.now())).toBe('the CA for "alice" may no longer be trusted');
 });

@@ -87,7 +87,7 @@ it('keeps a CRL while its CA is trusted', async () => {
   await revoke('office');
   await revocations.load();
   await write('crl', await next.crl([]));
-  await expect(revocations.load()).rejects.toThrow('has no list of the CA "openssl CA"');
+  await expect(revocations.load()).rejects.toThrow('has no CRL for trusted CA "openssl CA"');
   await write('trusted', `${await next.certificate()}`);
   await revocations.load();
   expect(revocations.size).toBe(0);
@@ -97,7 +97,9 @@ it('rejects a certificate from an unknown intermediate, which may be revoked', a
   await write('trusted', await read('ca'));
   await revocations.load();
   const socket = await dial();
-  expect(revocations.refusalOf(socket)).toMatch(/^the CA of "alice" is not in the CA files/);
+  expect(revocations.refusalOf(socket)).toMatch(
+    /^cannot check revocation of "alice": its issuer is not in this node's CA files/,
+  );
   socket.destroy();
 });
 

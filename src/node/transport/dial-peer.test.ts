@@ -96,7 +96,7 @@ describe('a peer address', () => {
       expect(one.events).toContainEqual(
         expect.objectContaining({
           type: 'peerFailed',
-          reason: `peer address "${address}" is no host:port`,
+          reason: `invalid peer address "${address}": expected host:port`,
         }),
       );
     },

@@ -91,7 +91,7 @@ describe('an inbound connection', () => {
       peer.write(Buffer.of(byte));
       await vi.advanceTimersByTimeAsync(1000);
     }
-    expect(ended()).toBe('the peer stopped in the middle of a request');
+    expect(ended()).toBe('the peer stalled in the middle of a request');
     expect(requests).toEqual([]);
   });
 
@@ -117,7 +117,7 @@ describe('an inbound connection', () => {
     expect(Buffer.concat(received)).toHaveLength(999);
     expect(ended()).toBeUndefined();
     await vi.advanceTimersByTimeAsync(1);
-    expect(ended()).toBe('the peer stopped in the middle of a request');
+    expect(ended()).toBe('the peer stalled in the middle of a request');
   });
 
   it('closes when a snapshot trickles in', async () => {
@@ -127,7 +127,7 @@ describe('an inbound connection', () => {
       peer.write(Buffer.of(0));
       await vi.advanceTimersByTimeAsync(1000);
     }
-    expect(ended()).toBe('the peer stopped in the middle of a request');
+    expect(ended()).toBe('the peer stalled in the middle of a request');
   });
 
   it('closes when the core leaves a request without a response', async () => {
@@ -140,7 +140,7 @@ describe('an inbound connection', () => {
     await vi.advanceTimersByTimeAsync(limits.answerMs);
     expect(ended()).toBeUndefined();
     await vi.advanceTimersByTimeAsync(limits.answerMs);
-    expect(ended()).toBe('requests stayed without an answer');
+    expect(ended()).toBe('timed out responding to requests');
   });
 
   it('closes cleanly when the peer disconnects', async () => {
@@ -155,7 +155,7 @@ describe('an inbound connection', () => {
     peer.write(encodeRequest(install, 1000));
     peer.end(Buffer.alloc(999));
     await vi.advanceTimersByTimeAsync(1);
-    expect(ended()).toBe('the snapshot broke off');
+    expect(ended()).toBe('the snapshot transfer was interrupted');
     expect(requests).toEqual([]);
   });
 
@@ -179,7 +179,7 @@ describe('an inbound connection', () => {
     peer.write(Buffer.concat([readIndex, Buffer.of(99)]));
     await vi.advanceTimersByTimeAsync(1);
     expect(requests).toHaveLength(1);
-    expect(ended()).toContain('a request of type 99');
+    expect(ended()).toContain('a request of unknown type 99');
   });
 
   it('stores nothing of a snapshot that is going to be rejected', async () => {

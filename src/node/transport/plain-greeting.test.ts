@@ -101,7 +101,7 @@ describe('without TLS', () => {
     expect(two.events).toEqual([
       expect.objectContaining({
         type: 'connectionRefused',
-        reason: 'it ended before its first request',
+        reason: 'connection closed before the first request',
       }),
     ]);
   });
@@ -153,7 +153,7 @@ describe('without TLS', () => {
     await closeOf(socket);
     await until('the refusal', () => some(two.events));
     expect(two.events).toEqual([
-      expect.objectContaining({ reason: 'it ended before its first request' }),
+      expect.objectContaining({ reason: 'connection closed before the first request' }),
     ]);
   });
 });
@@ -167,13 +167,13 @@ describe('a node with TLS and one without', () => {
     expect(plain.events).toContainEqual(
       expect.objectContaining({
         type: 'peerFailed',
-        reason: 'the peer requires TLS, and this node runs without (--insecure)',
+        reason: 'the peer requires TLS, but this node is running with --insecure',
       }),
     );
     expect(secure.events).toContainEqual(
       expect.objectContaining({
         type: 'connectionRefused',
-        reason: 'it speaks plain text, and this node requires TLS',
+        reason: 'the peer uses plaintext, but this node requires TLS',
       }),
     );
     secure.transport.send(heartbeat(secure, plain, 2));
@@ -181,7 +181,7 @@ describe('a node with TLS and one without', () => {
     expect(plain.events).toContainEqual(
       expect.objectContaining({
         type: 'connectionRefused',
-        reason: 'it speaks TLS, and this node runs without (--insecure)',
+        reason: 'the peer uses TLS, but this node is running with --insecure',
       }),
     );
     expect([...secure.messages, ...plain.messages]).toEqual([]);

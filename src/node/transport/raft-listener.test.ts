@@ -102,7 +102,7 @@ describe('admission', () => {
     expect(two.events).toContainEqual(
       expect.objectContaining({
         type: 'connectionBroken',
-        reason: 'Raft peer sent a request of type 9',
+        reason: 'Raft peer sent a request of unknown type 9',
       }),
     );
   });

@@ -242,7 +242,7 @@ describe('two transports', () => {
     one.transport.send(heartbeat(one, two, 1));
     await until('the failure', () => some(one.failed));
     expect(one.events).toContainEqual(
-      expect.objectContaining({ type: 'peerFailed', reason: 'no answer within 50 ms' }),
+      expect.objectContaining({ type: 'peerFailed', reason: 'no response within 50 ms' }),
     );
   });
 

@@ -118,11 +118,11 @@ describe('decodeRequest', () => {
   const one = encodeRequest(append({ entries: [entry()] }));
 
   it.each([
-    ['Type', '00', '07', 'an entry of type 7'],
-    ['Type', '00', '02', 'an entry of type 2'],
+    ['Type', '00', '07', 'an entry of unknown type 7'],
+    ['Type', '00', '02', 'an entry of unknown type 2'],
     ['Index', '0b', '0c', 'entry 12 after entry 10'],
     ['Index', '0b', 'c0', 'entry 0 after entry 10'],
-    ['Term', '05', '06', 'entry 11 of term 6 after term 4 in term 5'],
+    ['Term', '05', '06', "entry 11 with invalid term 6 (previous entry's term 4, request term 5)"],
     ['Term', '05', 'ff', 'a negative number'],
   ])('rejects an entry whose %s of %s became %s', (name, from, to, reason) => {
     expect(() => decodeRequest(withField(one, name, from, to), receiver)).toThrow(reason);
@@ -158,7 +158,7 @@ describe('decodeRequest', () => {
     const decoded = decodeRequest(withField(frame, 'SnapshotVersion', '01', '02'), receiver);
     expect(decoded).toMatchObject({ type: 'refused', bodyBytes: 40 });
     expect(() => decodeRequest(withField(frame, 'Size', '28', 'ff'), receiver)).toThrow(
-      'a snapshot of -1 bytes',
+      'a snapshot with invalid size -1',
     );
   });
 });

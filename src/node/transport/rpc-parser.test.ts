@@ -184,7 +184,7 @@ describe('hostile requests', () => {
     header.writeUInt32BE(limits.requestBytesMax);
     const longer = new RequestParser();
     longer.push(Buffer.from(`0081${field('X')}db${header.toString('hex')}`, 'hex'));
-    expect(() => longer.next()).toThrow('a value longer than');
+    expect(() => longer.next()).toThrow('value longer than');
   });
 
   it('random bytes produce only coded errors', () => {

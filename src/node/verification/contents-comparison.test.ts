@@ -88,7 +88,8 @@ async function clusterOf(names: readonly string[]) {
   };
 }
 
-const outvoted = 'the contents of n1 differ from those of the majority, so it serves no keys';
+const outvoted =
+  'the data on n1 has diverged from the majority, so the node has stopped serving keys';
 
 it.each([
   ['nobody writes', false],
@@ -135,7 +136,8 @@ it('reports a persistent lack of majority, and keeps serving', async () => {
   await pass(2, { hasWrites: false });
   expect(alarms()).toEqual(['', '']);
   await pass(1, { hasWrites: false });
-  const dispute = 'the contents of n1, n2 differ, and no majority tells who is right';
+  const dispute =
+    'the data on n1, n2 differs, and there is no majority to determine which is correct';
   expect(alarms()).toEqual([dispute, dispute]);
   expect(nodes.map(({ comparison }) => comparison.isOutvoted)).toEqual([false, false]);
 });

@@ -112,10 +112,10 @@ it('keeps a corrupt segment whose entries no snapshot covers', async () => {
 });
 
 it.each([
-  [/node\.json$/, 0, 'is not JSON any more'],
-  [/\.ldb$/, 10, 'its block at offset 0 is damaged'],
-  [/MANIFEST-\d+$/, 10, 'its record at offset 0 is damaged'],
-  [/CURRENT$/, 10, 'it names no manifest'],
+  [/node\.json$/, 0, 'invalid JSON'],
+  [/\.ldb$/, 10, 'corrupt block at offset 0'],
+  [/MANIFEST-\d+$/, 10, 'corrupt record at offset 0'],
+  [/CURRENT$/, 10, 'does not point to an existing manifest'],
 ])('reports %s with a fix, and changes nothing', async (pattern, place, problem) => {
   await using node = await runningNode();
   const path = await node.file(pattern);
@@ -125,7 +125,7 @@ it.each([
   expect(node.alarms.raised).toMatchObject([
     {
       kind: 'damaged-file',
-      message: `a file that its next start needs is damaged: ${path}: ${problem}`,
+      message: `a file needed to restart the node is corrupt: ${path}: ${problem}`,
       remedy: 'check the disk, its free space and the kernel log; start empty',
     },
   ]);

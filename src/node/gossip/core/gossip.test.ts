@@ -53,7 +53,7 @@ describe('a gossip core', () => {
 
   it('rejects more tags than fit, and keeps the old ones', () => {
     const { gossip } = new GossipCore();
-    expect(() => gossip.setTags(new Map([['t', 'x'.repeat(600)]]), 0)).toThrow('512 are allowed');
+    expect(() => gossip.setTags(new Map([['t', 'x'.repeat(600)]]), 0)).toThrow('(limit 512)');
     expect(gossip.members()[0]?.tags).toEqual(new Map());
   });
 

@@ -83,14 +83,14 @@ describe('LZW', () => {
     ['a code for itself at the start', '000502'],
   ])('refuses %s', (_, digits) => {
     expect(() => decompress(Buffer.from(digits, 'hex'))).toThrow(
-      'malformed gossip: compressed data',
+      /malformed gossip: (truncated|invalid code in) compressed data/,
     );
   });
 
   it('stops a bomb at its limit, before it reserves memory for more', () => {
     const bomb = compressLzw(Buffer.alloc(2 * mebibyte));
     expect(bomb.length).toBeLessThan(4096);
-    expect(() => decompress(bomb, mebibyte)).toThrow('more than 1048576 bytes in compressed form');
+    expect(() => decompress(bomb, mebibyte)).toThrow('decompressed size exceeds 1048576 bytes');
   });
 
   it('does a bounded amount of work in each step', () => {

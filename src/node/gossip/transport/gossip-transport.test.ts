@@ -261,7 +261,7 @@ describe('GossipTransport', () => {
       timeoutMs: 50,
     } as const;
     await expect(one.transport.exchange(exchange)).rejects.toMatchObject({
-      message: 'the peer did not answer in time',
+      message: 'the peer did not respond in time',
     });
     server.close();
   });

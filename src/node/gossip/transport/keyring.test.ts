@@ -42,6 +42,6 @@ describe('Keyring', () => {
   it('holds sixteen keys and no more', () => {
     const keyring = new Keyring([key(0)]);
     for (let fill = 1; fill < 16; fill += 1) keyring.install(key(fill));
-    expect(() => keyring.install(key(16))).toThrow('the keyring is full with 16 keys');
+    expect(() => keyring.install(key(16))).toThrow('the keyring is full (limit 16 keys)');
   });
 });

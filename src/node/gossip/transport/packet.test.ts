@@ -150,8 +150,8 @@ describe('a packet', () => {
 describe('encodeCompound', () => {
   it('rejects more parts than the count byte can hold, and empty parts', () => {
     const parts = Array.from({ length: 256 }, () => message);
-    expect(() => encodeCompound(parts)).toThrow('a compound of 256 messages');
-    expect(() => encodeCompound([none])).toThrow('the length of a part');
+    expect(() => encodeCompound(parts)).toThrow('too many parts in a compound message: 256');
+    expect(() => encodeCompound([none])).toThrow('a part is non-empty and within the size limit');
     expect(() => encodePacket([none], plain)).toThrow('an empty message crashes old agents');
     expect(decodeCompound(encodeCompound(parts.slice(1))).parts).toHaveLength(255);
   });

@@ -143,13 +143,13 @@ describe('a batch', () => {
     }).finish();
     expect(decodeCommands(Buffer.concat([Buffer.of(2), body])).commands).toEqual([
       { type: 'set', key: 'k', value: 'v' },
-      { type: 'rejected', reason: 'a command of no known kind' },
+      { type: 'rejected', reason: 'an unknown command type' },
       { type: 'rejected', reason: 'empty key' },
       { type: 'rejected', reason: 'empty key' },
       { type: 'set', key: 'k', value: '' },
       { type: 'set', key: '\u00c3', value: '' },
-      { type: 'rejected', reason: 'a key of 4097 bytes, above 4096' },
-      { type: 'rejected', reason: 'a value of 1572865 bytes, above 1572864' },
+      { type: 'rejected', reason: 'a key of 4097 bytes (limit: 4096)' },
+      { type: 'rejected', reason: 'a value of 1572865 bytes (limit: 1572864)' },
       { type: 'set', key: 'k', value: '' },
     ]);
   });
@@ -165,9 +165,9 @@ describe('a batch', () => {
       ],
     }).finish();
     expect(decodeCommands(Buffer.concat([Buffer.of(2), body])).commands).toEqual([
-      { type: 'rejected', reason: 'a request key without a client or a sequence' },
-      { type: 'rejected', reason: 'a request key without a client or a sequence' },
-      { type: 'rejected', reason: 'a restore to revision 4503599627370497' },
+      { type: 'rejected', reason: 'a request key without a client ID or sequence number' },
+      { type: 'rejected', reason: 'a request key without a client ID or sequence number' },
+      { type: 'rejected', reason: 'an out-of-range restore revision (4503599627370497)' },
     ]);
   });
 

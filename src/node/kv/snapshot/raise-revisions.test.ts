@@ -35,7 +35,7 @@ describe('the revision of a jump', () => {
   });
 
   it('is rejected if it would not be a safe integer', () => {
-    expect(() => unusedRevision(2 ** 52, timeMs)).toThrow('leaves no room for new ones');
+    expect(() => unusedRevision(2 ** 52, timeMs)).toThrow('is too high to allocate new revisions');
   });
 });
 

@@ -98,7 +98,7 @@ describe('the history', () => {
     const history = { ...state.history, eventsAt: (at: number) => state.history.eventsAt(3 - at) };
     const bytes = Buffer.concat([...encodeSnapshot({ ...state, history })]);
     for (const mode of ['load', 'verify'] as const) {
-      expect(() => new SnapshotReader(2, mode).push(bytes)).toThrow('is an impossible event');
+      expect(() => new SnapshotReader(2, mode).push(bytes)).toThrow('is an invalid event');
     }
   });
 });

@@ -210,23 +210,29 @@ describe('a corrupt snapshot', () => {
   const tooLarge = Buffer.alloc(limits.valueBytesMax + 1);
 
   it.each([
-    ['its format is 5, this version reads up to 4', [record({ header: { ...header, format: 5 } })]],
-    ['it ends after 1 records, its header announces 1 keys', [one]],
-    ['it ends after 2 records, its header announces 2 keys', [two, record(good)]],
-    ['it ends after 3 records, its header announces 1 keys', [one, record(good), record(next)]],
-    ['record 1 is a header, only the first may be one', [one, one]],
-    ['record 1 is a header, only the first may be one', [record(good), one]],
+    [
+      'unsupported format 5 (this version supports up to 4)',
+      [record({ header: { ...header, format: 5 } })],
+    ],
+    ['data ends after 1 records, but the header declares 1 keys', [one]],
+    ['data ends after 2 records, but the header declares 2 keys', [two, record(good)]],
+    [
+      'data ends after 3 records, but the header declares 1 keys',
+      [one, record(good), record(next)],
+    ],
+    ['record 1 is an unexpected header', [one, one]],
+    ['record 1 is an unexpected header', [record(good), one]],
     ['record 1 has no key', [one, record({ ...good, key: '' })]],
     ['record 1 has a key of 4097 bytes', [one, record({ ...good, key: tooLong })]],
     ['record 0 has a key that is not UTF-8', [record({ ...good, key: '\u00ff' })]],
     ['record 1 has a value of 1572865 bytes', [one, record({ ...good, value: tooLarge })]],
     ['record 2 is out of order', [two, record(next), record(good)]],
     ['record 2 is out of order', [two, record(good), record(good)]],
-    ['record 1 repeats a key', [getResponse('a', ''), getResponse('a', '')]],
-    ['record 1 has impossible revisions', [one, record({ ...good, modRevision: 10 })]],
-    ['record 1 has impossible revisions', [one, record({ ...good, createRevision: 10 })]],
-    ['record 1 has impossible revisions', [one, record({ ...good, version: 9 })]],
-    ['record 1 has impossible revisions', [one, record({ key: 'k' })]],
+    ['record 1 is a duplicate key', [getResponse('a', ''), getResponse('a', '')]],
+    ['record 1 has invalid revisions', [one, record({ ...good, modRevision: 10 })]],
+    ['record 1 has invalid revisions', [one, record({ ...good, createRevision: 10 })]],
+    ['record 1 has invalid revisions', [one, record({ ...good, version: 9 })]],
+    ['record 1 has invalid revisions', [one, record({ key: 'k' })]],
     ['record 1 cannot be decoded', [one, Buffer.from('ff', 'hex')]],
     ['record 0 cannot be decoded', [Buffer.from('800180ffffffffffffff7f', 'hex')]],
   ])('is rejected: %s', (message, records) => {
@@ -241,7 +247,9 @@ describe('a corrupt snapshot', () => {
     for (const length of lengths) {
       const bytes = Buffer.alloc(8);
       bytes.writeBigUInt64BE(length);
-      expect(() => restore([bytes], 1)).toThrow(`record 0: a record declares ${length} bytes`);
+      expect(() => restore([bytes], 1)).toThrow(
+        `record 0: record length of ${length} bytes exceeds the limit`,
+      );
     }
   });
 

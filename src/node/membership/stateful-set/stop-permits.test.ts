@@ -24,7 +24,7 @@ it('lets the second stop when the first is back', () => {
   const without = leaderStatus('kv-0', voters, { 'kv-1': { lastContactMs: later } });
   expect(permits.request('kv-2', without, 2 * later)).toEqual({
     ok: false,
-    reason: 'without kv-2 1 of 3 voters would be up and caught up; a quorum needs 2',
+    reason: 'without kv-2, 1 of 3 voters would be up and caught up; a quorum needs 2',
   });
   expect(permits.request('kv-2', healthy, 2 * later).ok).toBe(true);
 });
@@ -38,7 +38,10 @@ it('lets two of five stop', () => {
 it('denies requests in a new term until earlier permits have expired', () => {
   const permits = ofOldLeader();
   const again = { ...healthy, term: 4 };
-  expect(permits.request('kv-1', again, later)).toEqual({ ok: false, reason: 'the leader is new' });
+  expect(permits.request('kv-1', again, later)).toEqual({
+    ok: false,
+    reason: 'the leader was elected too recently',
+  });
   expect(permits.request('kv-1', again, 2 * later).ok).toBe(true);
 });
 

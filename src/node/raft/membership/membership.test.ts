@@ -56,9 +56,9 @@ describe('configurationAfter', () => {
     ['x is not in the configuration', { type: 'demoteVoter', id: 'x' }],
     ['n is already a nonvoter at n:1', { type: 'demoteVoter', id: 'n' }],
     ['b is already a voter at b:1', { type: 'addVoter', id: 'b', address: 'b:1' }],
-    ['two servers have one address', { type: 'addVoter', id: 'x', address: 'a:1' }],
+    ['duplicate server address', { type: 'addVoter', id: 'x', address: 'a:1' }],
     ['server x has no address', { type: 'addVoter', id: 'x', address: '' }],
-    ['a server has no id', { type: 'addNonvoter', id: '', address: 'x:1' }],
+    ['a server has no ID', { type: 'addNonvoter', id: '', address: 'x:1' }],
   ])('rejects because %s', (reason, change) => {
     expect(configurationAfter(current, change)).toEqual({ type: 'invalidChange', reason });
   });

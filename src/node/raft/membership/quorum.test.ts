@@ -43,6 +43,6 @@ describe('a quorum', () => {
 
   it('needs voters', () => {
     expect(hasQuorum({ servers: [] }, () => true)).toBe(false);
-    expect(() => quorumIndex({ servers: [] }, () => 1)).toThrow('voters');
+    expect(() => quorumIndex({ servers: [] }, () => 1)).toThrow('at least one voter');
   });
 });

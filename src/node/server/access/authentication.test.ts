@@ -15,15 +15,15 @@ describe('userOfCertificate', () => {
     [['root', 'admin'], 'the certificate has more than one CN'],
     [['root'], 'the certificate has more than one CN'],
     [undefined, 'the certificate has no CN'],
-    ['', 'the CN "" is no user name'],
-    ['root\n', 'the CN "root\\n" is no user name'],
-    ['root\0', 'the CN "root\\u0000" is no user name'],
-    ['root ', 'the CN "root " is no user name'],
-    ['rооt', 'the CN "rооt" is no user name'],
-    ['e\u0301ric', 'the CN "e\u0301ric" is no user name'],
-    ['x'.repeat(65), 'is no user name'],
-    ['a,b', 'the CN "a,b" is no user name'],
-    ['*', 'the CN "*" is no user name'],
+    ['', 'the CN "" is not a valid user name'],
+    ['root\n', 'the CN "root\\n" is not a valid user name'],
+    ['root\0', 'the CN "root\\u0000" is not a valid user name'],
+    ['root ', 'the CN "root " is not a valid user name'],
+    ['rооt', 'the CN "rооt" is not a valid user name'],
+    ['e\u0301ric', 'the CN "e\u0301ric" is not a valid user name'],
+    ['x'.repeat(65), 'is not a valid user name'],
+    ['a,b', 'the CN "a,b" is not a valid user name'],
+    ['*', 'the CN "*" is not a valid user name'],
   ])('rejects the CN %j', (name, reason) => {
     expect(() => userOfCertificate(certificate({ CN: name }), now)).toThrow(reason);
   });
@@ -35,7 +35,7 @@ describe('userOfCertificate', () => {
 
   it('rejects a CA certificate', () => {
     expect(() => userOfCertificate({ ...certificate({ CN: 'root' }), ca: true }, now)).toThrow(
-      'the certificate is one of a certificate authority',
+      'a CA certificate cannot be used as a client certificate',
     );
   });
 

@@ -78,7 +78,10 @@ describe('openAuthorization', () => {
     await promises.writeFile(files.policyFile, 'p, alice, a, consume\n'.repeat(2));
     await open();
     expect(log.lines).toMatchObject([
-      { level: 'warn', facts: { warning: `${files.policyFile}:2: the rule of line 1 again` } },
+      {
+        level: 'warn',
+        facts: { warning: `${files.policyFile}:2: duplicate of the rule on line 1` },
+      },
       { level: 'warn', message: expect.stringContaining('nobody may admin the cluster') },
     ]);
   });
@@ -114,7 +117,7 @@ describe('openAuthorization', () => {
     const kept = opened.inForce;
     await promises.writeFile(files.policyFile, next);
     await until('the refused reload', () => failures > 0 || undefined);
-    const reason = `${files.policyFile} leaves nobody who may admin the cluster`;
+    const reason = `${files.policyFile} would leave the cluster without an admin`;
     expect(opened.inForce).toEqual({ ...kept, refusal: reason });
     expect(opened.policy.mayCluster('alice', 'admin')).toBe(true);
     expect(log.lines.at(-1)).toMatchObject({

@@ -23,7 +23,7 @@ it('its rules can be read and reloaded, and not replaced', async () => {
   expect(policy.split('\n')).toContain('p, anonymous, cluster, admin');
   const refused = {
     code: 'CONDITION_FAILED',
-    message: 'this node runs with --insecure: it has no users to give rights to',
+    message: 'this node runs with --insecure, so it has no users or permissions',
   };
   await expect(authorization.compile({ policy })).rejects.toMatchObject(refused);
   await expect(authorization.replace({ policy }, 'root')).rejects.toMatchObject(refused);

@@ -49,33 +49,33 @@ describe('parsePolicy', () => {
       full,
     );
     expect(rules.map(({ action }) => action)).toEqual(['consume', 'produce']);
-    expect(warnings).toEqual(['f:1: "x/" is one key; the keys below it are "x/*"']);
+    expect(warnings).toEqual(['f:1: "x/" matches a single key; use "x/*" to match the prefix']);
   });
 
   it('warns about a duplicate rule and keeps one copy', () => {
     const { rules, warnings } = parsePolicy('p, a, k, consume\n\np,a,k,consume', 'p.csv', plain);
     expect(rules).toHaveLength(1);
-    expect(warnings).toEqual(['p.csv:3: the rule of line 1 again']);
+    expect(warnings).toEqual(['p.csv:3: duplicate of the rule on line 1']);
   });
 
   it.each([
-    ['p, root', '1 fields after "p", the model has 3'],
-    ['p, root, *, produce, allow', '4 fields after "p", the model has 3'],
-    ['p', '0 fields after "p", the model has 3'],
+    ['p, root', '1 fields after "p", expected 3'],
+    ['p, root, *, produce, allow', '4 fields after "p", expected 3'],
+    ['p', '0 fields after "p", expected 3'],
     ['p, root, , produce', 'field 3 is empty'],
     ['p, root, "", produce', 'field 3 is empty'],
     ['p, root, *, produce,', 'field 5 is empty'],
     ['p, root, *, change', 'unknown action "change"'],
     ['p, root, *, *', 'unknown action "*"'],
     ['p2, root, *, produce', 'unknown section "p2"'],
-    ['p;root;*;produce', 'no commas separate the fields'],
+    ['p;root;*;produce', 'fields must be separated by commas'],
     ['g, alice, staff', 'the model has no [role_definition]'],
-    ['p, root, a*b, produce', 'a "*" may only stand once, at the end of the object'],
-    ['p, root, **, produce', 'a "*" may only stand once, at the end of the object'],
+    ['p, root, a*b, produce', '"*" is only allowed once, at the end of the object'],
+    ['p, root, **, produce', '"*" is only allowed once, at the end of the object'],
     ['p, *, a, produce', 'a user or role may not contain "*"'],
-    ['p, root, *, admin', 'the object of admin is "cluster"'],
-    ['p, root, "a, produce', 'a quote stands where none may'],
-    ['p, ro"ot, a, produce', 'a quote stands where none may'],
+    ['p, root, *, admin', 'the object for admin must be "cluster"'],
+    ['p, root, "a, produce', 'unexpected quote'],
+    ['p, ro"ot, a, produce', 'unexpected quote'],
     [`p, root, ${'k'.repeat(4097)}, produce`, 'a field is too long'],
   ])('rejects the whole file for the line %.40j', (line, reason) => {
     const text = `p, good, a, consume\n${line}\np, good, b, consume`;
@@ -87,24 +87,24 @@ describe('parsePolicy', () => {
     expect(parsePolicy(text, 'p', withRoles)).toMatchObject({
       rules: [{ subject: 'a', object: 'k\u00A0l' }],
       warnings: [
-        'p:2: a name has the character U+00A0, which looks like a space or like nothing',
-        'p:4: the role is "a # new": a comment needs a line of its own',
-        'p:5: a name has an accent as a character of its own, and matches only names that do, too',
+        'p:2: a name contains the invisible character U+00A0',
+        'p:4: the role name is "a # new": comments must be on their own line',
+        'p:5: a name contains a combining accent and will not match its precomposed (NFC) form',
       ],
     });
   });
 
   it('rejects an effect other than allow or deny', () => {
     expect(() => parsePolicy('p, a, k, consume, perhaps', 'p', full)).toThrow(
-      'p:1: the effect is allow or deny, not "perhaps"',
+      'p:1: the effect must be allow or deny, not "perhaps"',
     );
   });
 
   it('rejects a role cycle and shows it', () => {
     expect(() => parsePolicy('g, a, b\ng, b, c\ng, c, a', 'p', withRoles)).toThrow(
-      'p: a cycle of roles: "a" -> "b" -> "c" -> "a"',
+      'p: role cycle: "a" -> "b" -> "c" -> "a"',
     );
-    expect(() => parsePolicy('g, a, a', 'p', withRoles)).toThrow('a cycle of roles');
+    expect(() => parsePolicy('g, a, a', 'p', withRoles)).toThrow('role cycle');
   });
 
   it('rejects role chains deeper than Casbin resolves, in any order', () => {

@@ -65,9 +65,9 @@ describe('mokv.v1.Access', () => {
 
   it.each([
     [{ user: 'a', action: 'fly', object: 'k' }, 'unknown action "fly"'],
-    [{ user: 'a', action: 'produce', object: '' }, 'the key to produce must be named'],
-    [{ user: 'a', action: 'admin', object: 'k' }, 'the object of admin is "cluster"'],
-    [{ user: '', action: 'produce', object: 'k' }, 'a user must be named'],
+    [{ user: 'a', action: 'produce', object: '' }, 'a key is required for the produce action'],
+    [{ user: 'a', action: 'admin', object: 'k' }, 'the object for admin must be "cluster"'],
+    [{ user: '', action: 'produce', object: 'k' }, 'a user name is required'],
   ])('rejects an invalid query: %j', async (question, message) => {
     const answer = await call(await asRoot(), accessService.explain, question);
     expect([answer.code, answer.details]).toEqual([
@@ -89,7 +89,7 @@ describe('mokv.v1.Access', () => {
     const late = await call(client, accessService.setPolicy, request);
     expect([late.code, late.details]).toEqual([
       'FAILED_PRECONDITION',
-      'the policy has changed in the meantime',
+      'the policy was modified concurrently',
     ]);
     expect((await call(client, accessService.setPolicy, { policy })).code).toBe('OK');
   });

@@ -59,27 +59,27 @@ describe('mokv.v1.Gossip', () => {
   });
 
   it.each([
-    ['no address', gossipService.join, {}, '0 addresses to join: it must be 1 to 32'],
+    ['no address', gossipService.join, {}, 'expected 1 to 32 addresses to join, got 0'],
     [
       'an operation that is none',
       gossipService.keys,
       { operation: 'burn' },
-      'no operation on keys is named "burn"',
+      'unknown keyring operation "burn"',
     ],
     [
       'a key that is too short',
       gossipService.keys,
       { operation: 'use', key: Buffer.alloc(5) },
-      'the key has 5 bytes: it must have 16, 24 or 32',
+      'the key must be 16, 24 or 32 bytes, got 5',
     ],
     [
       'a key to list',
       gossipService.keys,
       { operation: 'list', key: Buffer.alloc(16) },
-      'a list of the keys takes no key',
+      'the list operation does not accept a key',
     ],
-    ['an event without a name', gossipService.sendEvent, {}, 'the event has no name'],
-    ['a query without a name', gossipService.query, {}, 'the query has no name'],
+    ['an event without a name', gossipService.sendEvent, {}, 'an event name is required'],
+    ['a query without a name', gossipService.query, {}, 'a query name is required'],
   ] as const)('refuses %s', async (_, method, request, details) => {
     const client = await server.connectAs('op');
     const { code, details: seen } = await call<object, unknown, object, unknown>(
@@ -149,6 +149,6 @@ describe('mokv.v1.Gossip', () => {
       () => server.gossip.listeners.size === 0 || undefined,
     );
     stream.resume();
-    expect(await ended).toContain('the caller does not read the events');
+    expect(await ended).toContain('the client is reading events too slowly');
   });
 });

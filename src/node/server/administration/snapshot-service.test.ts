@@ -120,7 +120,7 @@ describe('a snapshot over the API', () => {
 
     const refusal = {
       code: 'RESOURCE_EXHAUSTED',
-      details: expect.stringContaining('next to the existing data'),
+      details: expect.stringContaining('alongside the existing data'),
     };
 
     it('is rejected before any data if its size is announced', async () => {
@@ -232,7 +232,7 @@ describe('a snapshot over the API', () => {
 
   it.each([
     ['has no users', []],
-    ['no name of its own', [someUser('ann'), someUser('ann')]],
+    ['empty or duplicate name', [someUser('ann'), someUser('ann')]],
     ['too large', [someUser('a'.repeat(600_000))]],
   ])('rejects a restore with users: %s', async (words, subjects) => {
     server.node.put('a', '1');
@@ -253,29 +253,29 @@ describe('a snapshot over the API', () => {
   it.each<[string, string, (parts: readonly Part[]) => readonly Part[]]>([
     [
       'a flipped bit',
-      'do not have its digest',
+      'checksum mismatch',
       (parts) => parts.map((part) => (part.data ? { data: flipped(part.data) } : part)),
     ],
-    ['no digest', 'ends before its digest', (parts) => parts.slice(0, -1)],
+    ['no digest', 'ended before the digest', (parts) => parts.slice(0, -1)],
     [
       'less than its header announces',
-      'it has 1 keys, its header announces 2',
+      'found 1 keys, but the header declares 2',
       (parts) => withDigest(Buffer.from(parts[0]?.data ?? []).subarray(0, -lengthOfLastRecord)),
     ],
-    ['bytes that are no snapshot', 'a record declares', () => withDigest(Buffer.alloc(64, 0xee))],
+    ['bytes that are no snapshot', 'record length of', () => withDigest(Buffer.alloc(64, 0xee))],
     [
       'a format of the future',
-      'its format is 5, this version reads up to 4',
+      'unsupported format 5 (this version supports up to 4)',
       () => withDigest(recordOf({ header: { format: 5 } })),
     ],
     [
       'a key that would never expire',
-      'it lacks the lease of a key',
+      'a key references a missing lease',
       () => backupOf(1, { staged: { key: Buffer.from('k'), leaseId: 1 } }),
     ],
     [
       'two leases of one name',
-      'it has the lease -1 twice',
+      'duplicate lease -1',
       () =>
         backupOf(
           0,
@@ -287,7 +287,7 @@ describe('a snapshot over the API', () => {
       'a key is empty',
       () => backupOf(1, { key: Buffer.alloc(0), value: Buffer.alloc(1) }),
     ],
-    ['nothing', 'it ends early', () => withDigest(Buffer.alloc(0))],
+    ['nothing', 'the data is truncated', () => withDigest(Buffer.alloc(0))],
   ])('is rejected entirely with %s', async (_, message, damage) => {
     server.node.putAll([
       ['a', '1'],

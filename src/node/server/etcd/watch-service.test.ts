@@ -110,7 +110,7 @@ describe('an etcd watch', () => {
       [-1n, denied],
       [
         -1n,
-        'user "reader" has 2 watches under way; end some of them, or raise watches-per-user-max',
+        'user "reader" already has 2 active watches; close some of them, or raise watches-per-user-max',
       ],
       [0n, denied],
     ]);

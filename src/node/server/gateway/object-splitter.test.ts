@@ -36,5 +36,5 @@ it('accepts the most strings that a valid object can have, and stops scanning be
     largest.length,
     largest.length,
   ]);
-  expect(() => splitter.take()).toThrow('it is not JSON');
+  expect(() => splitter.take()).toThrow('invalid JSON');
 });

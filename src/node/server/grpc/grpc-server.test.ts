@@ -33,16 +33,16 @@ describe('the gRPC server', () => {
 
   it.each([
     ['no certificate', /did not return a certificate/],
-    ['self-signed', /^the certificate of "root" /],
+    ['self-signed', /^the certificate for "root" /],
     [
       'of another CA',
-      /^the certificate of "root" comes from a CA named ".*" that is not trusted here$/,
+      /^the certificate for "root" was issued by a CA named ".*" that is not trusted$/,
     ],
-    ['another CA of the same name', /comes from a CA named "test CA" that is not trusted here$/],
-    ['expired', /^the certificate of "root" expired on 20/],
-    ['not yet valid', /^the certificate of "root" is not valid before 20/],
-    ['for servers only', /^the certificate of "root" is for another purpose$/],
-    ['the CA itself', /is for another purpose$/],
+    ['another CA of the same name', /was issued by a CA named "test CA" that is not trusted$/],
+    ['expired', /^the certificate for "root" expired on 20/],
+    ['not yet valid', /^the certificate for "root" is not valid before 20/],
+    ['for servers only', /^the certificate for "root" is not valid for this key usage$/],
+    ['the CA itself', /is not valid for this key usage$/],
     ['an old TLS version', /./],
   ])('rejects a client and logs why: %s', async (kind, reason) => {
     const options = await refusedClient(kind);
@@ -79,7 +79,7 @@ describe('the gRPC server', () => {
 
   it.each([
     ['two CNs', 'the certificate has more than one CN'],
-    ['a CN that is no user name', 'the CN "root\\n" is no user name'],
+    ['a CN that is no user name', 'the CN "root\\n" is not a valid user name'],
     ['no CN', 'the certificate has no CN'],
   ])('answers %s with UNAUTHENTICATED', async (kind, details) => {
     const client = server.connect(await oddClient(kind));

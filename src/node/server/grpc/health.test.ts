@@ -96,7 +96,7 @@ describe('grpc.health.v1.Health', () => {
     const request = { service: 'api.Kv' };
     expect(await call(client, healthService.check, request)).toMatchObject({
       code: 'NOT_FOUND',
-      details: 'no service "api.Kv"',
+      details: 'unknown service "api.Kv"',
     });
     const { response } = await readAll(client, healthService.watch, request, 300);
     expect(response?.map(({ status }) => status)).toEqual([serviceUnknown]);

@@ -123,7 +123,7 @@ describe('a hostile client', () => {
       for (const stream of streams) stream.close(constants.NGHTTP2_CANCEL);
       await Promise.all(streams.map((stream) => once(stream, 'close')));
     }
-    const message = 'the server still works on 1000 calls that this connection has cancelled';
+    const message = 'too many canceled calls: 1000 are still running for this connection';
     expect(await get()).toMatchObject({
       'grpc-status': `${status.UNAVAILABLE}`,
       'grpc-message': encodeURI(message),

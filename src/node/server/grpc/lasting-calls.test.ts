@@ -139,7 +139,8 @@ describe('a connection with one stream per', () => {
 });
 
 describe('a connection at the stream limit', () => {
-  const refusal = (key: string) => expect.stringContaining(`keep-alives as ${key} allows`);
+  const refusal = (key: string) =>
+    expect.stringContaining(`keep-alive streams on this connection (limited by ${key})`);
 
   it('gets an error, but can still write and renew leases', async () => {
     const session = await start({ watchesPerUserMax: 64 });
@@ -166,7 +167,7 @@ describe('a connection at the stream limit', () => {
 });
 
 describe('a client population that exhausts memory', () => {
-  const refusal = expect.stringMatching(/take all memory that this node has .* memory-max/);
+  const refusal = expect.stringMatching(/have reached this node's memory limit.* memory-max/);
 
   async function startSmall(): Promise<ClientHttp2Session> {
     server = await TestServer.start({ policy, pool: poolWithLimits({ clients: 4 * 2 ** 20 }) });
@@ -186,7 +187,7 @@ describe('a client population that exhausts memory', () => {
     expect(Object.keys(keepAlives).sort()).toEqual(['answered', refusal]);
     expect(await put(await connectAs('app'))).toBe('answered');
     await connectAs('app');
-    expect(await put(await connectAs('app'))).toMatch(/as many as its memory allows.* memory-max/);
+    expect(await put(await connectAs('app'))).toMatch(/the most that fit in memory.* memory-max/);
     expect(await put(session)).toBe('answered');
 
     cancel(watches);

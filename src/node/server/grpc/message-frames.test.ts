@@ -38,7 +38,7 @@ describe('FrameReader', () => {
   it('rejects unknown flags', () => {
     const reader = new FrameReader(messageBytesMax);
     reader.push(frameWithFlags(2));
-    expect(() => reader.take()).toThrow(new MokvError('INTERNAL', 'a message has the flags 2'));
+    expect(() => reader.take()).toThrow(new MokvError('INTERNAL', 'invalid message flags 2'));
   });
 
   it('does not overwrite earlier messages when more data arrives', () => {
@@ -81,7 +81,7 @@ describe('FrameReader', () => {
 describe('answerFrameOf', () => {
   it('rejects a response above the client size limit', () => {
     expect(() => answerFrameOf(Buffer.alloc(5 * 1024 * 1024))).toThrow(
-      new MokvError('RESOURCE_EXHAUSTED', 'the answer is larger than 4259840 bytes'),
+      new MokvError('RESOURCE_EXHAUSTED', 'the response is larger than 4259840 bytes'),
     );
   });
 });

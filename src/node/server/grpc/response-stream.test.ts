@@ -46,7 +46,7 @@ describe('ResponseStream', () => {
     await vi.advanceTimersByTimeAsync(2000);
     expect(await failure).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
-      message: 'the caller read nothing for 30 s',
+      message: 'the client has not read from the stream for 30 s',
     });
   });
 

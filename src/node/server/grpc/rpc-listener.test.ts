@@ -84,13 +84,13 @@ describe('listenRpc', () => {
       }),
     ).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `cannot listen on 127.0.0.1:${listener.port}: another process listens there`,
+      message: `cannot listen on 127.0.0.1:${listener.port}: address already in use`,
     });
     await expect(
       listenRpc({ crowd: new Crowd(), host: '192.0.2.1', port: 0, limits, log, tls: () => {} }),
     ).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'cannot listen on 192.0.2.1:0: this machine has no such address',
+      message: 'cannot listen on 192.0.2.1:0: address not available on this machine',
     });
   });
 
@@ -110,7 +110,7 @@ describe('listenRpc', () => {
     const [client, peer] = [dial(max), dial(max)];
     taken.push(client, peer);
     client.write(Buffer.from([0x16]));
-    expect(`${await once(client, 'data')}`).toContain(`as many as ${limit} allows`);
+    expect(`${await once(client, 'data')}`).toContain(`the most that ${limit} allows`);
     peer.write(Buffer.from([1]));
     await until('the peer', () => raft[max]);
     expect(log.lines).toMatchObject([{ level: 'warn', facts: { limit } }]);

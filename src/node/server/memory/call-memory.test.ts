@@ -120,16 +120,14 @@ it('cancels stalled calls when others need their memory', async () => {
     vi.advanceTimersByTime(1000);
     return (writer.closed && reader.closed) || undefined;
   });
-  expect(await status).toMatch(/has stopped arriving/);
+  expect(await status).toMatch(/the request stalled/);
   expect(reader.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
 });
 
 it('rejects a request when the backlog is full', async () => {
   for (const queue of ['requests', 'backlog'] as const) fill(queue);
   const put = grpc(kvMethods.put, { key: Buffer.from('k'), value });
-  expect(await call(await connected(), put)).toMatch(
-    /nothing of this request was done.* memory-max/,
-  );
+  expect(await call(await connected(), put)).toMatch(/the request was not executed.* memory-max/);
   expect(server.node.revision).toBe(1);
 });
 
@@ -141,7 +139,7 @@ it.each([
   const ends = sessions.flatMap((session) =>
     Array.from({ length: 250 }, () => statusOf(open(session, request))),
   );
-  expect(await Promise.race(ends)).toMatch(/the calls under way take all memory/);
+  expect(await Promise.race(ends)).toMatch(/in-flight calls have reached this node's memory limit/);
   const other = await connected('other');
   expect(await Promise.all([call(other, get), call(other, get)])).toEqual(['OK', 'OK']);
   for (const session of sessions) session.destroy();
@@ -174,7 +172,7 @@ it('reports a partial import when memory runs out midway', async () => {
   stream.write(request.body);
   await until('the first key', () => server.node.revision === 2 || undefined);
   for (const queue of ['requests', 'backlog'] as const) fill(queue);
-  expect(await statusOf(stream.end(request.body))).toMatch(/the import was cut short/);
+  expect(await statusOf(stream.end(request.body))).toMatch(/the import was interrupted/);
 });
 
 it('serves ranges larger than its queues if the pool has the memory', async () => {

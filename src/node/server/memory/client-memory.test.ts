@@ -12,7 +12,7 @@ it('keeps a margin for connections and keep-alives when the limit falls below th
   });
   const watches = Array.from({ length: 8192 }, () => clients.addWatch('app'));
   limits.clients = 8 * MiB;
-  expect(() => clients.addWatch('app')).toThrow('take all memory');
+  expect(() => clients.addWatch('app')).toThrow("reached this node's memory limit");
   expect(clients.freeConnections).toBe(16);
   for (let count = 0; count < 4; count += 1) clients.countConnection(1);
   expect(clients.freeConnections).toBe(12);

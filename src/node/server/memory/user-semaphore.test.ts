@@ -19,6 +19,6 @@ it('queues calls while slots are being released, then rejects them with the limi
   vi.advanceTimersByTime(2000);
   await expect(places[4]).rejects.toMatchObject({
     code: 'RESOURCE_EXHAUSTED',
-    hint: 'end some of them, or raise lists-per-user-max',
+    hint: 'close some of them, or raise lists-per-user-max',
   });
 });

@@ -23,7 +23,7 @@ it('a node that is behind is not ready, and reports the age of stale reads', asy
   expect(server.readiness.state()).toEqual({
     type: 'notReady',
     code: 'behind',
-    reason: 'behind: it has not applied what was committed 9.0 s ago',
+    reason: 'behind: entries committed 9.0 s ago are not applied yet',
   });
   const client = await server.connectAs('root');
   expect((await call(client, kvService.get, stale)).response?.ageMs).toBe(9000);
@@ -50,7 +50,7 @@ it('a slow node redirects linearizable reads from leader-aware clients', async (
       );
     });
   expect(await errorOf({ key: 'a' })).toMatchObject({
-    details: expect.stringContaining('does not lead'),
+    details: expect.stringContaining('is not the leader'),
   });
   expect(await errorOf(stale)).toBeNull();
   expect((await readAll(client, kvService.list, {})).code).toBe('OK');

@@ -77,12 +77,12 @@ describe('writes', () => {
     const { error } = await set({ key: 'a', condition: { absent: true } });
     expect(error && errorOfStatus(error)).toMatchObject({
       code: 'CONDITION_FAILED',
-      message: 'the condition does not hold: the key was last changed at revision 1',
+      message: 'condition failed: the key was last changed at revision 1',
       metadata: { revision: '2', current_revision: '1' },
     });
     const absent = await remove({ key: 'c', condition: { exists: true } });
     expect(absent.error && errorOfStatus(absent.error)).toMatchObject({
-      message: 'the condition does not hold: the key does not exist',
+      message: 'condition failed: the key does not exist',
       metadata: { revision: '2', current_revision: '0' },
     });
   });
@@ -128,7 +128,7 @@ describe('writes', () => {
     expect((await get('a')).response?.value).toEqual(two);
     expect(await set({ key: 'b', value: one, requestId: first })).toMatchObject({
       code: 'ALREADY_EXISTS',
-      details: 'the request id was used for another write',
+      details: 'the request ID was already used for a different write',
     });
   });
 

@@ -105,7 +105,7 @@ describe('api.KV over mutual TLS', () => {
     const client = await server.connectAs('root');
     server.node.proposal = () =>
       Promise.reject(
-        new MokvError('NOT_LEADER', 'n1 does not lead', {
+        new MokvError('NOT_LEADER', 'n1 is not the leader', {
           hint: 'ask n2',
           metadata: { leader_addr: '10.0.0.2:8400' },
         }),
@@ -113,7 +113,7 @@ describe('api.KV over mutual TLS', () => {
     const { error } = await call(client, kvService.set, { key: 'a' });
     expect(error && errorOfStatus(error)).toMatchObject({
       code: 'NOT_LEADER',
-      message: 'n1 does not lead',
+      message: 'n1 is not the leader',
       hint: 'ask n2',
       metadata: { leader_addr: '10.0.0.2:8400' },
     });
@@ -131,7 +131,7 @@ describe('api.KV over mutual TLS', () => {
     const { error } = await call(client, kvService.set, { key: 'a' });
     expect(error && errorOfStatus(error)).toMatchObject({
       code: 'NOT_LEADER',
-      hint: 'send it to out.example:2',
+      hint: 'send the request to out.example:2',
       metadata: leader,
     });
     const operations = [{ set: { key: 'a' } }];
@@ -299,7 +299,7 @@ describe('api.KV over mutual TLS', () => {
     const refused = await Promise.race(lists);
     expect(refused).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
-      details: 'user "root" has 4 lists under way',
+      details: 'user "root" already has 4 active lists',
     });
     open();
     const codes = (await Promise.all(lists)).map(({ code }) => code);

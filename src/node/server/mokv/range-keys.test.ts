@@ -194,7 +194,7 @@ describe('Range', () => {
     server.node.hasLeader = true;
     expect(await range({ revision: 99 })).toMatchObject({
       code: 'INVALID_ARGUMENT',
-      details: 'revision 99 is still to come: the store is at 9',
+      details: 'revision 99 is in the future: the current revision is 9',
     });
   });
 
@@ -205,7 +205,7 @@ describe('Range', () => {
     await server.untilCaughtUp();
     expect(await call(client, kvService.get, { key: 'a', ...stale, maxLagMs: 600 })).toMatchObject({
       code: 'UNAVAILABLE',
-      details: 'the node may be 700 ms behind, at most 600 are wanted',
+      details: 'the node may be 700 ms behind, more than the requested maximum of 600 ms',
     });
     const { response } = await range({ ...stale, maxLagMs: 700, limit: 1 });
     expect(response).toMatchObject([{ ageMs: 700, last: true }]);

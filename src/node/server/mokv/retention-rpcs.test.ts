@@ -81,7 +81,7 @@ describe('retained versions', () => {
     const past = { range: app, revision: 2, kept: true };
     expect(await readAll(root, keysService.range, past)).toMatchObject({
       code: 'OUT_OF_RANGE',
-      details: 'it is not known what "app/secret" had at revision 2',
+      details: 'no history for "app/secret" at revision 2',
     });
     const reader = await server.connectAs('reader');
     expect((await readAll(reader, keysService.range, past)).response).toMatchObject([{ count: 1 }]);

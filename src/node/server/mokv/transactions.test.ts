@@ -156,6 +156,6 @@ describe('Txn', () => {
     const success = Array.from({ length: 5 }, () => ({ get: { key: 'big' } }));
     const { code, details } = await txn({ success: [{ set: { key: 'c' } }, ...success] });
     expect(code).toBe('UNKNOWN');
-    expect(details).toContain('the transaction was done, but its answer of');
+    expect(details).toContain('the transaction was applied, but its response of');
   });
 });

@@ -216,7 +216,7 @@ describe('Watch', () => {
     const { error } = await stream.ended;
     expect(error && errorOfStatus(error)).toMatchObject({
       code: 'COMPACTED',
-      message: 'revision 1 is no longer known: this node remembers what came after 7',
+      message: "revision 1 has been compacted: this node's history starts after revision 7",
       metadata: { compacted_revision: '7', revision: '7' },
     });
   });
@@ -385,12 +385,12 @@ describe('the number of watches', () => {
     await until('two watches', () => server.node.barriers >= 2 || undefined);
     expect(await (await open('root')).ended).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
-      error: { details: 'user "root" has 2 watches under way' },
+      error: { details: 'user "root" already has 2 active watches' },
     });
     const third = await open('reader');
     await messagesOf(third, 1);
     expect(await (await open('reader')).ended).toMatchObject({
-      error: { details: '3 watches are under way' },
+      error: { details: 'this node already has 3 active watches' },
     });
     first.cancel();
     await until('a free place', () => server.calls.length === 3 || undefined);

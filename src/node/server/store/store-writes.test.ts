@@ -41,7 +41,7 @@ describe('StoreWrites', () => {
     const pending = [writes.propose('a', set('1')), writes.propose('a', set('2'))];
     await expect(writes.propose('a', set('3'))).rejects.toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
-      message: '2 writes of user "a" are waiting for their commit',
+      message: '2 writes by user "a" are already waiting to commit',
     });
     pending.push(writes.propose('b', set('4')));
     pending.push(writes.propose('a', { type: 'keepLease', leaseId: 1 }));
@@ -99,7 +99,7 @@ describe('StoreWrites', () => {
     await writes.propose('a', set('key 2'));
     const full = {
       code: 'RESOURCE_EXHAUSTED',
-      message: 'the store holds 20 bytes, at most 12 are allowed',
+      message: 'the store is full: 20 bytes used, limit is 12',
     };
     const key = byteStringOfText('key 1');
     const txn: Command = { type: 'txn', compares: [], success: [], failure: [] };

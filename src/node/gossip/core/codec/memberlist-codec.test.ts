@@ -91,7 +91,7 @@ describe('decodeMessage', () => {
     ['an alive without a name', alive({ Node: 'a0' })],
     ['a name of 300 bytes', alive({ Node: `da012c${'61'.repeat(300)}` })],
     ['a name that is not UTF-8', alive({ Node: 'a1ff' })],
-    ['more than 512 bytes of meta', alive({ Meta: `da0201${'00'.repeat(513)}` })],
+    ['more than 512 bytes of metadata', alive({ Meta: `da0201${'00'.repeat(513)}` })],
     ['no address', alive({ Addr: 'c0' })],
     ['an address of five bytes', alive({ Addr: 'a50102030405' })],
     ['the address 0.0.0.0', alive({ Addr: 'a400000000' })],

@@ -85,7 +85,7 @@ describe('decodeSerfMessage', () => {
     ['nothing', ''],
     ['an unknown type', '0a80'],
     ['a type byte alone', '01'],
-    ['a relay of nothing', `0982${raw('DestAddr')}c0${raw('DestName')}a0`],
+    ['an empty relay message', `0982${raw('DestAddr')}c0${raw('DestName')}a0`],
     ['a relay to nowhere', `0982${raw('DestAddr')}c0${raw('DestName')}a00180`],
     ['a query from nowhere', '0480'],
     ['a thousand filters', `0481${raw('Filters')}dc03e8${'c0'.repeat(1000)}`],

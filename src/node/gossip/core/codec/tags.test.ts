@@ -24,7 +24,7 @@ describe('tags', () => {
     const value = 'v'.repeat(512 - overhead);
     expect(encodeTags(new Map([['k', value]]))).toHaveLength(512);
     expect(() => encodeTags(new Map([['k', `${value}v`]]))).toThrow(
-      'the gossip tags need 513 bytes and 512 are allowed',
+      'gossip tags are too large: 513 bytes (limit 512)',
     );
   });
 

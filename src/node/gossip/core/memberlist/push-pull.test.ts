@@ -76,7 +76,10 @@ describe('a push/pull', () => {
     const incompatible = listed(3, 'dead', { vsn: Buffer.of(1, 9, 9, 2, 5, 5) });
     served(core, pushPull([listed(2, 'alive'), incompatible]));
     expect(core.events).toEqual([
-      { type: 'mergeRefused', reason: 'n3 speaks other protocol versions than this pool' },
+      {
+        type: 'mergeRefused',
+        reason: 'n3 uses protocol versions that are incompatible with this pool',
+      },
     ]);
     expect(core.statusOf('n2')).toBe(undefined);
   });

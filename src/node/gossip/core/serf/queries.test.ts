@@ -63,13 +63,13 @@ describe('an outgoing query', () => {
   it('is rejected when it is too long, or when too many are in flight', () => {
     const { core } = asking();
     const long = () => core.gossip.query({ name: 'q', payload: Buffer.alloc(1024) }, core.now);
-    expect(long).toThrow('at most 1024 are allowed');
+    expect(long).toThrow('(limit 1024)');
     const many = () => {
       for (let count = 0; count < 300; count += 1) {
         core.gossip.query({ name: 'q', payload }, core.now);
       }
     };
-    expect(many).toThrow('256 gossip queries are under way');
+    expect(many).toThrow('too many gossip queries in flight (limit 256)');
   });
 
   it('must not have a name that is reserved for Serf', () => {

@@ -43,6 +43,6 @@ describe('a user event', () => {
   it('of our own must be short', () => {
     const { gossip } = new GossipCore();
     const long = { name: 'e', payload: Buffer.alloc(512), coalesce: false };
-    expect(() => gossip.userEvent(long, 0)).toThrow('at most 512 are allowed');
+    expect(() => gossip.userEvent(long, 0)).toThrow('(limit 512)');
   });
 });

@@ -113,18 +113,18 @@ describe('cluster rules', () => {
     const before = server.node.subjects;
     const many = Array.from({ length: 1000 }, (_, at) => read(`${at}`.padEnd(1100, 'x'))).flat();
     const refusals: [mokv.v1.IChangeSubjectRequest, string][] = [
-      [{ add: true }, 'has a user "bob" already'],
-      [{ add: true, name: 'root' }, 'the policy file has the name'],
-      [{ add: true, name: 'anonymous' }, 'every caller'],
-      [{ add: true, name: 'a b' }, 'the name of a user has'],
-      [{ add: true, name: 'ops', isRole: true, password }, 'a role has only rules'],
-      [{ name: 'root', password }, 'no user "root"'],
-      [{ grantRoles: ['bob'] }, 'no role "bob"'],
-      [{ grant: [{ action: 'peer', object: 'cluster' }] }, 'not "peer"'],
-      [{ grant: read('a*b') }, 'may only stand once'],
+      [{ add: true }, 'user "bob" already exists'],
+      [{ add: true, name: 'root' }, 'is already defined in the policy file'],
+      [{ add: true, name: 'anonymous' }, 'is reserved for clients'],
+      [{ add: true, name: 'a b' }, 'invalid user name'],
+      [{ add: true, name: 'ops', isRole: true, password }, 'a role cannot have roles'],
+      [{ name: 'root', password }, 'user "root" not found'],
+      [{ grantRoles: ['bob'] }, 'role "bob" not found'],
+      [{ grant: [{ action: 'peer', object: 'cluster' }] }, 'invalid permission "peer"'],
+      [{ grant: read('a*b') }, 'is only allowed once'],
       [{ grant: read('a\n') }, 'control characters'],
       [{ grant: read('b'), revoke: read('app/a') }, 'was not granted "read app/a"'],
-      [{ grant: many }, 'may take 1048576 bytes'],
+      [{ grant: many }, 'combined limit of 1048576 bytes'],
     ];
     for (const [request, text] of refusals) expect((await change(request)).details).toContain(text);
     expect(server.node.subjects).toBe(before);
@@ -135,8 +135,8 @@ describe('cluster rules', () => {
       (await change({ grant: ['jobs', 'jobs/', 'jobs/a', 'motd'].flatMap(read) })).response
         ?.warnings,
     ).toEqual([
-      'there is no key "jobs"; the keys below it are "jobs/*"',
-      '"jobs/" is one key; the keys below it are "jobs/*"',
+      'key "jobs" does not exist; use "jobs/*" to match the keys under it',
+      '"jobs/" matches a single key; use "jobs/*" to match the prefix',
     ]);
   });
 
@@ -162,8 +162,10 @@ describe('cluster rules', () => {
     await change({ grant: admin });
     const bob = await server.connectAs('bob');
     const setPolicy = (policy: string) => call(bob, accessService.setPolicy, { policy });
-    expect((await change({ revoke: admin }, bob)).details).toContain('could not make another');
-    expect((await setPolicy('p, root, *, read')).details).toContain('an administrator of its own');
+    expect((await change({ revoke: admin }, bob)).details).toContain(
+      'would revoke the admin permission',
+    );
+    expect((await setPolicy('p, root, *, read')).details).toContain('must define an administrator');
     expect((await setPolicy('p, root, cluster, admin')).code).toBe('OK');
   });
 });
@@ -229,7 +231,7 @@ describe('a token', () => {
     expect((await leader.execute(forwarded, undefined)).type).toBe('response');
     await call(root, accessService.revokeToken, { id });
     expect(await leader.execute(forwarded, undefined)).toMatchObject({
-      status: { details: 'the leader does not know the token of this call' },
+      status: { details: 'the leader does not recognize the token' },
     });
   });
 
@@ -328,7 +330,7 @@ describe('a connection', () => {
     passTime(400 * 24 * 3600_000);
     expect([open.authOf(login).token?.user, open.takeInvalidTokens()]).toEqual(['bob', undefined]);
     server.node.lagMs = 5000;
-    expect(open.reasonToClose()).toContain('cannot tell who may come in');
+    expect(open.reasonToClose()).toContain('cannot authenticate cluster users');
   });
 });
 

@@ -148,7 +148,7 @@ describe('Batch', () => {
     const raw = { ...keysService.batch, requestSerialize: () => bytes };
     expect(await call(client, raw, {})).toMatchObject({
       code: 'INVALID_ARGUMENT',
-      details: 'malformed request: more fields than a request may have',
+      details: 'malformed request: too many fields',
     });
   });
 

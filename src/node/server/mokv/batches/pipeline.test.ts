@@ -185,7 +185,7 @@ describe('Pipeline', () => {
     stream.write(request());
     expect(await stream.ended).toMatchObject({
       code: 'INVALID_ARGUMENT',
-      error: { details: 'a batch without operations' },
+      error: { details: 'the batch has no operations' },
     });
   });
 
