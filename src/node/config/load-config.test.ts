@@ -15,6 +15,7 @@ const nothing: ConfigInput = {
 
 const load = (input: Partial<ConfigInput>) => loadConfig({ ...nothing, ...input });
 const loadFlags = (flags: ConfigInput['flags']) => load({ flags });
+const unknownKeyHint = 'valid keys are the flag names listed by mokv serve --help';
 
 describe('loadConfig without a file', () => {
   it('configures a cluster of one on this machine when nothing is configured', async () => {
@@ -324,10 +325,8 @@ describe('loadConfig with contradictions', () => {
     ['server-tls-cert-file', 'server-tls-key-file'],
     ['peer-tls-key-file', 'peer-tls-cert-file'],
   ])('refuses %s without %s', async (given, missing) => {
-    await expect(loadFlags({ [given]: '/x.pem' })).rejects.toMatchObject({
-      code: 'CONFIG',
-      message: `${given} is set without ${missing}`,
-    });
+    const error = { code: 'CONFIG', message: `${given} is set without ${missing}` };
+    await expect(loadFlags({ [given]: '/x.pem' })).rejects.toMatchObject(error);
   });
 });
 
@@ -425,16 +424,8 @@ describe('loadConfig with a file', () => {
     ],
     ['rcp-port: 1\n', ':1: unknown key "rcp-port"', 'did you mean rpc-port?'],
     ['boot-strap: true\n', ':1: unknown key "boot-strap"', 'did you mean bootstrap?'],
-    [
-      'colour: red\n',
-      ':1: unknown key "colour"',
-      'valid keys are the flag names listed by mokv serve --help',
-    ],
-    [
-      'config-file: x\n',
-      ':1: unknown key "config-file"',
-      'valid keys are the flag names listed by mokv serve --help',
-    ],
+    ['colour: red\n', ':1: unknown key "colour"', unknownKeyHint],
+    ['config-file: x\n', ':1: unknown key "config-file"', unknownKeyHint],
     ['data-dir: $X\n', ':1: data-dir: "$X": only $HOME and ~ are expanded, not $X', undefined],
   ])('refuses %j', async (text, message, hint) => {
     const error = await loadFile(text).catch((caught: unknown) => caught);
