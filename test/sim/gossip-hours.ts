@@ -25,7 +25,7 @@ for (let seed = Number(values.seed), left = hours; left > 0; seed += 1, left -= 
 const failures = runs.flatMap((run) => run.failures);
 const stalls = runs.reduce((sum, run) => sum + run.stalls, 0);
 const isConverged = runs.every((run) => run.isConverged);
-print(`in all: ${textOf({ hours, failures, stalls, isConverged })}`);
+print(`total: ${textOf({ hours, failures, stalls, isConverged })}`);
 process.exitCode = failures.length === 0 && isConverged ? 0 : 1;
 
 function print(line: string): void {

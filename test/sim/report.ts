@@ -12,22 +12,22 @@ export function explain(
   faults: readonly ScheduledFault[],
 ): string {
   const { violation } = result;
-  if (violation === undefined) return `seed ${result.seed} holds`;
+  if (violation === undefined) return `seed ${result.seed} passed`;
   const { settings, workload, voters, nonvoters } = profile;
   return [
-    `seed ${result.seed} breaks ${violation.invariant} at ${(violation.atMs / 1000).toFixed(3)} s`,
+    `seed ${result.seed} violated ${violation.invariant} at ${(violation.atMs / 1000).toFixed(3)} s`,
     `  ${violation.message}`,
     '',
     `cluster: ${voters} voters, ${nonvoters} non-voters, snapshots every ${profile.snapshotEntriesMax} entries`,
     `settings: ${JSON.stringify(settings)}`,
     `workload: ${JSON.stringify(workload)}`,
     '',
-    'the last events:',
+    'most recent events:',
     ...violation.recent.slice(-limits.recentShown),
     '',
     violation.stack,
     '',
-    `${faults.length} faults are enough for it:`,
+    `reproducible with ${faults.length} faults:`,
     ...faults.map((fault) => `  ${describeFault(fault)}`),
     '',
     `replay: ${replayCommand(profile, faults)}`,
@@ -73,7 +73,7 @@ export class Summary {
       `${this.#runs} seeds, ${this.#failed} failed`,
       `${hours.toFixed(2)} virtual hours, ${this.#operations} operations, ${this.#acknowledged} acknowledged writes`,
       `${this.#events} events in ${(elapsedMs / 1000).toFixed(1)} s: ${thousands(this.#events / elapsedMs)} events/s, ${speed.toFixed(0)} times real time (${(cpuMs / 1000).toFixed(1)} s of CPU here)`,
-      `${this.#undecided} keys were left to the replayed log alone`,
+      `${this.#undecided} keys were checked by log replay only`,
     ].join('\n');
   }
 }

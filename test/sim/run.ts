@@ -177,7 +177,7 @@ class Simulation {
     if (this.#acknowledged === before) {
       throw new Violation(
         'I19',
-        `no write was acknowledged in ten election timeouts of quiet; ${leader}`,
+        `no write was acknowledged within ten election timeouts after faults stopped; ${leader}`,
       );
     }
     await this.#waitFor(() => this.#operator.isIdle, limits.repairMs);
@@ -213,7 +213,7 @@ class Simulation {
     if (before === undefined || after !== before) {
       throw new Violation(
         'I11',
-        `the leader changed in the quiet, without a reason; ${this.leader}`,
+        `the leader changed unexpectedly after faults stopped; ${this.leader}`,
       );
     }
   }
@@ -227,12 +227,12 @@ class Simulation {
 
   get leader(): string {
     const leader = this.#watch.leaderOf();
-    return leader === undefined ? 'nobody leads' : `${leader.machine.id} leads`;
+    return leader === undefined ? 'there is no leader' : `${leader.machine.id} is the leader`;
   }
 
   failureOf(error: unknown): Failure {
     if (!(error instanceof Error))
-      throw new Error('a thrown value that is no error', { cause: error });
+      throw new Error('a non-Error value was thrown', { cause: error });
     const { message, stack } = error;
     const invariant =
       error instanceof Violation
@@ -360,7 +360,7 @@ class Simulation {
       if (store?.appliedIndex !== committedLog.lastIndex) {
         throw new Violation(
           'I19',
-          `${id} is at ${store?.appliedIndex} after a long quiet, the log ends at ${committedLog.lastIndex}; ${this.leader}`,
+          `${id} has applied only ${store?.appliedIndex} of ${committedLog.lastIndex} entries long after faults stopped; ${this.leader}`,
         );
       }
       committedLog.compare(id, store.view());

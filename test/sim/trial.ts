@@ -37,7 +37,10 @@ export async function settle(options: TrialOptions): Promise<RunningProcess> {
     const leader = options.watch.leaderOf();
     if (writer.successes === 2 && leader !== undefined && areLevel(leader, options)) return leader;
   }
-  throw new Violation('I19', `the healed cluster is not well after ${writer.successes} writes`);
+  throw new Violation(
+    'I19',
+    `the cluster is still unhealthy after faults were cleared and ${writer.successes} writes succeeded`,
+  );
 }
 
 /** Whether every member with an intact disk has acknowledged and applied the leader's entire log. */

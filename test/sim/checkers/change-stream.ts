@@ -56,7 +56,7 @@ export class ChangeStream {
     if (kind === Kind.CHANGES) this.#changes(response);
     else if (kind === Kind.PROGRESS) this.#progress(revision);
     else {
-      this.#check(revision === this.#revision, () => `begins after ${revision}`);
+      this.#check(revision === this.#revision, () => `started after revision ${revision}`);
       if (kind === Kind.INITIAL) this.#initial.push(...events);
       if (kind === Kind.INITIAL_END) this.#checkInitial();
     }
@@ -72,17 +72,21 @@ export class ChangeStream {
   compacted(forgottenRevision: number): void {
     this.#check(
       this.#revision < forgottenRevision,
-      () => `gets COMPACTED from a node that must know all after ${forgottenRevision}`,
+      () =>
+        `received COMPACTED from a node that should have all changes after revision ${forgottenRevision}`,
     );
   }
 
   #changes({ events, revision, partial }: mokv.v1.WatchResponse): void {
     for (const event of events) this.#event(event);
     const last = events.at(-1)?.item?.modRevision;
-    this.#check(revision === last, () => `gets changes up to ${last} as those up to ${revision}`);
+    this.#check(
+      revision === last,
+      () => `received changes up to revision ${last} in a response for revision ${revision}`,
+    );
     this.#check(
       partial === this.#due.length > 0,
-      () => `is told that revision ${revision} ${partial ? 'goes on' : 'is whole'}`,
+      () => `received revision ${revision} wrongly marked ${partial ? 'partial' : 'complete'}`,
     );
     this.#revision = partial ? revision - 1 : revision;
   }
@@ -90,10 +94,11 @@ export class ChangeStream {
   #event({ type, item, previous, expired }: mokv.v1.IWatchEvent): void {
     const { dueRevision } = this;
     const due = this.#due.pop();
-    const got = (): string => `gets ${item?.key} of revision ${item?.modRevision}`;
+    const got = (): string => `received ${item?.key} at revision ${item?.modRevision}`;
     this.#check(
       due?.key === item?.key && dueRevision === item?.modRevision,
-      () => `${got()}, due is ${due === undefined ? 'nothing' : `${due.key} of ${dueRevision}`}`,
+      () =>
+        `${got()}, expected ${due === undefined ? 'no event' : `${due.key} at revision ${dueRevision}`}`,
     );
     this.#check(
       this.#isSame(type === Type.DELETE ? undefined : item, due?.item) &&
@@ -101,7 +106,7 @@ export class ChangeStream {
         expired === due?.expired &&
         JSON.stringify({ ...item?.author }) ===
           JSON.stringify(due?.stamp ? authorOf(due.stamp) : {}),
-      () => `${got()}, but not as the log has it`,
+      () => `${got()}, but the event differs from the log`,
     );
   }
 
@@ -109,7 +114,7 @@ export class ChangeStream {
     const due = this.dueRevision ?? this.#log.revision + 1;
     this.#check(
       this.#revision <= revision && revision < due,
-      () => `is told that it has come to ${revision}, and lacks ${due}`,
+      () => `received invalid progress revision ${revision} (next undelivered revision: ${due})`,
     );
     this.#revision = revision;
   }
@@ -122,7 +127,7 @@ export class ChangeStream {
     });
     this.#check(
       isSame && keys.length === this.#initial.length,
-      () => 'gets other initial keys than the log has',
+      () => 'received initial keys that differ from the log',
     );
   }
 

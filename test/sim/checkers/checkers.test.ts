@@ -54,7 +54,7 @@ describe('Elections', () => {
     const elections = new Elections();
     elections.led('n1', 2);
     elections.led('n2', 3);
-    expect(() => elections.led('n3', 3)).toThrow('I1: n2 and n3 both lead in term 3');
+    expect(() => elections.led('n3', 3)).toThrow('I1: two leaders in term 3: n2 and n3');
   });
 
   it('detects a voter that votes twice in one term (I7)', () => {
@@ -70,7 +70,7 @@ describe('Elections', () => {
     const elections = new Elections();
     elections.voted('n1', 2, 'n1');
     elections.voted('n4', 2, 'n1');
-    const lost = 'I7: n1 won term 2 with 1 votes of 3 voters';
+    const lost = 'I7: n1 won term 2 with 1 of 3 votes';
     expect(() => elections.won('n1', 2, voters('n1', 'n2', 'n3'))).toThrow(lost);
     elections.voted('n2', 2, 'n1');
     expect(() => elections.won('n1', 2, voters('n1', 'n2', 'n3'))).not.toThrow();
@@ -82,14 +82,18 @@ describe('LogMatching (I3)', () => {
     const matching = new LogMatching();
     matching.wrote('n1', entry(5, 2, 'a'), 1);
     matching.wrote('n2', entry(5, 3, 'b'), 1);
-    expect(() => matching.wrote('n2', entry(5, 2, 'b'), 1)).toThrow(/I3: .* other bytes/);
+    expect(() => matching.wrote('n2', entry(5, 2, 'b'), 1)).toThrow(
+      /I3: .* has different contents/,
+    );
   });
 
   it('detects the same entry with a different predecessor', () => {
     const matching = new LogMatching();
     matching.wrote('n1', entry(5, 3, 'a'), 1);
     matching.wrote('n2', entry(5, 3, 'a'), undefined);
-    expect(() => matching.wrote('n3', entry(5, 3, 'a'), 2)).toThrow(/I3: .* follows another entry/);
+    expect(() => matching.wrote('n3', entry(5, 3, 'a'), 2)).toThrow(
+      /I3: .* has a different predecessor/,
+    );
   });
 });
 
@@ -100,9 +104,11 @@ describe('Promises (I8)', () => {
     const message: RaftMessage = { ...envelope, type: 'requestVoteResponse', granted: true };
     const disk = new LogView();
     const promises = new Promises('n1');
-    expect(() => promises.leaves(message, disk)).toThrow(/I8: n1 sends .* with term 0 on disk/);
+    expect(() => promises.leaves(message, disk)).toThrow(/I8: n1 sent .* with term 0 on disk/);
     disk.apply({ hardState: { ...nobody, term: 2 }, entries: [] });
-    expect(() => promises.leaves(message, disk)).toThrow(/I8: n1 sends .* vote is on disk/);
+    expect(() => promises.leaves(message, disk)).toThrow(
+      /I8: n1 sent .* before persisting its vote/,
+    );
     disk.apply({ hardState: { term: 2, votedFor: 'n2', votedForAddress: '' }, entries: [] });
     expect(() => promises.leaves(message, disk)).not.toThrow();
   });
@@ -111,7 +117,9 @@ describe('Promises (I8)', () => {
     const log = { lastLogIndex: 2, lastLogTerm: 1, leadershipTransfer: false };
     const message: RaftMessage = { ...envelope, ...log, type: 'requestVote' };
     const promises = new Promises('n1');
-    expect(() => promises.leaves(message, logOf(1))).toThrow(/before the log that it names/);
+    expect(() => promises.leaves(message, logOf(1))).toThrow(
+      /before persisting its last log entry/,
+    );
     expect(() => promises.leaves(message, logOf(1, 1))).not.toThrow();
   });
 
@@ -136,7 +144,7 @@ describe('Promises (I8)', () => {
     disk.apply({ hardState: { ...nobody, term: 2 }, entries: [] });
     const promises = new Promises('n1');
     promises.received(request);
-    expect(() => promises.leaves(answer, disk)).toThrow(/before entry 2 of term 2 is on disk/);
+    expect(() => promises.leaves(answer, disk)).toThrow(/before persisting entry 2 of term 2/);
     promises.received(request);
     disk.apply({ entries: [entry(2, 2)] });
     expect(() => promises.leaves(answer, disk)).not.toThrow();
@@ -154,7 +162,7 @@ describe('Commits', () => {
     ]);
     const commits = new Commits(disks);
     const commit = { node: 'n1', term: 2, commitIndex: 2, configuration: three };
-    expect(() => commits.committed(commit)).toThrow('synced on 1 of 3 voters');
+    expect(() => commits.committed(commit)).toThrow('synced on only 1 of 3 voters');
     disks.set('n2', logOf(1, 2));
     expect(() => commits.committed(commit)).not.toThrow();
   });
@@ -167,12 +175,12 @@ describe('Commits', () => {
       ]),
     );
     const commit = { node: 'n1', term: 2, commitIndex: 2, configuration: three };
-    expect(() => commits.committed(commit)).toThrow(/I9: n1 commits entry 2 in term 2/);
+    expect(() => commits.committed(commit)).toThrow(/I9: n1 committed entry 2 in term 2/);
   });
 
   it('detects a follower that applies an uncommitted entry (I9)', () => {
     const commits = new Commits(new Map());
-    expect(() => commits.learned('n2', 1)).toThrow('I9: n2 applies entry 1');
+    expect(() => commits.learned('n2', 1)).toThrow('I9: n2 applied entry 1');
   });
 
   it('detects a leader that is missing a committed entry (I4)', () => {
@@ -183,7 +191,9 @@ describe('Commits', () => {
       ]),
     );
     commits.committed({ node: 'n1', term: 1, commitIndex: 2, configuration: three });
-    expect(() => commits.leads('n3', 2, logOf(1))).toThrow('I4: n3 leads in term 2 without');
+    expect(() => commits.leads('n3', 2, logOf(1))).toThrow(
+      'I4: n3 became leader in term 2 without',
+    );
     expect(() => commits.leads('n3', 2, logOf(1, 1, 1))).not.toThrow();
   });
 });
@@ -193,8 +203,12 @@ describe('CommittedLog', () => {
     const log = new CommittedLog();
     log.applied('n1', set(1, 'k', 'a'));
     log.applied('n2', set(1, 'k', 'a'));
-    expect(() => log.applied('n2', set(1, 'k', 'b'))).toThrow('I5: n2 applies another entry 1');
-    expect(() => log.applied('n2', set(3, 'k', 'b'))).toThrow('I5: n2 applies another entry 3');
+    expect(() => log.applied('n2', set(1, 'k', 'b'))).toThrow(
+      'I5: n2 applied a conflicting entry at index 1',
+    );
+    expect(() => log.applied('n2', set(3, 'k', 'b'))).toThrow(
+      'I5: n2 applied a conflicting entry at index 3',
+    );
   });
 
   it('detects a store that diverges from the log (I18)', () => {
@@ -223,7 +237,7 @@ describe('CommittedLog', () => {
     expect(compare({ term: 2 })).toThrow(/I12: .* the entry has term 1/);
     expect(compare({ configuration: voters('n2') })).toThrow(/I12: .* has configuration/);
     expect(compare({ configurationIndex: 0 })).toThrow(/I12: .* has configuration 0/);
-    expect(compare({ index: 1, term: 1 })).toThrow(/I12: .* is not the state/);
+    expect(compare({ index: 1, term: 1 })).toThrow(/I12: .* differs from the replayed log/);
   });
 
   it('detects a configuration that changes two voters (I11)', () => {
@@ -239,20 +253,20 @@ describe('ProcessView', () => {
   it('detects entries applied twice or out of order (I5)', () => {
     const view = new ProcessView('n1', new LogView());
     view.applies(entry(4, 1));
-    expect(() => view.applies(entry(4, 1))).toThrow('I5: n1 applies entry 4 after entry 4');
-    expect(() => view.applies(entry(6, 1))).toThrow('I5: n1 applies entry 6 after entry 4');
+    expect(() => view.applies(entry(4, 1))).toThrow('I5: n1 applied entry 4 after entry 4');
+    expect(() => view.applies(entry(6, 1))).toThrow('I5: n1 applied entry 6 after entry 4');
   });
 
   it('detects a snapshot, commit index or term that moves backward (I6, I12)', () => {
     const view = new ProcessView('n1', new LogView());
     view.restores(10);
-    expect(() => view.restores(9)).toThrow('I12: n1 goes back from 10 to snapshot 9');
+    expect(() => view.restores(9)).toThrow('I12: n1 regressed from applied index 10 to snapshot 9');
     view.commits(12);
-    expect(() => view.commits(11)).toThrow('I6: the commit index of n1 goes back from 12 to 11');
+    expect(() => view.commits(11)).toThrow("I6: n1's commit index regressed from 12 to 11");
     view.issued.apply({ hardState: { term: 3, votedFor: 'n2', votedForAddress: '' }, entries: [] });
-    expect(() => view.adopts({ ...nobody, term: 2 })).toThrow('I6: n1 goes back from term 3 to 2');
+    expect(() => view.adopts({ ...nobody, term: 2 })).toThrow('I6: n1 regressed from term 3 to 2');
     const other = { term: 3, votedFor: 'n1', votedForAddress: '' };
-    expect(() => view.adopts(other)).toThrow('I7: n1 votes for n1 after n2 in term 3');
+    expect(() => view.adopts(other)).toThrow('I7: n1 changed its vote from n2 to n1 in term 3');
   });
 
   it('records the highest index acknowledged before a read (I21)', () => {

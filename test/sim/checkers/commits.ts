@@ -45,7 +45,8 @@ export class Commits {
     check(
       !wasHeld,
       'I24',
-      () => `${node} votes again after entry ${index}, which its lost disk held`,
+      () =>
+        `${node} resumed voting based on entry ${index}, which it had stored before losing its disk`,
     );
   }
 
@@ -61,7 +62,7 @@ export class Commits {
       copies.length * 2 > voters.length,
       'I9',
       () =>
-        `${node} commits entry ${commitIndex} in term ${term}, which is synced on ${copies.length} of ${voters.length} voters`,
+        `${node} committed entry ${commitIndex} in term ${term}, but it is synced on only ${copies.length} of ${voters.length} voters`,
     );
     this.#commits.push({ index: commitIndex, term });
     this.#terms.set(commitIndex, term);
@@ -72,7 +73,7 @@ export class Commits {
     check(
       index <= this.index,
       'I9',
-      () => `${node} applies entry ${index}, which no leader committed`,
+      () => `${node} applied entry ${index}, which no leader committed`,
     );
   }
 
@@ -83,7 +84,7 @@ export class Commits {
     check(
       log.lastIndex >= earlier.index && log.has(earlier.index, earlier.term),
       'I4',
-      () => `${node} leads in term ${term} without the committed entry ${earlier.index}`,
+      () => `${node} became leader in term ${term} without committed entry ${earlier.index}`,
     );
   }
 

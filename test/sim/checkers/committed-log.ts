@@ -91,8 +91,7 @@ export class CommittedLog {
         known.type === entry.type &&
         Buffer.compare(known.data, entry.data) === 0,
       'I5',
-      () =>
-        `${node} applies another entry ${entry.index} (term ${entry.term}) than was applied before`,
+      () => `${node} applied a conflicting entry at index ${entry.index} (term ${entry.term})`,
     );
   }
 
@@ -103,12 +102,12 @@ export class CommittedLog {
     check(
       expected?.appliedHash === hash,
       'I18',
-      () => `the store of ${node} at ${view.appliedIndex} has applied something else than the log`,
+      () => `${node}'s applied hash at index ${view.appliedIndex} differs from the replayed log`,
     );
     check(
       expected?.content === contentOf(view),
       'I18',
-      () => `the store of ${node} at ${view.appliedIndex} differs from what the log makes`,
+      () => `${node}'s store at index ${view.appliedIndex} differs from the replayed log`,
     );
     checkPast(() => this.#past.checkTrue(view));
   }
@@ -125,13 +124,13 @@ export class CommittedLog {
           JSON.stringify(membersOf(meta.configuration)),
       'I12',
       () =>
-        `${name} has configuration ${meta.configurationIndex}, the log has ${current?.index} ${JSON.stringify(current?.configuration)}`,
+        `${name} has configuration ${meta.configurationIndex}, expected ${current?.index} ${JSON.stringify(current?.configuration)}`,
     );
     const expected = this.#digests[index];
     check(
       expected?.content === contentOf(view) && expected.appliedHash === Number(view.appliedHash),
       'I12',
-      () => `${name} is not the state that the log makes`,
+      () => `${name} differs from the replayed log`,
     );
     if (index <= this.#backupIndex) return;
     this.#backupIndex = index + backupEntries;
@@ -204,7 +203,7 @@ function checkTimestamp({ timeMs, aheadMs = 0 }: BatchTimes, store: Store): void
 /** Checks that a key did not expire early by the state machine's clock. Leased keys have no expiry of their own. */
 function checkEnd({ key, previous }: KeyEvent, timeMs: number): void {
   const isOver = previous !== undefined && previous.expiresAtMs <= timeMs;
-  check(isOver, 'I5', () => `${key} ends ${(previous?.expiresAtMs ?? 0) - timeMs} ms too early`);
+  check(isOver, 'I5', () => `${key} expired ${(previous?.expiresAtMs ?? 0) - timeMs} ms too early`);
 }
 
 /**

@@ -38,14 +38,14 @@ export class Elections {
     check(
       granted * 2 > voters.length,
       'I7',
-      () => `${leader} won term ${term} with ${granted} votes of ${voters.length} voters`,
+      () => `${leader} won term ${term} with ${granted} of ${voters.length} votes`,
     );
   }
 
   /** Records that the node acted as leader in this term, and checks that no other node did. */
   led(node: string, term: number): void {
     const leader = this.#leaders.get(term) ?? node;
-    check(leader === node, 'I1', () => `${leader} and ${node} both lead in term ${term}`);
+    check(leader === node, 'I1', () => `two leaders in term ${term}: ${leader} and ${node}`);
     this.#leaders.set(term, node);
   }
 

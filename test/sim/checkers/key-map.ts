@@ -30,11 +30,15 @@ export class KeyMap {
       this.#checkRange(command, outcome);
     }
     const { size } = this.#items;
-    check(store.keys === size, 'I25', () => `the store counts ${store.keys} keys of ${size}`);
+    check(
+      store.keys === size,
+      'I25',
+      () => `the store reports ${store.keys} keys, expected ${size}`,
+    );
     if (!outcomes.some(({ type }) => type === 'revoked' || type === 'expired')) return;
     const leases = new Set(Array.from(this.#items.values(), ({ leaseId }) => leaseId));
     const ended = [...leases].find((id) => id !== 0 && store.lease(id) === undefined);
-    check(ended === undefined, 'I25', () => `a key outlives its lease ${ended}`);
+    check(ended === undefined, 'I25', () => `a key outlived its lease ${ended}`);
   }
 
   #change({ revision, events }: RevisionChange): void {
@@ -43,7 +47,8 @@ export class KeyMap {
       check(
         previous?.modRevision === known,
         'I25',
-        () => `revision ${revision} finds ${key} at ${previous?.modRevision}, it was at ${known}`,
+        () =>
+          `revision ${revision} reports previous revision ${previous?.modRevision} for ${key}, expected ${known}`,
       );
       if (item === undefined) this.#items.delete(key);
       else this.#items.set(key, item);
@@ -56,7 +61,7 @@ export class KeyMap {
     const { start, end } = command;
     for (const key of this.#items.keys()) {
       const isOutside = key < start || (end !== undefined && key >= end);
-      check(isOutside, 'I25', () => `${key} outlives the delete of its range`);
+      check(isOutside, 'I25', () => `${key} survived a range delete`);
     }
   }
 }
@@ -64,6 +69,10 @@ export class KeyMap {
 function checkNoneOverdue({ revision, events }: RevisionChange, timeMs: number): void {
   for (const { key, previous, expired } of events) {
     const isAlive = !previous?.expiresAtMs || previous.expiresAtMs > timeMs;
-    check(expired || isAlive, 'I25', () => `revision ${revision} finds ${key} after its TTL`);
+    check(
+      expired || isAlive,
+      'I25',
+      () => `${key} still exists at revision ${revision}, after its TTL expired`,
+    );
   }
 }

@@ -32,7 +32,7 @@ function isDecided(key: string, history: readonly Operation[]): boolean {
   if (history.length > limits.searchedMax) return false;
   const verdict = linearizability(history);
   if (verdict === 'not linearizable') {
-    throw new Violation('I14', `key ${key}: its history has no sequential order`);
+    throw new Violation('I14', `key ${key}: history is not linearizable`);
   }
   return verdict === 'linearizable';
 }

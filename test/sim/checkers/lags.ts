@@ -107,7 +107,7 @@ export class Lags {
     check(
       this.#now < Math.max(this.#calmFromMs, wellFromMs) || !this.#isWell(process),
       'I30',
-      () => `${what()}, although the cluster is calm and the node keeps up`,
+      () => `${what()}, although the cluster is stable and the node is up to date`,
     );
   }
 

@@ -50,7 +50,7 @@ function answerOf(call: string, text: string): Answer {
 const good: readonly (readonly [string, readonly Row[]])[] = [
   ['an empty history', []],
   [
-    'one after the other',
+    'sequential operations',
     [
       ['g', 'absent', 1, 2],
       ['s:a', 'created', 3, 4],
@@ -58,7 +58,7 @@ const good: readonly (readonly [string, readonly Row[]])[] = [
     ],
   ],
   [
-    'a read beside a write may see either',
+    'a read concurrent with a write may see either value',
     [
       ['s:a', 'created', 1, 10],
       ['g', 'absent', 2, 3],
@@ -66,7 +66,7 @@ const good: readonly (readonly [string, readonly Row[]])[] = [
     ],
   ],
   [
-    'a write without an answer may take effect late',
+    'an unacknowledged write may take effect late',
     [
       ['s:a', 'created', 1, 2],
       ['s:b', '?', 3],
@@ -93,7 +93,7 @@ const bad: readonly (readonly [string, readonly Row[]])[] = [
     ],
   ],
   [
-    'two reads that go back',
+    'non-monotonic reads',
     [
       ['s:a', 'created', 1, 2],
       ['s:b', 'ok', 3, 20],
@@ -101,7 +101,7 @@ const bad: readonly (readonly [string, readonly Row[]])[] = [
       ['g', 'a', 6, 7],
     ],
   ],
-  ['a value that nobody wrote', [['g', 'x', 1, 2]]],
+  ['a value that was never written', [['g', 'x', 1, 2]]],
   [
     'a read from the future',
     [
@@ -110,7 +110,7 @@ const bad: readonly (readonly [string, readonly Row[]])[] = [
     ],
   ],
   [
-    'a refused write that is read',
+    'a read of a rejected write',
     [
       ['s:a', 'refused', 1, 2],
       ['g', 'a', 3, 4],
@@ -217,9 +217,9 @@ describe('conditional sets', () => {
 describe('checkKeys', () => {
   it('reports the key whose history is not linearizable', () => {
     const stale = historyOf(bad[0]?.[1] ?? []);
-    expect(() => checkKeys(stale)).toThrow(/I14: key k: the value b was set within/);
+    expect(() => checkKeys(stale)).toThrow(/I14: key k: the value b was set while/);
     const withDelete = [...stale, ...historyOf([['d', '?', 50]])];
-    expect(() => checkKeys(withDelete)).toThrow(/I14: key k: its history has no sequential order/);
+    expect(() => checkKeys(withDelete)).toThrow(/I14: key k: history is not linearizable/);
   });
 });
 

@@ -19,8 +19,8 @@ function livenessOf(disks: Readonly<Record<string, number>>, lost: readonly stri
 
 describe('Liveness (I26 to I28)', () => {
   it.each([
-    ['the disk of the leader hangs', livenessOf({ a: hangs, b: 0, c: 0 }), 30_000],
-    ['the leader reaches nobody', livenessOf({ a: 0, b: 0, c: 0 }, ['ab', 'ac']), 30_000],
+    ["the leader's disk hangs", livenessOf({ a: hangs, b: 0, c: 0 }), 30_000],
+    ['the leader cannot reach any peer', livenessOf({ a: 0, b: 0, c: 0 }, ['ab', 'ac']), 30_000],
     ['the only majority has a slow disk', livenessOf({ b: 0, c: 1000 }), 70_000],
   ])('bounds write latency when %s', (_, liveness, boundMs) => {
     expect(() => liveness.waited(ordinary(boundMs))).not.toThrow();

@@ -75,7 +75,7 @@ export class Liveness {
   /** Checks the latency of a write, whether completed or still in flight. */
   waited({ ms, mayBeThrottled }: Wait): void {
     const why = this.isLeaderSpared
-      ? 'the leader and a majority are well'
+      ? 'the leader and a majority are healthy'
       : 'a majority can commit';
     check(
       ms <= this.#boundMs + (mayBeThrottled ? this.#throttleMs : 0),
@@ -89,12 +89,12 @@ export class Liveness {
     check(
       !this.isLeaderSpared,
       'I27',
-      () => `${from} does not lead, although it and a majority are well`,
+      () => `${from} lost leadership, although it and a majority are healthy`,
     );
     check(
       !this.areEquallySlow,
       'I28',
-      () => `${from} does not lead, although all disks are equally slow`,
+      () => `${from} lost leadership, although all disks are equally slow`,
     );
   }
 }

@@ -24,12 +24,12 @@ export class LogMatching {
     }
     const place = (): string => `entry ${entry.index} of term ${entry.term} on ${node}`;
     const isSame = known.type === entry.type && Buffer.compare(known.data, entry.data) === 0;
-    check(isSame, 'I3', () => `${place()} has other bytes than elsewhere`);
+    check(isSame, 'I3', () => `${place()} has different contents than in another log`);
     const follows =
       previousTerm === undefined ||
       known.previousTerm === undefined ||
       known.previousTerm === previousTerm;
-    check(follows, 'I3', () => `${place()} follows another entry than elsewhere`);
+    check(follows, 'I3', () => `${place()} has a different predecessor than in another log`);
   }
 
   #add({ term, index, data, type }: Entry, previousTerm: number | undefined): void {

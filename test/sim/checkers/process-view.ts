@@ -47,7 +47,7 @@ export class ProcessView {
     check(
       this.#isFirst || index === this.#appliedIndex + 1,
       'I5',
-      () => `${this.node} applies entry ${index} after entry ${this.#appliedIndex}`,
+      () => `${this.node} applied entry ${index} after entry ${this.#appliedIndex}`,
     );
     this.#isFirst = false;
     this.#appliedIndex = index;
@@ -57,7 +57,7 @@ export class ProcessView {
     check(
       index > this.#appliedIndex,
       'I12',
-      () => `${this.node} goes back from ${this.#appliedIndex} to snapshot ${index}`,
+      () => `${this.node} regressed from applied index ${this.#appliedIndex} to snapshot ${index}`,
     );
     this.#isFirst = false;
     this.#appliedIndex = index;
@@ -68,7 +68,7 @@ export class ProcessView {
     check(
       index >= this.#commitIndex,
       'I6',
-      () => `the commit index of ${this.node} goes back from ${this.#commitIndex} to ${index}`,
+      () => `${this.node}'s commit index regressed from ${this.#commitIndex} to ${index}`,
     );
     this.#commitIndex = index;
   }
@@ -78,12 +78,12 @@ export class ProcessView {
     check(
       term >= before.term,
       'I6',
-      () => `${this.node} goes back from term ${before.term} to ${term}`,
+      () => `${this.node} regressed from term ${before.term} to ${term}`,
     );
     check(
       term > before.term || before.votedFor === '' || votedFor === before.votedFor,
       'I7',
-      () => `${this.node} votes for ${votedFor} after ${before.votedFor} in term ${term}`,
+      () => `${this.node} changed its vote from ${before.votedFor} to ${votedFor} in term ${term}`,
     );
   }
 

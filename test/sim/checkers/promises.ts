@@ -27,7 +27,7 @@ export class Promises {
   /** @param durable The node's durable state at the time the message is sent. */
   leaves(message: RaftMessage, durable: LogView): void {
     const { hardState } = durable;
-    const what = (): string => `${this.#node} sends ${message.type} of term ${message.term}`;
+    const what = (): string => `${this.#node} sent ${message.type} in term ${message.term}`;
     if (this.#restsOnTerm(message)) {
       check(
         message.term <= hardState.term,
@@ -40,7 +40,7 @@ export class Promises {
         check(
           durable.has(message.lastLogIndex, message.lastLogTerm),
           'I8',
-          () => `${what()} before the log that it names is on disk`,
+          () => `${what()} before persisting its last log entry`,
         );
         break;
       case 'requestVoteResponse':
@@ -48,7 +48,7 @@ export class Promises {
         check(
           hardState.term > message.term || hardState.votedFor === message.to,
           'I8',
-          () => `${what()} before the vote is on disk`,
+          () => `${what()} before persisting its vote`,
         );
         break;
       case 'appendEntriesResponse':
@@ -77,7 +77,7 @@ export class Promises {
     check(
       durable.has(proof.index, proof.term),
       'I8',
-      () => `${what()} before entry ${proof.index} of term ${proof.term} is on disk`,
+      () => `${what()} before persisting entry ${proof.index} of term ${proof.term}`,
     );
   }
 }

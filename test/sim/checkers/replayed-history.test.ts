@@ -85,9 +85,9 @@ describe('checkHistory', () => {
       ],
     ],
     ['I15: phantom', [[get, found('z', 3)]]],
-    ['I15: refused but applied', [[setOf('k', 'b'), { type: 'notApplied' }]]],
-    ['I5: answered otherwise than', [[setOf('k', 'a'), ok(2, true)]]],
-    ['I5: read otherwise than', [[get, found('a', 2)]]],
+    ['I15: rejected but applied', [[setOf('k', 'b'), { type: 'notApplied' }]]],
+    ['I5: response differs from the log', [[setOf('k', 'a'), ok(2, true)]]],
+    ['I5: read differs from the log', [[get, found('a', 2)]]],
     [
       'I14: stale read',
       [
@@ -110,14 +110,14 @@ describe('checkHistory', () => {
       ],
     ],
     [
-      'I14: took effect at place 1',
+      'I14: took effect at position 1',
       [
         [setOf('k', 'b'), ok(3, false)],
         [setOf('k', 'a'), ok(1, true)],
       ],
     ],
     [
-      'I14: took effect at place 2',
+      'I14: took effect at position 2',
       [
         [get, found('b', 3)],
         [setOf('j', 'x'), ok(2, true)],
@@ -150,17 +150,17 @@ describe('checkHistory', () => {
     ['I5: applied at revision 1', [ifIt('b', 7), ok(3, false)]],
     ['I5: applied at revision 1', [ifIt('b', 0), { type: 'unknown' }]],
     ['I5: applied at revision 0', [ifIt('c', 4), ok(5, true)]],
-    ['I15: refused but applied', [ifIt('b', 1), { type: 'notApplied' }]],
+    ['I15: rejected but applied', [ifIt('b', 1), { type: 'notApplied' }]],
     [
-      'I5: refused without a reason',
+      'I5: wrongly reported a failed condition',
       [ifIt('b', 1), { type: 'conditionFailed', revision: 4, current: undefined }],
     ],
     [
-      'I5: refused without a reason',
+      'I5: wrongly reported a failed condition',
       [ifIt('x', 1), { type: 'conditionFailed', revision: 1, current: found('a', 1).item }],
     ],
     [
-      'I5: read otherwise than',
+      'I5: read differs from the log',
       [ifIt('y', 3), { type: 'conditionFailed', revision: 1, current: found('a', 2).item }],
     ],
   ] as const)('rejects conditional sets: %s', (problem, step) => {

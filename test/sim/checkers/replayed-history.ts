@@ -87,7 +87,7 @@ class ReplayedLog {
       check(
         place === undefined,
         'I15',
-        () => `refused but applied: ${describeOperation(operation)}`,
+        () => `rejected but applied: ${describeOperation(operation)}`,
       );
       return undefined;
     }
@@ -99,7 +99,7 @@ class ReplayedLog {
       );
       const mutation = this.#mutations[(place ?? 0) - 1];
       const isSame = mutation?.revision === answer.revision && mutation.flag === answer.created;
-      check(isSame, 'I5', () => `answered otherwise than applied: ${describeOperation(operation)}`);
+      check(isSame, 'I5', () => `response differs from the log: ${describeOperation(operation)}`);
     }
     if (place !== undefined) requireBehind(operation, place, floor);
     return place;
@@ -119,13 +119,17 @@ class ReplayedLog {
         before === expected.revision,
         'I5',
         () =>
-          `applied at revision ${before}, wanted was ${expected.revision}: ${describeOperation(operation)}`,
+          `applied at revision ${before}, but the condition required ${expected.revision}: ${describeOperation(operation)}`,
       );
       return place;
     }
     const isRefused =
       !this.#placeOfValue.has(value) && (answer.current?.modRevision ?? 0) !== expected.revision;
-    check(isRefused, 'I5', () => `refused without a reason: ${describeOperation(operation)}`);
+    check(
+      isRefused,
+      'I5',
+      () => `wrongly reported a failed condition: ${describeOperation(operation)}`,
+    );
     return this.#placeOfRead(operation, { key, item: answer.current }, floor);
   }
 
@@ -164,7 +168,7 @@ class ReplayedLog {
     check(written !== undefined, 'I15', () => `phantom: ${describeOperation(operation)}`);
     const mutation = this.#mutations[(written ?? 0) - 1];
     const isSame = mutation?.key === key && mutation.revision === item.modRevision;
-    check(isSame, 'I5', () => `read otherwise than applied: ${describeOperation(operation)}`);
+    check(isSame, 'I5', () => `read differs from the log: ${describeOperation(operation)}`);
     const end = this.#endOf(key, written ?? 0);
     check(floor < end, 'I14', () => `stale read: ${describeOperation(operation)}`);
     return Math.max(written ?? 0, floor);
@@ -181,7 +185,8 @@ class ReplayedLog {
     check(
       false,
       'I14',
-      () => `the key was never absent from place ${floor} on: ${describeOperation(operation)}`,
+      () =>
+        `the key was never absent at or after position ${floor}: ${describeOperation(operation)}`,
     );
     return floor;
   }
@@ -203,7 +208,7 @@ function requireBehind(operation: Operation, place: number, floor: number): void
     place > floor,
     'I14',
     () =>
-      `took effect at place ${place}, before what was answered earlier (${floor}): ${describeOperation(operation)}`,
+      `took effect at position ${place}, before an already completed operation at ${floor}: ${describeOperation(operation)}`,
   );
 }
 

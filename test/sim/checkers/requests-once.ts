@@ -62,7 +62,7 @@ export class RequestsOnce {
       }
     }
     check(next === changes.length, 'I22', () => {
-      return `entry ${entry.index} made ${changes.length} changes, ${next} of them by its commands`;
+      return `entry ${entry.index} made ${changes.length} changes, but its commands account for ${next}`;
     });
   }
 
@@ -73,7 +73,7 @@ export class RequestsOnce {
     const answer = known?.remembered.get(sequence)?.answer;
     const isForgotten = outcome.type === 'requestForgotten' && sequence < (known?.firstOpen ?? 0);
     check(isForgotten || answer === textOf(outcome), 'I22', () => {
-      return `${node} answers request ${client}:${sequence} with ${textOf(outcome)}, the log with ${answer}`;
+      return `${node} responded to request ${client}:${sequence} with ${textOf(outcome)}, but the log has ${answer}`;
     });
   }
 
@@ -91,18 +91,22 @@ export class RequestsOnce {
     const first = known.remembered.get(sequence);
     if (sequence < known.firstOpen) {
       const isForgotten = outcome.type === 'requestForgotten' && !hasChanged;
-      check(isForgotten, 'I22', () => `${name} is over and answered with ${answer}`);
+      check(isForgotten, 'I22', () => `${name} is already closed but returned ${answer}`);
       return;
     }
     if (first === undefined) {
       const isAnswered = outcome.type !== 'requestForgotten' && outcome.type !== 'requestReused';
-      check(isAnswered, 'I22', () => `${name} is new and answered with ${answer}`);
+      check(isAnswered, 'I22', () => `${name} is new but returned ${answer}`);
       known.remembered.set(sequence, { answer, index, term });
       return;
     }
-    check(!hasChanged, 'I22', () => `${name} was applied at ${first.index} and at ${index}`);
+    check(
+      !hasChanged,
+      'I22',
+      () => `${name} was applied twice, at indexes ${first.index} and ${index}`,
+    );
     check(answer === first.answer, 'I22', () => {
-      return `${name} was answered with ${first.answer}, then with ${answer}`;
+      return `${name} first returned ${first.answer}, then ${answer}`;
     });
     const repetition = { firstIndex: first.index, isOfNewerTerm: term > first.term };
     if (!this.#repetitions.has(index)) this.#repetitions.set(index, repetition);

@@ -27,10 +27,10 @@ function differenceOf(node: string, durable: DurableState, disk: LogView): Viola
   // The term may also be recovered from a snapshot with a later term.
   const isOfSnapshot = term > disk.hardState.term && term === snapshot?.term && votedFor === '';
   if (!isOfSnapshot && (term !== disk.hardState.term || votedFor !== disk.hardState.votedFor)) {
-    const had = `term ${disk.hardState.term} and '${disk.hardState.votedFor}'`;
+    const had = `term ${disk.hardState.term} and vote '${disk.hardState.votedFor}'`;
     return new Violation(
       'I6',
-      `${node} starts in term ${term}, voted for '${votedFor}', and had ${had}`,
+      `${node} restarted with term ${term} and vote '${votedFor}', but had persisted ${had}`,
     );
   }
   // Entries that conflict with a snapshot are uncommitted, so the log may be truncated there (Raft paper §7).
@@ -39,10 +39,13 @@ function differenceOf(node: string, durable: DurableState, disk: LogView): Viola
   if (found.lastIndex !== disk.lastIndex) {
     return new Violation(
       'I20',
-      `${node} starts with a log to ${found.lastIndex}, synced was ${disk.lastIndex}`,
+      `${node} restarted with last index ${found.lastIndex}, but had synced up to ${disk.lastIndex}`,
     );
   }
   const other = disk.terms.findIndex((synced, at) => !found.has(disk.baseIndex + at + 1, synced));
   if (other === -1) return undefined;
-  return new Violation('I20', `${node} starts with another entry ${disk.baseIndex + other + 1}`);
+  return new Violation(
+    'I20',
+    `${node} restarted with a different entry at index ${disk.baseIndex + other + 1}`,
+  );
 }

@@ -58,25 +58,29 @@ describe('RequestsOnce (I22)', () => {
     expect(requests.repetitionAt(3)).toEqual({ firstIndex: 1, isOfNewerTerm: true });
     const key = { client, sequence: 1, firstOpen: 0 };
     expect(() => requests.answered('n1', key, wrote(1))).not.toThrow();
-    expect(() => requests.answered('n1', key, wrote(2))).toThrow(/I22: n1 answers request r0:1/);
+    expect(() => requests.answered('n1', key, wrote(2))).toThrow(
+      /I22: n1 responded to request r0:1/,
+    );
   });
 
   it('detects a retry that is applied twice or returns a different outcome', () => {
-    const twice = 'I22: request r0:1 was applied at 1 and at 2';
+    const twice = 'I22: request r0:1 was applied twice, at indexes 1 and 2';
     expect(() => log(first, [setOf(1), wrote(2), changeOf(2)])).toThrow(twice);
-    expect(() => log(first, [setOf(1), wrote(7)])).toThrow('I22: request r0:1 was answered with');
+    expect(() => log(first, [setOf(1), wrote(7)])).toThrow('I22: request r0:1 first returned');
   });
 
   it('detects an applied request below firstOpen, or a forgotten request above it', () => {
     const second: Step = [setOf(2, 2), wrote(2), changeOf(2)];
     const forgotten: CommandOutcome = { type: 'requestForgotten' };
     expect(() => log(first, second, [setOf(1), forgotten])).not.toThrow();
-    expect(() => log(first, second, [setOf(1), wrote(1)])).toThrow('I22: request r0:1 is over');
+    expect(() => log(first, second, [setOf(1), wrote(1)])).toThrow(
+      'I22: request r0:1 is already closed',
+    );
     expect(() => log(first, [setOf(2), forgotten])).toThrow('I22: request r0:2 is new');
   });
 
   it('detects changes not caused by any command in the entry', () => {
-    const problem = 'I22: entry 1 made 2 changes, 1 of them by its commands';
+    const problem = 'I22: entry 1 made 2 changes, but its commands account for 1';
     expect(() => log([setOf(1), wrote(1), changeOf(1), changeOf(2)])).toThrow(problem);
   });
 });
@@ -98,15 +102,17 @@ describe('StaleReads (I16)', () => {
     expect(() => reads.answered(read)).not.toThrow();
     const later = { ...read, appliedIndex: 3, revision: 3, item: itemOf('v3', 3) };
     expect(() => reads.answered(later)).not.toThrow();
-    expect(() => reads.answered(read)).toThrow('I16: stale read of k on n1 at 2 goes back from 3');
+    expect(() => reads.answered(read)).toThrow(
+      'I16: stale read of k on n1 at index 2 regressed from index 3',
+    );
   });
 
   it.each([
-    ['the node had caught up with 3', { floor: 3 }],
-    ['revision 2, the log has 1', { revision: 2 }],
-    ['revision 2, the log has 1', { item: itemOf('v1', 2) }],
-    ['revision undefined, the log has 1', { item: undefined }],
-    ['19 ms old, and the node has heard of no leader for 20 ms', { ageMs: 19 }],
+    ['the node had already caught up to index 3', { floor: 3 }],
+    ['revision 2, expected 1', { revision: 2 }],
+    ['revision 2, expected 1', { item: itemOf('v1', 2) }],
+    ['revision undefined, expected 1', { item: undefined }],
+    ['reported age is 19 ms, but the last leader contact was 20 ms ago', { ageMs: 19 }],
   ])('notices: %s', (problem, change) => {
     const reads = new StaleReads('n1', historyOfThree());
     expect(() => reads.answered({ ...read, ...change })).toThrow(problem);
@@ -140,28 +146,36 @@ describe('ChangeStream (I17)', () => {
   });
 
   it.each([
-    ['gets k of revision 1, due is k of 2', changes(1)],
-    ['gets k of revision 3, due is k of 2', changes(3)],
-    ['gets k of revision 2, but not as the log has it', changes(2, { events: eventsOf(2, 'x') })],
-    ['gets changes up to 2 as those up to 3', changes(3, { events: eventsOf(2) })],
-    ['is told that revision 2 goes on', changes(2, { partial: true })],
-    ['is told that it has come to 2', response(Kind.PROGRESS, 2)],
-    ['is told that it has come to 0', response(Kind.PROGRESS, 0)],
-    ['begins after 2', response(Kind.CREATED, 2)],
-    ['gets other initial keys', response(Kind.INITIAL_END, 1)],
+    ['received k at revision 1, expected k at revision 2', changes(1)],
+    ['received k at revision 3, expected k at revision 2', changes(3)],
+    [
+      'received k at revision 2, but the event differs from the log',
+      changes(2, { events: eventsOf(2, 'x') }),
+    ],
+    [
+      'received changes up to revision 2 in a response for revision 3',
+      changes(3, { events: eventsOf(2) }),
+    ],
+    ['received revision 2 wrongly marked partial', changes(2, { partial: true })],
+    ['received invalid progress revision 2', response(Kind.PROGRESS, 2)],
+    ['received invalid progress revision 0', response(Kind.PROGRESS, 0)],
+    ['started after revision 2', response(Kind.CREATED, 2)],
+    ['received initial keys that differ', response(Kind.INITIAL_END, 1)],
   ])('notices: %s', (problem, wrong) => {
     expect(() => streamAfter(1).sent(wrong)).toThrow(`I17: watcher 0, at revision 1, ${problem}`);
   });
 
   it('detects a key outside the watch filter', () => {
-    expect(() => streamAfter(1, () => false).sent(changes(2))).toThrow('due is nothing');
+    expect(() => streamAfter(1, () => false).sent(changes(2))).toThrow('expected no event');
   });
 
   it('accepts COMPACTED only if the watch needs a revision that may have been compacted', () => {
     const [busy, quiet] = [streamAfter(1), streamAfter(1, () => false)];
     for (const stream of [busy, quiet]) stream.passed(2);
     expect(() => busy.compacted(2)).not.toThrow();
-    expect(() => busy.compacted(1)).toThrow('a node that must know all after 1');
-    expect(() => quiet.compacted(2)).toThrow('a node that must know all after 2');
+    expect(() => busy.compacted(1)).toThrow('a node that should have all changes after revision 1');
+    expect(() => quiet.compacted(2)).toThrow(
+      'a node that should have all changes after revision 2',
+    );
   });
 });

@@ -34,26 +34,32 @@ export class StaleReads {
 
   answered({ appliedIndex, revision, key, item, ...rest }: StaleRead): void {
     const { ageMs, silenceMs, floor } = rest;
-    const name = (): string => `stale read of ${key} on ${this.#node} at ${appliedIndex}`;
+    const name = (): string => `stale read of ${key} on ${this.#node} at index ${appliedIndex}`;
     check(
       appliedIndex >= this.#appliedIndex,
       'I16',
-      () => `${name()} goes back from ${this.#appliedIndex}`,
+      () => `${name()} regressed from index ${this.#appliedIndex}`,
     );
-    check(appliedIndex >= floor, 'I16', () => `${name()}: the node had caught up with ${floor}`);
+    check(
+      appliedIndex >= floor,
+      'I16',
+      () => `${name()}: the node had already caught up to index ${floor}`,
+    );
     check(
       this.#log.revisionAt(appliedIndex) === revision,
       'I16',
-      () => `${name()}: revision ${revision}, the log has ${this.#log.revisionAt(appliedIndex)}`,
+      () =>
+        `${name()}: got store revision ${revision}, expected ${this.#log.revisionAt(appliedIndex)}`,
     );
     const expected = this.#log.itemAt(key, revision);
     check(isSame(item, expected), 'I16', () => {
-      return `${name()}: revision ${item?.modRevision}, the log has ${expected?.modRevision}`;
+      return `${name()}: got key revision ${item?.modRevision}, expected ${expected?.modRevision}`;
     });
     check(
       ageMs >= silenceMs,
       'I16',
-      () => `${name()}: ${ageMs} ms old, and the node has heard of no leader for ${silenceMs} ms`,
+      () =>
+        `${name()}: reported age is ${ageMs} ms, but the last leader contact was ${silenceMs} ms ago`,
     );
     this.#appliedIndex = appliedIndex;
   }

@@ -115,7 +115,7 @@ export class Watch implements Observer {
   }
 
   refusedToStart(machine: SimMachine, { message }: Error): void {
-    check(machine.isRotten, 'I20', () => `${machine.id} refuses an intact disk: ${message}`);
+    check(machine.isRotten, 'I20', () => `${machine.id} rejected an intact disk: ${message}`);
     this.#record('refusedToStart', machine.id, [0, 0]);
     this.#hit('damagedDiskRefused');
   }
@@ -174,7 +174,7 @@ export class Watch implements Observer {
     check(
       left === undefined,
       'I23',
-      () => `the cluster has version ${version}, which ${left?.id} never knew`,
+      () => `the cluster version is ${version}, which ${left?.id} never supported`,
     );
   }
 
@@ -194,7 +194,7 @@ export class Watch implements Observer {
       check(
         this.committedLog.versionAt(entry.index) <= process.clusterVersion,
         'I23',
-        () => `${view.node} applies entry ${entry.index}, whose version its program does not know`,
+        () => `${view.node} applied entry ${entry.index} without supporting its cluster version`,
       );
       this.#repeats(view, entry.index);
       if (entry.term < view.leaderTerm) this.#hit('commitOfEarlierTerm');
@@ -202,7 +202,7 @@ export class Watch implements Observer {
       check(
         term === undefined || term === entry.term,
         'I5',
-        () => `entry ${entry.index} was committed in term ${term} and has term ${entry.term}`,
+        () => `entry ${entry.index} was committed in term ${term} but has term ${entry.term}`,
       );
     }
     for (const outcome of reads) {
@@ -213,7 +213,7 @@ export class Watch implements Observer {
         outcome.index >= floor,
         'I21',
         () =>
-          `${view.node} may read at ${outcome.index}, but ${floor} was answered before it asked`,
+          `${view.node} got read index ${outcome.index}, but index ${floor} was acknowledged before the read began`,
       );
     }
   }
@@ -237,7 +237,7 @@ export class Watch implements Observer {
       check(
         leaderTerm === 0 || issued.termAt(truncateFrom) !== leaderTerm,
         'I2',
-        () => `${node} leads in term ${leaderTerm} and deletes its own entry ${truncateFrom}`,
+        () => `${node} truncated its own entry ${truncateFrom} as leader in term ${leaderTerm}`,
       );
     }
     if (resetTo !== undefined && issued.lastIndex > 0) this.#hit('snapshotInstalledOverLog');
@@ -348,7 +348,7 @@ export class Watch implements Observer {
     const { configuration } = process.raft;
     const { hardState } = this.diskOf(process.machine);
     const hasVoted = hardState.term === term && hardState.votedFor === node;
-    check(hasVoted, 'I8', () => `${node} leads in term ${term} before its own vote is on disk`);
+    check(hasVoted, 'I8', () => `${node} became leader in term ${term} before persisting its vote`);
     this.elections.won(node, term, configuration);
   }
 
@@ -392,7 +392,7 @@ export class Watch implements Observer {
     check(
       previousIndex <= this.commits.index,
       'I11',
-      () => `${view.node} changes the configuration while change ${previousIndex} is not committed`,
+      () => `${view.node} changed the configuration before change ${previousIndex} was committed`,
     );
   }
 

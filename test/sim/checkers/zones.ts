@@ -14,7 +14,7 @@ export function zoneProblem(operations: readonly Operation[]): string | undefine
   let forward: Zone | undefined;
   for (const zone of zones.filter(({ isForward }) => isForward)) {
     if (forward !== undefined && zone.start < forward.end) {
-      return `the values ${forward.value} and ${zone.value} were each current before the other`;
+      return `the values ${forward.value} and ${zone.value} were current during overlapping intervals`;
     }
     forward = zone;
   }
@@ -103,7 +103,7 @@ function enclosedZone(zones: readonly Zone[]): string | undefined {
   for (const zone of zones) {
     if (zone.isForward) forward = zone;
     else if (forward !== undefined && zone.start > forward.start && zone.end < forward.end) {
-      return `the value ${zone.value} was set within the time in which ${forward.value} was current`;
+      return `the value ${zone.value} was set while ${forward.value} must have remained current`;
     }
   }
   return undefined;

@@ -72,7 +72,7 @@ const keys = new Map<string, ByteString>();
 export function onlyOnce({ machine }: RunningProcess): () => void {
   let isAnswered = false;
   return () => {
-    if (isAnswered) throw new Violation('I5', `${machine.id} answers one request twice`);
+    if (isAnswered) throw new Violation('I5', `${machine.id} responded twice to the same request`);
     isAnswered = true;
   };
 }

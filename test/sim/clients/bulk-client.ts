@@ -147,7 +147,7 @@ export class BulkClient {
             check(
               isRight,
               'I14',
-              () => `${id} lists at ${view.revision}, not ${revision || floor}`,
+              () => `${id} listed keys at revision ${view.revision}, expected ${revision || floor}`,
             );
             world.marks.hit(revision === 0 ? 'rangeListed' : 'pastRangeListed');
             this.#checkRange(id, view);
@@ -177,7 +177,7 @@ export class BulkClient {
         `${got}` === `${expected}` &&
         view.count(start, end) === expected.length,
       'I25',
-      () => `${node} has other keys from ${start} on at revision ${view.revision} than the log`,
+      () => `${node}'s keys starting at ${start} differ from the log at revision ${view.revision}`,
     );
   }
 

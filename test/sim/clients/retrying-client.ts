@@ -137,7 +137,7 @@ export class RetryingClient {
           answer(answerOfError(error, this.#options.world.marks));
           return;
         }
-        if (outcome === undefined) throw new Violation('I5', 'neither an error nor an outcome');
+        if (outcome === undefined) throw new Violation('I5', 'got neither an error nor an outcome');
         const { watch } = this.#options;
         this.#leaderHint = process.machine.id;
         watch.answeredIndex = Math.max(watch.answeredIndex, process.replica.summary.appliedIndex);
@@ -169,7 +169,10 @@ export class RetryingClient {
       case 'requestForgotten':
         marks.hit('requestForgotten');
         if (request.isSettled) return { type: 'unknown' };
-        throw new Violation('I22', `an open request of ${this.#name} is forgotten`);
+        throw new Violation(
+          'I22',
+          `the store discarded a request that ${this.#name} still has open`,
+        );
       default:
         throw new Violation('I5', `expected a write outcome, got ${outcome.type}`);
     }

@@ -104,7 +104,7 @@ export class ServedWatch {
       process,
       due,
       this.#roomSinceMs,
-      () => `${this.#name} has room, and is neither served nor told`,
+      () => `${this.#name} has buffer space but received no events or lag notification`,
     );
   }
 
@@ -161,7 +161,8 @@ export class ServedWatch {
     check(
       this.#changes !== undefined || revision >= this.#answeredRevision,
       'I17',
-      () => `${this.#name} begins at ${revision}, but ${this.#answeredRevision} was answered`,
+      () =>
+        `${this.#name} started at revision ${revision}, but ${this.#answeredRevision} was already acknowledged`,
     );
     this.#changes ??= this.#changesAfter(revision);
     const { snapshotIndex } = watch.viewOf(process);
@@ -175,7 +176,8 @@ export class ServedWatch {
   #checkCurrency({ kind, behind }: mokv.v1.WatchResponse): void {
     const { process } = this;
     const { lags } = this.#options.watch;
-    const what = (): string => `${this.#name} gets ${Kind[kind]}${behind ? ' with behind' : ''}`;
+    const what = (): string =>
+      `${this.#name} received ${Kind[kind]}${behind ? ' with behind=true' : ''}`;
     if (!behind) lags.lacks(process, process.node.revision + 1, 0, what);
     else if (!this.#wasBehind) lags.disturbs(process, what);
     this.#wasBehind ||= behind;
@@ -219,7 +221,7 @@ export class ServedWatch {
       this.#changes?.compacted(watch.committedLog.forgottenRevision(appliedIndex, snapshotIndex));
       world.marks.hit(this.#created ? 'watchEndedAsCompacted' : 'watchRefusedAsCompacted');
     } else if (!this.#wasBehind) {
-      watch.lags.disturbs(process, () => `${this.#name} ends with "${error.message}"`);
+      watch.lags.disturbs(process, () => `${this.#name} failed with "${error.message}"`);
     }
     if (error.metadata.reason === 'behind')
       world.marks.hit(this.#created ? 'watchEndedAsBehind' : 'watchRefusedAsBehind');

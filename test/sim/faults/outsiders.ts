@@ -158,7 +158,7 @@ class Bystander implements Observer {
     check(
       this.#kind !== 'recovered' || !isYes,
       'I23',
-      () => `${machine.id} was recovered and says yes to a ${message.type} of the old cluster`,
+      () => `recovered node ${machine.id} sent a positive ${message.type} to the old cluster`,
     );
     // A removed server counts toward no quorum, so its copy is harmless.
     if (this.#kind !== 'copy' || serverOf(raft.configuration, machine.id) === undefined) return;
@@ -170,7 +170,7 @@ class Bystander implements Observer {
       message.type === 'appendEntriesResponse' &&
       message.success &&
       this.#countable.delete(message.rpcId);
-    check(!isVote && !isCounted, 'I23', () => `a copy of ${machine.id} sends a ${message.type}`);
+    check(!isVote && !isCounted, 'I23', () => `a clone of ${machine.id} sent ${message.type}`);
   }
 
   received(_: RunningProcess, message: RaftMessage): void {
@@ -186,7 +186,8 @@ class Bystander implements Observer {
     check(
       foreign === undefined,
       'I23',
-      () => `${machine.id} founded a cluster and applies entry ${foreign?.index} of another one`,
+      () =>
+        `${machine.id} bootstrapped its own cluster but applied entry ${foreign?.index} from another`,
     );
   }
 

@@ -316,7 +316,7 @@ class ObservedRaft extends Raft {
     check(
       message.clusterId !== this.clusterId || message.term <= this.status(now).term,
       'I6',
-      () => `${message.to} does not follow ${message.from} into term ${message.term}`,
+      () => `${message.to} did not adopt term ${message.term} from ${message.from}`,
     );
   }
 

@@ -98,7 +98,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'the commit index is not capped at the last matched entry',
     harmless:
-      'the leader steps back one entry at a time, so that its first accepted request meets the first stale entry',
+      'the leader backtracks one entry at a time, so its first accepted request overwrites the first stale entry',
     patches: [
       {
         file: `${raft}/append.ts`,
@@ -156,7 +156,7 @@ export const mutants: readonly Mutant[] = [
       'if (log.termAt(snapshot.index) === snapshot.term) state.commitIndex = snapshot.index;\n    else replaceLog(state, snapshot);':
         'if (log.lastIndex >= 0) replaceLog(state, snapshot);',
     },
-    'only entries behind the commit index can be dropped, and a leader sends no snapshot to a peer that answered for them',
+    'only entries after the commit index are dropped, and a peer that acknowledged them is never sent a snapshot',
   ),
   one('a failed snapshot counts as saved', `${replica}/snapshots.ts`, {
     'if (error !== undefined)': 'if (error !== undefined && error.message.length === 0)',
@@ -218,7 +218,7 @@ export const mutants: readonly Mutant[] = [
     {
       'if (matchIndex < state.log.lastIndex) return;': 'if (matchIndex < -1) return;',
     },
-    'the target asks for votes with a shorter log, is refused, and the old leader comes back',
+    'the target loses the election because its log is shorter, and the old leader is re-elected',
   ),
   one('a failed write counts as done', `${replica}/replica.ts`, {
     'if (error !== undefined) throw error;\n        const now = this.#ports.now();':

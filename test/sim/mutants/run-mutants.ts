@@ -42,7 +42,7 @@ export async function runMutants(options: MutantOptions): Promise<number> {
   } finally {
     await rm(copy, { recursive: true });
   }
-  options.print(`${chosen.length - wrong} of ${chosen.length} planted bugs are as expected`);
+  options.print(`${chosen.length - wrong} of ${chosen.length} mutants had the expected result`);
   return wrong === 0 ? 0 : 1;
 }
 
@@ -75,7 +75,7 @@ async function findBySeed(
   if (!passingSeeds.has(found.seed)) {
     const failure = await search(copy, { ...range, seeds: [found.seed] });
     if (failure !== undefined)
-      throw new Error(`failure without a planted bug: ${describe(failure)}`);
+      throw new Error(`failure on the unmodified source: ${describe(failure)}`);
     passingSeeds.add(found.seed);
   }
   knownSeeds[name] = found.seed;
@@ -128,7 +128,7 @@ async function apply(patches: readonly Patch[], copy: string): Promise<() => Pro
     const path = join(copy, file);
     const text = await readFile(path, 'utf8');
     if (text.split(find).length !== 2) {
-      throw new Error(`${file} does not hold exactly once what a patch replaces: ${find}`);
+      throw new Error(`expected exactly one match in ${file} for patch text: ${find}`);
     }
     originals.push({ path, text });
     await writeFile(

@@ -35,7 +35,7 @@ function divertFiles(): void {
     if (typeof real !== 'function') continue;
     const simulated = calls.get(name);
     divert(fs.promises, name, (system, ...rest) => {
-      if (simulated === undefined) throw new Error(`file-calls.ts lacks ${name}`);
+      if (simulated === undefined) throw new Error(`file-calls.ts does not implement ${name}`);
       return call(system, () => simulated(system, ...rest));
     });
   }
