@@ -18,6 +18,6 @@ describe('IDs in etcd messages', () => {
   });
 
   it.each(['08ff', `08${'ff'.repeat(10)}01`])('are rejected if unterminated: %s', (hex) => {
-    expect(() => pb.LeaseStatus.decode(Buffer.from(hex, 'hex'))).toThrow('an integer has no end');
+    expect(() => pb.LeaseStatus.decode(Buffer.from(hex, 'hex'))).toThrow('unterminated varint');
   });
 });

@@ -27,7 +27,9 @@ describe('MessageSplitter', () => {
     const frame = frameOf(Buffer.from('abc'));
     frame[0] = 1;
     const splitter = new MessageSplitter(() => undefined);
-    expect(() => splitter.push(frame)).toThrow(new RangeError('a message is compressed'));
+    expect(() => splitter.push(frame)).toThrow(
+      new RangeError('compressed messages are not supported'),
+    );
   });
 });
 

@@ -108,7 +108,7 @@ describe('a snapshot file', () => {
     const path = join(dir, 'short');
     await save(path, snapshotParts(keys, { announced: 4 }));
     await expect(readSnapshotFile(path)).rejects.toMatchObject({
-      message: `${path} is damaged: it has 3 keys, and announces 4`,
+      message: `${path} is corrupt: found 3 keys, expected 4`,
     });
   });
 });

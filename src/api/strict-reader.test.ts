@@ -16,7 +16,7 @@ describe('the strict reader', () => {
     // Fields 2 and 4 of SnapshotHeader with 2^53, as varint and as eight bytes.
     for (const bytes of ['108080808080808010', '210000000000002000']) {
       const reader = StrictReader.over(Buffer.from(bytes, 'hex'));
-      expect(() => mokv.v1.SnapshotHeader.decode(reader)).toThrow('above 2^53 - 1');
+      expect(() => mokv.v1.SnapshotHeader.decode(reader)).toThrow('exceeds 2^53 - 1');
     }
   });
 

@@ -62,7 +62,7 @@ describe('a call', () => {
     const imported = client.import(items(), { timeoutMs: 100 });
     await expect(imported).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
-      hint: 'some of the keys may be set; import them again',
+      hint: 'some keys may already have been written; run the import again',
     });
   });
 

@@ -49,7 +49,7 @@ describe('connect', () => {
     const bytes = { ca: Buffer.from('x'), cert: Buffer.from('x'), key: Buffer.from('x') };
     await expect(connect('a:1', bytes)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'the option "ca" holds no certificate',
+      message: 'the option "ca" contains no certificate',
     });
   });
 });
@@ -99,20 +99,20 @@ describe('connect without certificates', () => {
   it('rejects incomplete credentials and unknown options', async () => {
     const untyped = connect as unknown as (...args: unknown[]) => Promise<unknown>;
     await expect(untyped('a:1', { ca: fileOf('ca') })).rejects.toMatchObject({
-      message: 'cert must be a file name or its bytes, and is undefined',
+      message: 'cert must be a file path or a Buffer, got undefined',
     });
     await expect(untyped(undefined, { tls: false })).rejects.toMatchObject({
-      message: 'the address must be a string, and is undefined',
+      message: 'the address must be a string, got undefined',
     });
     process.env.MOKV_INSECURE = 'true';
     await expect(untyped('a:1', { tls: true })).rejects.toMatchObject({
-      message: 'the option "tls: true" and env MOKV_INSECURE contradict each other',
+      message: 'the option "tls: true" conflicts with env MOKV_INSECURE',
     });
     await expect(untyped({ servers: 'a:1' })).rejects.toMatchObject({
-      message: 'there is no "servers" in the options',
+      message: 'unknown field "servers" in the options',
     });
     await expect(untyped({ timeout: 5 })).rejects.toMatchObject({
-      message: 'there is no "timeout" in the options',
+      message: 'unknown field "timeout" in the options',
       hint: 'did you mean "timeoutMs"?',
     });
   });

@@ -113,7 +113,7 @@ describe('KvClient', () => {
     const client = await clientOf([a.endpoint]);
     await expect(client.delete('k', within(300))).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
-      message: 'no answer before the deadline; the write may have been applied',
+      message: 'no response before the deadline; the write may have been applied',
     });
     await expect(client.get('k', within(300))).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
   });
@@ -182,7 +182,7 @@ describe('a connection that fails', () => {
   it('reports an unknown host', async () => {
     await expectFailure(['no-such-host.invalid:1'], {
       code: 'UNAVAILABLE',
-      message: 'cannot connect to no-such-host.invalid:1: the host name is not known',
+      message: 'cannot connect to no-such-host.invalid:1: cannot resolve the host name',
     });
   });
 
@@ -192,7 +192,7 @@ describe('a connection that fails', () => {
     const failure = await failureOf([a.endpoint], credentials);
     expect(failure).toMatchObject({ code: 'UNAVAILABLE' });
     expect(failure.message).toMatch(
-      /: the certificate of ".*" comes from a CA named ".*" that is not trusted here$/,
+      /: the certificate for ".*" was issued by a CA named ".*" that is not trusted$/,
     );
   });
 
@@ -200,7 +200,7 @@ describe('a connection that fails', () => {
     const credentials = await readCredentials(filesOf(home), 'kv.example.com');
     const failure = await failureOf([a.endpoint], credentials);
     expect(failure).toMatchObject({ code: 'UNAVAILABLE' });
-    expect(failure.message).toContain('its certificate is for other names');
+    expect(failure.message).toContain('the server certificate does not match the host name');
     expect(failure.message).toContain('DNS:localhost');
   });
 
@@ -209,7 +209,7 @@ describe('a connection that fails', () => {
     try {
       const failure = await failureOf([strict.endpoint], await readCredentials(filesOf(home)));
       expect(failure).toMatchObject({ code: 'UNAUTHENTICATED' });
-      expect(failure.message).toContain(`${strict.endpoint} refused ${filesOf(home).cert}`);
+      expect(failure.message).toContain(`${strict.endpoint} rejected ${filesOf(home).cert}`);
     } finally {
       strict.stop();
     }
@@ -220,7 +220,7 @@ describe('a connection that fails', () => {
     try {
       const failure = await failureOf([endpoint], await readCredentials(filesOf(home)));
       expect(failure).toMatchObject({ code: 'UNAVAILABLE' });
-      expect(failure.message).toContain('it does not speak TLS');
+      expect(failure.message).toContain('the server does not speak TLS');
     } finally {
       server.close();
     }

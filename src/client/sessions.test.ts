@@ -21,7 +21,7 @@ describe('sessions', () => {
         : 'answer';
     await expect(context.client().sessions()).rejects.toMatchObject({
       code: 'UNIMPLEMENTED',
-      message: 'the leader runs a version that cannot list sessions',
+      message: "the leader's version does not support listing sessions",
     });
   });
 });

@@ -121,11 +121,14 @@ describe('planIdentitySet', () => {
   });
 
   it.each([
-    [['ca-key.pem', 'peer.pem', 'peer-key.pem'], 'ca.pem is there but ca-key.pem is missing'],
-    [['ca.pem'], 'ca-key.pem is there but ca.pem is missing'],
-    [['server-key.pem'], 'server.pem is there but server-key.pem is missing'],
-    [['root-client.pem'], 'root-client-key.pem is there but root-client.pem is missing'],
-    [['ca.pem', 'ca-key.pem'], 'ca.pem and ca-key.pem are missing beside certificates of theirs'],
+    [['ca-key.pem', 'peer.pem', 'peer-key.pem'], 'ca.pem exists but ca-key.pem is missing'],
+    [['ca.pem'], 'ca-key.pem exists but ca.pem is missing'],
+    [['server-key.pem'], 'server.pem exists but server-key.pem is missing'],
+    [['root-client.pem'], 'root-client-key.pem exists but root-client.pem is missing'],
+    [
+      ['ca.pem', 'ca-key.pem'],
+      'ca.pem and ca-key.pem are missing, but certificates issued by that CA exist',
+    ],
   ])('rejects a set without %j', (missing, message) => {
     expect(() => planIdentitySet(allFilesBut(...missing))).toThrow(
       expect.objectContaining({ code: 'CONFIG', message }),

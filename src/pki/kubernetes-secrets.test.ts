@@ -66,7 +66,9 @@ it('rotates the CA: trusts both, signs with the new one, then drops the old one'
 it('does not create a CA if certificates from a lost one remain', async () => {
   await made(0);
   secrets.delete('kv-ca');
-  await expect(made(1)).rejects.toThrow('the Secret kv-ca is missing, and kv-server comes from it');
+  await expect(made(1)).rejects.toThrow(
+    'CA Secret kv-ca is missing, but kv-server was issued by it',
+  );
   expect(secrets.has('kv-ca')).toBe(false);
 });
 

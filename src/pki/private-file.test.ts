@@ -31,7 +31,7 @@ describe('writeNewFile', () => {
     const written = writeNewFile({ path, text: 'new', access: 'private', ifPresent: 'refuse' });
     await expect(written).rejects.toMatchObject({
       code: 'ALREADY_EXISTS',
-      message: `cannot write ${path}: it exists already`,
+      message: `cannot write ${path}: file already exists`,
     });
     expect(await readFile(path, 'utf8')).toBe('old');
     expect(await readdir(directory)).toEqual(['key.pem']);

@@ -55,9 +55,9 @@ describe('readProfiles', () => {
   });
 
   it.each([
-    ['client-csr.json', '{', 'it is not valid JSON'],
-    ['client-csr.json', '[]', 'it is not a JSON object'],
-    ['client-csr.json', '\uFEFF[]', 'it is not a JSON object'],
+    ['client-csr.json', '{', 'invalid JSON'],
+    ['client-csr.json', '[]', 'expected a JSON object'],
+    ['client-csr.json', '\uFEFF[]', 'expected a JSON object'],
     ['client-csr.json', {}, 'CN: expected 1 to 64 characters, got undefined'],
     ['client-csr.json', { CN: 'c', hosts: 'a' }, 'hosts: expected a list of names and addresses'],
     ['client-csr.json', { CN: 'c', hosts: [1] }, 'hosts: expected a name or an address, got 1'],

@@ -69,7 +69,7 @@ describe('readRevocationFile', () => {
     const der = derOf(await authority.crl([{ serial: 'C0FFEE' }], { signing }));
     expect([...((await read(der))[0]?.revoked.keys() ?? [])]).toEqual(['C0FFEE']);
     der.writeUInt8(0xef, der.indexOf('c0ffee', 0, 'hex') + 2);
-    await expect(read(der)).rejects.toThrow('signed by none of the CAs');
+    await expect(read(der)).rejects.toThrow('not signed by a trusted CA');
   });
 
   it('treats removeFromCRL entries as not revoked', async () => {
@@ -82,8 +82,8 @@ describe('readRevocationFile', () => {
   });
 
   it.each([
-    ['2.5.29.27 = critical, DER:02:01:01', 'a delta CRL'],
-    ['1.2.3.4 = critical, DER:05:00', 'not known (1.2.3.4)'],
+    ['2.5.29.27 = critical, DER:02:01:01', 'delta CRLs are not supported'],
+    ['1.2.3.4 = critical, DER:05:00', 'unsupported critical extension (1.2.3.4)'],
   ])('rejects a list with the extension %s', async (extension, reason) => {
     const refused = await authority.crl([], { extension });
     await expect(read(refused)).rejects.toMatchObject({
@@ -95,14 +95,14 @@ describe('readRevocationFile', () => {
   it('rejects a CRL from an untrusted CA and reports its position', async () => {
     await expect(read(list + list, [])).rejects.toMatchObject({
       code: 'CONFIG',
-      message: expect.stringMatching(/read\.pem, list 1: it is signed by none of the CAs/),
+      message: expect.stringMatching(/read\.pem, CRL 1: the CRL is not signed by a trusted CA/),
     });
   });
 
   it('rejects a certificate', async () => {
     await expect(read(certificate.toString())).rejects.toMatchObject({
       code: 'CONFIG',
-      message: expect.stringContaining('holds no revocation list'),
+      message: expect.stringContaining('contains no CRL'),
     });
     await expect(read(certificate.raw)).rejects.toMatchObject({ code: 'CONFIG' });
   });

@@ -89,7 +89,7 @@ describe('certificates with RSA keys', () => {
     const pair = { certificatePem: await read('ca.pem'), keyPem: await read('leaf-key.pem') };
     await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'key is not the key of cert',
+      message: 'key key does not match certificate cert',
     });
   });
 
@@ -97,7 +97,7 @@ describe('certificates with RSA keys', () => {
     const pair = { certificatePem: await read('leaf.pem'), keyPem: await read('leaf-key.pem') };
     await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'cert:1: the certificate is not one of a CA',
+      message: 'cert:1: not a CA certificate',
     });
   });
 
@@ -105,7 +105,7 @@ describe('certificates with RSA keys', () => {
     const pair = { certificatePem: await read('ca.pem'), keyPem: 'not a key' };
     await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'key holds no private key',
+      message: 'key contains no private key',
     });
   });
 });

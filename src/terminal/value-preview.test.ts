@@ -8,5 +8,5 @@ function value(text: string | Uint8Array, sizeBytes?: number) {
 
 it('previewText shows text on one line, and only the size of binary values', () => {
   expect(previewText(value('a\nb'))).toBe('a b');
-  expect(previewText(value(Uint8Array.of(0xff)))).toBe('1 byte of no text');
+  expect(previewText(value(Uint8Array.of(0xff)))).toBe('1 byte (binary)');
 });

@@ -81,7 +81,7 @@ it('failureText distinguishes a permission error from a missing response', () =>
       failure: { type: 'failed', message: 'no leader' },
     },
   ]);
-  expect(failureText(failed.keys, failed)).toBe('no answer, 5s old: no leader');
+  expect(failureText(failed.keys, failed)).toBe('no response, 5s old: no leader');
   expect(failureText(state.keys, state)).toBeUndefined();
 });
 

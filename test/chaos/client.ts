@@ -77,7 +77,7 @@ async function killLeader(nodes: readonly NodeProcess[], client: KvClient): Prom
     return servers.find(({ isLeader }) => isLeader)?.address;
   });
   const node = nodes.find(({ endpoint }) => endpoint === leader);
-  if (node === undefined) throw new Error(`${leader} is no node`);
+  if (node === undefined) throw new Error(`unknown node ${leader}`);
   await node.end('SIGKILL');
   await client.set('after-kill', Buffer.from(leader));
   await node.start();

@@ -75,7 +75,7 @@ async function inject(
     case 'stop leader':
     case 'stop follower': {
       const node = await (fault === 'stop leader' ? cluster.leader() : cluster.follower());
-      if (node.pid === undefined) throw new Error(`${node.endpoint} does not run`);
+      if (node.pid === undefined) throw new Error(`${node.endpoint} is not running`);
       process.kill(node.pid, 'SIGSTOP');
       await delay(random() * settings.stoppedMsMax);
       process.kill(node.pid, 'SIGCONT');

@@ -4,7 +4,7 @@ import { usedMessages } from '../../scripts/build/used-messages.ts';
 import { withoutUnused } from '../../scripts/build/without-unused.ts';
 import type * as Services from '../../src/api/services.ts';
 
-it('the built client can write every request and read every answer', async () => {
+it('the built client can encode every request and decode every response', async () => {
   const bundle = await rolldown({
     input: 'src/api/services.ts',
     platform: 'node',

@@ -8,7 +8,7 @@ const files = execFileSync('git', ['ls-files'], { encoding: 'utf8' }).trim().spl
 const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
 
 describe('the documentation', () => {
-  it.each(pages)('names only files, sections and npm scripts that exist: %s', (page) => {
+  it.each(pages)('references only files, sections and npm scripts that exist: %s', (page) => {
     const text = proseOf(page);
     const ofCheckout = samplesOf(page).filter(({ marks }) => marks.test === 'checkout');
     const code = [...(text.match(/`[^`]+`/g) ?? []), ...ofCheckout.map(({ code }) => code)];
@@ -25,7 +25,7 @@ describe('the documentation', () => {
     expect(unknown.map(({ place }) => place)).toEqual([]);
   });
 
-  it('links from the README to every page, at most over one other', () => {
+  it('has every page within two links of the README', () => {
     const pagesFrom = (page: string): string[] =>
       linksOf(page)
         .map((link) => link.replace(/#.*/, ''))
@@ -34,7 +34,7 @@ describe('the documentation', () => {
     expect(pages.filter((page) => page !== 'README.md' && !near.includes(page))).toEqual([]);
   });
 
-  it('has every page and section that the code names', () => {
+  it('has every page and section that the code references', () => {
     const search = ['grep', '-hoE', 'docs/[a-z/-]+\\.md(#[a-z0-9-]+)?', '--', ':!*.md'];
     const named = new Set(execFileSync('git', search, { encoding: 'utf8' }).trim().split('\n'));
     expect([...named].filter((link) => !exists(link))).toEqual([]);
@@ -45,7 +45,7 @@ function proseOf(page: string): string {
   return readFileSync(page, 'utf8').replaceAll(/^ *```.*?^ *```/gms, '');
 }
 
-/** Its relative links, as paths from the root of the repository. */
+/** Returns the page's relative links as paths from the repository root. */
 function linksOf(page: string): string[] {
   return [...proseOf(page).matchAll(/\]\(([^)\s]+)\)/g)]
     .map(([, target = '']) => target)
@@ -58,7 +58,7 @@ function exists(link: string): boolean {
   return existsSync(file) && (anchor === undefined || anchorsOf(file).includes(anchor));
 }
 
-/** As GitHub makes them of headings. */
+/** Returns the anchors that GitHub generates from the file's headings. */
 function anchorsOf(file: string): string[] {
   return [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
     heading
@@ -68,7 +68,10 @@ function anchorsOf(file: string): string[] {
   );
 }
 
-/** Source files and pages, whose leading folders may be left out, and any path below a top folder. */
+/**
+ * Returns the referenced files that do not exist. Checks source files and pages, which may omit leading directories,
+ * and any path under a top-level directory.
+ */
 function missingFiles(code: string): string[] {
   const names =
     /(?<![\w./-])(?:[\w./-]+\.(?:tsx?|proto|md)\b|(?:src|test|docs|deploy|scripts|example|proto)\/[\w./-]+)/g;

@@ -4,7 +4,7 @@ import { corpusOf, decodeAll, mutated } from '../fuzz/gossip-target.ts';
 
 const corpus = corpusOf(new URL('vectors/serf-vectors.json', import.meta.url));
 
-it('no mutation of what agents sent makes the decoders crash or contradict themselves', () => {
+it('decodes mutated agent traffic consistently and without crashing', () => {
   const random = seededRandom(20_261_126);
   const failures: string[] = [];
   for (let round = 0; round < 100_000 && failures.length === 0; round += 1) {

@@ -1,9 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 
-// The linter keeps imports, clocks and timers out of the cores. It has no rule for these words.
+// The linter bans impure imports, clocks and timers in the cores, but has no rule for async code or randomness.
 it.each(['raft', 'kv', 'gossip/core', 'http2'])(
-  'src/node/%s neither awaits nor draws lots',
+  'src/node/%s uses no async code or Math.random',
   (core) => {
     const sources = globSync(`src/node/${core}/**/*.ts`).filter(
       (file) => !/(\.test|http2-socket)\.ts$/.test(file),

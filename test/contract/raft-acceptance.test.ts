@@ -21,11 +21,11 @@ const receiver = { rpcId: 1, id: 'node-2', address: '10.0.0.2:8300' };
 type Verdict = 'accepted' | 'answered with an error' | 'closed' | 'waiting';
 
 /**
- * Where mokv's verdict is not that of 1.7.3's decoder, and why. The cases came from tests of a decoder
- * alone: many are no request that a Go node could send, and mokv looks at the meaning as well.
+ * Cases where mokv differs from the hashicorp/raft 1.7.3 decoder, and why. The cases test decoding only, so many are
+ * requests that a Go node would never send. mokv also validates the decoded request.
  */
 const otherwise: Readonly<Record<string, readonly [Verdict, string]>> = {
-  ...all('closed', 'a request without the address of its sender', [
+  ...all('closed', 'the sender address is missing', [
     '(b) missing fields: only Term',
     '(b) missing fields: empty map',
     '(g) map16 header',
@@ -34,16 +34,16 @@ const otherwise: Readonly<Record<string, readonly [Verdict, string]>> = {
     '(g) nested RPCHeader map instead of inlined',
     '(j) heartbeat with Leader empty raw',
   ]),
-  ...all('closed', 'nil or an array is no request: Go never writes it', [
+  ...all('closed', 'Go never encodes a request as nil or an array', [
     '(b) nil instead of request map',
     '(g) struct as array (positional)',
   ]),
-  ...all('closed', 'a command without its type byte would kill a Go state machine', [
+  ...all('closed', 'a command without a type byte would crash a Go state machine', [
     '(b) entry with only Index,Term',
     '(d) []byte as nil',
     '(d) []byte as empty raw',
   ]),
-  ...all('closed', 'no Go program writes an ext or a field twice: it is an attack', [
+  ...all('closed', 'Go never writes ext types or duplicate fields, so they indicate an attack', [
     '(c) unknown extra field with ext8',
     '(c) unknown extra field with fixext4',
     '(c) AppendedAt timestamp ext fixext4/-1 in entry',
@@ -58,15 +58,15 @@ const otherwise: Readonly<Record<string, readonly [Verdict, string]>> = {
     '(e) int ProtocolVersion as int64',
     '(e) int ProtocolVersion as nil',
   ]),
-  ...all('closed', 'entries that do not follow one another killed a Go process', [
+  ...all('closed', 'non-consecutive entries crashed a Go process', [
     '(d) []byte values as bin8',
     '(g) Entries with nil element',
   ]),
-  ...all('closed', 'a configuration without a voter killed a Go process', [
+  ...all('closed', 'a configuration without voters crashed a Go process', [
     '(k) install snapshot, Size uint32, bytes follow',
     '(k) install snapshot then another request on the same connection',
   ]),
-  ...all('answered with an error', 'decoded, but of no protocol version', [
+  ...all('answered with an error', 'decodes, but has no protocol version', [
     '(d) map keys as str8',
     '(d) map keys as str16',
     '(d) map keys as bin8',
@@ -82,12 +82,12 @@ const otherwise: Readonly<Record<string, readonly [Verdict, string]>> = {
     '(f) bool as fixint 1',
     '(f) bool as nil',
   ]),
-  ...all('accepted', 'the time is informational, and the form of its header says nothing', [
+  ...all('accepted', 'the timestamp is informational, so its encoding does not matter', [
     '(c) AppendedAt bin8 15 bytes in entry',
     '(c) AppendedAt raw16 header (da 00 0f) 15 bytes in entry',
     '(c) AppendedAt empty raw a0 in entry',
   ]),
-  ...all('waiting', 'it is incomplete', ['(i) truncated request']),
+  ...all('waiting', 'the request is incomplete', ['(i) truncated request']),
 };
 
 function all(verdict: Verdict, why: string, names: readonly string[]) {
@@ -108,17 +108,17 @@ function verdictOf(hex: string): Verdict {
   }
 }
 
-describe('requests in all forms that the decoders of Go were tried with', () => {
+describe('request encodings tested against the Go decoders', () => {
   const requests = cases.filter((entry) => !entry.case.startsWith('client:'));
 
   it.each(requests)('$case', (entry) => {
     const ofGo = entry['raft-1.7.3'].result === 'accepted' ? 'accepted' : 'closed';
     const [expected] = otherwise[entry.case] ?? [ofGo];
-    // Of long cases the file holds only the beginning, which is the whole first request.
+    // Long cases are truncated in the vector file, but the first request is always complete.
     expect(verdictOf(entry.hex.replace('...', ''))).toBe(expected);
   });
 
-  it('all forms of one request mean the same', () => {
+  it('decodes every encoding of a request to the same value', () => {
     const baseline = requests.find((entry) => entry.case === 'baseline')?.hex ?? '';
     const forms = [
       '(a) keys in reverse order',
@@ -142,7 +142,7 @@ describe('requests in all forms that the decoders of Go were tried with', () => 
     });
   });
 
-  it('the bytes of an entry are the same in every string form', () => {
+  it('decodes the same entry bytes from every string encoding', () => {
     const forms = requests.filter((entry) => /as (bin16|bin32|str8|str16|str32)/.test(entry.case));
     const data = forms
       .filter((entry) => entry.case.includes('[]byte'))
@@ -158,7 +158,7 @@ function messageOf(hex: string): RaftMessage {
   return decoded.message;
 }
 
-describe('responses in all forms that the clients of Go were tried with', () => {
+describe('response encodings tested against the Go clients', () => {
   const request = { ...messageOf(cases[0]?.hex ?? ''), type: 'appendEntries' } as AppendEntries;
   const answered = (fields: object) => ({
     type: 'answered',
@@ -174,7 +174,7 @@ describe('responses in all forms that the clients of Go were tried with', () => 
     ['client: error as bin8', { type: 'failed', reason: 'boom' }],
     ['client: error text with percent sign', { type: 'failed', reason: '100%d bad' }],
     ['client: body reversed keys + unknown', answered({ ...zero, term: 7, success: true })],
-    // What is missing is false and zero, whatever the answer before said.
+    // Missing fields default to false or zero, regardless of the previous response.
     [
       'client: body missing fields, response object reused by caller (stale)',
       answered({ ...zero, term: 7 }),
@@ -192,12 +192,12 @@ describe('responses in all forms that the clients of Go were tried with', () => 
     if (expected === 'waiting') expect(frame).toBeUndefined();
     else if (expected === 'closed') {
       expect(() => decodeResponse(frame ?? Buffer.alloc(0), request)).toThrow(
-        'no map where one must',
+        'expected map header',
       );
     } else expect(decodeResponse(frame ?? Buffer.alloc(0), request)).toEqual(expected);
   });
 
-  it('every client case of the file is among these', () => {
+  it('covers every client case in the vector file', () => {
     expect(cases.filter((entry) => entry.case.startsWith('client:'))).toHaveLength(13);
   });
 });

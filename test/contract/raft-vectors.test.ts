@@ -41,7 +41,7 @@ const named = (name: string, direction: Vector['direction']): Vector => {
 
 const receiver = { rpcId: 1, id: 'node-2', address: '10.0.0.2:8300' };
 
-/** The requests of a vector with the raw bytes behind them. */
+/** Decodes a vector's requests, each with the raw body that follows it. */
 function requestsOf(bytes: Buffer): { readonly decoded: DecodedRequest; readonly body: Buffer }[] {
   const parser = new RequestParser();
   parser.push(bytes);
@@ -78,7 +78,7 @@ function responseFrames(bytes: Buffer): Buffer[] {
   return frames;
 }
 
-/** A request that a response vector could answer: node-1 asks node-2. */
+/** Returns a request from node-1 to node-2 that matches the named response vector. */
 function requestFor(name: string): RaftRequest {
   const twin = ['append_entries', 'request_vote', 'request_pre_vote', 'timeout_now'].find((kind) =>
     name.startsWith(`${kind}/`),
@@ -96,57 +96,60 @@ function requestFor(name: string): RaftRequest {
   return request;
 }
 
-/** Go wrote these out of tests of its codec: no cluster may send them, and mokv takes none. */
+/** Vectors from Go codec tests that are invalid in a real cluster, and the errors that mokv rejects them with. */
 const refusedRequests: Readonly<Record<string, string>> = {
-  'append_entries/binary_data_70000': 'an integer beyond 2^53',
-  'append_entries/uint64_max': 'an integer beyond 2^53',
+  'append_entries/binary_data_70000': 'integer exceeds 2^53',
+  'append_entries/uint64_max': 'integer exceeds 2^53',
   'append_entries/data_length_edges': 'entry 2 with an empty command',
-  'install_snapshot/size_200': 'a snapshot at index 200, term 300, configuration 40000',
-  'install_snapshot/size_300': 'a snapshot at index 200, term 300, configuration 40000',
-  'install_snapshot/size_70000': 'a snapshot at index 200, term 300, configuration 40000',
+  'install_snapshot/size_200':
+    'a snapshot with invalid metadata (index 200, term 300, configuration index 40000)',
+  'install_snapshot/size_300':
+    'a snapshot with invalid metadata (index 200, term 300, configuration index 40000)',
+  'install_snapshot/size_70000':
+    'a snapshot with invalid metadata (index 200, term 300, configuration index 40000)',
 };
 
-/** Taken, but written otherwise by mokv, for the reason given. */
+/** Requests that mokv accepts but encodes differently, and why. */
 const rewrittenRequests: Readonly<Record<string, string>> = {
-  'append_entries/binary_data_200': 'its commit index is above what it proves: never sent',
-  'append_entries/binary_data_300': 'its commit index is above what it proves: never sent',
+  'append_entries/binary_data_200': 'mokv never sends a commit index beyond the last entry',
+  'append_entries/binary_data_300': 'mokv never sends a commit index beyond the last entry',
   'append_entries/error_nil_body': 'protocol version 1',
-  'append_entries/new_time_format': 'times in the form that only 1.6 and later read',
-  'install_snapshot/40_bytes': 'a staging server, which is a non-voter',
-  'install_snapshot/zero_bytes_error': 'the same, and no Peers',
+  'append_entries/new_time_format': 'timestamps in a format that requires 1.6 or later',
+  'install_snapshot/40_bytes': 'a staging server becomes a non-voter',
+  'install_snapshot/zero_bytes_error': 'a staging server, and no Peers',
 };
 
-describe('requests of hashicorp/raft 1.7.3', () => {
+describe('hashicorp/raft 1.7.3 requests', () => {
   const requests = ofVersion('raft-1.7', 'request');
 
   it.each(requests.filter(({ name }) => !(name in refusedRequests || name in rewrittenRequests)))(
-    '$name is written again byte for byte',
+    '$name round-trips byte for byte',
     ({ hex }) => {
       expect(reencodedRequests(Buffer.from(hex, 'hex')).toString('hex')).toBe(hex);
     },
   );
 
-  it.each(requests.filter(({ name }) => name in refusedRequests))('$name is refused', (vector) => {
+  it.each(requests.filter(({ name }) => name in refusedRequests))('$name is rejected', (vector) => {
     const decoding = () => requestsOf(Buffer.from(vector.hex, 'hex'));
     expect(decoding).toThrow(refusedRequests[vector.name]);
   });
 
-  it('a commit index above what the request proves is taken and never sent', () => {
+  it("accepts but never sends a commit index beyond the request's last entry", () => {
     for (const name of ['append_entries/binary_data_200', 'append_entries/binary_data_300']) {
       const bytes = Buffer.from(named(name, 'request').hex, 'hex');
       expect(messagesOf(bytes)).toHaveLength(1);
       expect(() => reencodedRequests(bytes)).toThrow(
-        'a commit index above what the request proves',
+        "a commit index beyond the request's last entry",
       );
     }
   });
 
-  it('a heartbeat is taken whatever its protocol version', () => {
+  it('accepts a heartbeat with any protocol version', () => {
     const { hex } = named('append_entries/error_nil_body', 'request');
     expect(messagesOf(Buffer.from(hex, 'hex'))).toMatchObject([{ heartbeat: true, term: 7 }]);
   });
 
-  it('times in the new form become times in the old one', () => {
+  it('converts timestamps from the new format to the old one', () => {
     const { hex } = named('append_entries/new_time_format', 'request');
     const [message] = messagesOf(Buffer.from(hex, 'hex'));
     const times = message?.type === 'appendEntries' ? message.entries.map((e) => e.appendedAt) : [];
@@ -158,7 +161,7 @@ describe('requests of hashicorp/raft 1.7.3', () => {
     ]);
   });
 
-  it('a staging server becomes a non-voter, and Peers are always filled in', () => {
+  it('converts a staging server to a non-voter and always populates Peers', () => {
     const nonvoter = (hex: string) => hex.replace('5375666672616765' + '02', '537566667261676501');
     const { hex } = named('install_snapshot/40_bytes', 'request');
     expect(reencodedRequests(Buffer.from(hex, 'hex')).toString('hex')).toBe(nonvoter(hex));
@@ -170,7 +173,7 @@ describe('requests of hashicorp/raft 1.7.3', () => {
   });
 });
 
-describe('the maps of hashicorp/raft 1.7.3, without their meaning', () => {
+describe('hashicorp/raft 1.7.3 maps, without semantic validation', () => {
   const recordOf: Readonly<Record<number, Codec<unknown>>> = {
     0: records.appendEntriesRecord,
     1: records.requestVoteRecord,
@@ -181,7 +184,7 @@ describe('the maps of hashicorp/raft 1.7.3, without their meaning', () => {
   const beyond = ['append_entries/binary_data_70000', 'append_entries/uint64_max'];
 
   it.each(ofVersion('raft-1.7', 'request').filter(({ name }) => !beyond.includes(name)))(
-    '$name is written again byte for byte',
+    '$name round-trips byte for byte',
     ({ name, hex }) => {
       const parser = new RequestParser();
       parser.push(Buffer.from(hex, 'hex'));
@@ -190,7 +193,7 @@ describe('the maps of hashicorp/raft 1.7.3, without their meaning', () => {
       if (record === undefined) throw new Error('no record');
       const again = encode(record, decode(record, frame.subarray(1))).toString('hex');
       const original = frame.subarray(1).toString('hex');
-      // Go tells nil from empty there; for mokv, as for Go's own readers, they mean the same.
+      // Go encodes nil and empty byte slices differently. Like Go's own readers, mokv treats them as equivalent.
       const expected =
         name === 'append_entries/data_length_edges'
           ? original.replace(
@@ -203,7 +206,7 @@ describe('the maps of hashicorp/raft 1.7.3, without their meaning', () => {
   );
 });
 
-describe('responses of hashicorp/raft 1.7.3', () => {
+describe('hashicorp/raft 1.7.3 responses', () => {
   const responses = ofVersion('raft-1.7', 'response');
   const isError = ({ name }: Vector) => name.includes('error');
   const isHeaderless = ({ name }: Vector) =>
@@ -222,7 +225,7 @@ describe('responses of hashicorp/raft 1.7.3', () => {
       (vector) =>
         !isError(vector) && !isHeaderless(vector) && vector.name !== 'append_entries/uint64_max',
     ),
-  )('$name is written again byte for byte', (vector) => {
+  )('$name round-trips byte for byte', (vector) => {
     expect(reencoded(vector)).toBe(vector.hex);
   });
 
@@ -238,20 +241,23 @@ describe('responses of hashicorp/raft 1.7.3', () => {
     },
   );
 
-  it('an integer above 2^53-1 is refused', () => {
-    expect(() => reencoded(named('append_entries/uint64_max', 'response'))).toThrow('beyond 2^53');
+  it('rejects an integer above 2^53-1', () => {
+    expect(() => reencoded(named('append_entries/uint64_max', 'response'))).toThrow('exceeds 2^53');
   });
 
-  it.each(responses.filter(isError))('$name is a failure with the text of Go', (vector) => {
-    const [frame] = responseFrames(Buffer.from(vector.hex, 'hex'));
-    const reason = decodePrefix(text, Buffer.from(vector.hex, 'hex')).value;
-    expect(decodeResponse(frame ?? Buffer.alloc(0), requestFor(vector.name))).toEqual({
-      type: 'failed',
-      reason,
-    });
-  });
+  it.each(responses.filter(isError))(
+    "$name decodes to a failure with Go's error message",
+    (vector) => {
+      const [frame] = responseFrames(Buffer.from(vector.hex, 'hex'));
+      const reason = decodePrefix(text, Buffer.from(vector.hex, 'hex')).value;
+      expect(decodeResponse(frame ?? Buffer.alloc(0), requestFor(vector.name))).toEqual({
+        type: 'failed',
+        reason,
+      });
+    },
+  );
 
-  it('errors are written as Go writes them', () => {
+  it('encodes errors as Go does', () => {
     const version = 'operation not supported with current protocol version';
     expect(encodeErrorAnswer(version).toString('hex')).toBe(
       named('append_entries/error_nil_body', 'response').hex,
@@ -261,16 +267,16 @@ describe('responses of hashicorp/raft 1.7.3', () => {
     );
   });
 
-  it('an answer in the name of another node is refused', () => {
+  it("rejects a response with another node's ID", () => {
     const request = { ...requestFor('timeout_now/plain'), to: 'node-9' };
     const { hex } = named('timeout_now/plain', 'response');
     expect(() => decodeResponse(Buffer.from(hex, 'hex'), request)).toThrow(
-      'an answer as "node-2" at the address of node-9',
+      'a response with ID "node-2" from the address of node-9',
     );
   });
 });
 
-describe('messages of hashicorp/raft 1.1.2, which knows fewer fields', () => {
+describe('hashicorp/raft 1.1.2 messages, which have fewer fields', () => {
   const withoutNews = (message: RaftMessage) => ({
     ...message,
     from: '',
@@ -287,13 +293,13 @@ describe('messages of hashicorp/raft 1.1.2, which knows fewer fields', () => {
         !name.startsWith('real_node/') &&
         name !== 'append_entries/new_time_format',
     ),
-  )('$name says the same as that of 1.7.3', ({ name, hex }) => {
+  )('$name matches its 1.7.3 equivalent', ({ name, hex }) => {
     const twin = messagesOf(Buffer.from(named(name, 'request').hex, 'hex'));
     expect(messagesOf(Buffer.from(hex, 'hex'))).toEqual(twin.map(withoutNews));
   });
 
   it.each(ofVersion('raft-1.1', 'request').filter(({ name }) => name.startsWith('real_node/')))(
-    '$name is taken',
+    '$name is accepted',
     ({ hex }) => {
       expect(messagesOf(Buffer.from(hex, 'hex'))).toMatchObject([{ from: '', to: 'node-2' }]);
     },
@@ -301,7 +307,7 @@ describe('messages of hashicorp/raft 1.1.2, which knows fewer fields', () => {
 
   it.each(
     ofVersion('raft-1.1', 'response').filter(({ name }) => name !== 'append_entries/uint64_max'),
-  )('the answer $name says the same as that of 1.7.3', ({ name, hex }) => {
+  )('response $name matches its 1.7.3 equivalent', ({ name, hex }) => {
     const decoded = (digits: string) =>
       responseFrames(Buffer.from(digits, 'hex')).map((frame) =>
         decodeResponse(frame, requestFor(name)),
@@ -315,7 +321,7 @@ describe('configurations', () => {
     const again = () =>
       Buffer.from(encodeConfiguration(decodeConfiguration(Buffer.from(vector.hex, 'hex'))));
     if (vector.name === 'configuration/empty') expect(again).toThrow('malformed configuration');
-    // The last server is staging there, which mokv writes as a non-voter.
+    // The last server in this vector is staging, which mokv encodes as a non-voter.
     else expect(again().toString('hex')).toBe(vector.hex.replace(/02$/, '01'));
   });
 });

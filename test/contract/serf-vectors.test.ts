@@ -74,7 +74,7 @@ function keyringOf({ key_base64: key }: Vector): Keyring | undefined {
   return key === undefined ? undefined : new Keyring([Buffer.from(key, 'base64')]);
 }
 
-/** go-msgpack v2 writes signed integers above 127 in another form than we do (serf-wire §2). */
+/** go-msgpack v2 encodes signed integers above 127 differently from mokv (serf-wire §2). */
 const writesSignedForms = ({ name }: Vector) => /0102|^lib\.|^encv0/.test(name);
 
 const reencoded = (message: Uint8Array) => encodeMessage(decodeMessage(message)).toString('hex');
@@ -85,7 +85,7 @@ function serfMessagesOf(message: MemberlistMessage): SerfMessage[] {
   return serf.type === 'relay' ? [serf, decodeSerfMessage(serf.message)] : [serf];
 }
 
-/** The fields of a message with Go's names, as the vectors have them. */
+/** Returns a message's fields under the Go names used in the vectors. */
 function fieldsOf(message: MemberlistMessage): Readonly<Record<string, unknown>> {
   switch (message.type) {
     case 'ping':
@@ -130,7 +130,7 @@ function sourceOf({ source }: Ping | IndirectPing): Readonly<Record<string, unkn
   return { SourceAddr: ipOf(address), SourceNode, SourcePort };
 }
 
-/** Without payloads, which the vectors describe by their meaning. */
+/** Returns a Serf message's fields, except for payloads, which the vectors store in decoded form. */
 function serfFieldsOf(payload: Uint8Array): Readonly<Record<string, unknown>> {
   const text = Buffer.from(payload).toString();
   if (text.startsWith('hello')) return { payload_utf8: text };
@@ -157,12 +157,12 @@ function serfFieldsOf(payload: Uint8Array): Readonly<Record<string, unknown>> {
   }
 }
 
-describe('packets of real agents', () => {
+describe('packets from real agents', () => {
   const packets = byTransport('udp');
 
-  it('are all here', () => expect(packets.length).toBeGreaterThan(80));
+  it('are all loaded', () => expect(packets.length).toBeGreaterThan(80));
 
-  it.each(packets)('$name gives its messages', (vector) => {
+  it.each(packets)('$name decodes to the expected messages', (vector) => {
     const { messages, refusal } = decodePacket(bytes(vector.hex), keyringOf(vector));
     expect(refusal).toBeUndefined();
     if (vector.inner_messages_hex === undefined) return;
@@ -181,7 +181,7 @@ describe('packets of real agents', () => {
     expect(plain?.toString('hex')).toBe(withCrc(vector, packed ?? bytes('')).toString('hex'));
   });
 
-  it.each(packets)('$name comes back through our own layers', (vector) => {
+  it.each(packets)('$name round-trips through our encoder and decoder', (vector) => {
     const keyring = keyringOf(vector);
     const { messages } = decodePacket(bytes(vector.hex), keyring);
     expect(decodePacket(encodePacket(messages, keyring), keyring)).toMatchObject({
@@ -240,7 +240,7 @@ describe('packets of real agents', () => {
   }
 });
 
-describe('streams of real agents', () => {
+describe('streams from real agents', () => {
   const streams = byTransport('tcp');
   function frameOf(vector: Vector, chunkBytes: number): Buffer {
     const keyring = keyringOf(vector);
@@ -254,10 +254,10 @@ describe('streams of real agents', () => {
       expect(offset + chunkBytes).toBeGreaterThanOrEqual(whole.length);
       return frame;
     }
-    throw new Error('the stream has no end');
+    throw new Error('the stream is incomplete');
   }
 
-  it.each(streams)('$name ends at its last byte, however it is cut', (vector) => {
+  it.each(streams)('$name completes at its last byte, regardless of chunking', (vector) => {
     const whole = bytes(vector.hex);
     for (const chunkBytes of [1, 7, 100_000]) {
       expect(frameOf(vector, chunkBytes).equals(whole)).toBe(true);
@@ -272,17 +272,17 @@ describe('streams of real agents', () => {
     const { plain_hex: expected = '' } = vector;
     const plain = decompressor(frameOf(vector, 4096), 2 ** 20).step();
     expect(plain?.toString('hex')).toBe(expected);
-    // Agents compress every message, and we only those that become smaller.
+    // Agents compress every message; mokv compresses only when the result is smaller.
     expect([vector.hex, expected]).toContain(
       Buffer.from(compress(bytes(expected))).toString('hex'),
     );
   });
 
-  it.each(streams)('$name comes back through our own layers', async (vector) => {
+  it.each(streams)('$name round-trips through our encoder and decoder', async (vector) => {
     const keyring = keyringOf(vector);
     const message = await decodeStream(frameOf(vector, 4096), keyring);
     if (message.type === 'user') {
-      // We send no such streams.
+      // mokv never sends user message streams, so test decoding only.
       expect(Buffer.from(message.payload).toString()).toBe(vector.decoded.payload_utf8);
       return;
     }
@@ -303,7 +303,7 @@ describe('streams of real agents', () => {
     },
   );
 
-  it('tells members, left members, clocks and buffered events', async () => {
+  it('decodes members, departed members, clocks and buffered events', async () => {
     const vector = named('plain0102.pushpull_periodic.server_to_client');
     const message = await decodeStream(frameOf(vector, 4096), keyringOf(vector));
     if (message.type !== 'pushPull') throw new Error(message.type);
@@ -331,24 +331,30 @@ describe('streams of real agents', () => {
 describe('a pool with a label', () => {
   const labelled = vectors.filter((vector) => hasLayer(vector, 'label'));
 
-  it.each(labelled.filter(({ transport }) => transport === 'udp'))('$name is refused', (vector) => {
-    expect(decodePacket(bytes(vector.hex), keyringOf(vector)).refusal).toBe('label');
-  });
+  it.each(labelled.filter(({ transport }) => transport === 'udp'))(
+    '$name is rejected',
+    (vector) => {
+      expect(decodePacket(bytes(vector.hex), keyringOf(vector)).refusal).toBe('label');
+    },
+  );
 
-  it.each(labelled.filter(({ transport }) => transport === 'tcp'))('$name is refused', (vector) => {
-    const framer = new StreamFramer({ isEncrypted: keyringOf(vector) !== undefined });
-    expect(() => framer.push(bytes(vector.hex))).toThrow('another label');
-  });
+  it.each(labelled.filter(({ transport }) => transport === 'tcp'))(
+    '$name is rejected',
+    (vector) => {
+      const framer = new StreamFramer({ isEncrypted: keyringOf(vector) !== undefined });
+      expect(() => framer.push(bytes(vector.hex))).toThrow('stream label does not match');
+    },
+  );
 });
 
-describe('functions of memberlist', () => {
-  it.each(byTransport('function', 'encv0.'))('$name opens', (vector) => {
+describe('memberlist functions', () => {
+  it.each(byTransport('function', 'encv0.'))('$name decrypts', (vector) => {
     const { plaintext_hex: plaintext } = vector.decoded;
     const key = Buffer.from(vector.key_base64 ?? '', 'base64');
     expect(decrypt([key], bytes(vector.hex), bytes(''))?.toString('hex')).toBe(plaintext);
   });
 
-  it.each(byTransport('function', 'lzw.len'))('$name is the same both ways', (vector) => {
+  it.each(byTransport('function', 'lzw.len'))('$name matches in both directions', (vector) => {
     const plain = bytes(String(vector.decoded.plaintext_hex));
     expect(compressLzw(plain).toString('hex')).toBe(vector.hex);
     expect(new LzwDecoder(bytes(vector.hex), 2 ** 20).step()?.equals(plain)).toBe(true);
@@ -364,8 +370,8 @@ describe('functions of memberlist', () => {
   });
 });
 
-describe('the snapshot file of a real agent', () => {
-  it('is replayed: the agent has left', async () => {
+describe("a real agent's snapshot file", () => {
+  it('shows on replay that the agent has left', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'mokv-vectors-'));
     const path = join(directory, 'snapshot');
     const onFailure = (error: Error): never => {

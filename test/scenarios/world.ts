@@ -130,7 +130,7 @@ export class World {
   run<T>(id: string, work: (raft: Raft, now: number) => T): T {
     const node = this.#node(id);
     const { raft } = node;
-    invariant(raft !== undefined, `${id} does not run`);
+    invariant(raft !== undefined, `${id} is not running`);
     const answer = work(raft, this.#now);
     this.#pump(node, raft);
     return answer;
@@ -161,7 +161,7 @@ export class World {
   settle(): void {
     this.#quiet = true;
     for (let round = 0; this.#network.length > 0; round += 1) {
-      invariant(round < limits.settleRounds, 'the cluster does not come to rest');
+      invariant(round < limits.settleRounds, 'the cluster did not settle');
       this.deliver('');
     }
     this.#quiet = false;

@@ -93,8 +93,8 @@ describe('cluster changes', () => {
     const { cluster } = await clientOf([a.endpoint, b.endpoint]);
     await expect(cluster.removeMember('n2', within(300))).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
-      message: 'no answer before the deadline; the change may have been applied',
-      hint: "'mokv member list' shows what came of it",
+      message: 'no response before the deadline; the change may have been applied',
+      hint: "run 'mokv member list' to check the result",
     });
     expect(b.calls).toEqual([]);
   });
@@ -137,12 +137,12 @@ describe('the status', () => {
     b.status = { ...b.status, role: 'follower' };
     await expect(cluster.leaderStatus(within(5000))).rejects.toMatchObject({
       code: 'NO_LEADER',
-      message: 'n2 knows no leader in term 4',
+      message: 'n2 has no leader in term 4',
     });
     a.status = { ...a.status, leaderId: '', leaderAddr: '' };
     await expect(cluster.leaderStatus(within(5000))).rejects.toMatchObject({
       code: 'NO_LEADER',
-      message: 'n1 knows no leader in term 3',
+      message: 'n1 has no leader in term 3',
     });
   });
 
@@ -151,7 +151,7 @@ describe('the status', () => {
     expect(await cluster.statusOf('n2', within(5000))).toMatchObject({ nodeId: 'n2' });
     await expect(cluster.statusOf('n9', within(5000))).rejects.toMatchObject({
       code: 'NOT_FOUND',
-      message: '"n9" is no member; there are n1, n2',
+      message: 'member "n9" not found (members: n1, n2)',
     });
     b.stop();
     await expect(cluster.statusOf('n2', within(5000))).rejects.toMatchObject({

@@ -47,14 +47,14 @@ describe('foreignAnswer', () => {
   ])('maps HTTP %i to status %i', (status, code) => {
     expect(foreignAnswer({ ':status': status })).toMatchObject({
       code,
-      details: `the server answers with HTTP ${status}`,
+      details: `the server responded with HTTP ${status}`,
     });
   });
 
   it('reports a non-gRPC content type', () => {
     expect(foreignAnswer({ ':status': 200, 'content-type': 'text/html' })).toMatchObject({
       code: 2,
-      details: 'the server answers with text/html, not gRPC',
+      details: 'the server responded with text/html instead of gRPC',
     });
   });
 });

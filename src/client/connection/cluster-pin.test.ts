@@ -55,8 +55,8 @@ describe('a client', () => {
       server.node.clusterId = second;
       const refusal = {
         code: 'UNAVAILABLE',
-        message: `n1 belongs to cluster ${second}, and the call is for cluster ${first}`,
-        hint: 'correct the endpoints, or start again to go on with the cluster that is there',
+        message: `n1 belongs to cluster ${second}, but the client expects cluster ${first}`,
+        hint: 'correct the endpoints, or restart the client to use this cluster',
         metadata: { reason: 'other-cluster', cluster_id: second },
       };
       await expect(set('a')).rejects.toMatchObject(refusal);
@@ -72,7 +72,7 @@ describe('a client', () => {
     server.node.clusterId = undefined;
     await expect(get('a')).rejects.toMatchObject({
       code: 'UNAVAILABLE',
-      message: 'n1 does not know yet which cluster it belongs to',
+      message: 'n1 has no cluster ID yet',
       metadata: { reason: 'no-cluster' },
     });
     expect(await status()).toMatchObject({ nodeId: 'n1' });
@@ -90,7 +90,7 @@ describe('a client', () => {
     });
     await expect(get('a')).rejects.toMatchObject({
       code: 'NO_LEADER',
-      message: 'n1 belongs to no cluster yet, and so has no leader',
+      message: 'n1 has no leader because it has not joined a cluster yet',
     });
   });
 

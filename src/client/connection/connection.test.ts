@@ -114,7 +114,7 @@ describe('a call', () => {
     answer = (stream) => succeed(stream, [], messageOf('k').subarray(0, 6));
     await expect(list()).rejects.toMatchObject({
       code: 13,
-      details: 'malformed answer: it ends within a message',
+      details: 'malformed response: the last message is truncated',
     });
   });
 
@@ -130,7 +130,7 @@ describe('a call', () => {
     };
     await expect(list()).rejects.toMatchObject({
       code: 12,
-      details: 'the server answers with HTTP 404',
+      details: 'the server responded with HTTP 404',
     });
   });
 
@@ -206,7 +206,7 @@ describe('a call with an idle timeout', () => {
     const reading = async () => {
       for await (const { key } of connection.stream(kvService.list, {}, call)) seen.push(key);
     };
-    await expect(reading()).rejects.toMatchObject({ code: 4, details: 'no answer for 0.7 s' });
+    await expect(reading()).rejects.toMatchObject({ code: 4, details: 'no response for 0.7 s' });
     expect(seen).toEqual(keys);
   });
 

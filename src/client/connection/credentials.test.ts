@@ -49,18 +49,22 @@ it.each([
     'cannot read $/none.pem: no such file or directory',
   ],
   ['a directory', { cert: '.' }, 'cannot read $: it is a directory'],
-  ['an empty CA file', { cacert: 'empty.pem' }, '$/empty.pem holds no certificate: it is empty'],
-  ['a CA file that is no PEM', { cacert: 'text.pem' }, '$/text.pem holds no certificate'],
+  [
+    'an empty CA file',
+    { cacert: 'empty.pem' },
+    '$/empty.pem contains no certificate: the file is empty',
+  ],
+  ['a CA file that is no PEM', { cacert: 'text.pem' }, '$/text.pem contains no certificate'],
   [
     'a certificate that is a key',
     { cert: 'ca-key.pem' },
-    '$/ca-key.pem holds no certificate, only PRIVATE KEY',
+    '$/ca-key.pem contains no certificate, only PRIVATE KEY',
   ],
-  ['a key that is no PEM', { key: 'text.pem' }, '$/text.pem holds no private key'],
+  ['a key that is no PEM', { key: 'text.pem' }, '$/text.pem contains no private key'],
   [
     'a key of another certificate',
     { key: 'server-key.pem' },
-    '$/server-key.pem is not the key of $/root-client.pem',
+    'key $/server-key.pem does not match certificate $/root-client.pem',
   ],
 ])('rejects %s, naming the file', async (_what, files, message) => {
   await expect(readCredentials(identity(files))).rejects.toMatchObject({
@@ -73,15 +77,15 @@ it.each([
 it('does not echo a key passed instead of a path', async () => {
   const key = await readFile(file('root-client-key.pem'), 'utf8');
   await expect(readCredentials({ ...identity({}), key })).rejects.toMatchObject({
-    message: 'PEM text is given where the path of a file is expected',
+    message: 'expected a file path, got PEM text',
   });
 });
 
 it('explains why a certificate will be rejected or no server will be trusted', async () => {
   const files = identity({ cacert: 'peer.pem', cert: 'server.pem', key: 'server-key.pem' });
   const { defect, authorityDefect } = await readCredentials(files);
-  expect(defect()).toBe('it is not for clients: it lacks the purpose clientAuth');
-  expect(authorityDefect()).toBe(`${files.cacert} holds no certificate of a CA`);
+  expect(defect()).toBe('it is not a client certificate (missing the clientAuth key usage)');
+  expect(authorityDefect()).toBe(`${files.cacert} does not contain a CA certificate`);
 });
 
 it('reports an unreadable file', async () => {
@@ -109,7 +113,7 @@ it('keeps a certificate that is valid when the new one is not valid yet', async 
   await install(new Date(Date.now() + 3_600_000));
   expect(credentials.secureContext()).toBe(first);
   const early = await readCredentials(credentials.files);
-  expect(early.defect()).toMatch(/^the certificate of "alice" is not valid before/);
+  expect(early.defect()).toMatch(/^the certificate for "alice" is not valid before/);
   await install(new Date());
   expect(credentials.secureContext()).not.toBe(first);
 });

@@ -39,7 +39,7 @@ it('fails watches after 4 s of silence, and other calls after 15 s', async () =>
   await seconds(4);
   expect(watch.destroyed).toBe(false);
   await seconds(1);
-  expect(watch.errored?.message).toBe(`${link.endpoint} does not answer`);
+  expect(watch.errored?.message).toBe(`${link.endpoint} is not responding`);
   expect(session.state).toBe('retired');
   await seconds(10);
   expect(other.destroyed).toBe(false);
@@ -52,7 +52,7 @@ it('lets a call finish after GOAWAY, when pings cannot be sent', async () => {
   served.session?.goaway(0, served.id);
   while (session.state !== 'retired') await nextTurn();
   await seconds(20);
-  expect(watch.errored?.message).toBe(`${link.endpoint} closes the connection`);
+  expect(watch.errored?.message).toBe(`${link.endpoint} is closing the connection`);
   expect([other.destroyed, session.wasSilent]).toEqual([false, false]);
 });
 

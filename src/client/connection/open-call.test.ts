@@ -18,7 +18,7 @@ const endings = {
   'does nothing more': () => undefined,
   'closes the stream': (stream) => stream.close(),
   'resets the stream': (stream) => stream.close(constants.NGHTTP2_CANCEL),
-  'closes the connection': (stream) => stream.session?.destroy(),
+  'is closing the connection': (stream) => stream.session?.destroy(),
 } satisfies Record<string, (stream: ServerHttp2Stream) => void>;
 
 describe.each(Object.entries(endings))('a paused call whose server %s', (_, end) => {

@@ -62,15 +62,19 @@ describe('a client without TLS', () => {
     const secure = await new FakeServer({ home }).start();
     expect(await failureOf(await plainClient(secure.endpoint))).toMatchObject({
       code: 'UNAVAILABLE',
-      message: `cannot connect to ${secure.endpoint}: it requires TLS`,
-      hint: 'leave out tls: false, and name your certificates',
+      message: `cannot connect to ${secure.endpoint}: the server requires TLS`,
+      hint: 'remove tls: false and specify your certificates',
     });
     secure.stop();
   });
 
   it.each([
-    ['answers something else', 'HTTP/1.1 400 Bad Request\r\n\r\n', 'it does not speak HTTP/2'],
-    ['says nothing', '', 'it closes the connection'],
+    [
+      'answers something else',
+      'HTTP/1.1 400 Bad Request\r\n\r\n',
+      'the server does not speak HTTP/2',
+    ],
+    ['says nothing', '', 'the server closed the connection'],
   ])('reports that a server %s', async (_, answer, reason) => {
     const { endpoint, close } = await serverThatSays(answer);
     expect(await failureOf(await plainClient(endpoint))).toMatchObject({
@@ -93,7 +97,7 @@ describe('a client without TLS', () => {
     const both = JSON.parse('{ "tls": false, "ca": "ca.pem" }'); // Only possible from JavaScript.
     await expect(connect(server.endpoint, both)).rejects.toMatchObject({
       code: 'USAGE',
-      message: 'the options "tls: false" and "ca" contradict each other',
+      message: 'the options "tls: false" and "ca" are mutually exclusive',
     });
   });
 });
@@ -117,8 +121,8 @@ it.each(['mokv', 'grpc-js'])('a TLS client reports a plaintext server: %s', asyn
   const client = await tlsClient(endpoint);
   expect(await failureOf(client)).toMatchObject({
     code: 'UNAVAILABLE',
-    message: `cannot connect to ${endpoint}: it runs without TLS`,
-    hint: 'if that is meant to be, give tls: false',
+    message: `cannot connect to ${endpoint}: the server runs without TLS`,
+    hint: 'if this is intended, use tls: false',
   });
 });
 

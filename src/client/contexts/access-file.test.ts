@@ -23,7 +23,9 @@ it.each([
 it('is rejected if any character is missing', () => {
   for (let at = 0; at < text.length - 1; at += 1) {
     const cut = text.slice(0, at) + text.slice(at + 1);
-    expect(() => parseAccess(cut, 'f')).toThrow(/^f (is cut off or damaged|does not hold)/);
+    expect(() => parseAccess(cut, 'f')).toThrow(
+      /^f (is truncated or corrupt|is not an access file)/,
+    );
   }
 });
 
@@ -35,5 +37,5 @@ it.each<Partial<Access>>([
   { cert: 'c', key: 'k' },
   { ca: '' },
 ])('is rejected with %j', (fields) => {
-  expect(() => parseAccess(formatAccess({ ...access, ...fields }), 'f')).toThrow('damaged');
+  expect(() => parseAccess(formatAccess({ ...access, ...fields }), 'f')).toThrow('corrupt');
 });

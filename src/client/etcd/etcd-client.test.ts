@@ -69,7 +69,7 @@ it('does not time out while a response keeps arriving', async () => {
 it('times out when etcd is silent', async () => {
   await expect(read([await serve(() => undefined)], { patienceMs: 1000 })).rejects.toMatchObject({
     code: 'DEADLINE_EXCEEDED',
-    message: expect.stringContaining('no answer for 1 s'),
+    message: expect.stringContaining('no response for 1 s'),
   });
 });
 

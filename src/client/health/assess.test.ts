@@ -26,16 +26,16 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { n1: status },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters in contact, 2 needed; unreachable: n2, n3|start n2, n3 again, with --bootstrap=false; if that is gone for good, stop a node that has its data, and there: mokv data recover',
-      'warning|n2, a voter, is unreachable|no answer at 10.0.0.2:8400|start n2 again, with --bootstrap=false; if its machine is gone for good: once there is a leader, mokv member remove n2',
-      'warning|n3, a voter, is unreachable|no answer at 10.0.0.3:8400|start n3 again, with --bootstrap=false; if its machine is gone for good: once there is a leader, mokv member remove n3',
+      'critical|there is no leader: writes are unavailable|term 7, 1 of 3 voters in contact, 2 needed; unreachable: n2, n3|restart n2, n3 with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover',
+      'warning|n2, a voter, is unreachable|no response from 10.0.0.2:8400|restart n2 with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n2',
+      'warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|restart n3 with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n3',
     ],
   ],
   [
     'no leader, with everybody there',
     { status: { ...status, role: 'candidate', leaderId: '', peers: [] } },
     [
-      'critical|there is no leader: nothing can be written|term 7, 3 of 3 voters in contact, 2 needed|mokv wait --leader',
+      'critical|there is no leader: writes are unavailable|term 7, 3 of 3 voters in contact, 2 needed|mokv wait --leader',
     ],
   ],
   [
@@ -45,7 +45,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       pool: { ...pool, members: [member(1), member(2), member(3, { status: 'failed' })] },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 3 of 3 voters in contact, 2 needed|check the network between the nodes: this client reaches n3, but n1 does not',
+      'critical|there is no leader: writes are unavailable|term 7, 3 of 3 voters in contact, 2 needed|check the network between the nodes: this client can reach n3, but n1 cannot',
     ],
   ],
   [
@@ -55,8 +55,8 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { n1: status, n2: node(2) },
     },
     [
-      'warning|n3, a voter, is unreachable|silent for 9.4s at 10.0.0.3:8400, though gossip lists it as alive|start n3 again, with --bootstrap=false; if its machine is gone for good: mokv member remove n3',
-      'warning|one more failure stops the cluster|2 of 3 voters in contact, 2 needed; unreachable: n3|fix n3 first, and stop no other voter until this passes: mokv wait --nodes 3',
+      'warning|n3, a voter, is unreachable|no response for 9.4s at 10.0.0.3:8400, though gossip lists it as alive|restart n3 with --bootstrap=false; if its machine is permanently lost: mokv member remove n3',
+      'warning|one more failure will stop the cluster|2 of 3 voters in contact, 2 needed; unreachable: n3|fix n3 first, and do not stop another voter until this succeeds: mokv wait --nodes 3',
     ],
   ],
   [
@@ -66,8 +66,8 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { ...nodes, n3: node(3, { blank: true }) },
     },
     [
-      'warning|n3, a voter, has lost its disk and does not vote|it started empty; a leader adds it again by itself if it joins through gossip|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
-      'warning|one more failure stops the cluster|2 of 3 voters can vote, 2 needed; not-voting: n3|fix n3 first, and stop no other voter until this passes: mokv wait --nodes 3',
+      'warning|n3, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
+      'warning|one more failure will stop the cluster|2 of 3 voters can vote, 2 needed; not-voting: n3|fix n3 first, and do not stop another voter until this succeeds: mokv wait --nodes 3',
     ],
   ],
   [
@@ -77,9 +77,9 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { n1: status, n2: node(2, { blank: true }) },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|start n3 again, with --bootstrap=false; if that is gone for good, stop a node that has its data, and there: mokv data recover',
-      'warning|n2, a voter, has lost its disk and does not vote|it started empty; a leader adds it again by itself if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
-      'warning|n3, a voter, is unreachable|no answer at 10.0.0.3:8400|start n3 again, with --bootstrap=false; if its machine is gone for good: once there is a leader, mokv member remove n3',
+      'critical|there is no leader: writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|restart n3 with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover',
+      'warning|n2, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
+      'warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|restart n3 with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n3',
     ],
   ],
   [
@@ -89,9 +89,9 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { n1: status, n2: node(2, { blank: true }), n3: node(3, { blank: true }) },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2, n3|start n2, n3 on the data-dir of before, not on an older copy; if that is gone for good, stop a node that has its data, and there: mokv data recover',
-      'warning|n2, a voter, has lost its disk and does not vote|it started empty; a leader adds it again by itself if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
-      'warning|n3, a voter, has lost its disk and does not vote|it started empty; a leader adds it again by itself if it joins through gossip|once there is a leader, mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
+      'critical|there is no leader: writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2, n3|start n2, n3 with the original data-dir, not an older copy; if the data is permanently lost, stop a node that still has its data and run: mokv data recover',
+      'warning|n2, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
+      'warning|n3, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
     ],
   ],
   [
@@ -102,7 +102,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { n1: node(1, { blank: true }) },
     },
     [
-      'critical|n1 is empty and belongs to no cluster|it holds no configuration, and hears 0 other members by gossip|mokv gossip join HOST:PORT, the bind-addr of a member of its cluster',
+      "critical|n1 is empty and has not joined a cluster|it has no Raft configuration and sees 0 other members in gossip|mokv gossip join HOST:PORT, using an existing member's bind-addr",
     ],
   ],
   [
@@ -112,7 +112,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { ...nodes, n4: node(4, { servers: [server(4)] }) },
     },
     [
-      'warning|n4 is in the gossip pool and belongs to another cluster|alive at 10.0.0.4:8401, with n4 as its servers|mokv -e 10.0.0.4:8400 snapshot save n4.snap; then start n4 with an empty data-dir and --bootstrap=false --start-join-addrs 10.0.0.1:8401',
+      'warning|n4 is in the gossip pool but belongs to another cluster|alive at 10.0.0.4:8401, with n4 as its servers|mokv -e 10.0.0.4:8400 snapshot save n4.snap; then start n4 with an empty data-dir and --bootstrap=false --start-join-addrs 10.0.0.1:8401',
     ],
   ],
   [
@@ -122,7 +122,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { ...nodes, n4: node(4, { servers: [server(4), server(5)] }) },
     },
     [
-      'warning|n4 is in the gossip pool and belongs to another cluster|alive at 10.0.0.4:8401, with n4, n5 as its servers|give each of the two clusters a gossip-key-file of its own',
+      'warning|n4 is in the gossip pool but belongs to another cluster|alive at 10.0.0.4:8401, with n4, n5 as its servers|use a separate gossip-key-file for each cluster',
     ],
   ],
   [
@@ -138,7 +138,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       },
     },
     [
-      "warning|n4 belongs to another cluster|it announces cluster ffffffffffffffff, and this is 0000000000000000|keep the cluster that has your keys ('mokv -e 10.0.0.4:8400 count --consistency stale'): n4 comes here with --set-aside ffffffffffffffff, a node of this cluster goes there with --set-aside 0000000000000000",
+      "warning|n4 belongs to another cluster|it advertises cluster ffffffffffffffff, but this is cluster 0000000000000000|keep the cluster that has your keys ('mokv -e 10.0.0.4:8400 count --consistency stale'): move n4 to this cluster with --set-aside ffffffffffffffff, or move this cluster's nodes to the other with --set-aside 0000000000000000",
     ],
   ],
   [
@@ -155,28 +155,28 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       },
     },
     [
-      'warning|n4 has the data of another cluster, which has no id|this is cluster 0123456789abcdef|start n4 with an empty data-dir and --bootstrap=false --start-join-addrs 10.0.0.1:8401',
+      'warning|n4 has data from another cluster, which has no ID|this is cluster 0123456789abcdef|start n4 with an empty data-dir and --bootstrap=false --start-join-addrs 10.0.0.1:8401',
     ],
   ],
   [
     'a voter that fails in gossip only',
     { pool: { ...pool, members: [member(1), member(2), member(3, { status: 'failed' })] } },
     [
-      'warning|n3 fails in gossip and answers raft|gossip at 10.0.0.3:8401 does not answer|open the port of bind-addr for UDP and TCP between the nodes, and check that they have the same gossip-key-file',
+      'warning|n3 has failed in gossip but is reachable over Raft|no gossip response from 10.0.0.3:8401|allow UDP and TCP between the nodes on the bind-addr port, and check that they have the same gossip-key-file',
     ],
   ],
   [
     'a voter that has left the pool',
     { pool: { ...pool, members: [member(1), member(2), member(3, { status: 'left' })] } },
     [
-      'warning|n3 has left the pool and is still in the cluster|its removal would cost the quorum, or did not succeed yet|mokv member remove n3',
+      'warning|n3 has left the gossip pool but is still in the cluster|removing it would break quorum, or the removal has not succeeded yet|mokv member remove n3',
     ],
   ],
   [
     'a voter that is not in the pool',
     { pool: { ...pool, members: [member(1), member(2)] } },
     [
-      'warning|n3 is in the cluster and not in the gossip pool|raft has it at 10.0.0.3:8400; n1 sees no member of this name|mokv -e 10.0.0.3:8400 gossip join 10.0.0.1:8401',
+      'warning|n3 is in the cluster but not in the gossip pool|its Raft address is 10.0.0.3:8400; n1 sees no gossip member with that name|mokv -e 10.0.0.3:8400 gossip join 10.0.0.1:8401',
     ],
   ],
   [
@@ -194,9 +194,9 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       },
     },
     [
-      'warning|n4 is in the gossip pool and not in the cluster|alive at 10.0.0.4:8401|mokv member add n4 10.0.0.4:8400; if it was removed on purpose, stop it',
-      'notice|n5 is in the gossip pool and is not a node of the cluster|failed at 10.0.0.5:8401|mokv gossip force-leave n5',
-      'notice|n7 is in the gossip pool and is not a node of the cluster|alive at 10.0.0.7:8401|stop it if it is not yours',
+      'warning|n4 is in the gossip pool but not in the cluster|alive at 10.0.0.4:8401|mokv member add n4 10.0.0.4:8400; if it was removed on purpose, stop it',
+      'notice|n5 is in the gossip pool but is not a cluster node|failed at 10.0.0.5:8401|mokv gossip force-leave n5',
+      'notice|n7 is in the gossip pool but is not a cluster node|alive at 10.0.0.7:8401|stop it if it does not belong in this pool',
     ],
   ],
   [
@@ -208,7 +208,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       },
     },
     [
-      'warning|n3 has moved|raft has it at 10.0.0.3:8400, it announces h:1|let the other nodes reach h:1: the leader takes note by itself',
+      'warning|n3 has moved|its Raft address is 10.0.0.3:8400, but it advertises h:1|make sure the other nodes can reach h:1; the leader then updates the address automatically',
     ],
   ],
   [
@@ -222,7 +222,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       pool: { ...pool, members: [...pool.members, member(4)] },
       nodes: { ...nodes, n4: node(4) },
     },
-    ['warning|n4, a non-voter, lags|4900 entries behind commit index 5000|mokv raft info n4'],
+    ['warning|n4, a non-voter, is lagging|4900 entries behind commit index 5000|mokv raft info n4'],
   ],
   [
     'a non-voter that has caught up',
@@ -236,7 +236,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { ...nodes, n4: node(4) },
     },
     [
-      'notice|n4 has caught up and does not vote|a non-voter, 0 entries behind|mokv member promote n4',
+      'notice|n4 has caught up but is not a voter|a non-voter, 0 entries behind|mokv member promote n4',
     ],
   ],
   [
@@ -249,22 +249,22 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       },
     },
     [
-      'critical|the server certificate of n3 has ended|valid until 2025-12-31|where the key of the CA is: mokv cert renew; then copy the new files to n3, which takes them by itself',
-      'warning|the server certificate of n2 ends in 13d|valid until 2026-01-14|where the key of the CA is: mokv cert renew; then copy the new files to n2, which takes them by itself',
+      'critical|the server certificate of n3 has expired|valid until 2025-12-31|on the host with the CA key: mokv cert renew; then copy the new files to n3 (no restart needed)',
+      'warning|the server certificate of n2 expires in 13d|valid until 2026-01-14|on the host with the CA key: mokv cert renew; then copy the new files to n2 (no restart needed)',
     ],
   ],
   [
     'plaintext gossip',
     { pool: { ...pool, encrypted: false } },
     [
-      'warning|gossip is not encrypted: whoever reaches the port can join and evict|n1 has no gossip-key-file|start every node with the same --gossip-key-file',
+      'warning|gossip is not encrypted: anyone who can reach the port can join and evict members|n1 has no gossip-key-file|start every node with the same --gossip-key-file',
     ],
   ],
   [
     'different versions',
     { nodes: { ...nodes, n3: node(3, { version: '1.3.0', commit: 'abc1234' }) } },
     [
-      'notice|the nodes run different versions|n1, n2: 1.2.0; n3: 1.3.0 (abc1234)|finish the upgrade, one node after the other, the leader last',
+      'notice|the nodes run different versions|n1, n2: 1.2.0; n3: 1.3.0 (abc1234)|finish the upgrade one node at a time, with the leader last',
     ],
   ],
   [
@@ -274,14 +274,14 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       pool: { ...pool, members: [member(1), member(2)] },
     },
     [
-      'notice|2 voters survive no more failures than 1 would|2 are needed, 0 can be lost|mokv member add NAME ADDR, or mokv member demote NAME',
+      'notice|2 voters tolerate no more failures than 1|quorum is 2, so 0 can fail|mokv member add NAME ADDR, or mokv member demote NAME',
     ],
   ],
   [
     'a pool that cannot be asked',
     { pool: undefined },
     [
-      'notice|the gossip pool could not be asked|no answer to mokv.v1.Gossip/Members in time|mokv gossip members',
+      'notice|cannot query the gossip pool|no response to mokv.v1.Gossip/Members in time|mokv gossip members',
     ],
   ],
   ['nodes of which only some tell their access rules', { nodes: { ...nodes, n3: ruled(3) } }, []],
@@ -289,28 +289,28 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     'one node with other access rules',
     { nodes: { n1: { ...status, ...ruled(1) }, n2: ruled(2, { digest: 'b' }), n3: ruled(3) } },
     [
-      'warning|other access rules decide on n2 than on n1, n3|digests of the rules in force: n1, n3: a; n2: b|mokv acl policy sync --from n1',
+      'warning|access rules on n2 differ from those on n1, n3|digests of the active rules: n1, n3: a; n2: b|mokv acl policy sync --from n1',
     ],
   ],
   [
     'two nodes that nobody can decide between',
     { nodes: { n1: { ...status, ...ruled(1) }, n2: ruled(2, { digest: 'b' }), n3: node(3) } },
     [
-      'warning|different access rules decide on n1, n2|digests of the rules in force: n1: a; n2: b|mokv acl policy sync --from NODE, the one that is right',
+      'warning|access rules differ between n1, n2|digests of the active rules: n1: a; n2: b|mokv acl policy sync --from NODE (the node with the correct rules)',
     ],
   ],
   [
     'a file that is refused',
     { nodes: { ...nodes, n2: ruled(2, { refusal: 'policy.csv:2: what?' }), n3: ruled(3) } },
     [
-      'warning|the access control files of n2 are refused, and older rules in force|policy.csv:2: what?|fix the file, which is read again at once, or: mokv acl policy sync --from n3',
+      'warning|the access control files on n2 were rejected; the previous rules remain active|policy.csv:2: what?|fix the file (it is reloaded immediately), or: mokv acl policy sync --from n3',
     ],
   ],
   [
     'a policy without an admin',
     { nodes: { ...nodes, n2: ruled(2, { hasAdmin: false }) } },
     [
-      'notice|nobody may admin the cluster on n2|members, rules and gossip keys cannot be changed there|add to the policy file of n2: p, root, cluster, admin',
+      'notice|no user has cluster admin permission on n2|members, rules and gossip keys cannot be changed through these nodes|add to the policy file on n2: p, root, cluster, admin',
     ],
   ],
 ];
@@ -354,7 +354,7 @@ it('reports a drained node without marking the cluster unhealthy', () => {
         subjects: ['n2'],
         severity: 'notice',
         what: 'n2 is drained',
-        evidence: 'it does not lead, and says that it is not ready',
+        evidence: 'it gives up leadership and reports not ready',
         fix: 'mokv node undrain n2',
       },
     ],

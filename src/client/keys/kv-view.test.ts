@@ -37,7 +37,7 @@ describe('a view', () => {
     const client = context.client();
     const untyped = client as unknown as { text(prefix: unknown): typeof all };
     const all = client.text();
-    const message = 'the key must be a string, and is undefined';
+    const message = 'the key must be a string, got undefined';
     expect(() => untyped.text(undefined)).toThrow(message);
     await expect(all.get(undefined as unknown as string)).rejects.toThrow(message);
   });
@@ -52,7 +52,7 @@ describe('a view', () => {
     }
     await expect(json.set('a', undefined)).rejects.toMatchObject({
       code: 'USAGE',
-      message: 'the value must be something that JSON can hold, and is undefined',
+      message: 'the value must be JSON-serializable, got undefined',
     });
     await client.set('a', '{');
     const message = 'the value of "a" is not JSON';

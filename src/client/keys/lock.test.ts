@@ -44,7 +44,7 @@ describe('lock', () => {
     await using first = await lock(client, 'l');
     await expect(lock(client, 'l', { timeoutMs: 100 })).rejects.toMatchObject({
       code: 'DEADLINE_EXCEEDED',
-      message: 'the turn for "l" did not come in time',
+      message: 'timed out waiting to acquire "l"',
     });
     expect([...context.cluster.store.items.keys()]).toEqual([first.key]);
   });

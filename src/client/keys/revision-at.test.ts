@@ -8,7 +8,7 @@ function askOldServer(aheadMs: number): Promise<number> {
   const startMs = Date.now() - 10.5 * 3_600_000;
   return findRevisionAt({ timeMs: Date.now() - 60_000 }, async ({ timeMs, agoMs }) => {
     const trueMs = timeMs ? timeMs - aheadMs : Date.now() - (agoMs ?? 0);
-    if (trueMs > Date.now() + 60_000) throw new MokvError('INVALID_ARGUMENT', 'still to come');
+    if (trueMs > Date.now() + 60_000) throw new MokvError('INVALID_ARGUMENT', 'in the future');
     return new mokv.v1.RevisionAtResponse({ revision: Math.floor((trueMs - startMs) / 3_600_000) });
   });
 }

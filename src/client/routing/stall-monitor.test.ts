@@ -39,7 +39,7 @@ it('moves reads from frozen followers, without an election', async () => {
   freeze(1);
   freeze(2);
   expect(await client.get('k')).toMatchObject({ key: 'k' });
-  expect(failures).toContain(`${context.server(1).endpoint} does not answer`);
+  expect(failures).toContain(`${context.server(1).endpoint} is not responding`);
 });
 
 it.each([1, 50])(

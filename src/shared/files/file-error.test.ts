@@ -7,8 +7,8 @@ describe('fileErrorOf', () => {
     ['EROFS', 'FILE_PERMISSION', 'permission denied'],
     ['ENOENT', 'CONFIG', 'no such file or directory'],
     ['EISDIR', 'CONFIG', 'it is a directory'],
-    ['ELOOP', 'CONFIG', 'its symbolic links form a loop'],
-    ['EEXIST', 'ALREADY_EXISTS', 'it exists already'],
+    ['ELOOP', 'CONFIG', 'too many levels of symbolic links'],
+    ['EEXIST', 'ALREADY_EXISTS', 'file already exists'],
     ['ENOSPC', 'DISK', 'disk full'],
   ])('calls %s %s', (errno, code, reason) => {
     const cause = Object.assign(new Error('disk full'), { code: errno });

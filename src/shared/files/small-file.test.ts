@@ -67,7 +67,7 @@ describe('readPemFile', () => {
       { code: 'CONFIG', message: `cannot read ${path('absent')}: no such file or directory` },
       {
         code: 'CONFIG',
-        message: `cannot read ${path('loop')}: its symbolic links form a loop`,
+        message: `cannot read ${path('loop')}: too many levels of symbolic links`,
       },
       { code: 'CONFIG', message: `${path('huge')} is larger than 1048576 bytes` },
     ]);

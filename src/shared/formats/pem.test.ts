@@ -49,7 +49,7 @@ describe('a certificate, its CA and its key', () => {
 
   it('must belong together', () => {
     expect(() => keyPairIn(file(user.certificatePem), { name: 'k', content: ca.keyPem })).toThrow(
-      'k is not the key of f',
+      'key k does not match certificate f',
     );
   });
 });
@@ -69,16 +69,19 @@ describe('certificates', () => {
   const block = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
 
   it.each([
-    ['f holds no certificate: it is empty', '\n'],
-    ['f holds no certificate', 'hello'],
-    ['f holds no certificate, only PRIVATE KEY', user.keyPem],
-    ['f holds no certificate, only PKCS7', block.replaceAll('CERTIFICATE', 'PKCS7')],
-    ['f holds no certificate: it is PEM in Base64, as in a Secret of Kubernetes', btoa(chain)],
-    ['f:2: the certificate is damaged', `\n${block}${chain}`],
-    ['f:1: the CERTIFICATE block has no end', chain.slice(0, 100)],
-    ['f:1: the CERTIFICATE block has no end', `-----BEGIN CERTIFICATE-----\n${chain}`],
-    ['f:3: the CERTIFICATE block has no beginning', block.slice(1) + chain],
-    ['f:1: other text stands before BEGIN CERTIFICATE on its line', chain.replace(/^/gm, '// ')],
+    ['f contains no certificate: the file is empty', '\n'],
+    ['f contains no certificate', 'hello'],
+    ['f contains no certificate, only PRIVATE KEY', user.keyPem],
+    ['f contains no certificate, only PKCS7', block.replaceAll('CERTIFICATE', 'PKCS7')],
+    [
+      'f contains no certificate: the PEM is base64-encoded, as in a Kubernetes Secret',
+      btoa(chain),
+    ],
+    ['f:2: malformed certificate', `\n${block}${chain}`],
+    ['f:1: the CERTIFICATE block has no END line', chain.slice(0, 100)],
+    ['f:1: the CERTIFICATE block has no END line', `-----BEGIN CERTIFICATE-----\n${chain}`],
+    ['f:3: the CERTIFICATE block has no BEGIN line', block.slice(1) + chain],
+    ['f:1: unexpected text before BEGIN CERTIFICATE', chain.replace(/^/gm, '// ')],
   ])('are rejected with: %s', (message, content) => {
     expect(() => pemsIn(content)).toThrow(expect.objectContaining({ code: 'CONFIG', message }));
   });
@@ -89,9 +92,12 @@ const encrypted = { format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' }
 it.each([
   ['f is encrypted', key.export({ type: 'pkcs8', ...encrypted })],
   ['f is encrypted', key.export({ type: 'sec1', ...encrypted })],
-  ['f holds no private key in PEM: it is binary', key.export({ type: 'pkcs8', format: 'der' })],
-  ['f holds no private key, only CERTIFICATE', chain],
-  ['f:1: the private key is damaged', user.keyPem.replace(/\n.{8}/, '\n')],
+  [
+    'f contains no PEM private key: the file is binary',
+    key.export({ type: 'pkcs8', format: 'der' }),
+  ],
+  ['f contains no private key, only CERTIFICATE', chain],
+  ['f:1: malformed private key', user.keyPem.replace(/\n.{8}/, '\n')],
 ])('a key is rejected with: %s', (message, content) => {
   expect(() => privateKeyIn(file(content))).toThrow(message);
 });

@@ -42,7 +42,7 @@ it('strips BOMs from concatenated files, and accepts very short files', () => {
 });
 
 it.each([
-  ['gzip', gzipSync('a'), 'f:1: this is compressed with gzip'],
+  ['gzip', gzipSync('a'), 'f:1: the input is gzip-compressed'],
   ['Latin-1', latin1('a\r\nb: café\n'), 'f:2: the line is not valid UTF-8'],
   [
     'UTF-8 that is cut off',
@@ -53,9 +53,9 @@ it.each([
   [
     'UTF-16 after UTF-8',
     Buffer.concat([Buffer.from('a\n'), utf16('# b\n')]),
-    'f:2: the line has zero bytes, and is no text in UTF-8',
+    'f:2: the line contains NUL bytes and is not UTF-8 text',
   ],
-  ['UTF-32', utf16('\uFEFF\0a\0b\0'), 'f:1: the line has zero bytes, and is no text in UTF-16'],
+  ['UTF-32', utf16('\uFEFF\0a\0b\0'), 'f:1: the line contains NUL bytes and is not UTF-16 text'],
 ])('rejects %s with its line', (_, bytes, message) => {
   expect(() => decodeText(bytes, 'f')).toThrow(
     expect.objectContaining({ code: 'CONFIG', message }),

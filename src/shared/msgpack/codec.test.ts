@@ -191,7 +191,7 @@ describe('decode', () => {
     ['an ext where a string must be', text, 'd40161'],
     ['more pairs than the schema allows', map(uint, 1), '82a16101a16201'],
     ['a string for a float', float64, 'a161'],
-    ['a byte above 255 in an array', bytes, '91cd0100'],
+    ['a byte value above 255 in an array', bytes, '91cd0100'],
     ['bytes after the value', uint, '0707'],
     ['nothing at all', uint, ''],
   ] as const)('refuses %s', (_, codec, digits) => {

@@ -78,7 +78,7 @@ it('stops a command on Ctrl-C, and runs the next one after it', async () => {
   await at.press(':stream\r');
   await at.shows('output of stream');
   await at.press('get a\r');
-  await at.shows('it waits for the command before it');
+  await at.shows('queued behind the running command');
   expect(at.asked).toEqual(['run stream']);
   await at.press('\x03');
   expect(await at.shows('output of get a')).toMatch(/> stream +stopped/);
@@ -95,7 +95,7 @@ it('does not block commands on the preview of a canceled change', async () => {
     },
   });
   await at.press('Wd');
-  await at.shows('asking what it would cost');
+  await at.shows('checking the impact');
   await at.press('\r:get a\r');
   expect(await at.shows('output of get a')).not.toContain('output of stream');
 });

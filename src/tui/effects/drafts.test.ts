@@ -11,7 +11,7 @@ const save = '\r\x1b[C\r';
 
 it.each([
   [7, /Not saved: it went wrong/, '--if-rev 7 --keep-ttl'],
-  [9, /the key has changed.*\n.*now: theirs/, '--if-rev 9 --keep-ttl'],
+  [9, /the key has changed.*\n.*Current value: theirs/, '--if-rev 9 --keep-ttl'],
   [undefined, /the key was deleted/, '--if-absent'],
 ])('returns to the text when the key is at revision %s', async (after, note, flags) => {
   const lines: string[] = [];

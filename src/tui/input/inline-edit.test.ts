@@ -50,7 +50,7 @@ it('keeps the text when the change is rejected', async () => {
   await at.shows('output of multi');
   await expect.poll(() => at.store.getState().ui.console.activity).toBe('idle');
   await at.press('\x1bi', '!\r');
-  expect(await at.shows('in a transaction')).toContain('greeting = the value!  ! ');
+  expect(await at.shows('has an open transaction')).toContain('greeting = the value!  ! ');
 });
 
 it('shows pasted lines as lines, and edits them', async () => {

@@ -141,9 +141,9 @@ describe('keys', () => {
   it('show every key with "?"', async () => {
     const { press, shows, terminal } = await start();
     await press('?');
-    await shows('search the names of all keys');
+    await shows('search key names');
     await press('G');
-    await expect.poll(() => terminal.text()).toContain('into the background; fg comes back');
+    await expect.poll(() => terminal.text()).toContain('suspend; resume with fg');
   });
 
   it('insert pasted text into the prompt, and never treat it as shortcuts', async () => {
@@ -175,7 +175,7 @@ describe('keys', () => {
   it('change nothing while writes are off', async () => {
     const { press, asked, store, shows } = await start();
     await press('t');
-    await shows('W allows changes');
+    await shows('press W to enable write shortcuts');
     expect(store.getState().ui.dialog).toBeUndefined();
     expect(asked).toEqual([]);
   });
@@ -204,7 +204,7 @@ describe('keys', () => {
   it('require typing the cluster name in production', async () => {
     const { press, asked, shows } = await start({ writes: 'on', isProduction: true });
     await press('t');
-    await shows('type the name of the cluster, prod');
+    await shows('type the cluster name, prod');
     await press(...'pro', enter);
     expect(asked).toEqual([]);
     await press('d', enter);
@@ -255,10 +255,10 @@ describe('keys', () => {
   }
 
   it.each([
-    [{}, ['u\r', 'undo\r', 'up yes\t\r', 'unset a 1\r'], 'cancelled'],
-    [{ writes: 'off' }, ['u', confirm], 'W allows changes'],
+    [{}, ['u\r', 'undo\r', 'up yes\t\r', 'unset a 1\r'], 'canceled'],
+    [{ writes: 'off' }, ['u', confirm], 'press W to enable write shortcuts'],
     [{ writes: 'forbidden' }, ['W', 'u', confirm], '--read-only'],
-    [{ isProduction: true }, ['u', confirm], 'type the name of the cluster'],
+    [{ isProduction: true }, ['u', confirm], 'type the cluster name'],
   ] as const)('revert nothing with %j and %j', async (change, keys, answer) => {
     const at = await onVersions(change);
     await at.press('jj', ...keys);
@@ -308,7 +308,7 @@ describe('keys', () => {
   });
 
   it.each([
-    ['multi', 'in a transaction'],
+    ['multi', 'has an open transaction'],
     ['stream', 'a command is running'],
   ])('change nothing after %s in the console', async (line, refusal) => {
     const at = await onGreeting();
@@ -322,7 +322,7 @@ describe('keys', () => {
   it('change nothing while frozen, even from the node menu', async () => {
     const { press, shows, store } = await start({ writes: 'on' });
     await press('zx', enter);
-    await shows('frozen: z shows the present');
+    await shows('frozen: press z to resume');
     expect(store.getState().ui.dialog).toBeUndefined();
   });
 
@@ -337,7 +337,7 @@ describe('keys', () => {
   it('require the cluster name in production even for a small change', async () => {
     const at = await onGreeting({ isProduction: true });
     await at.press('T', '1s', enter);
-    await at.shows('type the name of the cluster');
+    await at.shows('type the cluster name');
     await at.press(enter);
     expect(at.asked).toEqual([]);
     await at.press('prod', enter);
@@ -360,7 +360,7 @@ describe('keys', () => {
     const updates = page ? [{ type: 'keys', value: { ...page, entries } } as const] : [];
     at.store.dispatch({ type: 'received', nowMs: exampleNowMs, updates });
     await at.press('d');
-    await at.shows('this name is not UTF-8');
+    await at.shows('this key is not valid UTF-8');
     expect(at.asked).toEqual([]);
   });
 
@@ -368,7 +368,7 @@ describe('keys', () => {
     const refresh = vi.fn();
     const { press, shows } = await start({}, { source: { ...exampleSource([]), refresh } });
     await press('\x12');
-    await shows('connecting anew');
+    await shows('reconnecting');
     expect(refresh).toHaveBeenCalledOnce();
   });
 
@@ -396,7 +396,7 @@ describe('a lost connection', () => {
     const screen = await startExampleScreen(lost);
     const [head = '', ...rest] = screen.terminal.styledText().split('\n');
     await screen.end();
-    expect(head).toContain('STALE 7s, retry in 2s (no node answers)');
+    expect(head).toContain('STALE 7s, retry in 2s (unreachable)');
     expect(rest.join('\n')).toContain('cannot connect to 10.0.0.2');
     expect(
       rest

@@ -16,33 +16,33 @@ it('reports starts, failures, transfers, quorum loss and membership changes', ()
   expect(told(recorded)).toMatchInlineSnapshot(`
     [
       "n1, n2, n3 started",
-      "n3 leads since 14:00:02",
-      "n3 stopped answering; n2 leads since 14:00:08, after 0.2 s without a leader",
+      "n3 elected at 14:00:02",
+      "n3 is unreachable; n2 elected at 14:00:08, after 0.2 s without a leader",
       "n3 started again",
-      "n2 stopped answering; n3 leads since 14:00:30, after 1.1 s without a leader",
-      "n2 fell behind for a while",
-      "n2 answers again",
-      "n1 stopped answering",
+      "n2 is unreachable; n3 elected at 14:00:30, after 1.1 s without a leader",
+      "n2 temporarily fell behind",
+      "n2 is back",
+      "n1 is unreachable",
       "n1 started again",
-      "n1 stopped answering",
-      "n1 fell behind for a while",
-      "n1 answers again",
-      "n3 handed leadership to n1, as anonymous asked",
+      "n1 is unreachable",
+      "n1 temporarily fell behind",
+      "n1 is back",
+      "n3 handed leadership to n1 (requested by anonymous)",
       "n1 was restarted; n2 took over as leader",
       "n1 was stopped",
       "n1 started again",
       "n2 handed leadership to n1",
-      "n2 is drained, as anonymous asked",
-      "n2 is no longer drained, as anonymous asked",
+      "n2 is drained (requested by anonymous)",
+      "n2 is no longer drained (requested by anonymous)",
       "n1 stepped down (no quorum answered within the lease)",
-      "n1 no longer hears n2",
-      "n1 no longer hears n3",
+      "n1 cannot reach n2",
+      "n1 cannot reach n3",
       "n2 started again",
-      "n1 leads since 14:02:13, after 16 s without a leader",
+      "n1 elected at 14:02:13, after 16 s without a leader",
       "n3 started again",
       "n4 started",
       "n4 joined as a voter",
-      "n4 was removed, as anonymous asked",
+      "n4 was removed (requested by anonymous)",
     ]
   `);
 });
@@ -80,13 +80,13 @@ it("keeps an entry's ID as it grows", () => {
   const [before, after] = [8600, 15_000].map(
     (ms) => buildTimeline(eventsOf(recorded).filter(({ timeMs }) => timeMs < startMs + ms))[0],
   );
-  expect(before).toMatchObject({ id: after?.id, text: 'n1, n2 lost touch with the leader n3' });
+  expect(before).toMatchObject({ id: after?.id, text: 'n1, n2 lost contact with leader n3' });
 });
 
 it('reports no exact outage when older nodes omit their last leader contact', () => {
   const timeline = told(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
-  expect(timeline).toContain('n2 stopped answering; n3 leads since 14:00:30');
-  expect(timeline).toContain('n1 leads since 14:02:13, after over 16 s without a leader');
+  expect(timeline).toContain('n2 is unreachable; n3 elected at 14:00:30');
+  expect(timeline).toContain('n1 elected at 14:02:13, after over 16 s without a leader');
 });
 
 it('does not count the time for which one follower was cut off as an outage', () => {
@@ -100,10 +100,10 @@ it('does not count the time for which one follower was cut off as an outage', ()
       '90200|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
     ]),
   ).toEqual([
-    'n1 leads',
-    'n3 lost touch with the leader n1 for 5 s',
-    'n3 lost touch with the leader n1',
-    'n2 leads since 14:01:30',
+    'n1 is the leader',
+    'n3 lost contact with leader n1 for 5 s',
+    'n3 lost contact with leader n1',
+    'n2 elected at 14:01:30',
   ]);
 });
 
@@ -118,9 +118,9 @@ it('ignores stale heartbeats reported by a paused follower', () => {
       '26000|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
     ]),
   ).toEqual([
-    'n1 leads',
+    'n1 is the leader',
     'n1 stepped down (no quorum answered within the lease)',
-    'n2 leads since 14:00:26, after 21 s without a leader',
+    'n2 elected at 14:00:26, after 21 s without a leader',
   ]);
 });
 
@@ -132,7 +132,7 @@ it('omits a duration reported only by a lagging node', () => {
       '9020|n2|leader|no leader is known in term 2||term=2&leader=&silent_ms=6',
       '9100|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
     ]),
-  ).toContain('n2 leads since 14:00:09');
+  ).toContain('n2 elected at 14:00:09');
 });
 
 it('does not report a restarted leader as unreachable', () => {
@@ -143,7 +143,7 @@ it('does not report a restarted leader as unreachable', () => {
       '9000|n2|election|n2 stands for election in term 2|nothing was heard of a leader|term=2',
       '9100|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
     ]),
-  ).toEqual(['n1 leads', 'n1 started', 'n2 leads since 14:00:09']);
+  ).toEqual(['n1 is the leader', 'n1 started', 'n2 elected at 14:00:09']);
 });
 
 it('counts repeats, clears alarms, and passes unknown events through', () => {
@@ -163,7 +163,7 @@ it('counts repeats, clears alarms, and passes unknown events through', () => {
     '2 denials, last: user "a" was denied Set',
     '2 slow writes, last: n1: a write took 700 ms',
     'it is dark (the moon)',
-    'ended after 8 s: n2: its disk is slow',
+    'cleared after 8 s: n2: its disk is slow',
   ]);
 });
 

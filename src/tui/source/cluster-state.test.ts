@@ -119,7 +119,10 @@ describe('clusterStateOf', () => {
       certificateExpiryMs: 77,
       problem: 'unreachable',
     });
-    expect(alarms).toEqual(['n10, a voter, is unreachable', 'one more failure stops the cluster']);
+    expect(alarms).toEqual([
+      'n10, a voter, is unreachable',
+      'one more failure will stop the cluster',
+    ]);
   });
 
   it('counts unapplied entries as lag, but not writes since the node responded', () => {
@@ -172,18 +175,18 @@ describe('the nodes pane', () => {
 
   it('shows no role and no numbers of a lost node', () => {
     const members = [member('n10', 'failed')];
-    expect(rowOf('n10', heardOf({ members }))).toBe('✗ - failed - - last heard 3 s ago');
+    expect(rowOf('n10', heardOf({ members }))).toBe('✗ - failed - - last seen 3 s ago');
   });
 
   it('shows no leader when no node responds', () => {
     const nodes = { n1: failed(answered(leader)), n2: failed(answered(follower)) };
     const results = { ...heardOf({ first: leader, nodes }), isStale: true };
-    expect(rowOf('n1', results)).toBe('✗ - - - - last heard 1 s ago');
+    expect(rowOf('n1', results)).toBe('✗ - - - - last seen 1 s ago');
   });
 
   it('does not mark a node as lost while it responds to the leader', () => {
     const results = heardOf({ first: leader, nodes: { n2: failed(answered(follower)) } });
-    expect(rowOf('n2', results)).toBe('! follower alive 100 0 does not answer here');
+    expect(rowOf('n2', results)).toBe('! follower alive 100 0 unreachable from here');
   });
 
   it("uses the leader's own election time", () => {
@@ -194,7 +197,7 @@ describe('the nodes pane', () => {
       );
     });
     const results = { ...heardOf({ nodes: { n1: answered({ ...leader, ready: true }) } }), events };
-    expect(rowOf('n1', results)).toBe('★ leader alive 100 0 leads since 14:02:01');
+    expect(rowOf('n1', results)).toBe('★ leader alive 100 0 elected at 14:02:01');
   });
 
   const alarms = [
@@ -205,8 +208,8 @@ describe('the nodes pane', () => {
     { cause: 'its disk is slow', own: { alarms } },
     { cause: 'it is running, but unreachable from the leader', peer: { lastContactMs: 5000 } },
     { cause: 'it is loading a snapshot', peer: { state: 'snapshot' } },
-    { cause: 'busy: its event loop is 300ms late', loopDelayUs: 300_000 },
-    { cause: '10 entries behind, far away: 180ms from n1', rttMs: 180 },
+    { cause: 'busy: event loop delay 300ms', loopDelayUs: 300_000 },
+    { cause: '10 entries behind, high RTT: 180ms from n1', rttMs: 180 },
     { cause: '10 entries behind' },
   ])('explains a lagging node: $cause', ({ cause, own, peer, loopDelayUs = 0, rttMs = 1 }) => {
     const peers = [{ id: 'n2', matchIndex: 90, lastContactMs: 5, behind: true, ...peer }];

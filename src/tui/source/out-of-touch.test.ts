@@ -21,7 +21,7 @@ it.each([
   await until('the data', () => store.getState()[part].latest);
   expect(isStale()).toBe(false);
 
-  client.contacts[0]?.onOutOfTouch?.(new MokvError('NO_LEADER', 'n2 knows no leader'));
+  client.contacts[0]?.onOutOfTouch?.(new MokvError('NO_LEADER', 'n2 has no leader'));
   await until('the mark', () => isStale() || undefined);
 
   client.contacts[0]?.onInTouch?.();

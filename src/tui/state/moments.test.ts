@@ -31,7 +31,7 @@ it("starts after the nodes' revision at that time, regardless of the local clock
 it('includes all changes when the time is too far back', () => {
   expect(startOf(state, { type: 'ago', ms: 3_600_000 })).toEqual({
     fromRevision: 1,
-    since: 'all that are remembered',
+    since: 'all retained history',
   });
 });
 

@@ -18,7 +18,7 @@ const at = formatTimeOfDay;
 describe('snapshotText', () => {
   it('shows the cluster on one page', () => {
     expect(snapshotText(state, 160)).toEqual([
-      'mokv top  prod > n1  leader n1  term 7  commit 48213  quorum 2/3, can lose 0  ! n3 does not answer  writes 415/s p99 3.1ms  every 2s  READ-ONLY',
+      'mokv top  prod > n1  leader n1  term 7  commit 48213  quorum 2/3, can lose 0  ! n3 is not responding  writes 415/s p99 3.1ms  every 2s  READ-ONLY',
       '',
       'NODE  RAFT        GOSSIP   APPLIED  LAG  CONTACT    RTT  OPS/s  MEM  KEYS    UP  CERT  VER',
       'n1*   * leader    alive      48213    0        -  0.4ms   1.2k  84M   20k  3d4h   21d  1.2.0',
@@ -36,7 +36,7 @@ describe('snapshotText', () => {
       `${at(exampleNowMs - 61_000)}  denied          batch may not delete cfg/a              n1`,
       `${at(exampleNowMs - 178_000)}  leader          leader n2 -> n1 (transfer, by ops)      n1 n2`,
       '',
-      '! n3 does not answer',
+      '! n3 is not responding',
     ]);
   });
 
@@ -62,7 +62,7 @@ describe('statLine', () => {
   it('aligns with its header', () => {
     expect([statHeader(), statLine(state)]).toEqual([
       '    TIME   LEADER  TERM    COMMIT QUORUM    LAG   KEYS   MEM  SET/s  GET/s  OPS/s    P99 ERRORS',
-      `${at(exampleNowMs)}       n1     7     48213    2/3    111    20k   84M    415   1.7k   2.1k  3.1ms  0.0 % ! n3 does not answer`,
+      `${at(exampleNowMs)}       n1     7     48213    2/3    111    20k   84M    415   1.7k   2.1k  3.1ms  0.0 % ! n3 is not responding`,
     ]);
   });
 
@@ -85,7 +85,7 @@ it('snapshotRecord returns the same data as JSON', () => {
       connected: 'n1',
       leader: 'n1',
       quorum: { voters: 3, healthy: 2, needed: 2, can_lose: 0 },
-      alarms: ['n3 does not answer'],
+      alarms: ['n3 is not responding'],
     },
     nodes: [
       { id: 'n1', raft: 'leader', rtt_ms: 0.4, timed_out: false, problem: null },
@@ -105,13 +105,13 @@ describe('changeLines', () => {
   it('report the initial cluster state first', () => {
     expect(changeLines({ ...state, cluster: nothing }, state)).toEqual(
       [
-        'n1 leads in term 7',
+        'n1 is the leader in term 7',
         'quorum 2/3, can lose 0',
         'n1: leader, alive',
         'n2: voter, alive',
         'n3: voter, suspect, does not answer',
         'n4: not in the Raft configuration, alive, in gossip, not in raft',
-        'alarm: n3 does not answer',
+        'alarm: n3 is not responding',
       ].map((text) => `${at(exampleNowMs)} ${text}`),
     );
   });
@@ -178,14 +178,14 @@ describe('changeLines', () => {
     expect(changeLines(state, later)).toEqual(
       [
         'connection lost: refused',
-        'n2 leads in term 8',
+        'n2 is the leader in term 8',
         'quorum 3/3, can lose 1',
         'n1: voter',
         'n2: leader',
         'n3: alive in gossip',
         'n3: well again',
         'n4 is gone',
-        'no more: n3 does not answer',
+        'no more: n3 is not responding',
         'event: n2 leads (asked)',
         'load: denied: not for you',
       ].map((text) => `${at(nowMs)} ${text}`),

@@ -125,7 +125,7 @@ export class Actions {
       line: `${command} -r -y --overwrite ${typed.join(' ')}${prunes ? ' --prune' : ''}`,
       named: isCopy ? [to] : [from, to],
       expected,
-      refusals: /there is no (other )?key under|belongs to a lease/,
+      refusals: /no (other )?keys found under|is attached to a lease/,
     };
   }
 
@@ -138,7 +138,7 @@ export class Actions {
       line: `revert -y --prefix ${this.#typed(tree)} --to ${to}`,
       named: [tree],
       expected: { ...select(keys, (key) => !isReverted(key)), ...select(then.keys, isReverted) },
-      refusals: /--include-siblings|ambiguous|exists neither/,
+      refusals: /--include-siblings|ambiguous|either now or at revision/,
       mayLeave: typeof to === 'string' ? leasedRightAfter(then, past, tree) : [],
     };
   }
@@ -149,7 +149,7 @@ export class Actions {
       line: `revert -y ${key ?? `--prefix ${this.#typed(tree)}`}`,
       named: [key ?? tree],
       refusals:
-        /--include-siblings|--force|is not reverted|no revertible change|forgotten|not known/,
+        /--include-siblings|--force|was not reverted|no revertible change|have been compacted|hidden or compacted|no history for/,
     };
   }
 }

@@ -127,9 +127,11 @@ async function checkAction(
   ).toEqual([]);
   const left = select(
     before.keys,
-    (key) => Boolean(mayLeave?.includes(key)) && stderr.includes(`"${key}" had a lease`),
+    (key) =>
+      Boolean(mayLeave?.includes(key)) &&
+      stderr.includes(`"${key}" was not reverted because it had a lease`),
   );
-  if (expected && !(readable && stderr.includes('read only part')))
+  if (expected && !(readable && stderr.includes('read only some')))
     expect(after.keys, context).toEqual({ ...expected, ...left });
   if (preview === undefined) return after;
   expect(preview.exit, context).toBe(0);

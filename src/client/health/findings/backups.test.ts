@@ -5,14 +5,14 @@ import { assess } from '../assess.ts';
 
 const now = Date.UTC(2026, 0, 10);
 const hourMs = 3_600_000;
-const failure = 'backup-command ended with exit code 3: denied';
+const failure = 'backup-command exited with code 3: denied';
 
 it.each<[string, (mokv.v1.IBackupStatus | null)[], string | undefined]>([
   ['no backup-dir', [null, null], undefined],
   ['the newest that any node knows', [aged(90), null, aged(3)], 'ok last backup 3h0m ago by n2'],
   ['a backup of the period before', [aged(25)], 'ok last backup 1d1h ago by n2'],
-  ['a late one', [aged(37)], 'warning last backup 1d13h ago by n2, though one is due every 1d0h'],
-  ['missing ones', [aged(73)], 'critical last backup 3d1h ago by n2, though one is due every 1d0h'],
+  ['a late one', [aged(37)], 'warning last backup 1d13h ago by n2, expected every 1d0h'],
+  ['missing ones', [aged(73)], 'critical last backup 3d1h ago by n2, expected every 1d0h'],
   ['none yet', [{}], 'warning no backup has succeeded yet'],
   ['none, and a failure', [{ failure }], `critical no backup has succeeded yet; on n1 ${failure}`],
   [
@@ -23,7 +23,7 @@ it.each<[string, (mokv.v1.IBackupStatus | null)[], string | undefined]>([
   [
     'one from the future',
     [aged(-48)],
-    'warning the last backup, by n2, is dated 2026-01-12T00:00:00.000Z: a clock is wrong',
+    'warning the last backup, by n2, is dated in the future (2026-01-12T00:00:00.000Z); check the clocks',
   ],
 ])('reports %s', (_, backups, expected) => {
   const check = backupCheck(viewOf(backups, []));
@@ -35,7 +35,7 @@ it('does not assume backups are disabled when all nodes with backup-dir are unre
   expect(backupCheck(viewOf([null], members))).toEqual({
     name: 'backup',
     state: 'warning',
-    text: 'no node with backup-dir answers: n3',
+    text: 'no node with backup-dir is responding: n3',
     value: -1,
   });
 });

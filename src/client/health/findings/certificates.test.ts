@@ -28,22 +28,22 @@ it('warns about outdated, rejected or mismatched CRLs', () => {
       n3: { revocations: { digest: 'b', refusal: 'crl.pem is empty' } },
     }),
   ).toEqual([
-    'the revocation list of n2 is overdue: a newer one was due on 2025-12-31; this one stays in force',
-    'the revocation list of n3 is refused, and an older one in force: crl.pem is empty',
-    'the nodes refuse different certificates: revocation lists in force: n1, n2: a; n3: b',
+    'the CRL on n2 is out of date: an update was due on 2025-12-31; the current CRL remains active',
+    'the CRL on n3 was rejected; the previous one remains active: crl.pem is empty',
+    'the nodes have different CRLs: active CRLs: n1, n2: a; n3: b',
   ]);
 });
 
 it('warns about a node without a CRL only if other nodes have one', () => {
   expect(found({ n1: { revocations: { digest: 'a' } }, n2: {} })).toEqual([
-    'the nodes refuse different certificates: revocation lists in force: n1: a; n2: none',
+    'the nodes have different CRLs: active CRLs: n1: a; n2: none',
   ]);
   expect(found({ n1: {}, n2: {} })).toEqual([]);
 });
 
 it('warns about a node that cannot write its audit log', () => {
-  expect(found({ n1: {}, n2: { auditFailure: 'its disk is nearly full' } })).toEqual([
-    'n2 does not write its audit log: its disk is nearly full',
+  expect(found({ n1: {}, n2: { auditFailure: 'the disk is nearly full' } })).toEqual([
+    'n2 cannot write its audit log: the disk is nearly full',
   ]);
 });
 
@@ -58,14 +58,17 @@ it('warns about a one-day certificate only in the last fifth of its lifetime', (
     found({
       n1: { certificates: [lasting('server', -0.7, 0.3), lasting('peer', -0.875, 0.125)] },
     }),
-  ).toEqual(['the peer certificate of n1 ends in 3h0m: valid until 2026-01-01']);
+  ).toEqual(['the peer certificate of n1 expires in 3h0m: valid until 2026-01-01']);
 });
 
 it('warns once about an expiring CA, and about rejected files', () => {
   const certificates = [lasting('ca', -300, 9)];
-  const tlsFiles = [{ use: 'server' }, { use: 'peer', refusal: 'a is not the key of b' }];
+  const tlsFiles = [
+    { use: 'server' },
+    { use: 'peer', refusal: 'key a does not match certificate b' },
+  ];
   expect(found({ n1: { certificates }, n2: { certificates, tlsFiles } })).toEqual([
-    'the CA of n1, n2 ends in 9d: valid until 2026-01-10',
-    'the files of the peer certificate of n2 are refused, and older ones in force: a is not the key of b',
+    'the CA of n1, n2 expires in 9d: valid until 2026-01-10',
+    'the peer certificate files on n2 were rejected; the previous ones remain active: key a does not match certificate b',
   ]);
 });

@@ -15,10 +15,10 @@ describe('clusterFindings', () => {
       {
         severity: 'warning',
         what: 'n2 belongs to another cluster',
-        evidence: `it announces cluster ${other}, and this is ${own}`,
+        evidence: `it advertises cluster ${other}, but this is cluster ${own}`,
         code: 'other-cluster',
         subjects: ['n2'],
-        fix: `keep the cluster that has your keys ('mokv -e 10.0.0.2:8400 count --consistency stale'): n2 comes here with --set-aside ${other}, a node of this cluster goes there with --set-aside ${own}`,
+        fix: `keep the cluster that has your keys ('mokv -e 10.0.0.2:8400 count --consistency stale'): move n2 to this cluster with --set-aside ${other}, or move this cluster's nodes to the other with --set-aside ${own}`,
       },
     ]);
   });
@@ -40,10 +40,10 @@ describe('clusterFindings', () => {
   it('reports members that run an older version', () => {
     const old = { nodeId: 'n2', version: '0.1.0' };
     expect(found({ clusterVersion: 1 }, [], [old])).toMatchObject([
-      { severity: 'notice', what: 'the cluster gets no id while n2 cannot know it' },
+      { severity: 'notice', what: 'no cluster ID can be assigned until you upgrade n2' },
     ]);
     expect(found({ clusterId: own, clusterVersion: 2 }, [], [old])).toMatchObject([
-      { severity: 'warning', what: 'n2 cannot follow the log of this cluster' },
+      { severity: 'warning', what: "n2 cannot replicate this cluster's log" },
     ]);
     expect(found({}, [], [old])).toEqual([]);
   });

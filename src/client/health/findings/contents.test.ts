@@ -31,7 +31,7 @@ it('reports a diverged node and suggests a backup before resetting it', () => {
   expect(found({ n1: 'bb', n2: 'aa', n3: 'aa' })).toMatchObject([
     {
       severity: 'critical',
-      what: 'n1 has other contents than n2, n3',
+      what: 'the data on n1 differs from n2, n3',
       evidence: 'hashes at index 9: n2, n3: aa; n1: bb',
       subjects: ['n1'],
       fix: 'mokv -e 10.0.0.1:8400 snapshot save n1.snap; then start n1 with an empty data-dir and --bootstrap=false --start-join-addrs 10.0.0.2:8401',
