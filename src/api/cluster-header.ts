@@ -1,9 +1,10 @@
 /**
- * The header that carries the client's cluster ID, so that servers in other clusters reject the call. A client that
- * does not have the ID yet sends `unknown` and reads the ID from the same header in the response.
+ * Headers that carry the expected cluster ID, so that servers in other clusters reject the call. A client that does not
+ * have the ID yet sends the `unknown` placeholder and reads the ID from the response headers.
  *
- * Followers do not forward calls with this header. To allow forwarding, the client sends the ID in `forwardName`
- * instead. The two headers are mutually exclusive because 0.2.0 nodes only forward calls without the `name` header.
+ * A follower does not forward a call that has the `name` header to the leader. To allow forwarding, the client sends
+ * the ID in the `forwardName` header instead. It never sends both, because 0.2.0 nodes only forward calls without the
+ * `name` header.
  */
 export const clusterHeader = {
   name: 'mokv-cluster-id',

@@ -1,9 +1,12 @@
 const limits = {
-  /** Exceeds the largest possible record, which holds the stored write outcomes of one client. */
+  /**
+   * Size limit for a snapshot record. Leaves room for the largest kind, which holds all the write results stored for
+   * one client.
+   */
   recordBytesMax: 16 * 1024 * 1024,
 } as const;
 
-/** Each snapshot record is prefixed with its big-endian length, as mökv expects. */
+/** Size of the big-endian length prefix on each snapshot record. Matches Go mökv's format. */
 export const lengthBytes = 8;
 
 /** Writes a record's length prefix. The high 4 bytes are 0 because records are smaller than 4 GiB. */
@@ -22,7 +25,7 @@ type TakeRecord = (bytes: Buffer, start: number, end: number) => void;
 export class RecordSplitter {
   readonly #take: TakeRecord;
   #expected: 'length' | 'record' = 'length';
-  /** The size of the length prefix or record being read, and how many of its bytes are already buffered. */
+  /** The size in bytes of the length prefix or record being read. */
   #wanted = lengthBytes;
   #held = 0;
   #partial = Buffer.alloc(0);

@@ -28,7 +28,7 @@ const serverStream = streaming({ responseStream: true });
 const clientStream = streaming({ requestStream: true });
 const bidiStream = streaming({ requestStream: true, responseStream: true });
 
-/** api.KV, mökv's client API. */
+/** The api.KV service, which is the client API of mökv (the Go project). */
 export const kvService = {
   get: method('/api.KV/Get', api.GetRequest, api.GetResponse),
   set: method('/api.KV/Set', api.SetRequest, api.SetResponse),
@@ -37,7 +37,7 @@ export const kvService = {
   getServers: method('/api.KV/GetServers', google.protobuf.Empty, api.GetServersResponse),
 };
 
-/** Key-value RPCs that mokv adds to mökv's API. */
+/** Key-value RPCs that this project adds on top of Go mökv's API. */
 export const keysService = {
   range: serverStream('/mokv.v1.KV/Range', mokv.v1.RangeRequest, mokv.v1.RangeResponse),
   deleteRange: method(

@@ -27,7 +27,8 @@ const limits = {
   headBytesMax: 64 * 1024,
   readBytes: 256 * 1024,
   /**
-   * Limits dirty data because a backup may share a disk with the Raft log, whose fsyncs wait for all pending writes.
+   * Maximum bytes written between fsyncs. A backup may share a disk with the Raft log, and the log's fsyncs would have
+   * to wait for the backup's unsynced data.
    */
   unsyncedBytesMax: 1024 * 1024,
 } as const;
@@ -79,7 +80,7 @@ export async function* snapshotBytes(
     } else if (data) {
       ofData.update(data);
       splitter.push(data);
-      // Cap progress at the header plus the keys. The remaining records are retained versions.
+      // Progress counts only the header record and the key records, not the retained versions that follow them.
       taken(origin, Math.min(records, origin.keys + 1));
       yield hashed(data);
     } else if (digest) {
@@ -193,7 +194,7 @@ export function checkMagic(head: Buffer, name: string): void {
   });
 }
 
-/** `end` is exclusive. */
+/** Yields the file's bytes from offset `start` (inclusive) to `end` (exclusive). */
 async function* readRange(path: string, start: number, end: number): AsyncGenerator<Uint8Array> {
   // An explicit start of 0 would seek, which fails on a pipe.
   const range = { start: start || undefined, end: end - 1 };
@@ -305,8 +306,8 @@ function parseOrigin(path: string, line: string): SnapshotOrigin {
 }
 
 /**
- * Restoring users from a backup that has none would delete every user, although the backup may simply be from an older
- * release.
+ * Creates the error for restoring users from a backup that has none, e.g. one from an older release. Proceeding would
+ * delete every user in the cluster.
  */
 export function noUsersToRestore(): MokvError {
   return new MokvError('INVALID_ARGUMENT', 'the backup has no users or roles', {

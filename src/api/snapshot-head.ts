@@ -10,7 +10,7 @@ export interface SnapshotOrigin {
   readonly term: number;
   readonly revision: number;
   readonly keys: number;
-  /** Unix milliseconds. */
+  /** When the snapshot was taken, in Unix milliseconds. */
   readonly timeMs: number;
   readonly nodeId: string;
   /** The mokv version that created the snapshot. */

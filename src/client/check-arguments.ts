@@ -81,7 +81,10 @@ export function wireNumber(value: number): number {
   return isEndless(value) ? 0 : Math.floor(value);
 }
 
-/** Fractions are rounded down. Fractions below 1 are rejected, because 0 means unlimited. */
+/**
+ * Validates a limit. A fractional value is rounded down, but a value between 0 and 1 is rejected, because rounding it
+ * to 0 would mean unlimited.
+ */
 const isLimit = orEndless((value) =>
   isWholeNumber(typeof value === 'number' && value > 1 ? Math.floor(value) : value),
 );
@@ -94,7 +97,10 @@ export const isAmount: Check = (value) =>
 
 export const isDuration = orEndless(isMilliseconds);
 
-/** Requires a check for every option at compile time, because unchecked options are silently dropped. */
+/**
+ * Maps each option to its validator. The type requires an entry for every option, because an option without a validator
+ * is silently dropped.
+ */
 type ChecksOf<Fields> = Readonly<Record<keyof Fields, Check>>;
 
 const ofCall: ChecksOf<CallOptions> = {
@@ -231,7 +237,7 @@ const methods = {
   lock: optionsOf({ ...ofCall, ...ofContact, ttlMs: isMilliseconds }),
   observe: optionsOf({ ...ofContact, signal: isSignal }),
   getServers: optionsOf(ofCall),
-  /** Shared by all `cluster`, `access` and `gossip` methods. */
+  /** Options for the admin methods of `client.cluster`, `client.access` and `client.gossip`. */
   node: optionsOf({ ...ofCall, at: isObject }),
 };
 
@@ -320,7 +326,8 @@ export function checkedDeleteRange(given: KeyRange, beside: object): KeyRange {
       });
     }
   }
-  // Skip fields that are also set on the operation or options, where they are validated separately.
+  // Options such as `dryRun` have no effect inside the range, so reject them there unless they are also set on the
+  // enclosing operation or call options.
   const unheeded = restraints.filter((name) => !Reflect.get(beside, name));
   refuseFields('the range', given, [...unheeded, ...narrowings]);
   refuseFields('the options', beside, narrowings);

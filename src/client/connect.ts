@@ -126,7 +126,7 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   const isTarget = typeof first === 'string';
   if (!isTarget && second !== undefined) throw mustBe('the address', 'a string', first);
   const options = (isTarget ? second : first) ?? {};
-  // Separate the private key from `rest`, which the client retains.
+  // Keep the private key out of `rest`, because the client holds on to that object.
   const { tls, ca, cert, key, serverName, ...rest } = knownFields('the options', options, known);
   const target = isTarget ? first.replace(/^mokv:\/\/\//, '') : undefined;
   const endpoints = target?.split(',').map(endpointOf);
@@ -167,7 +167,8 @@ function endpointOf(text: string): HostPort {
 
 function givenToken(options: Identity): Pick<Identity, 'token' | 'tokenFile'> {
   const other = options.tls === false ? 'tls: false' : (options.cert ?? options.key) && 'cert';
-  // Ignore a non-mokv token: the application may be passing its whole config, including another service's token.
+  // With a certificate or `tls: false`, ignore a `token` that is not a mokv token. The application may be passing its
+  // whole config object, including another service's token.
   if (other && !options.tokenFile && !String(options.token).startsWith('mokv_')) return {};
   const given = knownFields('the options', options, tokenChecks);
   const [first, second = other] = Object.keys(given);

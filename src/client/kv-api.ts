@@ -30,7 +30,10 @@ export interface ReadOptions extends CallOptions {
   readonly maxLagMs?: number | undefined;
   /** Reads the store as of this revision. Rejects with COMPACTED if the revision is no longer in the history. */
   readonly revision?: number | undefined;
-  /** Falls back to retained versions if `revision` has been compacted. Leased keys are not retained. */
+  /**
+   * If `revision` has been compacted, reads from the versions kept by retention rules instead. Versions of leased keys
+   * are not retained.
+   */
   readonly kept?: boolean | undefined;
 }
 
@@ -42,7 +45,7 @@ export interface Author {
   readonly timeMs: number;
   /** The note attached to the write, or empty if there was none. */
   readonly note: string;
-  /** The changeset ID. Changes with the same user and ID form one action. */
+  /** The changeset ID. Changes with the same user and changeset ID are treated as one logical change. */
   readonly changeset?: string;
 }
 
@@ -196,7 +199,10 @@ export interface RangeOptions extends MatchOptions {
    * entry.
    */
   readonly delimiter?: string | undefined;
-  /** A secondary delimiter that only forms groups of two or more keys. Ignored by older servers. */
+  /**
+   * A secondary delimiter. Like `delimiter`, but keys are only collapsed if at least two would be in the group. Ignored
+   * by older servers.
+   */
   readonly softDelimiter?: string | undefined;
   /** Truncates values to this many bytes. Ignored by older servers. */
   readonly valueBytesMax?: number | undefined;
@@ -366,9 +372,12 @@ export type HistoryMessage =
       readonly revision: number;
       /** The history is complete from this revision on, except for `cutKeys` and older changes to leased keys. */
       readonly completeFrom: number;
-      /** Keys that had more versions than their retention rule allows. */
+      /** Keys whose history is truncated because they had more versions than their retention rule allows. */
       readonly cutKeys: readonly string[];
-      /** Set if the history starts with retained versions. Requires cluster version 10 or later. */
+      /**
+       * The lifetimes of recently deleted leased keys. Only set if the history starts with retained versions. Requires
+       * cluster version 10 or later.
+       */
       readonly leased?: LeasedSpans;
     }
   | Extract<WatchMessage, { type: 'changes' }>;
@@ -420,9 +429,9 @@ export type Outcome =
   | {
       readonly known: true;
       /**
-       * For backward compatibility, results reuse the existing `OperationResult` types. A transaction or lease grant is
-       * a `set` with its revision, a lease revocation is a `deleteRange`, and a transaction that ran its `failure` list
-       * is a `failure` with CONDITION_FAILED.
+       * The write's result. For backward compatibility, it uses only the existing `OperationResult` types: a
+       * transaction or lease grant is reported as a `set` with its revision, and a lease revocation as a `deleteRange`.
+       * A transaction whose comparisons failed is reported as a `failure` with CONDITION_FAILED.
        */
       readonly result: OperationResult;
       /** Set only for a transaction that ran its `success` or `failure` list. */
@@ -451,7 +460,7 @@ export interface SessionsResult {
   readonly total: number;
 }
 
-/** The subset of client methods that views depend on. */
+/** The subset of client methods that `KvView` depends on. */
 export interface KeyCalls {
   readonly state: ClientState;
   find(key: string, options?: ReadOptions): Promise<ItemRead | undefined>;

@@ -165,7 +165,10 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
-  /** Creates a changeset ID. Pass it as the `changeset` option to group several writes into one action. */
+  /**
+   * Creates a changeset ID. Pass it as the `changeset` option to group several writes, so that they can be reverted
+   * together.
+   */
   newChangeset(options: CallOptions = {}): Promise<string> {
     return clientCall({ method: 'newChangeset' }, options, async (call) => {
       const { id } = await this.#calls.unary(keysService.newChangeset, {}, callKinds.query, call);

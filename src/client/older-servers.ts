@@ -10,7 +10,7 @@ const lacks: Partial<Record<Method | 'subjects', string>> = {
   retention: 'the server version does not support retention',
 };
 
-/** Matches the errors that older servers and mökv return for an unknown method. */
+/** Matches the errors that older servers and Go mökv return for an unknown method. */
 const unknownMethod = /has no (such )?method|not implement|unknown (service|method)/;
 
 /** Matches the error that older servers return for an increment in a transaction, batch or pipeline. */

@@ -1,6 +1,9 @@
 import { canResume } from './routing/call-errors.ts';
 
-/** Enough for a worst-case rolling restart, where every retry lands on the next node to be stopped. */
+/**
+ * Maximum number of times a transfer is restarted. Enough for a worst-case rolling restart of the cluster, where every
+ * retry lands on the next node to be stopped.
+ */
 export const restartsMax = 10;
 
 /**

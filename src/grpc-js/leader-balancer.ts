@@ -21,8 +21,8 @@ const limits = {
   /** How long a write waits for a connection to the leader before being forwarded by another server. */
   connectMs: 300,
   /**
-   * Replaces `connectMs` once a leader has been reached. Longer, because an election may be in progress and not all
-   * releases can forward.
+   * Used instead of `connectMs` when a previously reachable leader is lost. The wait is longer because an election may
+   * be in progress, and because some server releases cannot forward writes.
    */
   electionMs: 3000,
 } as const;
@@ -229,7 +229,8 @@ function listServers({
       null,
       (error, answer) => {
         clearTimeout(timer);
-        // A user who cannot list servers has no permissions at all, so send calls here and let this server reject them.
+        // A user who cannot list servers has no permissions at all. Treat this server as the leader, so that calls
+        // reach it and fail with its permission error.
         if (error?.code === status.PERMISSION_DENIED) resolve([{ address, isLeader: true }]);
         if (error?.code === status.CANCELLED) resolve(undefined);
         resolve(answer?.servers.map(listedServer) ?? []);

@@ -65,8 +65,9 @@ const changeChecks: Record<keyof SubjectChange, Check> = {
 };
 
 /**
- * Manages the cluster's users and each node's policy file. Per-node calls go to `at`, or by default to the first node
- * that responds. If the response to a change is lost, the call rejects with OUTCOME_UNKNOWN and is not retried.
+ * Manages the cluster's users and each node's policy file. Per-node calls go to the node specified by the `at` option,
+ * or by default to the first node that responds. If the response to a change is lost, the call rejects with
+ * OUTCOME_UNKNOWN and is not retried.
  */
 export class AccessClient {
   readonly #calls: NodeCalls;

@@ -34,7 +34,7 @@ export interface Snapshot {
   read(): AsyncIterable<Uint8Array>;
   /** The SHA-256 of the data in the file. Defaults to the hash of the data that `read` yields. */
   readonly digest?: Uint8Array | undefined;
-  /** Lets the server reject a snapshot that does not fit in memory before the upload. */
+  /** The snapshot's size. If it would not fit in memory, the server rejects the restore before the upload starts. */
   readonly size?: mokv.v1.IBackupSize | undefined;
 }
 
@@ -45,11 +45,17 @@ interface RestoreOptions extends CallOptions {
 }
 
 const limits = {
-  /** Maximum time to wait for a leader, even if the caller set a long deadline so that a member can catch up. */
+  /**
+   * Maximum time that adding or promoting a member waits for a leader. Applies even if the caller set a longer deadline
+   * to give the member time to catch up.
+   */
   leaderMs: 20_000,
   /** How long the leader tries to reach a new member before reporting it as absent. */
   absentMs: 1000,
-  /** Time reserved for the leader's final attempt, so that its response arrives before the deadline. */
+  /**
+   * How long before the deadline the leader stops waiting for an unreachable new member. This leaves time for its last
+   * connection attempt and its response.
+   */
   lastLookMs: 2500,
   restoreMs: 300_000,
 } as const;

@@ -14,9 +14,9 @@ import type { CallOptions } from '../kv-api.ts';
 
 /** Base timeouts, scaled by the cluster's election timeout. */
 const limits = {
-  /** Per-node timeout, so that a hung node does not delay the view. */
+  /** Timeout for each node's status request, so that a hung node does not delay the whole result. */
   nodeMs: 500,
-  /** Timeout for information that no other node can provide. */
+  /** Longer timeout for essential requests, such as the leader's status and the gossip member list. */
   essentialMs: 2000,
 } as const;
 
@@ -52,12 +52,18 @@ export async function gatherView(
   const startedMs = Date.now();
   const first = record(await cluster.status(call), startedMs);
   const { deadline = Number.POSITIVE_INFINITY, signal } = call;
-  /** Use at most `share` of the remaining time, leaving the rest for a fallback route to the node. */
+  /**
+   * Returns call limits with a timeout of `ms` (scaled), capped at the fraction `share` of the remaining time. A share
+   * below 1 leaves time to retry through the leader.
+   */
   const within = (ms: number, share = 1): CallLimits => ({
     deadline: Date.now() + Math.min(scaled(ms, first), Math.floor(share * (deadline - Date.now()))),
     signal,
   });
-  /** Records the status, or resolves with the error. If `id` is undefined, accepts a status from any node. */
+  /**
+   * Awaits a status response and records it if it is from node `id` (from any node if `id` is undefined). Resolves with
+   * the error if the request failed.
+   */
   const ask = async (id: string | undefined, answer: Promise<Status | undefined>) => {
     const sentMs = Date.now();
     try {
@@ -71,7 +77,8 @@ export async function gatherView(
   };
   // Wait longer if the first node has no leader: it may be partitioned while the others still have one.
   const nodeMs = first.leaderId === '' ? limits.essentialMs : limits.nodeMs;
-  // If the first node is a follower, query it again directly: it may be reachable only through a load balancer.
+  // If the first response came from a follower, query that node again at its own address. The response may have come
+  // through a load balancer, so it does not prove that the node is directly reachable.
   const asked = new Set(first.role === 'leader' ? [first.nodeId] : []);
   const askDirectly = async ({ id, addr }: mokv.v1.IRaftServer): Promise<void> => {
     if (!id || !addr || asked.has(id)) return;

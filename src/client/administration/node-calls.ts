@@ -20,7 +20,10 @@ import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { startingOver } from '../start-over.ts';
 
 const limits = {
-  /** A server that still accepts data after this long is processing the upload, not just buffering the first chunks. */
+  /**
+   * An upload counts as started once the server has been accepting data for this long. Before that, the chunks may only
+   * have been buffered.
+   */
   servedMs: 1000,
 } as const;
 

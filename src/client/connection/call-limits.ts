@@ -12,7 +12,7 @@ export const timerMsMax = 2 ** 31 - 1;
 
 /** Client-side timeouts and cancellation for a single call. */
 export interface CallLimits {
-  /** In Unix milliseconds. */
+  /** The time at which the call times out, in Unix milliseconds. */
   readonly deadline: number;
   /** Idle timeout: how long the call may go without making progress. */
   readonly patienceMs?: number | undefined;
@@ -25,12 +25,15 @@ export interface AttemptControl {
   /** Time since the last progress. Incremented by the routing layer and reset by each response. */
   idleMs: number;
   /**
-   * False while the attempt is waiting for a connection, or until an upload sends the final message that commits it.
+   * Whether the server may have applied the request. False while the attempt is waiting for a connection, and during an
+   * upload until the final message is sent.
    */
   mayHaveEffect: boolean;
   /** Request bytes sent since the last response. */
   sentBytes: number;
-  /** Fails the attempt as a lost connection would. Set by the step that is waiting for the server. */
+  /**
+   * Fails the attempt as if the connection had been lost. Set by whichever code is currently waiting for the server.
+   */
   abandon: ((reason: string) => void) | undefined;
 }
 

@@ -246,7 +246,7 @@ function refusedIdentity(
   cause?: unknown,
 ): MokvError {
   if (credentials.token) {
-    // Without a TLS alert, the peer could also be a proxy with no backend.
+    // Without a TLS alert, the connection may have been closed by a proxy with no backend, so report UNAVAILABLE.
     if (cause === undefined)
       return unavailable(where, reason, "check that the node's client-auth setting allows tokens");
     // Another node may already accept tokens, so return an error that allows failover.

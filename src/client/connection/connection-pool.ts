@@ -51,14 +51,14 @@ export class ConnectionPool {
     return [...this.#connections.values()].filter(({ session }) => session !== undefined);
   }
 
-  /** Turns off forwarding, so that followers redirect to the leader again. */
+  /** Stops asking followers to forward calls to the leader, so that they respond with redirects again. */
   stopForwarding(): void {
     for (const { session } of this.#connections.values()) {
       if (session !== undefined) session.forwards = false;
     }
   }
 
-  /** Closes connections to servers not in `addresses`. Connections with calls in flight are left for the next pass. */
+  /** Closes connections to servers not in `addresses`, except those that still have calls in flight. */
   keepOnly(addresses: ReadonlySet<string>): void {
     for (const [address, connection] of this.#connections) {
       if (addresses.has(address) || connection.inFlight > 0) continue;

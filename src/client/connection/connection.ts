@@ -17,7 +17,10 @@ import { Subchannel } from './subchannel.ts';
 const limits = {
   /** How long a call waits for a connection before trying other servers. Connecting continues in the background. */
   connectMs: 2000,
-  /** Shorter wait for calls that have a fallback route, measured from the start of the connection attempt. */
+  /**
+   * Replaces `connectMs` for calls that can fall back to another server. Measured from the start of the connection
+   * attempt.
+   */
   brieflyMs: 300,
   /** Delay before reconnecting when an attempt failed but the diagnosis found no problem. */
   reconnectMs: 100,
@@ -64,7 +67,7 @@ export class Connection {
     setMaxListeners(0, this.#closing.signal);
   }
 
-  /** host:port */
+  /** The server's address, as host:port. */
   get address(): string {
     return formatHostPort(this.#endpoint);
   }
@@ -74,18 +77,22 @@ export class Connection {
     return this.#calls.size;
   }
 
-  /** Whether a response has identified the server as mokv rather than mökv. Only mokv deduplicates by request ID. */
+  /**
+   * Whether a response has shown that the server runs mokv. Otherwise it may be mökv (the Go project), which does not
+   * deduplicate writes by request ID.
+   */
   get isMokv(): boolean {
     return this.#isMokv;
   }
 
-  /** Changes whenever the server sends anything on the current session. */
+  /** The number of bytes received on the current HTTP/2 session. */
   get bytesRead(): number {
     return this.#subchannel.session?.bytesRead ?? 0;
   }
 
   /**
-   * The current session, or undefined if not ready. Behind a load balancer, each session may reach a different server.
+   * The current HTTP/2 session, or undefined if it is not ready. Behind a load balancer, each session may reach a
+   * different server.
    */
   get session(): Pick<Http2Session, 'forwards' | 'begunMs' | 'state'> | undefined {
     return this.#subchannel.state === 'ready' ? this.#subchannel.session : undefined;
@@ -175,7 +182,10 @@ export class Connection {
     this.#subchannel.retire();
   }
 
-  /** Like `redial`, but for an unresponsive server. A handshake in progress continues. */
+  /**
+   * Abandons the session to an unresponsive server, so that new calls reconnect. Does not interrupt a handshake in
+   * progress.
+   */
   giveUp(): void {
     if (this.#subchannel.state === 'ready') this.#subchannel.session?.giveUp();
   }
@@ -218,8 +228,8 @@ export class Connection {
       clusterId ?? clusterHeader.unknown;
     if (this.#isMonitoring) headers['mokv-monitoring'] = 'true';
     const token = this.#security === 'insecure' ? undefined : this.#security.token?.();
-    // Avoid the `authorization` header: nghttp2 never indexes it, and decoding it on every call adds a sixth to the
-    // server's cost of a Get.
+    // Send the token in a custom header. nghttp2 never adds `authorization` to the HPACK table, and decoding it on
+    // every call would make a Get about a sixth more expensive for the server.
     if (token !== undefined) headers.token = token;
     const kind = method.path === keysService.watch.path ? 'watch' : 'lasting';
     const stream = mayLast
@@ -332,7 +342,10 @@ function timeoutOf(ms: number): string {
   return `${Math.min(Math.ceil(ms / 1000), limits.timeoutMax)}S`;
 }
 
-/** Distinguishes mokv from mökv, which only serves api.KV and never returns revisions. */
+/**
+ * Whether the response proves that the server is mokv rather than mökv (the Go project), which only serves api.KV and
+ * never returns revisions.
+ */
 function isMokvResponse(path: string, response: unknown): boolean {
   if (path.startsWith('/mokv.v1.')) return true;
   const hasRevision = typeof response === 'object' && response !== null && 'revision' in response;

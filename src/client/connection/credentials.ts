@@ -245,7 +245,10 @@ interface Identity {
   readonly authorities: readonly X509Certificate[];
 }
 
-/** Rejects a CA file that contains no certificates, because OpenSSL would fall back to the system CAs. */
+/**
+ * Parses the PEM files into a client identity. Rejects a CA file that contains no certificates, because OpenSSL would
+ * fall back to the system CAs.
+ */
 function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
   const trusted = certificatesIn({ name: files.cacert, content: pems.ca });
   const pair = keyPairIn(
@@ -266,7 +269,8 @@ function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
 
 function mayFollow(old: X509Certificate, next: X509Certificate): boolean {
   if (wrongTimeOf(next) !== undefined && wrongTimeOf(old) === undefined) return false;
-  // The user must not change: request IDs are per user, so a write retried as another user would be applied twice.
+  // A reloaded certificate must belong to the same user. Request IDs are tracked per user, so a write retried as
+  // another user would be applied twice.
   return commonNameOf(next) === commonNameOf(old);
 }
 
@@ -347,7 +351,8 @@ export function tlsOptions(
     ALPNProtocols: ['h2'],
     // Override NODE_TLS_REJECT_UNAUTHORIZED=0, which would send the token to an unverified server.
     ...(token && { rejectUnauthorized: true }),
-    // SNI cannot carry an IP address (RFC 6066 §3). With an empty name, Deno never completes the connection.
+    // Omit SNI for an IP address (RFC 6066 §3). Don't pass an empty `servername` instead, because Deno then never
+    // finishes connecting.
     ...(isIP(name) === 0 && { servername: name }),
     checkServerIdentity: (_host, certificate) => {
       if (takesAnyServer && isOfAnyServer(certificate)) return undefined;
@@ -356,7 +361,10 @@ export function tlsOptions(
   };
 }
 
-/** Checks only the subject alternative names, because the subject could be a user name. */
+/**
+ * Whether the certificate has the name shared by all mokv servers. Checks only the subject alternative names, because
+ * the subject could be a user name.
+ */
 function isOfAnyServer({ raw }: PeerCertificate): boolean {
   const options = { subject: 'never', wildcards: false } as const;
   return new X509Certificate(raw).checkHost(anyServerName, options) !== undefined;

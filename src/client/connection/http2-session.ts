@@ -12,22 +12,23 @@ import { type ClientSecurity, tlsOptions } from './credentials.ts';
 
 const limits = {
   /**
-   * Flow-control windows, per stream and per connection. HTTP/2's default of 64 KiB limits a list to 2 MB/s at a 20 ms
-   * round-trip time.
+   * HTTP/2 flow-control window sizes. The default of 64 KiB would limit a key listing to 2 MB/s at a round-trip time of
+   * 20 ms.
    */
   streamWindowBytes: 1024 * 1024,
   connectionWindowBytes: 2 * 1024 * 1024,
   /** Interval between liveness checks. */
   lookMs: 1000,
   /**
-   * Idle time after which a session with open calls sends a ping, and after which it is dropped. These are long because
-   * grpc-go penalizes frequent pings. A false positive would also leave the outcome of non-retryable calls unknown.
+   * Keepalive thresholds. A session with open calls sends a PING after `pingMs` without incoming data, and is closed
+   * after `msMax`. Both are long, because grpc-go penalizes frequent pings, and because closing a healthy session would
+   * leave the outcome of non-retryable calls unknown.
    */
   silence: { pingMs: 10_000, msMax: 15_000 },
   /**
-   * Shorter thresholds for watches, which have no deadline. Only mokv serves watches, and it does not rate-limit pings.
-   * Progress notifications could also detect a frozen server, but have a cost per watch and don't reach a paused
-   * reader.
+   * Shorter keepalive thresholds for a session with watches, which have no deadline. Frequent pings are safe here,
+   * because only mokv serves watches and it does not rate-limit pings. Watch progress notifications could also detect a
+   * frozen server, but they add overhead per watch and are not received while the reader is paused.
    */
   watchSilence: { pingMs: 1000, msMax: 4000 },
 } as const;
@@ -59,9 +60,9 @@ export class Http2Session {
   /** The `performance.now()` time at which the connection attempt started. */
   readonly begunMs = performance.now();
   /**
-   * Whether calls ask the server to forward them to the leader. 0.2.0 nodes skip the cluster ID check for those calls,
-   * so this is set only after a call on this session has passed the check. It is per session because the next session
-   * may reach a different server.
+   * Whether calls ask the server to forward them to the leader. Nodes running 0.2.0 skip the cluster ID check for those
+   * calls, so this is set only after an earlier call has passed the check. Tracked per session, because the next
+   * session may reach a different server.
    */
   forwards = false;
   /** Whether the session was abandoned because the server stopped responding. */
@@ -90,7 +91,7 @@ export class Http2Session {
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
     });
     this.#session.once('goaway', () => this.retire());
-    // An error is always followed by 'close'.
+    // Ignore errors here, because each one is followed by a 'close' event.
     this.#session.on('error', () => undefined);
     this.attempt = this.#connect(connectMs);
   }
@@ -108,7 +109,8 @@ export class Http2Session {
     if (this.state === 'retired') return undefined;
     const stream = this.#session.request(headers);
     if (kind === 'watch') {
-      // Reset the idle time for the first watch: no ping was sent yet, so the silence does not indicate a dead server.
+      // The first watch switches the session to the shorter keepalive thresholds. Reset the idle time, so that the
+      // server is pinged before it can be declared unresponsive.
       if (this.#watches.size === 0) this.#silentMs = 0;
       this.#watches.add(stream);
     }
@@ -177,9 +179,9 @@ export class Http2Session {
   }
 
   /**
-   * Detects a hung or unreachable server. Any received byte counts as activity, because on a slow link the ping ack is
-   * queued behind earlier data. Idle time is counted in checks rather than wall-clock time, so a process that was
-   * paused reads pending data before the next check.
+   * Periodic keepalive check that detects a hung or unreachable server. Any received byte counts as activity, because
+   * on a slow link the PING ack is queued behind earlier data. Each check adds a fixed interval to the idle time
+   * instead of reading the clock, so that a pause in this process is not mistaken for an unresponsive server.
    */
   #look(): void {
     if (this.#session.destroyed) return;
@@ -199,14 +201,17 @@ export class Http2Session {
     } else this.#destroy();
   }
 
-  /** Fails only the watches. Other calls continue, because a large write on a slow link may be causing the silence. */
+  /**
+   * Retires the session and fails its watches. Other calls continue, because the server may only appear unresponsive
+   * while a large write is being sent over a slow link.
+   */
   #endWatches(why: string): void {
     this.retire();
     const failure = lostCall(`${formatHostPort(this.#endpoint)} ${why}`);
     for (const stream of this.#watches) stream.destroy(failure);
   }
 
-  /** Also destroys the socket, because the session would otherwise wait for it to flush. */
+  /** Destroys the session and its socket. The session alone would wait for the socket to flush. */
   #destroy(): void {
     this.#session.destroy();
     this.#socket.destroy();

@@ -16,7 +16,10 @@ import {
 } from './call-status.ts';
 
 const limits = {
-  /** Unread messages to buffer before applying backpressure. The rest of the current chunk may exceed this limit. */
+  /**
+   * Number of unread messages at which the stream is paused. A soft limit: the remaining messages in the current chunk
+   * are still buffered.
+   */
   unreadMax: 16,
 } as const;
 

@@ -5,17 +5,20 @@ import { type Attempt, Http2Session, type StreamKind } from './http2-session.ts'
 
 const limits = {
   /**
-   * Connection timeout. Calls fail over sooner than this, but on a slow link the session can be ready by the time they
-   * retry this server.
+   * Timeout for establishing a session. Calls fail over sooner than this, but connecting continues in the background,
+   * so that on a slow link the session can be ready when they retry this server.
    */
   connectMs: 10_000,
   /**
-   * Interval for starting parallel connection attempts until one completes. A load balancer may have routed earlier
-   * attempts to a hung server, but aborting them would prevent a slow link from ever connecting.
+   * While connecting, start another parallel attempt at this interval, in case a load balancer routed the earlier ones
+   * to a hung server. Earlier attempts keep running, because they may just be on a slow link.
    */
   nextAttemptMs: 1000,
   attemptsMax: 5,
-  /** Connection timeout for an overflow session that replaces an unresponsive one. */
+  /**
+   * Shorter connection timeout, used when an overflow session (an extra session for long-lived streams) replaces one
+   * that stopped responding.
+   */
   connectAfterSilenceMs: 2000,
   /** Minimum interval between checks for renewed certificates. */
   renewalMs: 1000,
@@ -84,7 +87,10 @@ export class Subchannel {
     return this.#main?.state === 'ready' ? this.#main.open(headers, 'brief') : undefined;
   }
 
-  /** Opens a long-lived stream. The call must be safe to retry, because an overflow session may fail to connect. */
+  /**
+   * Opens a long-lived stream, on an extra session if necessary. The call must be safe to retry, because that session
+   * may fail to connect.
+   */
   openLasting(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
     const main = this.#main;
     if (main?.state !== 'ready') return undefined;
@@ -102,13 +108,16 @@ export class Subchannel {
     return session.open(headers, kind);
   }
 
-  /** Does not close open streams. Each call closes its own. */
+  /** Closes the subchannel to new calls. Open streams are left for their calls to close. */
   close(): void {
     this.#isClosed = true;
     this.retire();
   }
 
-  /** The first session to become ready is the main one. If the first attempt fails, the others are aborted. */
+  /**
+   * Connects using staggered parallel attempts. The first session to become ready is used as the main session. If the
+   * initial attempt fails, the others are aborted.
+   */
   async #dial(): Promise<Attempt> {
     const first = new Http2Session(this.#endpoint, this.#security, limits.connectMs);
     this.#main = first;

@@ -18,7 +18,8 @@ export interface Access {
   readonly serverName?: string | undefined;
   readonly production?: boolean | undefined;
   /**
-   * PEM text, like `cert` and `key`. May be omitted with a token if the server certificates are signed by a public CA.
+   * The CA certificate, as PEM text. May be omitted when using a token, if the server certificates are signed by a
+   * public CA.
    */
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;

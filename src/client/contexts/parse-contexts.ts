@@ -48,8 +48,9 @@ const isFilled: Check = (value) => {
 };
 
 /**
- * Older clients reject the whole file if it has an unknown field, so an import stores the token path in `cert` with
- * this suffix. Older clients then fail only in that context, and do not fall back to the default certificate.
+ * File suffix that marks a context's `cert` path as a token file. `mokv context import` stores token paths this way
+ * because older clients reject the whole contexts file if it has an unknown field such as `tokenFile`. With the path in
+ * `cert`, they fail only in that context, and do not fall back to the default certificate.
  */
 export const tokenEnding = '.token';
 

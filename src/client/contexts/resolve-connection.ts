@@ -41,7 +41,10 @@ export interface AddressOptions {
   readonly insecure?: boolean | undefined;
   /** Pins the context to the cluster that responds, replacing any saved cluster ID. */
   readonly pin?: boolean | undefined;
-  /** Set if a library caller supplied its own credentials or disabled TLS, which rules out the `mokv dev` cluster. */
+  /**
+   * Set if a library caller supplied its own credentials or disabled TLS. The client then never defaults to a running
+   * `mokv dev` cluster.
+   */
   readonly hasIdentity?: boolean;
 }
 
@@ -124,8 +127,9 @@ function decidesUser(layer: Layer): boolean {
 }
 
 /**
- * Restricts a context's token to that context's servers, because a server can replay a token (unlike a certificate).
- * Higher-precedence layers may only choose among the context's endpoints, and lower ones are ignored.
+ * Ensures that a context's token is only sent to that context's servers, because any server that receives a token could
+ * reuse it (unlike a certificate). Settings that override the context may only choose among its endpoints, and
+ * lower-precedence settings are ignored.
  */
 function boundToToken(layers: readonly Layer[], context: Layer): readonly Layer[] {
   const { tokenFile, endpoints } = context.given;
@@ -223,7 +227,10 @@ function layerOfVariables(environment: ConnectionEnvironment): Layer {
   return { insecure, given: withToken(given, token) };
 }
 
-/** A context without `insecure` requires TLS, and no variable may turn that off. */
+/**
+ * Converts a saved context to a settings layer. A context without `insecure` requires TLS, and environment variables
+ * cannot override that.
+ */
 function layerOfContext(
   name: string | undefined,
   { insecure = false, endpoints, ...files }: SavedContext,
@@ -239,8 +246,9 @@ function layerOfContext(
 export const devSource = 'mokv dev';
 
 /**
- * Defaults to the `mokv dev` cluster if the user has no current context, connection variables or local node. Flags may
- * select a subset of its nodes, and flags or a token may select a different user.
+ * Returns the settings of a running `mokv dev` cluster, which is the default if the user has no current context,
+ * connection environment variables or local node. Flags may select a subset of its nodes, and flags or a token may
+ * select a different user.
  */
 function layerOfDevCluster(
   environment: ConnectionEnvironment,

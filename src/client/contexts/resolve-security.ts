@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { type ConnectionEnvironment, publicAuthorities } from './connection-environment.ts';
 
-/** Where a setting came from, e.g. `flag --cert`, `env MOKV_CERT`, `context prod` or `default`. */
+/** A setting's value and its source, e.g. `flag --cert`, `env MOKV_CERT`, `context prod` or `default`. */
 export interface Sourced<Value> {
   readonly value: Value;
   readonly source: string;
@@ -53,8 +53,9 @@ export function credentialOf({ given }: Layer): Sourced<string> | undefined {
 }
 
 /**
- * The first layer with a credential selects token or certificate authentication. A certificate is never sent with a
- * token, because a node without token support would authenticate the caller as the certificate's user.
+ * Resolves the TLS and authentication settings. The highest-precedence layer with a credential determines whether a
+ * token or a certificate is used. They are never sent together, because a node without token support would authenticate
+ * the caller as the certificate's user.
  */
 export function resolveSecurity(
   { home }: ConnectionEnvironment,

@@ -14,7 +14,10 @@ const limits = {
   leaseLeftMsMin: 300_000,
 } as const;
 
-/** A lease that expired during the copy expires right after the restore, which deletes its keys. */
+/**
+ * Substitute TTL for a lease that expired in etcd during the copy. The lease expires right after the restore, which
+ * deletes its keys.
+ */
 const ended = { ttlMs: 1, leftMs: 1 } as const;
 
 interface LeaseName {
@@ -28,7 +31,7 @@ export class EtcdBackup {
   leases = 0;
   readonly #etcd: EtcdReader;
   readonly #names = new Map<bigint, LeaseName>();
-  /** Starts high to avoid colliding with sequential and user-chosen lease IDs. */
+  /** Counter for generated lease IDs. Starts high to avoid colliding with sequential and user-chosen IDs. */
   #lastId = 2 ** 52 + randomInt(2 ** 47);
 
   constructor(etcd: EtcdReader) {
@@ -43,7 +46,7 @@ export class EtcdBackup {
       yield* piecesOf(page.map((kv) => this.#keyRecord(kv)));
       progress(page.length);
     }
-    // Read the leases after the check for writers, so that their remaining TTLs are fresh.
+    // Checking that etcd has no writers takes time, so read the leases afterward to get up-to-date remaining TTLs.
     await etcd.checkQuiet();
     const ids = [...new Set([...this.#names.keys(), ...(await etcd.leaseIds())])];
     for (let at = 0; at < ids.length; at += limits.leasesAtOnce) {

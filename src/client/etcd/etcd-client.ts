@@ -26,7 +26,7 @@ const channelOptions: ChannelOptions = {
   // Unlimited, because etcd limits pages by key count rather than size.
   'grpc.max_receive_message_length': -1,
   'grpc-node.flow_control_window': 4 * 1024 * 1024,
-  // Otherwise grpc-js would send the password and all keys through http_proxy, https_proxy or grpc_proxy.
+  // Disable proxies, or grpc-js would send the password and all keys through http_proxy, https_proxy or grpc_proxy.
   'grpc.enable_http_proxy': 0,
   'grpc.service_config_disable_resolution': 1,
   'grpc.use_local_subchannel_pool': 1,
@@ -150,7 +150,10 @@ export class EtcdClient implements Disposable {
     this.#client.close();
   }
 
-  /** Tracks bytes rather than messages, because a large page can take longer than the timeout on a slow link. */
+  /**
+   * Calls `onIdle` if no data arrives within the idle timeout. Tracks bytes rather than messages, because one large
+   * response can take longer than the timeout on a slow link.
+   */
   #startIdleTimer(onIdle: () => void): NodeJS.Timeout {
     const { patienceMs } = this.#access;
     let bytes = this.#credentials.bytesRead;

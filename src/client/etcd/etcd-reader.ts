@@ -7,13 +7,14 @@ import type { EtcdClient } from './etcd-client.ts';
 
 const limits = {
   /**
-   * Target page size. etcd limits pages only by key count and counts all remaining keys for every page, so the count
-   * doubles while values are small. It is capped so that a page of maximum-size values still fits in a gRPC message.
+   * Target size of a Range response. Small pages are slow, because etcd counts all remaining keys on every request.
+   * etcd can only limit a page by key count, so the key limit doubles while pages are small. `pageKeysMax` ensures that
+   * a page of maximum-size values still fits in a gRPC message.
    */
   pageBytes: 8 * 1024 * 1024,
   pageKeysFirst: 16,
   pageKeysMax: 1024,
-  /** Minimum time to watch for writers, because a small store is read too quickly to detect them. */
+  /** Minimum time to monitor etcd for concurrent writes. Copying a small store finishes too quickly to detect them. */
   quietMs: 2000,
 } as const;
 
@@ -99,8 +100,8 @@ export class EtcdReader {
   }
 
   /**
-   * Scans the events up to `revision` for writes. A higher revision alone is not proof, because stopped writers' leases
-   * still expire.
+   * Scans etcd's events up to `revision` for client writes. A higher revision alone does not prove a write, because
+   * lease expirations also advance it.
    */
   async #checkUpTo(revision: number): Promise<void> {
     if (this.#writes === 'allowed' || revision <= this.#quietRevision) return;

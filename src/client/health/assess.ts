@@ -43,7 +43,10 @@ export function assess(observed: Observations): Assessment {
   return { ...facts, findings, problems: findings.filter(isProblem) };
 }
 
-/** Whether a finding makes the cluster unhealthy. Backup findings do not, and only fail `mokv check`. */
+/**
+ * Whether a finding makes the cluster unhealthy. Notices and backup findings do not, although a backup finding still
+ * fails `mokv check`.
+ */
 export function isProblem({ severity, check }: Finding): boolean {
   return severity !== 'notice' && check !== 'backup';
 }

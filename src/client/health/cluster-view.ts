@@ -21,7 +21,7 @@ export interface ClusterView {
   readonly pool: mokv.v1.MembersResponse | undefined;
   /** Each node's own status, by node name. Omits nodes that did not respond in time. */
   readonly nodes: ReadonlyMap<string, mokv.v1.StatusResponse>;
-  /** Unix milliseconds. */
+  /** When the reports were collected, in Unix milliseconds. */
   readonly now: number;
   /** Clock offsets by node name. Older nodes do not report their clocks. */
   readonly clocks?: ReadonlyMap<string, ClockOffset>;
@@ -31,15 +31,18 @@ export interface ClusterView {
   readonly unresponsive?: readonly string[];
 }
 
-/** Bounds on how far a node's clock is ahead of this machine's. They differ by the latency of the request. */
+/**
+ * Lower and upper bounds on how far a node's clock is ahead of this machine's. The uncertainty is the round-trip time
+ * of the status request.
+ */
 export interface ClockOffset {
   readonly minMs: number;
   readonly maxMs: number;
 }
 
 /**
- * Prefers the leader's status, which alone includes replication progress. The first node to respond may be partitioned
- * from the leader.
+ * Picks the most informative status. Prefers the leader's, because only it includes replication progress, and the first
+ * node to respond may be partitioned from the leader.
  */
 export function bestStatus(first: Status, others: readonly Status[]): Status {
   const isOurs = ({ nodeId, clusterId }: Status): boolean =>
@@ -81,7 +84,7 @@ export function outOfReach(view: ClusterView): string[] {
     .toSorted();
 }
 
-/** Returns a gossip member's advertised RPC address (host:port), or undefined if it is not a mokv or mökv node. */
+/** Returns a gossip member's advertised RPC address (host:port), or undefined if it runs neither mokv nor Go mökv. */
 export function rpcAddressOf(member: mokv.v1.IPoolMember): string | undefined {
   return member.tags?.[tags.rpcAddress];
 }

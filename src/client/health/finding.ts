@@ -7,18 +7,21 @@ import type { ReportedMember } from './members.ts';
 export const severities = ['critical', 'warning', 'notice'] as const;
 
 export interface Finding {
-  /** Part of the API, and listed in docs/running/health.md. For an alarm it is the alarm's kind. */
+  /** A stable identifier, documented in docs/running/health.md. Findings for alarms use the alarm's kind. */
   readonly code: string;
   readonly severity: (typeof severities)[number];
   /** The nodes at fault. Absent if the finding is about the whole cluster. */
   readonly subjects?: readonly string[];
   readonly what: string;
-  /** Replaces `what` next to the subject's name, where space is short. */
+  /** A short form of `what`, shown next to the node's name where space is limited. */
   readonly brief?: string;
   readonly evidence: string;
-  /** A command, or an instruction where no command helps. */
+  /** The suggested fix: a command to run if there is one, or else instructions. */
   readonly fix: string;
-  /** The `mokv check` line that this finding fails. The remaining lines are computed from member and quorum state. */
+  /**
+   * Which check in `mokv check` fails because of this finding. Checks not listed here are computed directly from member
+   * and quorum state.
+   */
   readonly check?: 'leader' | 'certificate' | 'access' | 'audit' | 'alarms' | 'backup';
 }
 

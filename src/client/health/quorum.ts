@@ -21,8 +21,8 @@ export function quorumText(voters: number): string {
 }
 
 /**
- * Only a leader can confirm that voters reach each other. Without one, the client can only detect that too few are
- * running.
+ * Whether the cluster's failure tolerance can be determined. This needs the leader's status, which shows whether the
+ * voters can reach each other. Without a leader, the client can only detect that too few voters are running.
  */
 export function isToleranceKnown(facts: Facts): boolean {
   if (facts.status.role === 'leader') return true;
@@ -39,13 +39,19 @@ export function toleranceText(facts: Facts): string {
   return `${healthyVotersText(facts.quorum)}, needs ${needed}, ${tolerance}`;
 }
 
-/** Formats e.g. "2 of 3 voters in contact". The suffix is the condition that the unhealthy voters fail. */
+/**
+ * Formats the number of healthy voters, e.g. "2 of 3 voters in contact". The wording depends on whether the other
+ * voters are lagging, unable to vote or unreachable.
+ */
 export function healthyVotersText({ voters, inContact, voting, healthy }: Quorum): string {
   const state = healthy < voting ? 'current' : voting < inContact ? 'can vote' : 'in contact';
   return `${healthy} of ${count(voters, 'voter')} ${state}`;
 }
 
-/** A healthy cluster of one or two voters gets no warning, even though it cannot tolerate a failure. */
+/**
+ * Returns `critical` if quorum is lost, or `warning` if one more failure would lose it. A fully healthy cluster of one
+ * or two voters gets no warning.
+ */
 export function quorumSeverity({
   voters,
   healthy,

@@ -88,7 +88,7 @@ const descriptions: Record<MemberState, string> = {
   unknown: 'is in an unknown state',
 };
 
-/** For example "n2 is replaying its log". */
+/** Describes a member's state in a sentence, e.g. "n2 is replaying its log". */
 export function describeState(subject: string, state: MemberState): string {
   return `${subject} ${descriptions[state]}`;
 }

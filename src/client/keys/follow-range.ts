@@ -3,8 +3,8 @@ import type { ContactListeners, KeyCalls, KeyRange, WatchMessage } from '../kv-a
 import { Contact } from './watch-search.ts';
 
 /**
- * Yields the items in a range, followed by their changes. If missed changes have been compacted on all servers,
- * restarts with `created` and a full listing.
+ * Yields the items in a range, followed by their changes. If missed changes have been compacted on all servers, starts
+ * over with a new `created` message and a full listing.
  */
 export async function* followRange(
   client: KeyCalls,

@@ -19,7 +19,10 @@ import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 const limits = {
-  /** Each part is sent as one call and kept in memory until the server acknowledges all of it. */
+  /**
+   * Size limits for one part (batch) of an import. Each part is sent as one call and kept in memory until the server
+   * acknowledges all of it.
+   */
   partItemsMax: 1024,
   partBytesMax: 512 * 1024,
 } as const;
@@ -84,7 +87,8 @@ export async function importItems(
       let next: typeof part | undefined;
       // Prefetch the next part while the server works. Starting before the current part is sent would delay it.
       const readNext = () => (next ??= awaitedLater(setImmediate().then(() => parts.next())));
-      // Wait for the source with no call open. An idle call would delay a server's shutdown and then fail.
+      // Read the whole part from the input before opening its call. A call left idle by slow input would delay a
+      // server's shutdown and then fail.
       const { value, done } = await withinLimits(calls, call, part);
       await send(value, readNext);
       onProgress?.({ sent: result.written + result.skipped });
@@ -96,7 +100,7 @@ export async function importItems(
     throw dryRun ? failure : afterWrites(failure, result.written);
   } finally {
     over.abort();
-    // Not awaited: the source only closes after its next item, which may never arrive.
+    // Don't await this: the input iterator only closes after yielding its next item, which may never arrive.
     parts.return([]).catch(() => undefined);
   }
 }
@@ -128,8 +132,8 @@ async function withinLimits<Result>(
 }
 
 /**
- * Prevents an unhandled rejection. A source error surfaces when its part is awaited, or never if the import fails
- * first.
+ * Marks a prefetch promise as handled, to prevent an unhandled rejection. Its error is still thrown if it is awaited
+ * later.
  */
 function awaitedLater<Result>(promise: Promise<Result>): Promise<Result> {
   promise.catch(() => undefined);

@@ -18,7 +18,7 @@ export async function keepLeaseAlive(keep: KeepLease, signal: AbortSignal): Prom
       const sentAt = Date.now();
       const ttlMs = await keep({ deadline, signal });
       deadline = sentAt + ttlMs;
-      // The interval includes the renewal itself, which takes seconds on a slow disk.
+      // Measure the interval from when the renewal was sent, because a renewal can take seconds on a slow disk.
       await delay(Math.max(sentAt + ttlMs / keepsPerTtl - Date.now(), 0), undefined, { signal });
     }
   } catch (error) {

@@ -134,8 +134,8 @@ export class KeyClient {
   }
 
   /**
-   * Atomically adds `by` to the decimal integer stored in a key, preserving its TTL and lease. A missing key counts as
-   * 0. Rejects with CONDITION_FAILED if the value or the result is not a signed 64-bit integer.
+   * Atomically adds `by` to the decimal integer stored in a key, preserving its TTL and lease. A missing key is treated
+   * as zero. Rejects with CONDITION_FAILED if the value or the result is not a signed 64-bit integer.
    */
   increment(
     key: string,

@@ -2,7 +2,8 @@ import { ChurningMap } from '../../shared/churning-map.ts';
 
 const limits = {
   /**
-   * Maximum jobs held in per-key lanes. The rest wait in an unsorted queue, because a lane uses more memory than a job.
+   * Maximum number of jobs held in per-key queues ("lanes"). Further jobs wait in a shared overflow queue, because
+   * creating a lane uses more memory than the job itself.
    */
   sortedMax: 8192,
   /** Minimum number of removed jobs before a queue is compacted. */
@@ -14,7 +15,7 @@ const limits = {
 export interface QueuedJob {
   readonly key: string;
   readonly bytes: number;
-  /** Where the job is waiting: in its key's lane or in the unsorted queue. */
+  /** Where the job is waiting: in its key's queue (`lane`) or in the shared overflow queue (`unsorted`). */
   queued: 'lane' | 'unsorted' | undefined;
   /** Sequence number assigned by the queue. */
   turn: number;
@@ -37,12 +38,15 @@ interface Lane<Job> {
  */
 export class KeyQueue<Job extends QueuedJob> {
   readonly #lanes = new ChurningMap<string, Lane<Job>>();
-  /** Lanes with waiting jobs and none in flight. May also contain lanes whose jobs were all removed. */
+  /**
+   * Per-key queues that are ready to dispatch: they have waiting jobs and none in flight. May also contain queues whose
+   * jobs were all removed.
+   */
   readonly #turns = new Fifo<Lane<Job>>();
   #emptyTurns = 0;
-  /** The number of jobs waiting in lanes. */
+  /** The number of jobs waiting in per-key queues. */
   #sorted = 0;
-  /** Overflow queue for jobs that arrived while the lanes were full. May contain removed jobs. */
+  /** Overflow queue for jobs that arrived while the per-key queues were at capacity. May contain removed jobs. */
   readonly #unsorted = new Fifo<Job>();
   #removedUnsorted = 0;
   #pushed = 0;

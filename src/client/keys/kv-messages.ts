@@ -38,7 +38,10 @@ const relations = {
   greater: mokv.v1.Compare.Relation.GREATER,
 } as const;
 
-/** Returns no fields for a linearizable read, because mökv's requests have no consistency fields. */
+/**
+ * Builds a request's consistency fields. They are omitted for a linearizable read, because Go mökv's API does not have
+ * them.
+ */
 export function consistencyFields({
   consistency,
   maxLagMs,

@@ -14,8 +14,8 @@ const limits = {
   /** Timeout for revoking the lease on release. */
   releaseMs: 2000,
   /**
-   * Backoff before a holder watches its own key. Short-lived locks never open a watch, and a denied watch does not
-   * flood the server.
+   * Delay before a lock holder starts watching its key for deletion, with backoff on retries. The delay lets
+   * short-lived locks skip the watch, and the backoff avoids flooding a server that rejects it.
    */
   watch: { initialMs: 250, maxMs: 4000 },
 } as const;
@@ -37,7 +37,8 @@ export interface HeldLock extends AsyncDisposable {
 }
 
 /**
- * Options for `lock` and `campaign`. The connection listeners are only called while waiting. After that, use `lost`.
+ * Options for `lock` and `campaign`. The connection listeners are only called while waiting to acquire. Once the lock
+ * is held, use its `lost` signal.
  */
 export interface PlaceOptions extends Pick<CallOptions, 'deadline'>, ContactListeners {
   /** The lease TTL, which is how long others must wait if the holder crashes. From 1 s to 1 year. Defaults to 10 s. */
@@ -155,7 +156,8 @@ export class LockKey {
     for (let retries = 0; !signal.aborted; retries += 1) {
       try {
         await delay(backoffMs(limits.watch, retries), undefined, { signal });
-        // Read first, so that deletion is detected even if the user cannot open a watch or has too many.
+        // Read the key first, so that deletion is detected even if the watch is denied or exceeds the user's watch
+        // limit.
         const { entries, revision } = await this.#client.range(only(this.key), { signal });
         const [item] = entries;
         if (item?.type === 'item' && item.createRevision === this.revision) {

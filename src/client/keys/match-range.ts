@@ -51,7 +51,7 @@ function candidatesRequest(request: Request, pattern: string): Request {
 class Matches {
   readonly #request: Request;
   readonly #matches: (item: api.IItem) => boolean;
-  /** The group that is being counted. */
+  /** The current group of keys with a common prefix, and its key count so far. */
   #open: { readonly prefix: string; keys: number } | undefined;
   /** The number of items and groups so far. */
   #listed = 0;

@@ -93,7 +93,8 @@ export class PipelineStream {
 
   /** Sends queued jobs up to the in-flight limit. */
   send(): void {
-    // The leader has become reachable, so close this forwarded stream and let the next one connect directly.
+    // This stream goes through a follower, but the leader is now reachable. Close it so that the next stream connects
+    // to the leader directly.
     if (this.#forwarding?.forwards === false && this.#inFlight.size === 0) {
       this.#over(this.#refusal);
     }

@@ -22,7 +22,7 @@ const limits = {
   /** Interval between deadline checks. The interval grows when more than `sweptMax` operations are pending. */
   sweepMs: 20,
   sweptMax: 10_000,
-  /** A longer gap between sweeps means that the event loop was blocked. */
+  /** If the deadline check timer has not fired for this long, assume that the event loop was blocked. */
   busyMs: 200,
   /** How long to fall back to unary calls after reaching a server that does not support pipelining. */
   unsupportedMs: 30_000,
@@ -217,7 +217,7 @@ export class Pipeline {
     this.#sweptAt = now;
     const wasBusy = this.#isBusy;
     this.#isBusy = passedMs > limits.busyMs;
-    // The event loop was blocked, so skip one sweep to let pending responses be read first.
+    // The event loop was blocked, so skip one deadline check to let pending responses be read first.
     if (this.#isBusy && !wasBusy) return;
     this.#silentMs += Math.min(passedMs, limits.busyMs);
     this.#stream?.sweep();

@@ -41,8 +41,8 @@ export async function* readHistory(
     try {
       const first = await recent.next().catch(oldestRevisionOf);
       if (typeof first === 'number') {
-        // A busy store compacts further during each round trip, so start the next attempt ahead of the reported
-        // revision.
+        // The start revision has been compacted. Retry from beyond the oldest available revision, because a busy store
+        // compacts more history during each round trip.
         oldestAtFirst ??= first;
         oldest = Math.min(first + 2 * (first - oldestAtFirst), revision + 1);
         continue;
@@ -123,7 +123,10 @@ function spansOf({ spans, completeFrom }: mokv.v1.ILeasedSpans): LeasedSpans {
   };
 }
 
-/** Fills in `previous` for each event, except after a gap left by a leased version, which is not retained. */
+/**
+ * Sets each event's `previous` to the key's preceding version. Leaves it unset if that version is missing, which
+ * happens because versions with a lease are not retained.
+ */
 function withPrevious(events: readonly WatchEvent[]): WatchEvent[] {
   const last = new Map<string, Item | undefined>();
   return events.map((event) => {
@@ -137,8 +140,8 @@ function withPrevious(events: readonly WatchEvent[]): WatchEvent[] {
 }
 
 /**
- * Returns the first revision from which the whole range has retained versions, or undefined if no single rule covers
- * the range.
+ * Returns the revision since which versions have been retained for the whole range, or undefined if no single retention
+ * rule covers the range.
  */
 function keptFrom(
   rules: readonly RetentionRule[],

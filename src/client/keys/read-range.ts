@@ -117,11 +117,9 @@ class RangePosition {
   revision: number | undefined;
   readonly #range: KeyRange;
   readonly #options: RangeOptions;
-  /** The last entry whose key can be used as a resume point. Keys that are not valid UTF-8 cannot. */
+  /** The resume point: the last entry yielded whose key is valid UTF-8, and can therefore be used as a range bound. */
   #last: RangeEntry | undefined;
-  /**
-   * The number of entries yielded after the resume point, and how many of them the current server has yet to resend.
-   */
+  /** The number of entries yielded after the resume point. A resumed read receives them again and must skip them. */
   #inexact = 0;
   #repeats = 0;
   #restarts = 0;
@@ -147,13 +145,16 @@ class RangePosition {
 
   /** Whether to try another server after a failed request. `taken` is the entry count from before that request. */
   mayResumeAfter(taken: number): boolean {
-    // Count a restart if no entries arrived: a search sends empty messages until it finds a match, and the next server
-    // must repeat that scan.
+    // Limit the retries that yield no entries. A filtered read sends empty messages until it finds a match, and the
+    // next server has to repeat that scan.
     if (this.taken === taken) this.#restarts += 1;
     return this.taken > taken || (this.isAnswered && this.#restarts <= restartsMax);
   }
 
-  /** @returns false for a duplicate entry. A group is resent if it has keys after the resume point. */
+  /**
+   * Advances past an entry. Returns false if the entry was already yielded before the read resumed. This includes a
+   * prefix group that is resent because it has keys after the resume point.
+   */
   take(entry: RangeEntry): boolean {
     const last = this.#last;
     if (entry.type === 'group' && last?.type === 'group' && entry.prefix === last.prefix) {

@@ -4,11 +4,14 @@ import type { RequestId } from '../kv-api.ts';
 
 const limits = {
   /**
-   * Maximum distance between a client name's lowest open sequence number and its next one. The cluster stores twice as
-   * many outcomes.
+   * Maximum span of sequence numbers per client name, from the oldest unfinished write to the newest. The cluster
+   * stores twice this many write outcomes per client.
    */
   windowMax: 512,
-  /** How many writes with unknown outcomes are kept open, so that `outcome` can still look them up. */
+  /**
+   * Maximum number of request IDs kept reserved for writes with unknown outcomes, so that `KvClient.outcome` can still
+   * look them up.
+   */
   unresolvedMax: 64,
 } as const;
 
@@ -16,7 +19,7 @@ const limits = {
 interface Numbering {
   readonly client: string;
   next: number;
-  /** The lowest open sequence number, or `next` if none is open. */
+  /** The sequence number of the oldest unfinished write, or `next` if there is none. */
   firstOpen: number;
   openCount: number;
   /** One flag per sequence number in the window, indexed by `sequence % windowMax`. */
@@ -24,15 +27,15 @@ interface Numbering {
 }
 
 /**
- * Allocates a client's request IDs. The cluster discards outcomes below the lowest open sequence number, so a number
- * stays open until its caller has the result. The cluster also caps the outcomes stored per client, so if a number
- * stays open until the window fills, later writes switch to a new client name.
+ * Allocates request IDs, each a client name plus a sequence number. An ID is "open" until its caller has the write's
+ * result, and the cluster discards the stored outcomes below the lowest open number. The cluster also caps the outcomes
+ * stored per client name, so if an ID stays open for `windowMax` writes, later writes switch to a new name.
  */
 export class RequestIds {
   #client: string | undefined;
   #names = 1;
   #current: Numbering | undefined;
-  /** The current window and any older windows that still have open sequence numbers. */
+  /** Sequence number windows by client name: the current name, plus earlier names that still have unfinished writes. */
   readonly #numberings = new Map<string, Numbering>();
   readonly #unresolved: RequestId[] = [];
 
@@ -41,7 +44,8 @@ export class RequestIds {
   }
 
   open(): RequestId {
-    // Generated lazily, because the first random bytes take milliseconds and read-only clients never need a name.
+    // Generate the client name lazily: the first use of the random generator takes milliseconds, and read-only clients
+    // never need a name.
     this.#client ??= randomUUID();
     this.#current ??= this.#start(this.#client);
     if (this.#current.next - this.#current.firstOpen >= limits.windowMax) {
@@ -67,7 +71,10 @@ export class RequestIds {
     if (numbering.openCount === 0 && numbering !== this.#current) this.#numberings.delete(client);
   }
 
-  /** Keeps an ID with an unknown outcome open for a while, so that the cluster retains the outcome. */
+  /**
+   * Delays releasing the ID of a write whose outcome is unknown, so that the cluster keeps the outcome for a later
+   * lookup.
+   */
   leaveUnresolved(id: RequestId): void {
     if (!this.#numberings.has(id.client)) return;
     this.#unresolved.push(id);

@@ -25,8 +25,8 @@ export function restrictionReporter(
 }
 
 /**
- * Servers up to 0.3.0 do not flag restricted reads, so infer this from the caller's rules. Otherwise a rename could
- * lose keys during an upgrade.
+ * Infers from the caller's access rules whether a read may have omitted keys, which servers up to 0.3.0 do not report.
+ * Without this check, a rename during an upgrade could lose keys.
  */
 async function askOlderServer(
   calls: RoutedCalls,

@@ -17,7 +17,10 @@ export async function findRevisionAt(time: PastTime, ask: Ask): Promise<number> 
   throw ambiguousTime("the cluster's clock is ahead of this machine's", [revision, other.revision]);
 }
 
-/** Release 0.3.0 does not report its clock, but rejects a time that is more than a minute ahead of it. */
+/**
+ * Whether the server's clock is ahead of this machine's. A 0.3.0 server does not report its clock, but it rejects times
+ * more than a minute in its future. So query a time just past that limit: if the server accepts it, its clock is ahead.
+ */
 async function isClockAhead(ask: Ask): Promise<boolean> {
   try {
     await ask({ timeMs: Date.now() + 60_000 + clientSkewMsMax });

@@ -76,8 +76,9 @@ export class Watches {
 }
 
 /**
- * RESOURCE_EXHAUSTED is fatal for a new watch. An established watch retries, because it was either too slow a consumer
- * for a 0.2.0 node or is waiting for capacity on the remaining servers.
+ * Whether a watch should reconnect after this error. RESOURCE_EXHAUSTED is fatal for a new watch, but an established
+ * watch retries: either a 0.2.0 node dropped it as a slow consumer, or it is failing over and the remaining servers are
+ * at capacity.
  */
 function canGoOn(error: MokvError, { isCreated }: WatchPosition): boolean {
   const { code } = error;

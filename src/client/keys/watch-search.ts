@@ -44,8 +44,8 @@ export class WatchSearch implements Disposable {
   }
 
   /**
-   * Extends the grace period because initial items are arriving. This does not count as reconnected, because a lagging
-   * server also sends them.
+   * Called when part of the initial listing arrives, to delay reporting the watch as disconnected. The watch does not
+   * count as reconnected yet, because a lagging server can also send initial items.
    */
   progressed(): void {
     if (this.#releaseState === undefined) this.#timer?.refresh();
@@ -57,8 +57,8 @@ export class WatchSearch implements Disposable {
   }
 
   /**
-   * Wakes the other waiting watches, because the response that ended this one's wait (e.g. COMPACTED) shows that a
-   * server is reachable.
+   * Stops reconnecting. If this watch was disconnected, also wakes the other waiting watches, because it got a response
+   * (even an error such as COMPACTED), so a server is reachable again.
    */
   [Symbol.dispose](): void {
     if (this.#failure !== undefined) this.#scheduler.releaseAll();
@@ -112,7 +112,8 @@ export class WatchTurns {
   }
 
   #schedule(): void {
-    // Reset the backoff after a long gap, because the watches that increased it may have been closed.
+    // Reset the backoff if there has been no retry for a while, because the watches whose failures increased it may
+    // have been closed.
     if (performance.now() - this.#lastTurnMs > 2 * limits.betweenTurns.maxMs) this.#turns = 0;
     const ms = withJitter(backoffMs(limits.betweenTurns, this.#turns), Math.random);
     this.#timer = setTimeout(() => this.#giveTurn(), ms);

@@ -12,8 +12,8 @@ import { RequestIds } from './request-ids.ts';
 
 const limits = {
   /**
-   * How long to omit request IDs after a cluster with mökv members rejects one. IDs are then tried again, in case those
-   * members have left.
+   * How long to omit request IDs after the cluster rejects one because it has Go mökv members. IDs are then tried
+   * again, in case those members have left.
    */
   withoutIdMs: 1000,
   /** How long a cluster that used to accept request IDs must keep rejecting them before the client omits them. */
@@ -27,8 +27,8 @@ export interface SentWrite {
   /** The caller-supplied request ID, if any. */
   readonly chosenId: RequestId | undefined;
   /**
-   * True if the write contains an increment. Dropping the ID would not help, because a cluster that rejects IDs also
-   * rejects increments.
+   * Whether the request ID must always be sent. Set for increments: a cluster that rejects request IDs also rejects
+   * increments, so retrying without the ID would not help.
    */
   readonly needsId: boolean;
   /** Whether the last attempt included the ID, which makes the write safe to retry. */
@@ -41,8 +41,8 @@ type WithRequestId = { requestId?: api.IRequestId | null };
 
 /**
  * Makes writes idempotent with request IDs. A write with an unknown outcome is retried with the same ID, but only on a
- * server confirmed to be mokv, because mökv would apply it twice. If the outcome remains unknown, the write fails with
- * an OUTCOME_UNKNOWN error that includes the ID.
+ * server confirmed to be mokv, because mökv (the Go project) would apply it twice. If the outcome remains unknown, the
+ * write fails with an OUTCOME_UNKNOWN error that includes the ID.
  */
 export class Writes {
   readonly #ids: RequestIds;
@@ -101,7 +101,7 @@ export class Writes {
   }
 
   /**
-   * Returns the request ID for the next attempt, or undefined while the cluster rejects IDs because it has mökv
+   * Returns the request ID for the next attempt, or undefined while the cluster rejects IDs because it has Go mökv
    * members.
    */
   nextId(write: SentWrite): api.IRequestId | undefined {
@@ -117,8 +117,9 @@ export class Writes {
   }
 
   /**
-   * Decides how to proceed after a failed attempt. `without id` means resending to the same server without the request
-   * ID. An error means failing over if `canResume` accepts it, and failing the write otherwise.
+   * Decides how to proceed after a failed attempt. Returns `'without id'` to resend the write to the same server
+   * without its request ID. Otherwise returns an error, which triggers a failover if it is retryable (see `canResume`)
+   * and fails the write if not.
    */
   afterFailure(write: SentWrite, failure: MokvError): MokvError | 'without id' {
     if (!write.hasId) return failure;
@@ -131,8 +132,9 @@ export class Writes {
   }
 
   /**
-   * Whether a write may be resent without its rejected ID. This is unsafe if an earlier attempt may have been applied.
-   * It is delayed if IDs used to work, because a leader treats members it has not reached yet as mökv nodes.
+   * Whether a write may be resent without a request ID after the cluster rejected the ID. Never true if an earlier
+   * attempt may have been applied. If IDs used to work, waits for a grace period first, because the rejection may be
+   * temporary: a leader assumes that members it has not reached yet run Go mökv, which does not support IDs.
    */
   #mayDropId({ unknown }: SentWrite): boolean {
     const now = Date.now();

@@ -16,7 +16,8 @@ export function errorOfCall(error: unknown, errorOf: (error: FailedCall) => Mokv
 /** Converts the failure of a read-only call. */
 export function readErrorOf(error: FailedCall): MokvError {
   const answer = errorOfStatus(error);
-  // A follower returns OUTCOME_UNKNOWN if it loses the leader after forwarding. Reads can simply be retried.
+  // A follower returns OUTCOME_UNKNOWN if it forwards a call and then loses contact with the leader. A read is safe to
+  // retry, so report UNAVAILABLE.
   if (isAnswerOfMokv(error) && answer.code === 'OUTCOME_UNKNOWN') {
     return new MokvError('UNAVAILABLE', "the leader's response was lost", { cause: error });
   }
@@ -149,8 +150,8 @@ function provenOrUnknown(
 }
 
 /**
- * Whether this error code proves that a write was not applied. A plain `status` without mokv error details also counts,
- * except for codes that the client generates when a connection breaks.
+ * Whether this error code proves that a write was not applied. `source` is `'status'` for a plain gRPC status without
+ * mokv error details. In that case, codes that the client itself generates when a connection breaks are not proof.
  */
 function provesNothingApplied(code: ErrorCode, source: 'answer' | 'status'): boolean {
   switch (code) {
@@ -183,7 +184,10 @@ function provesNothingApplied(code: ErrorCode, source: 'answer' | 'status'): boo
   }
 }
 
-/** Also counts server-side cancellation, because grpc-go cancels its calls on shutdown. */
+/**
+ * Whether the call failed because the connection was lost. Includes cancellation by the server, because grpc-go cancels
+ * its calls on shutdown.
+ */
 function isLostConnection({ code, source }: FailedCall): boolean {
   return source === 'connection' || (code === status.CANCELLED && source !== 'caller');
 }

@@ -38,7 +38,7 @@ export const callKinds = {
   watch: { prefers: 'follower', repeat: 'always', isWatch: true, errorOf: readErrorOf },
   /** Key writes. */
   write: { prefers: 'leader', repeat: 'by id', errorOf: writeErrorOf },
-  /** Import parts have no request ID, so they fail over only if nothing was applied. */
+  /** Import requests have no request ID, so they fail over only if nothing was applied. */
   import: { prefers: 'leader', repeat: 'never', errorOf: importErrorOf },
   /** Other reads, such as node status. */
   query: { prefers: 'any', repeat: 'always', errorOf: readErrorOf },

@@ -33,7 +33,7 @@ export interface RouteOptions {
  */
 export class Route {
   readonly #options: RouteOptions;
-  /** Recent failures, deduplicated by message because each pass tends to repeat them. */
+  /** Recent failures, deduplicated by message because each pass over the servers tends to repeat them. */
   readonly #failures = new Map<string, MokvError>();
   /** The last failure from the leader that a follower redirected to. */
   #leaderFailure: MokvError | undefined;
@@ -129,7 +129,7 @@ export class Route {
     return leader;
   }
 
-  /** Whether another pass would only repeat the same failures. */
+  /** Whether to give up, because trying all servers again would only repeat the same failures. */
   #isHopeless(): boolean {
     if (this.#options.wasReached()) return false;
     return this.#options.failFast || [...this.#failures.values()].every(isIncompatible);

@@ -33,9 +33,15 @@ import { MonitoredAttempt, StallMonitor } from './stall-monitor.ts';
 const limits = {
   /** Minimum timeout for a read attempt, which otherwise gets half of the remaining time. */
   attemptMs: 1000,
-  /** Don't start another pass with less time than this left, because the earlier errors are more informative. */
+  /**
+   * Minimum time left before the deadline to retry the server list. A later retry would just time out, hiding the more
+   * informative earlier errors.
+   */
   passMs: 50,
-  /** Age at which to reopen a connection whose calls keep failing. Doubles each time until a call succeeds. */
+  /**
+   * Backoff for reconnecting when calls keep failing on the only open connection. Measured from when the connection was
+   * opened, and reset when a call succeeds.
+   */
   redial: { initialMs: 50, maxMs: 5000 },
 } as const;
 
@@ -88,7 +94,7 @@ interface Search {
   readonly call: CallLimits;
   readonly options: CallOptions;
   route: Route;
-  /** When the call started and when it last made progress, in Unix milliseconds. */
+  /** When the call started, in Unix milliseconds. */
   readonly begunMs: number;
   sinceMs: number;
 }
@@ -214,8 +220,8 @@ export class RoutedCalls {
   }
 
   /**
-   * Resolves the call's deadline. If the caller set none, uses `patienceMs` as the limit for the first response, or
-   * else `defaultMs`.
+   * Resolves the call's deadline. If the caller set no deadline or timeout, the first response must arrive within the
+   * idle timeout (`patienceMs`), which defaults to `defaultMs`.
    */
   limitsOf(options: CallOptions, defaultMs = this.timeoutMs): CallLimits {
     const { patienceMs = defaultMs, signal } = options;
@@ -288,7 +294,8 @@ export class RoutedCalls {
       throw saysLess(attempt, search) ? givenUp(search) : failure;
     }
     const cutShort = this.#cutShort(server, kind, failure);
-    // An attempt that ran for a while before failing counts as progress, so start a new route.
+    // An attempt that ran for a while before failing counts as progress, so reset the list of tried servers and the
+    // idle timeout.
     if (ms > limits.attemptMs && cutShort === undefined && !kind.isWatch) {
       search.route = this.#route(kind);
       search.sinceMs = Date.now();
@@ -329,7 +336,8 @@ export class RoutedCalls {
       return result;
     } catch (error) {
       const failure = errorOfCall(error, kind.errorOf);
-      // Enable forwarding. Calls that need the leader only return to this follower if they cannot reach it directly.
+      // Ask this follower to forward future calls to the leader. Calls still try the leader first, and only fall back
+      // to the follower if the leader is unreachable.
       if (session !== undefined && failure.code === 'NOT_LEADER') session.forwards = true;
       if (isAnswerOfLeader(failure)) this.#answered(address, kind);
       else this.#noteFailure(address, kind, failure);
@@ -345,7 +353,8 @@ export class RoutedCalls {
     this.#redials = 0;
     this.#table.served(address);
     this.#discovery.start();
-    // Other kinds of calls can succeed without a leader, so they do not show that the cluster is ready.
+    // Only these calls need a leader to succeed (followers serve linearizable reads), so only they prove that the
+    // cluster is ready.
     if (prefers === 'leader' || prefers === 'follower') this.state.change('ready');
   }
 
@@ -368,8 +377,9 @@ export class RoutedCalls {
   }
 
   /**
-   * A read reserves half of its time for another server, in case this one is responsive but stuck. Calls to the leader
-   * reserve none, because a retry would queue behind the first attempt.
+   * Returns the deadline for one attempt. A read gets half of the remaining time, so that it can be retried elsewhere
+   * if this server is reachable but stuck. A call to the leader gets all of it, because a retry would only queue behind
+   * the first attempt.
    */
   #attemptDeadline(deadline: number, { repeat, prefers }: CallKind): number {
     if (repeat !== 'always' || prefers === 'leader' || this.#table.size < 2) return deadline;
@@ -393,11 +403,12 @@ export class RoutedCalls {
       this.#table.failed(address);
     }
     if (canResume(failure) || isOfOtherCluster(failure)) this.#discovery.soon();
-    // A forwarded pipeline can stay open indefinitely, and only discovery can find a direct route to the leader.
+    // Start discovery now instead of after the first successful call. A pipeline stream through a follower may never
+    // finish, and only discovery can detect that the leader is directly reachable.
     if (leader !== undefined) this.#discovery.start();
     if (!kind.isWatch || !(canResume(failure) || failure.code === 'RESOURCE_EXHAUSTED')) return;
     this.#table.avoid(address);
-    // Even if the only known server is behind, it can still list the other servers.
+    // Look for another server for the watch. Even a lagging server can provide the server list.
     if (this.#table.wasReached) this.#discovery.start();
     if (this.#connections.standing[0]?.address === address) this.#redial();
   }

@@ -8,10 +8,13 @@ import type { StateReport } from './client-state.ts';
 import type { ListedServer, ServerTable } from './server-table.ts';
 
 const limits = {
-  /** Delay between the first response and the first query, so that programs that make a single call skip discovery. */
+  /**
+   * Delay from the client's first response to the first discovery query, so that programs that make a single call skip
+   * discovery.
+   */
   firstMs: 250,
   everyMs: 30_000,
-  /** Query interval while no server reports a leader. Doubles each time the reported leader is unreachable. */
+  /** Discovery interval while no leader is known or reachable. Doubles each time the reported leader is unreachable. */
   leaderlessMs: 2000,
   /** Minimum interval between queries, no matter how many calls fail. */
   pauseMs: 200,

@@ -17,7 +17,7 @@ const rttShare = 0.3;
 
 /** The client's view of one server. */
 export interface KnownServer {
-  /** host:port */
+  /** The server's address, as host:port. */
   readonly address: string;
   readonly isLeader: boolean;
   /** Whether the server has responded and has not failed since. */
@@ -89,7 +89,10 @@ export class ServerTable {
     return this.#seeds.has(address);
   }
 
-  /** Lists discovered servers before seeds, which may be aliases for them. Ties are broken by fewest failures. */
+  /**
+   * Lists the known servers. Discovered addresses come before configured ones (seeds), which may be aliases for the
+   * same servers. Ties are broken by fewest failures.
+   */
   servers(inFlight: (address: string) => number): readonly KnownServer[] {
     const now = this.#now();
     const all = [...this.#servers].sort(
@@ -238,7 +241,7 @@ export function serversInOrder(
     .map(({ address }) => address);
 }
 
-/** Lower ranks come first. */
+/** Returns a server's sort key. Servers with lower keys are tried first. */
 type Preference = (server: KnownServer) => readonly number[];
 
 function preferenceOf(

@@ -9,9 +9,15 @@ import type { ListedServer, ServerTable } from './server-table.ts';
 import { isDead, judgeStall, leaderOf, type StallVerdict } from './stall-verdict.ts';
 
 const limits = {
-  /** Time is counted in ticks of this length, so that a blocked process reads pending data before declaring a stall. */
+  /**
+   * Interval between stall checks. Idle time is counted in these ticks rather than by the clock, so that a blocked
+   * event loop is not mistaken for a stalled server.
+   */
   stepMs: 100,
-  /** Probe the server when an attempt makes no progress for this long plus two round trips. */
+  /**
+   * When a call attempt makes no progress for this long plus two round trips, probe the server by requesting its server
+   * list.
+   */
   stallMs: 200,
   /** Interval for probing the other servers while the stalled server is unresponsive or has no leader. */
   askOthersMs: 200,
@@ -114,8 +120,8 @@ export class StallMonitor {
   #check(attempt: MonitoredAttempt): void {
     const { address, session, idleMs, sentBytes } = attempt;
     const rttMs = this.#table.rttOf(address);
-    // A retired session cannot be probed: probes use the current session, which a load balancer may route to another
-    // server.
+    // A call on a replaced (retired) HTTP/2 session is judged by its idle time alone. A health probe would use the new
+    // session, which a load balancer may route to a different server.
     const isOrphaned =
       session?.state === 'retired' && isDead({ silentMs: idleMs, rttMs, sentBytes });
     if (isOrphaned && this.#canMove(attempt)) attempt.abandon?.(`${address} is not responding`);
@@ -194,7 +200,8 @@ export class StallMonitor {
     // With no other server to try, keep waiting unless the call has no deadline.
     if (this.#table.size < 2 && hasDeadline) return false;
     if (!mayHaveEffect || repeat === 'always') return true;
-    // Retrying a write is unsafe on mökv, which ignores request IDs. A cluster with an ID has no mökv members.
+    // Retry a write only if the server deduplicates by request ID, which Go mökv does not. A cluster that has a cluster
+    // ID has no Go mökv members.
     const { pin } = this.#connections;
     const keepsIds = pin.id !== undefined || this.#connections.get(address)?.isMokv === true;
     return repeat === 'by id' && keepsIds;

@@ -1,14 +1,17 @@
 import type { ListedServer } from './server-table.ts';
 
 const limits = {
-  /** Calls fail over to a responsive server after this much silence plus two round trips. */
+  /** If a server sends nothing for this long plus two round trips, its calls fail over to a responsive server. */
   silenceMs: 400,
   /**
-   * After this much silence the connection is always replaced, because the network path may be at fault. Replacing it
-   * sooner would cause a wave of TLS handshakes after a long garbage collection.
+   * If a server sends nothing for this long, the connection is replaced, because the network path may be at fault. A
+   * shorter limit would cause a wave of TLS handshakes after a long garbage collection pause.
    */
   deadMs: 2500,
-  /** The slowest supported uplink, 128 kbit/s. Used to allow for a probe being queued behind earlier requests. */
+  /**
+   * The slowest supported upload speed (128 kbit/s). Used to estimate how long a health probe may be queued behind
+   * earlier requests.
+   */
   uplinkBytesPerMs: 16,
 } as const;
 
@@ -19,9 +22,9 @@ export interface StallEvidence {
   readonly address: string;
   /** Whether this server is forwarding calls, in which case it need not be the leader. */
   readonly forwards: boolean;
-  /** The server's probe response, or undefined if none has arrived. */
+  /** The server list that the stalled server returned when probed, or undefined if it has not responded. */
   readonly own: ServerList | undefined;
-  /** The latest probe responses from the other servers. */
+  /** The latest server lists returned by the other servers. */
   readonly others: readonly ServerList[];
   /** How long the server has sent nothing despite the probe. */
   readonly silentMs: number;
@@ -33,7 +36,7 @@ export interface StallEvidence {
 type Silence = Pick<StallEvidence, 'silentMs' | 'rttMs' | 'sentBytes'>;
 
 export type StallVerdict =
-  /** The server is slow at worst. A retry would only add load. */
+  /** Keep waiting: the server may just be slow, and a retry would only add load. */
   | 'wait'
   /** Another server is now the leader. Calls that need the leader fail over. */
   | 'deposed'
@@ -63,7 +66,7 @@ export function isDead(silence: Silence): boolean {
   return excessMs(silence) >= limits.deadMs;
 }
 
-/** Returns the silence that is not explained by network latency or a slow uplink. */
+/** Returns how long the server has been silent, minus allowances for network latency and upload time. */
 function excessMs({ silentMs, rttMs, sentBytes }: Silence): number {
   return silentMs - 2 * rttMs - sentBytes / limits.uplinkBytesPerMs;
 }
@@ -73,8 +76,8 @@ export function leaderOf(list: ServerList): string | undefined {
 }
 
 /**
- * Whether calls expect this address to be listed as the leader. An unlisted address may be an alias or load balancer
- * for it.
+ * Whether `list` must name this address as the leader for calls to succeed there. False if the server forwards calls,
+ * or if the address is not listed, since it may then be an alias or load balancer for the leader.
  */
 function shouldLead({ address, forwards }: StallEvidence, list: ServerList): boolean {
   return !forwards && list.some((server) => server.address === address);

@@ -41,8 +41,8 @@ export async function runSingleNode(
       'log-level': isLogWanted ? 'info' : 'warn',
     };
     const node = await runNode(shutdown, { ...options, flags, home, isNew, isAlone: true });
-    // Save the port for reuse, because a node that changes ports must first check that no other node is running on the
-    // old one.
+    // Save the port so that the next start reuses it. A node that restarts on a different port must first check that no
+    // other node is running on the old one.
     if (!isNew) await writeFile(portFile, `${rpcPort}\n`);
     return node;
   });

@@ -70,7 +70,7 @@ function* policyFindings(facts: Facts): Findings {
       check: 'access',
     };
   }
-  // Only a notice, because policies from mökv work but define no administrator.
+  // A missing administrator is only a notice, because policies written for Go mökv define none and otherwise work.
   const subjects = idsOf(rules.filter(({ hasAdmin }) => !hasAdmin));
   if (subjects.length === 0) return;
   yield {

@@ -7,7 +7,10 @@ const limits = {
   /** Age thresholds, in backup intervals, at which a backup counts as late and as missing. */
   latePeriods: 1.5,
   missingPeriods: 3,
-  /** Added to both thresholds, because nodes need a few seconds to agree on which of them takes the backup. */
+  /**
+   * Grace period before a backup counts as late or missing, because nodes need a few seconds to agree on which of them
+   * takes it.
+   */
   slackMs: 10_000,
 } as const;
 

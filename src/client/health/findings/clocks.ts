@@ -4,13 +4,16 @@ import type { ClockOffset, ClusterView } from '../cluster-view.ts';
 import type { Findings } from '../finding.ts';
 
 const limits = {
-  /** With more skew than this, a failover is treated as a clock jump (node/kv/time/timeline.ts). */
+  /**
+   * Maximum tolerated clock skew between nodes. With more skew, the time difference after a leader change is treated as
+   * a clock jump (node/kv/time/timeline.ts).
+   */
   skewMsMax: 1000,
 } as const;
 
 const synchronize = "synchronize the clocks, for example with 'timedatectl set-ntp true'";
 
-/** Only differences that latency cannot explain are reported. */
+/** Reports clock skew, ignoring differences that request latency could explain. */
 export function clockFindings(view: ClusterView): Findings {
   return [...nodeSkewFindings(view), ...clientSkewFindings(view), ...storeClockFindings(view)];
 }
@@ -29,7 +32,10 @@ function* nodeSkewFindings({ clocks }: ClusterView): Findings {
   };
 }
 
-/** Only a notice, because the wrong clock may be this machine's. */
+/**
+ * Reports clock skew between a node and this machine. Only a notice, because this machine's clock may be the incorrect
+ * one.
+ */
 function* clientSkewFindings({ clocks, status: { nodeId } }: ClusterView): Findings {
   const offset = clocks?.get(nodeId);
   if (!offset || Math.max(offset.minMs, -offset.maxMs) <= clientSkewMsMax) return;

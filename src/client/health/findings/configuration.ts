@@ -36,7 +36,10 @@ function* versionFindings({ members }: Facts): Findings {
   };
 }
 
-/** Only a notice, because the cluster uses the longest timeout. Older nodes keep their own. */
+/**
+ * Reports nodes configured with different election timeouts. Only a notice, because all nodes adopt the longest
+ * timeout, except for those on older releases.
+ */
 function* timeoutFindings(facts: Facts): Findings {
   const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;
   const effective = inSeconds(facts.status.electionTimeoutMs);
@@ -53,10 +56,16 @@ function* timeoutFindings(facts: Facts): Findings {
   };
 }
 
-/** Maximum cluster versions for releases that do not report one. Release 0.2.0 identifies itself as 0.1.0. */
+/**
+ * The highest cluster version that each older release supports, since those releases do not report it. Release 0.2.0
+ * identifies itself as 0.1.0.
+ */
 const clusterVersionMaxOf: Readonly<Record<string, number>> = { '0.1.0': 5, '0.3.0': 9 };
 
-/** A node that is too old rejects the leader's entries, so it also looks empty or behind. */
+/**
+ * Reports nodes whose release is too old for the cluster version. They reject the leader's log entries, so they also
+ * appear to be empty or lagging.
+ */
 export function* clusterVersionFindings({ status, nodes }: Facts): Findings {
   const subjects = [...nodes].flatMap(([id, { version, clusterVersion, clusterVersionMax }]) => {
     const max = clusterVersionMax ?? clusterVersionMaxOf[version] ?? status.clusterVersion;

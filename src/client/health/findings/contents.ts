@@ -2,8 +2,8 @@ import { agreementOf, formatGroups } from '../agreement.ts';
 import type { Facts, Findings } from '../finding.ts';
 
 /**
- * A member whose hash differs from the majority's must restart with an empty disk. Without a majority, any member could
- * be correct.
+ * Reports members whose data has diverged. A member whose state hash differs from the majority's must restart with an
+ * empty disk. If no hash has a majority, any member could be correct, so the only advice is to back up each one.
  */
 export function* contentsFindings(facts: Facts): Findings {
   const { groups, majority } = agreementOf(facts.hashes ?? new Map());
@@ -27,7 +27,10 @@ function save({ members }: Facts, id: string): string {
   return `mokv -e ${addr} snapshot save ${id}.snap`;
 }
 
-/** Saves the node's data first, because it may have keys that no other node has. */
+/**
+ * Returns instructions to back up a node and restart it with an empty disk. The backup is needed because the node may
+ * have keys that no other node has.
+ */
 export function saveAndStartEmpty(facts: Facts, id: string): string {
   return `${save(facts, id)}; then ${startEmpty(facts, id)}`;
 }

@@ -57,7 +57,8 @@ function otherCluster({ status, pool }: Facts, member: ReportedMember): Details 
     code: 'other-cluster',
     what: `${id} belongs to another cluster`,
     evidence: `it advertises cluster ${other}, but this is cluster ${status.clusterId}`,
-    // Offer both directions: this cluster may be the accidental one, bootstrapped by a node that lost its disk.
+    // Suggest keeping either cluster, because this one may have been bootstrapped by accident by a node that lost its
+    // disk.
     fix:
       `keep the cluster that has your keys ('mokv -e ${announced_addr ?? id} count --consistency stale'): ` +
       `move ${id} to this cluster with --set-aside ${other}, ` +
@@ -112,8 +113,8 @@ function nonMember(facts: Facts, member: ReportedMember): Details | undefined {
   const { clusterId, servers = [] } = nodes.get(id) ?? {};
   const evidence = `${gossip} at ${gossip_addr}`;
   const sharesMembers = servers.some((one) => status.servers.some((ours) => ours.id === one.id));
-  // After a recovery, the old cluster has members with the same names. If it has an ID, `otherCluster` already reports
-  // it.
+  // A node that lists our members under a different cluster ID is left over from before a recovery. Report it here only
+  // if it has no cluster ID, because `otherCluster` handles nodes that have one.
   if (sharesMembers && clusterId !== status.clusterId) {
     if (clusterId !== '') return undefined;
     return {

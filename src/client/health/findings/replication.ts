@@ -106,7 +106,10 @@ function silenceText({ status, failures }: Facts, member: ReportedMember): strin
   return `${contact} at ${addr}${alive}${failure ? `; from here: ${failure}` : ''}`;
 }
 
-/** Without --bootstrap=false, a bootstrap node that has lost its disk would create a second cluster. */
+/**
+ * Returns the advice to restart nodes. Includes --bootstrap=false, because a bootstrap node that has lost its disk
+ * would otherwise create a second cluster.
+ */
 function startAgain(ids: readonly string[]): string {
   return `restart ${ids.join(', ')} with --bootstrap=false`;
 }
