@@ -32,7 +32,7 @@ const flags = [
   ).default(parseTtl('2s'), '2s'),
   flag(
     '--cert-warn <duration>',
-    'warn if a certificate expires within this time (default: 14d, or a fifth of its lifetime if shorter)',
+    'warn if a certificate expires within this time (defaults to 14d, or a fifth of its lifetime if shorter)',
     parseTtl,
   ),
   flag('--voters <n>', 'minimum number of voters', parseWholeNumber),

@@ -26,7 +26,7 @@ const transientCodes = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED'
 const flags = [
   flag(
     '--since <duration>',
-    'only events newer than a duration, or a time such as 14:30 (default: all)',
+    'only events newer than a duration, or a time such as 14:30 (defaults to all events)',
     parseSince,
   ),
   flag('-n, --last <n>', 'only the last n past events', parseWholeNumber),

@@ -27,7 +27,7 @@ const flags = [
   flag('--all', 'compare all nodes at the same index; exit 8 if they differ'),
   flag(
     '--at-index <index>',
-    'hash at this log index (default: the current commit index)',
+    'hash at this log index (defaults to the current commit index)',
     parseWholeNumber,
   ),
   flag('--contents', 'also hash the keys and values (slow)'),

@@ -22,7 +22,7 @@ import { printNote, printResult } from '../output/output.ts';
 import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
 
 export const importContextFlags = [
-  flag('--name <new>', 'context name (default: the user name)'),
+  flag('--name <new>', 'context name (defaults to the user name)'),
   flag('--use', 'make it the current context'),
   flag('--force', 'overwrite an existing context'),
 ];

@@ -36,7 +36,7 @@ const limits = {
 
 const fileArgument = argument('<file>', 'policy file, or - for stdin');
 
-const getFlags = [flag('--node <node>', 'node to query (default: the node that responds)')];
+const getFlags = [flag('--node <node>', 'node to query (defaults to the node that responds)')];
 
 const setFlags = [flag('--skip-silent', 'skip unreachable nodes; update them later')];
 

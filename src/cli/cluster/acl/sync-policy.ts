@@ -22,7 +22,7 @@ import {
 export const syncFlags = [
   flag(
     '--from <node>',
-    "node to copy the rules from (default: prompt to use the majority's rules)",
+    "node to copy the rules from (if omitted, prompts to use the majority's rules)",
   ),
   flag('--dry-run', 'show the changes without applying them'),
   flag('--skip-silent', 'skip unreachable nodes; sync again later'),

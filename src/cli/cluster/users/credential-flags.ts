@@ -17,8 +17,10 @@ const fileFlags = [
 
 /** Creates the --ttl flag, which parses to milliseconds. 0 means no expiry. */
 function ttlFlag(byDefault: string) {
-  return flag('--ttl <duration>', `validity period, or "never" (default: ${byDefault})`, (text) =>
-    text === 'never' ? 0 : parseTtl(text),
+  return flag(
+    '--ttl <duration>',
+    `validity period, or "never" (defaults to ${byDefault})`,
+    (text) => (text === 'never' ? 0 : parseTtl(text)),
   );
 }
 
@@ -26,10 +28,10 @@ export const issueFlags = [
   ...fileFlags,
   flag(
     '--credential <kind>',
-    'credential type (default: certificate, if the CA key is available)',
+    'credential type (defaults to certificate, if the CA key is available)',
   ).choices(['certificate', 'token']),
   ttlFlag('365d for a certificate, 30d for a token'),
-  flag('--dir <dir>', 'directory containing the CA key (default: the directory of --cacert)'),
+  flag('--dir <dir>', 'directory containing the CA key (defaults to the directory of --cacert)'),
 ];
 
 export const tokenFlags = [

@@ -57,7 +57,7 @@ export class ChangePrinter extends RecordPrinter {
 
 function lastWordsOf({ expired, author }: KeyChange): string | undefined {
   if (!expired) return undefined;
-  return author?.user ? 'lease revoked' : 'expired';
+  return author?.user ? 'its lease was revoked' : 'expired';
 }
 
 /** Converts a change for display as a diff. Returns undefined if the previous value has been compacted. */

@@ -45,7 +45,7 @@ export const runFlags = Object.entries({
     flag('--env', 'set environment variables in addition to writing files'),
     flag(
       '--mode <octal>',
-      'mode of output files (default: 600, or the existing mode of OUT)',
+      'mode of output files (defaults to 600, or the existing mode of OUT)',
       parseMode,
     ),
   ],
@@ -72,7 +72,7 @@ export const runFlags = Object.entries({
   ],
   'Registration:': [
     flag('--register <key>', 'key to register while the program is healthy'),
-    flag('--value <text>', 'value of the registered key (default: the hostname)'),
+    flag('--value <text>', 'value of the registered key (defaults to the hostname)'),
     flag('--check <command>', 'health check command'),
     flag(
       '--check-failures <n>',
