@@ -39,8 +39,8 @@ it.each<[string, CommandRun['environment'], string]>([
 });
 
 it.each<[string, CommandRun['environment'], string]>([
-  ['get a', { output: 'xml' }, 'MOKV_OUTPUT is "xml"'],
-  ['get a', { timeout: 'soon' }, 'MOKV_TIMEOUT is "soon"'],
+  ['get a', { output: 'xml' }, 'invalid MOKV_OUTPUT "xml"'],
+  ['get a', { timeout: 'soon' }, 'invalid MOKV_TIMEOUT "soon"'],
   ['get a -w fields', {}, "option '-w, --write-out <format>' argument 'fields' is invalid."],
   ['get a -w json -o json', {}, "option '-w, --write-out <format>' cannot be used with option"],
 ])('%s with %j is rejected', async (line, environment, message) => {
@@ -55,7 +55,7 @@ it('--timeout overrides MOKV_TIMEOUT', async () => {
   // On a busy machine, the timeout can expire during the handshake.
   expect({ exit, stderr }).toEqual({
     exit: 6,
-    stderr: expect.stringMatching(/no answer (before the deadline|in time)\n/),
+    stderr: expect.stringMatching(/(no response before the deadline|timed out)\n/),
   });
   expect((await mokv('get a', { timeout: '200ms' })).exit).toBe(6);
 });

@@ -98,8 +98,8 @@ describe('set', () => {
       exit: 2,
       stdout: '',
       stderr:
-        'mokv: there is no value, and stdin is a terminal\n' +
-        'hint: give it as in: mokv set KEY VALUE, mokv set KEY @file, or mokv set KEY < file\n',
+        'mokv: no value given, and stdin is a terminal\n' +
+        'hint: use one of: mokv set KEY VALUE, mokv set KEY @file, or mokv set KEY < file\n',
     });
     expect(server.calls).toEqual([]);
   });
@@ -110,7 +110,7 @@ describe('set', () => {
       exit: 7,
       stdout: '',
       stderr: expect.stringMatching(
-        /^mokv: no answer before the deadline; the write may have been applied\nhint: 'mokv outcome [0-9a-f-]{36}\/1' tells what became of it\n$/,
+        /^mokv: no response before the deadline; the write may have been applied\nhint: run 'mokv outcome [0-9a-f-]{36}\/1' to check whether the write was applied\n$/,
       ),
     });
   });
@@ -129,7 +129,7 @@ describe('delete', () => {
     expect(await mokv('delete a b c d')).toEqual({
       exit: 6,
       stdout: '',
-      stderr: 'mokv: no leader (2 of 4 keys were deleted before)\n',
+      stderr: 'mokv: no leader (2 of 4 keys were deleted before the error)\n',
     });
   });
 });
@@ -223,7 +223,7 @@ describe('usage errors', () => {
     [
       'frobnicate',
       'mokv: unknown command "frobnicate"',
-      "hint: run 'mokv --help' for the commands",
+      "hint: run 'mokv --help' to list the commands",
     ],
     ['lits', 'mokv: unknown command "lits"', "hint: did you mean 'mokv list'?"],
     ['gte', 'mokv: unknown command "gte"', "hint: did you mean 'mokv get'?"],
@@ -234,8 +234,8 @@ describe('usage errors', () => {
       "hint: run 'mokv edit --help'",
     ],
     ['get a --ouptut json', "mokv: unknown option '--ouptut'", 'hint: did you mean --output?'],
-    ['get a -q -q', "mokv: option '-q, --quiet' is given twice", "hint: run 'mokv get --help'"],
-    ['-q get a -q', "mokv: option '-q, --quiet' is given twice", "hint: run 'mokv get --help'"],
+    ['get a -q -q', "mokv: option '-q, --quiet' cannot be repeated", "hint: run 'mokv get --help'"],
+    ['-q get a -q', "mokv: option '-q, --quiet' cannot be repeated", "hint: run 'mokv get --help'"],
     [
       'get a -o plain -j',
       '{"error":{"code":"USAGE","exit":2,"message":"option \'-j, --json\' cannot be used with option \'-o, --output <format>\'","hint":"run \'mokv get --help\'"}}',
@@ -247,17 +247,17 @@ describe('usage errors', () => {
     ],
     [
       'list --limit 0',
-      "mokv: option '--limit <n>' argument '0' is invalid. It must be a whole number, 1 or more.",
+      "mokv: option '--limit <n>' argument '0' is invalid. Expected a positive integer.",
       "hint: run 'mokv list --help'",
     ],
-    ['-q', 'mokv: there is no command', "hint: run 'mokv --help' for the commands"],
+    ['-q', 'mokv: no command specified', "hint: run 'mokv --help' to list the commands"],
   ])('%s', async (line, ...stderr) => {
     expect(await mokv(line)).toEqual({ exit: 2, stdout: '', stderr: `${stderr.join('\n')}\n` });
   });
 
   it.each([
     ['', 'the key is empty'],
-    ['k'.repeat(4097), 'the key has 4097 bytes'],
+    ['k'.repeat(4097), 'the key is too long (4097 bytes)'],
     ['k\uFFFD', 'the key is not valid UTF-8'],
   ])('a bad key does not reach the network (%#)', async (key, message) => {
     for (const argv of [
@@ -282,7 +282,7 @@ describe('failures', () => {
     expect(await mokv(`get a -e 127.0.0.1:${port}`)).toEqual({
       exit: 6,
       stdout: '',
-      stderr: `mokv: cannot connect to 127.0.0.1:${port}: connection refused\nhint: check that the node is running, and the address in --endpoints\n`,
+      stderr: `mokv: cannot connect to 127.0.0.1:${port}: connection refused\nhint: check that the node is running and the address is correct in --endpoints\n`,
     });
   });
 
@@ -301,7 +301,7 @@ describe('failures', () => {
     expect({ exit, stderr }).toEqual({
       exit: 2,
       stderr:
-        'mokv: there is no home directory to look for ca.pem in\nhint: name the file with --cacert\n',
+        'mokv: cannot locate ca.pem: no home directory\nhint: specify the file with --cacert\n',
     });
   });
 

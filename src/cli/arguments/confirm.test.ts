@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(() => rm(home, { recursive: true }));
 
 describe('on a production cluster', () => {
-  const prompt = 'Delete 2 keys?\nThis is production: type prod to go on: ';
+  const prompt = 'Delete 2 keys?\nThis is a production cluster. Type prod to continue: ';
 
   it('accepts the context name', async () => {
     expect(await ask({ typed: 'prod\n' }, { context: 'prod' })).toEqual(['yes', prompt]);
@@ -32,7 +32,9 @@ describe('on a production cluster', () => {
   it('prompts in red when colors are enabled', async () => {
     const [answer, shown] = await ask({ typed: 'prod\n' }, { context: 'prod', color: 'always' });
     expect(answer).toBe('yes');
-    expect(shown).toBe('Delete 2 keys?\n\x1b[31mThis is production: type prod to go on: \x1b[39m');
+    expect(shown).toBe(
+      'Delete 2 keys?\n\x1b[31mThis is a production cluster. Type prod to continue: \x1b[39m',
+    );
   });
 
   it('does not prompt with -y', async () => {
@@ -56,8 +58,8 @@ describe('elsewhere', () => {
 });
 
 it.each([
-  [{ stdin: '' }, { input: true }, 'deleting needs a yes, and stdin is no terminal'],
-  [{ typed: 'y\n' }, { input: false }, 'deleting needs a yes, and --no-input is given'],
+  [{ stdin: '' }, { input: true }, 'deleting requires confirmation, but stdin is not a terminal'],
+  [{ typed: 'y\n' }, { input: false }, 'deleting requires confirmation, but --no-input is set'],
 ] as const)('fails early if it cannot prompt: %j %j', (run, options, message) => {
   expect(() =>
     requireAnswer(withOptions(commandContext([], run), { yes: false, ...options }), 'deleting'),

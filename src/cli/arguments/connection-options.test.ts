@@ -46,7 +46,7 @@ describe('a command without TLS', () => {
     expect(await mokv(line, environment)).toEqual({
       exit: 2,
       stdout: '',
-      stderr: `mokv: ${both} contradict each other\nhint: without TLS there are no certificates: give the one or the other\n`,
+      stderr: `mokv: ${both} are mutually exclusive\nhint: certificates require TLS; remove one of the two settings\n`,
     });
   });
 
@@ -91,12 +91,12 @@ describe('a context without TLS', () => {
   it('has no certificates', async () => {
     expect(await mokv('context add lab --insecure --key k.pem')).toMatchObject({
       exit: 2,
-      stderr: expect.stringContaining('mokv: --insecure and --key contradict each other\n'),
+      stderr: expect.stringContaining('mokv: --insecure and --key are mutually exclusive\n'),
     });
     await save('contexts:\n  lab: { insecure: true, cacert: ca.pem }\n');
     expect(await mokv('get a -c lab')).toMatchObject({
       stderr: expect.stringContaining(
-        'contexts.lab: insecure contradicts cacert, cert, key and serverName',
+        'contexts.lab: insecure cannot be combined with cacert, cert, key or serverName',
       ),
     });
   });

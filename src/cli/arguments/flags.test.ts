@@ -16,9 +16,7 @@ describe('a duration', () => {
   it.each(['', '5', '0s', '-1s', '25h', '1d1s', '1s1m', '1e3s', 's', '5S'])(
     'refuses "%s"',
     (text) => {
-      expect(() => parseDuration(text)).toThrowError(
-        'It must be a duration such as 500ms, 5s or 1m',
-      );
+      expect(() => parseDuration(text)).toThrowError('Expected a duration such as 500ms, 5s or 1m');
     },
   );
 });
@@ -34,6 +32,6 @@ describe('key TTL', () => {
   });
 
   it.each(['', '30', '0s', '0.1ms', '3651d', '1y'])('refuses "%s"', (text) => {
-    expect(() => parseTtl(text)).toThrowError('It must be a duration such as 30s, 10m, 1h or 30d');
+    expect(() => parseTtl(text)).toThrowError('Expected a duration such as 30s, 10m, 1h or 30d');
   });
 });

@@ -37,10 +37,19 @@ it('reads a line beyond the usual length limit and counts it as one line', async
 });
 
 it.each([
-  ['\n[\n{"a":1},\n', 'line 2: the array that begins here does not end in the file'],
-  ['{"kvs":[{"a":1}]', 'line 1: the object that begins here does not end in the file'],
-  ['{}\n{"a":1\n{"b":2}\n', 'line 2: the object that begins here does not end in the file'],
-  ['{}\n{"a":"1}\n{"b":"2"}\n', 'line 2: a string has no closing quote'],
+  [
+    '\n[\n{"a":1},\n',
+    'line 2: the array that starts here is not closed before the end of the file',
+  ],
+  [
+    '{"kvs":[{"a":1}]',
+    'line 1: the object that starts here is not closed before the end of the file',
+  ],
+  [
+    '{}\n{"a":1\n{"b":2}\n',
+    'line 2: the object that starts here is not closed before the end of the file',
+  ],
+  ['{}\n{"a":"1}\n{"b":"2"}\n', 'line 2: unterminated string'],
 ])('refuses %j', (text, message) => {
   expect(() => [...jsonRecordsIn(text)]).toThrow(message);
 });

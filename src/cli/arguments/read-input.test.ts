@@ -73,7 +73,7 @@ it('reads a document from a terminal only on request', async () => {
   const stdin = Object.assign(Readable.from(['a: 1']), { isTTY: true });
   await expect(readDocument({ stdin, signal }, undefined)).rejects.toMatchObject({
     code: 'USAGE',
-    message: 'there is no input, and stdin is a terminal',
+    message: 'no input given, and stdin is a terminal',
   });
   expect(await readDocument({ stdin, signal }, '-')).toBe('a: 1');
 });
@@ -128,7 +128,7 @@ describe('readValue', () => {
 
   it.each<[string, Partial<ValueInput>, string]>([
     ['a file that is missing', { argument: '@/no/such/file' }, 'cannot read /no/such/file'],
-    ['what is not Base64', { argument: 'a*b', isBase64: true }, 'the value is not Base64'],
+    ['what is not Base64', { argument: 'a*b', isBase64: true }, 'the value is not valid Base64'],
     ['what was not UTF-8', { argument: 'a\uFFFDb' }, 'the value is not valid UTF-8'],
     ['a long value', { argument: 'x'.repeat(limits.valueBytesMax + 1) }, 'the value is too long'],
   ])('refuses %s', async (_what, input, message) => {
@@ -157,7 +157,7 @@ describe('readValue', () => {
     const stdin = Object.assign(new PassThrough(), { isTTY: true });
     await expect(readValue({ ...sourceOf(''), stdin }, inputOf({}))).rejects.toMatchObject({
       code: 'USAGE',
-      message: 'there is no value, and stdin is a terminal',
+      message: 'no value given, and stdin is a terminal',
     });
   });
 

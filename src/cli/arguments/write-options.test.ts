@@ -13,5 +13,5 @@ it.each([
 });
 
 it.each(['', 'é'.repeat(33)])('refuses "%s"', (text) => {
-  expect(() => parseRequestId(text)).toThrowError('It must be CLIENT/NUMBER or a name');
+  expect(() => parseRequestId(text)).toThrowError('Expected CLIENT/NUMBER or a name');
 });

@@ -25,8 +25,8 @@ describe('clusterChecks', () => {
   it('does not report lost quorum if only this client cannot reach the leader', () => {
     const follower = { role: 'follower', leaderId: 'n2', peers: [], leaderContactMs: 20 };
     expect(checksOf(follower).slice(0, 2)).toMatchObject([
-      { state: 'warning', text: 'the leader n2 does not answer here, so the quorum is not known' },
-      { state: 'warning', text: 'the quorum is not known' },
+      { state: 'warning', text: 'cannot reach the leader n2, so the quorum state is unknown' },
+      { state: 'warning', text: 'quorum status unknown' },
     ]);
     expect(worstOf(checksOf({ ...follower, leaderContactMs: 900 }))).toBe('critical');
   });
@@ -55,7 +55,7 @@ describe('clusterChecks', () => {
 
   it('passes a healthy cluster', () => {
     expect(checksOf({})).toEqual([
-      { name: 'leader', state: 'ok', text: 'n1 leads term 3', value: 1 },
+      { name: 'leader', state: 'ok', text: 'n1 is leader in term 3', value: 1 },
       { name: 'quorum', state: 'ok', text: '3 of 3 voters in contact, 2 needed', value: 3 },
       { name: 'voters', state: 'ok', text: '3 voters', value: 3 },
       { name: 'lag', state: 'ok', text: 'lag 0', value: 0 },
@@ -63,12 +63,12 @@ describe('clusterChecks', () => {
       {
         name: 'certificate',
         state: 'ok',
-        text: 'the first certificate, of n1, ends in 30d',
+        text: 'earliest certificate (n1) expires in 30d',
         value: 30,
       },
       { name: 'ready', state: 'ok', text: '1 node ready; not checked from here: n2, n3', value: 1 },
-      { name: 'access', state: 'ok', text: 'the same access rules', value: 0 },
-      { name: 'audit', state: 'ok', text: 'audit logs are written', value: 0 },
+      { name: 'access', state: 'ok', text: 'access rules match', value: 0 },
+      { name: 'audit', state: 'ok', text: 'audit logs are being written', value: 0 },
       { name: 'alarms', state: 'ok', text: 'no alarms', value: 0 },
     ]);
   });
@@ -78,7 +78,7 @@ describe('clusterChecks', () => {
       'no leader',
       { role: 'follower', leaderId: '', peers: [] },
       {},
-      'critical there is no leader: nothing can be written',
+      'critical there is no leader: writes are unavailable',
     ],
     [
       'a voter that is silent',
@@ -92,20 +92,25 @@ describe('clusterChecks', () => {
       {},
       'critical 1 of 3 voters in contact, 2 needed',
     ],
-    ['too few voters', {}, { voters: 5 }, 'critical 3 voters, 5 wanted'],
+    ['too few voters', {}, { voters: 5 }, 'critical 3 voters, expected 5'],
     ['lag', { peers: peers(80, 20, 100, 20) }, {}, 'warning n2 is 20 entries behind'],
-    ['silence', {}, { maxContact: 10 }, 'warning n2 is silent for 20ms; n3 is silent for 20ms'],
+    [
+      'silence',
+      {},
+      { maxContact: 10 },
+      'warning n2 has not responded for 20ms; n3 has not responded for 20ms',
+    ],
     [
       'a certificate that ends soon',
       {},
       { certWarn: 31 * dayMs },
-      'warning the server certificate of n1 ends in 30d',
+      'warning the server certificate of n1 expires in 30d',
     ],
     [
       'a certificate that has ended',
       { certificateExpiryMs: now - 1 },
       {},
-      'critical the server certificate of n1 has ended',
+      'critical the server certificate of n1 has expired',
     ],
     [
       'a CA that ends soon, and not of an earlier certificate that lives for days',
@@ -116,13 +121,13 @@ describe('clusterChecks', () => {
         ],
       },
       {},
-      'warning the CA of n1 ends in 9d',
+      'warning the CA of n1 expires in 9d',
     ],
     [
       'new files that are refused',
       { tlsFiles: [{ use: 'peer', refusal: 'the key is of another certificate' }] },
       {},
-      'warning the files of the peer certificate of n1 are refused, and older ones in force',
+      'warning the peer certificate files on n1 were rejected; the previous ones remain active',
     ],
     ['a node that is not ready', { ready: false }, {}, 'warning not ready: n1 (replaying)'],
     ['an alarm', { alarms: [{ severity: 'warning', message: 'slow' }] }, {}, 'warning n1: slow'],
@@ -132,7 +137,7 @@ describe('clusterChecks', () => {
       {},
       'critical n1: damaged; n1: slow',
     ],
-    ['a full disk', { auditFailure: 'ENOSPC' }, {}, 'warning n1 does not write its audit log'],
+    ['a full disk', { auditFailure: 'ENOSPC' }, {}, 'warning n1 cannot write its audit log'],
   ])('reports %s', (_, status, given, expected) => {
     const wrong = checksOf(status, given)
       .filter(({ state }) => state !== 'ok')
@@ -144,14 +149,14 @@ describe('clusterChecks', () => {
     [
       'other',
       { n1: 'a', n2: 'b', n3: 'a' },
-      'warning other access rules decide on n2 than on n1, n3',
+      'warning access rules on n2 differ from those on n1, n3',
     ],
-    ['different', { n1: 'a', n2: 'b' }, 'warning different access rules decide on n1, n2'],
-    ['no other', { n1: 'a', n3: 'a' }, 'ok the same access rules'],
+    ['different', { n1: 'a', n2: 'b' }, 'warning access rules differ between n1, n2'],
+    ['no other', { n1: 'a', n3: 'a' }, 'ok access rules match'],
     [
       'refused',
       { n1: 'a', n2: 'a!' },
-      'warning the access control files of n2 are refused, and older rules in force',
+      'warning the access control files on n2 were rejected; the previous rules remain active',
     ],
   ])('finds nodes with %s access rules', (_, digests, expected) => {
     const nodes = new Map(
@@ -176,7 +181,7 @@ describe('renderChecks', () => {
   it('renders one Nagios line, most severe first', () => {
     const checks = checksOf({ ready: false, drained: true, peers: peers(100, 3000, 100, 9400) });
     expect(renderChecks(checks, 'nagios')).toBe(
-      'MOKV CRITICAL - 1 of 3 voters in contact, 2 needed; n2 is silent for 3.0s; n3 is silent for 9.4s; not ready: n1 (drained)' +
+      'MOKV CRITICAL - 1 of 3 voters in contact, 2 needed; n2 has not responded for 3.0s; n3 has not responded for 9.4s; not ready: n1 (drained)' +
         ' | leader=1 quorum=1 voters=3 lag=0 contact=9400 certificate=30 ready=0 access=0 audit=0 alarms=0\n',
     );
   });
@@ -184,7 +189,7 @@ describe('renderChecks', () => {
   it('renders two Prometheus metric families', () => {
     const lines = renderChecks(checksOf({ ready: false }), 'prometheus').split('\n');
     expect(lines.slice(0, 3)).toEqual([
-      '# HELP mokv_check_state 0 is ok, 1 a warning, 2 critical.',
+      '# HELP mokv_check_state Check state: 0 = ok, 1 = warning, 2 = critical.',
       '# TYPE mokv_check_state gauge',
       'mokv_check_state{check="leader"} 0',
     ]);

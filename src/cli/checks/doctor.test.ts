@@ -84,18 +84,18 @@ describe('doctor', () => {
     const n2 = { id: 'n2', addr: foreign.endpoint, voter: true };
     server.status = { ...server.status, servers: [...(server.status.servers ?? []), n2] };
     expect((await mokv('doctor')).stdout).toMatch(
-      /^critical: n2 runs, but its certificate is refused\n.*comes from a CA named "mokv CA"/,
+      /^critical: n2 is running, but its certificate was rejected\n.*was issued by a CA named "mokv CA"/,
     );
   });
 
   it('prints the evidence and the fix, and fails', async () => {
     server.pool = { ...server.pool, encrypted: false };
     const stderr =
-      'mokv: 1 finding: gossip is not encrypted: whoever reaches the port can join and evict\n';
+      'mokv: 1 finding: gossip is not encrypted: anyone who can reach the port can join and evict members\n';
     expect(await mokv('doctor')).toEqual({
       exit: 8,
       stdout:
-        'warning: gossip is not encrypted: whoever reaches the port can join and evict\n' +
+        'warning: gossip is not encrypted: anyone who can reach the port can join and evict members\n' +
         '  seen: n1 has no gossip-key-file\n' +
         '  do:   start every node with the same --gossip-key-file\n',
       stderr,

@@ -37,12 +37,12 @@ it('reports that each endpoint is ready', async () => {
 
 it.each([
   [{ ready: false, drained: true }, 'it is drained'],
-  [{ ready: false, leaderId: '' }, 'it knows no leader'],
+  [{ ready: false, leaderId: '' }, 'it has no leader'],
   [{ ready: false, behind: true, lagMs: 9000 }, 'it is behind its leader'],
   [{ ready: false }, 'it is replaying its log'],
   [
     { ready: false, alarms: [{ kind: 'contents-differ', subject: 'n1' }] },
-    'it has diverged: its contents differ from those of the majority',
+    'it has diverged: its data differs from the majority',
   ],
   [{ ready: false, notReadyReason: 'stopping' }, 'it is stopping'],
   [{ ready: false, notReadyReason: 'of-a-later-release' }, 'it is in an unknown state'],
@@ -51,7 +51,7 @@ it.each([
   expect(await mokv('health')).toEqual({
     exit: 8,
     stdout: `n1\t${server.endpoint}\tlive\tleader\t${problem}\n`,
-    stderr: "mokv: 1 node not ready: n1\nhint: 'mokv doctor' tells what is wrong\n",
+    stderr: "mokv: 1 node not ready: n1\nhint: run 'mokv doctor' to diagnose the problem\n",
   });
   expect(await mokv('health --live -q')).toEqual({ exit: 0, stdout: '', stderr: '' });
 });
@@ -107,7 +107,7 @@ it.each([
   ['', 200, 0, 'ready\t-\t'],
   ['', 503, 8, 'live\t-\tno leader is known'],
   [' --live', 503, 0, 'live\t-\tno leader is known'],
-  ['', 404, 8, 'live\t-\tit answers 404 for /readyz'],
+  ['', 404, 8, 'live\t-\t/readyz returned HTTP 404'],
 ])('probes the metrics port without a certificate%s: %i', async (flag, code, exit, state) => {
   const probes = createServer(({ url }, response) => {
     response.writeHead(url === '/livez' ? 200 : code).end('no leader is known\n');
@@ -122,7 +122,7 @@ it.each([
 it('rejects --http without a port', async () => {
   expect(await mokv('health --http localhost')).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining('--http: "localhost" is no address'),
+    stderr: expect.stringContaining('--http: invalid address "localhost"'),
   });
 });
 

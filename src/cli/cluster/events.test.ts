@@ -92,7 +92,7 @@ describe('events', () => {
     expect({ exit, lines: stdout.split('\n').length, stderr }).toEqual({
       exit: 0,
       lines: 3,
-      stderr: 'n2 does not tell what it knows: it is gone\n',
+      stderr: 'cannot get events from n2: it is gone\n',
     });
     expect(await mokv('events --node n2')).toMatchObject({ exit: 6 });
   });

@@ -69,7 +69,7 @@ describe('hash', () => {
     first.answers.hash = hashOf('n1', 'aa', { contentsHash: 'x', contentsIndex: 9 });
     second.answers.hash = hashOf('n2', 'aa', { contentsHash: 'x', contentsIndex: 10 });
     expect((await mokv('hash --all --contents')).stderr).toContain(
-      'the contents cannot be compared while somebody writes',
+      'cannot compare contents while writes are in progress',
     );
     expect(second.changes).toHaveLength(3);
     second.answers.hash = hashOf('n2', 'aa', { contentsHash: 'y', contentsIndex: 9 });

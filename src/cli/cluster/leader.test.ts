@@ -43,7 +43,7 @@ it('shows no leader during an election', async () => {
   expect({ exit, stdout, line: stderr.split('\n')[0] }).toEqual({
     exit: 6,
     stdout: '',
-    line: 'mokv: n1 knows no leader in term 7',
+    line: 'mokv: n1 has no leader in term 7',
   });
 });
 

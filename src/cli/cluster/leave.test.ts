@@ -33,7 +33,7 @@ describe('leave', () => {
     expect(await mokv('leave', { typed: 'y\n' })).toEqual({
       exit: 0,
       stdout: 'n1 left\n',
-      stderr: 'removing n1 leaves 2 voters, which can lose 0. Have n1 leave and stop? [y/N] ',
+      stderr: 'removing n1 leaves 2 voters, which can lose 0. Remove and stop n1? [y/N] ',
     });
     expect(server.changes.map(([method]) => method)).toEqual(['removeMember', 'leave']);
   });
@@ -57,7 +57,7 @@ describe('leave', () => {
     expect({ exit, stderr }).toEqual({
       exit: 2,
       stderr:
-        'mokv: 2 endpoints are given, and one is meant\nhint: name the one node with -e HOST:PORT\n',
+        'mokv: expected exactly one endpoint, got 2\nhint: select a single node with -e HOST:PORT\n',
     });
     expect(server.calls).toEqual([]);
   });

@@ -53,6 +53,6 @@ it('deletes in batches if one revision cannot retain all the keys', async () => 
   await node.kv.import(Array.from({ length: 10_001 }, (_, at) => ({ key: `c/${at}`, value: '' })));
   expect(await node.run('delete --prefix c/ -y')).toMatchObject({
     stdout: expect.stringContaining('10001 keys deleted'),
-    stderr: expect.stringContaining('several revisions'),
+    stderr: expect.stringContaining('multiple revisions'),
   });
 }, 60_000);

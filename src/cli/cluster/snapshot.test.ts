@@ -99,7 +99,7 @@ it('finds a flipped byte, and then restores nothing', async () => {
   for (const words of ['verify', 'inspect', 'restore -y', 'restore --dry-run']) {
     const { exit, stdout, stderr } = await mokv(`snapshot ${words} ${file}`);
     expect({ exit, stdout }).toEqual({ exit: 8, stdout: '' });
-    expect(stderr).toContain(`mokv: ${file} is damaged: `);
+    expect(stderr).toContain(`mokv: ${file} is corrupt: `);
   }
   await writeFile(file, 'something else');
   expect(await mokv(`snapshot verify ${file}`)).toMatchObject({ exit: 2 });
@@ -111,7 +111,7 @@ it('restores after confirming the number of keys to replace', async () => {
   const file = join(dir, 'x');
   await mokv(`snapshot save ${file}`);
   expect(await mokv(`snapshot restore ${file}`)).toMatchObject({ exit: 2 });
-  const question = `Replace all 5 keys of revision 40 by 2 keys of revision 7, taken from n1 on ${date}? [y/N] `;
+  const question = `Replace all 5 keys at revision 40 with 2 keys of revision 7, taken from n1 on ${date}? [y/N] `;
   const declined = await mokv(`snapshot restore ${file}`, { typed: 'n\n' });
   expect(declined).toEqual({
     exit: 9,
@@ -155,10 +155,10 @@ it("reports whether the backup's users are restored", async () => {
   );
   await mokv(`snapshot save ${file} --force`);
   expect((await mokv(`snapshot inspect ${file}`)).stdout).toContain('2 users and 1 role');
-  expect((await mokv(`snapshot restore ${file} -y`)).stderr).toContain('only --with-users');
+  expect((await mokv(`snapshot restore ${file} -y`)).stderr).toContain('pass --with-users');
   for (const flags of ['--with-users', '--with-users --dry-run']) {
     const { stderr } = await mokv(`snapshot restore ${file} ${flags}`, { typed: 'n\n' });
-    expect(stderr).toContain('removed users, revoked tokens and old passwords come back');
+    expect(stderr).toContain('removed users, revoked tokens and old passwords become valid again');
   }
 });
 
@@ -196,7 +196,7 @@ it('leaves no file if the server aborts', async () => {
   expect({ exit, stderr }).toEqual({
     exit: 1,
     stderr:
-      'mokv: the snapshot did not arrive: it ends early\nhint: nothing was saved; try again\n',
+      'mokv: snapshot download failed: unexpected end of data\nhint: nothing was saved; try again\n',
   });
   expect(await readdir(dir)).toEqual([]);
 });

@@ -46,8 +46,8 @@ describe('statusScreen', () => {
       log:         last 48215, commit 48213, applied 48213, snapshot 40000, 1.5 KiB
       store:       20114 keys, 84.0 MiB of 1.0 GiB, revision 4000
       load:        1200 ops/s, memory 100.0 MiB
-      certificate: ends in 21 days, on 2026-01-22
-      cluster:     without an id yet
+      certificate: expires in 21 days, on 2026-01-22
+      cluster:     no ID yet
       server:      n1 at 10.0.0.1:8400, leader
       server:      n2 at 10.0.0.2:8400, voter
       server:      n3 at 10.0.0.3:8400, voter
@@ -77,16 +77,16 @@ describe('statusScreen', () => {
       store:       20114 keys, 0 B of 1.0 GiB, revision 4000
       load:        1200 ops/s, memory 100.0 MiB
       certificate: none
-      cluster:     without an id yet"
+      cluster:     no ID yet"
     `);
   });
 
   it.each([
-    [0.5, '! ends in 12h0m, on 2026-01-01'],
-    [1.5, '! ends in 1 day, on 2026-01-02'],
-    [13.9, '! ends in 13 days, on 2026-01-14'],
-    [14, 'ends in 14 days, on 2026-01-15'],
-    [-1, '! ended on 2025-12-31'],
+    [0.5, '! expires in 12h0m, on 2026-01-01'],
+    [1.5, '! expires in 1 day, on 2026-01-02'],
+    [13.9, '! expires in 13 days, on 2026-01-14'],
+    [14, 'expires in 14 days, on 2026-01-15'],
+    [-1, '! expired on 2025-12-31'],
   ])('describes a certificate with %d days left: %s', (days, text) => {
     const screen = screenOf({ certificateExpiryMs: now + days * dayMs });
     expect(screen.split('\n')[8]).toBe(`certificate: ${text}`);
@@ -103,8 +103,8 @@ describe('statusScreen', () => {
       tlsFiles: [{ use: 'server' }, { use: 'peer', refusal: 'a is not the key of b' }],
     });
     expect(screen.split('\n').slice(8, 10)).toEqual([
-      'certificate: ! ca ends in 9 days, on 2026-01-10 (server 12h0m, peer 2d)',
-      'certificate: ! new peer files are refused: a is not the key of b',
+      'certificate: ! ca expires in 9 days, on 2026-01-10 (server 12h0m, peer 2d)',
+      'certificate: ! new peer files were rejected: a is not the key of b',
     ]);
   });
 
@@ -179,15 +179,15 @@ it('shows the age of the latest backup, and nodes whose backup failed', () => {
     intervalMs: 3_600_000,
     lastSuccessMs: now - 7_200_000,
     lastSuccessNode: 'n2',
-    failure: 'backup-command ended with exit code 1',
+    failure: 'backup-command exited with code 1',
     failingNodes: ['n3'],
   };
   const status = mokv.v1.StatusResponse.create({ ...healthy, backup });
   const lines = statusScreen(status, assessed(status)).split('\n');
   expect(lines.filter((line) => line.startsWith('backup'))).toEqual([
-    'backup:      ! last backup 2h0m ago by n2, though one is due every 1h0m',
-    'backup:      ! backup-command ended with exit code 1',
-    "backup:      ! failed on n3: 'mokv check' tells why",
+    'backup:      ! last backup 2h0m ago by n2, expected every 1h0m',
+    'backup:      ! backup-command exited with code 1',
+    "backup:      ! failed on n3: run 'mokv check' for details",
   ]);
 });
 

@@ -74,8 +74,8 @@ it('--nodes returns when enough voters are reachable and alive in gossip', async
     exit: 8,
     stdout: '',
     stderr:
-      'mokv: gave up after 0.3s of waiting for --nodes 3: 2 of 3 voters are alive: n1, n2; n3 fails in gossip and answers raft\n' +
-      "hint: 'mokv member list' shows the others\n",
+      'mokv: timed out after 0.3s of waiting for --nodes 3: 2 of 3 voters are alive: n1, n2; n3 has failed in gossip but is reachable over Raft\n' +
+      "hint: run 'mokv member list' to see all members\n",
   });
   const waiting = mokv('wait --nodes 3');
   await expect.poll(() => server.calls.length).toBeGreaterThan(4);
@@ -110,8 +110,8 @@ it('--nodes immediately counts a voter with a slow disk if it is up to date', as
 it('--applied returns when each endpoint has applied the revision', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   expect((await mokv('wait --applied 5 --timeout 300ms')).stderr).toBe(
-    'mokv: gave up after 0.3s of waiting for --applied 5: n1 is at revision 4 of 5\n' +
-      "hint: 'mokv status' shows how far it is\n",
+    'mokv: timed out after 0.3s of waiting for --applied 5: n1 is at revision 4 of 5\n' +
+      "hint: run 'mokv status' to check its progress\n",
   );
   const waiting = mokv('wait --applied 5');
   server.status = { nodeId: 'n1', revision: 5 };
@@ -130,14 +130,14 @@ it('exits 8 with the reason on timeout', async () => {
     exit: 8,
     stdout: '',
     stderr:
-      'mokv: gave up after 0.3s of waiting for --leader: n1 knows no leader in term 1\n' +
-      "hint: try again in a second; if it stays, a quorum is missing: 'mokv status' on each server, and 'mokv data recover' when it is lost for good\n",
+      'mokv: timed out after 0.3s of waiting for --leader: n1 has no leader in term 1\n' +
+      "hint: retry in a second; if this persists, the cluster has lost quorum: run 'mokv status' on each server, and 'mokv data recover' if the loss is permanent\n",
   });
   server.isReady = false;
   const { exit, stderr } = await mokv('wait --ready --timeout 300ms');
   expect({ exit, line: stderr.split('\n')[0] }).toEqual({
     exit: 8,
-    line: `mokv: gave up after 0.3s of waiting for --ready: ${server.endpoint} is not ready; n1 knows no leader`,
+    line: `mokv: timed out after 0.3s of waiting for --ready: ${server.endpoint} is not ready; n1 has no leader`,
   });
 });
 
@@ -162,7 +162,7 @@ it('does not retry permanent errors', async () => {
 
 it('requires exactly one condition', async () => {
   expect((await mokv('wait')).stderr).toContain(
-    'wait needs one of --leader, --ready, --nodes, --applied, --exists',
+    'wait requires one of --leader, --ready, --nodes, --applied, --exists',
   );
   expect(await mokv('wait --leader --ready')).toMatchObject({ exit: 2 });
   expect(await mokv('wait --leader --nodes 3')).toMatchObject({ exit: 2 });

@@ -56,7 +56,7 @@ describe.skipIf(!hasProgram('bash', 'completions in bash', '--version'))('bash',
 
 describe.skipIf(!hasProgram('zsh', 'completions in zsh', '--version'))('zsh', () => {
   it.each([
-    ['member pro', ['promote:Make a non-voter a voter as soon as it has caught up.']],
+    ['member pro', ['promote:Promote a non-voter to voter once it has caught up.']],
     ['-c p', ['prod']],
   ])('completes "mokv %s"', async (line, described) => {
     const words = ['mokv', ...line.split(' ')].join(' ');
@@ -69,7 +69,7 @@ describe.skipIf(!hasProgram('zsh', 'completions in zsh', '--version'))('zsh', ()
 
 describe.skipIf(!hasProgram('fish', 'completions in fish', '--version'))('fish', () => {
   it.each([
-    ['mokv member pro', ['promote\tMake a non-voter a voter as soon as it has caught up.']],
+    ['mokv member pro', ['promote\tPromote a non-voter to voter once it has caught up.']],
     ['mokv context use ', ['a.b', 'prod']],
   ])('completes "%s"', async (line, words) => {
     const script = `source ~/mokv.fish; complete -C '${line}'`;

@@ -78,17 +78,17 @@ describe('context add, use, rename and remove', () => {
   });
 
   it.each([
-    ['add dev', 4, 'there is a context "dev" already'],
-    ['add a/b', 2, 'the name "a/b" of a context must be 1 to 63 letters, digits, dots, - or _'],
-    ['use none', 3, 'there is no context "none"'],
-    ['remove none', 3, 'there is no context "none"'],
-    ['rename none x', 3, 'there is no context "none"'],
+    ['add dev', 4, 'context "dev" already exists'],
+    ['add a/b', 2, 'invalid context name "a/b": must be 1 to 63 letters, digits, dots, - or _'],
+    ['use none', 3, 'context "none" not found'],
+    ['remove none', 3, 'context "none" not found'],
+    ['rename none x', 3, 'context "none" not found'],
     [
       'rename dev a/b',
       2,
-      'the name "a/b" of a context must be 1 to 63 letters, digits, dots, - or _',
+      'invalid context name "a/b": must be 1 to 63 letters, digits, dots, - or _',
     ],
-    ['rename dev other', 4, 'there is a context "other" already'],
+    ['rename dev other', 4, 'context "other" already exists'],
     ['frobnicate', 2, 'unknown command "context frobnicate"'],
   ])('%s changes nothing', async (words, exit, message) => {
     const text = 'contexts:\n  dev: {}\n  other: {}\n';
@@ -108,20 +108,20 @@ describe('the contexts file', () => {
       'contexts: [',
       'Flow sequence in block collection must be sufficiently indented and end with a ]',
     ],
-    ['contexts: 1', 'contexts must be a mapping of names to contexts, and is 1'],
-    ['contexts: {a: {endpoint: x}}', 'contexts.a: there is no "endpoint" in a context'],
-    ['[]', 'the file must be an object, and is an array'],
-    ['contexts: {a: }', 'contexts.a: a context must be an object, and is null'],
+    ['contexts: 1', 'contexts must be a mapping of names to contexts, got 1'],
+    ['contexts: {a: {endpoint: x}}', 'contexts.a: unknown field "endpoint" in a context'],
+    ['[]', 'the file must be an object, got an array'],
+    ['contexts: {a: }', 'contexts.a: a context must be an object, got null'],
     ['contexts: {__proto__: {}}', 'contexts.__proto__: the name must be 1 to 63 letters'],
     ['contexts: {a: {endpoints: []}}', 'contexts.a: endpoints must be a list of at least one'],
-    ['contexts: {a: {cert: ""}}', 'contexts.a: cert must be a string that is not empty'],
+    ['contexts: {a: {cert: ""}}', 'contexts.a: cert must be a non-empty string'],
     ['contexts: {a: {insecure: no}}', 'contexts.a: insecure must be true or false'],
-    ['contexts: {a: {cluster: x}}', 'contexts.a: cluster must be the id of a cluster'],
+    ['contexts: {a: {cluster: x}}', 'contexts.a: cluster must be a cluster ID'],
     [
       'contexts: {a: {endpoints: ["x:y"]}}',
       'contexts.a: "x:y" is not an address of the form host:port',
     ],
-    ['current: a', 'current names "a", and there is no such context'],
+    ['current: a', 'current context "a" is not defined'],
   ])('is named in the error if invalid: %s', async (text, what) => {
     await save(text);
     const { exit, stderr } = await mokv('get a');
@@ -137,7 +137,7 @@ describe('the contexts file', () => {
     expect(await mokv('get a')).toEqual({
       exit: 2,
       stdout: '',
-      stderr: `mokv: ${file} is open to others (mode 0644)\nhint: chmod 600 ${file}\n`,
+      stderr: `mokv: ${file} is accessible by other users (mode 0644)\nhint: chmod 600 ${file}\n`,
     });
   });
 });
@@ -226,13 +226,13 @@ describe('the resolved connection', () => {
     expect(JSON.parse((await mokv('context show dev -j')).stdout)).toMatchObject({
       cluster: own,
     });
-    const message = `n1 belongs to cluster ${other}, and the call is for cluster ${own}`;
+    const message = `n1 belongs to cluster ${other}, but the client expects cluster ${own}`;
     const metadata = { reason: 'other-cluster' };
     server.fate = () => new MokvError('UNAVAILABLE', message, { hint: 'start', metadata });
     expect(await mokv('get a')).toEqual({
       exit: 6,
       stdout: '',
-      stderr: `mokv: ${message}\nhint: correct its endpoints, or have it go on with that cluster: mokv context test dev --pin\n`,
+      stderr: `mokv: ${message}\nhint: fix the context's endpoints, or pin it to this cluster: mokv context test dev --pin\n`,
     });
     expect((await mokv(`get a -e ${server.endpoint}`)).stderr).toContain('hint: start');
   });
@@ -240,7 +240,7 @@ describe('the resolved connection', () => {
   it('cannot be pinned to a cluster without an ID', async () => {
     expect(await mokv('context test --pin')).toMatchObject({
       exit: 4,
-      stderr: expect.stringContaining('the cluster has no id to tie a context to'),
+      stderr: expect.stringContaining('cannot pin the context: the cluster has no ID yet'),
     });
   });
 

@@ -63,7 +63,9 @@ it('never treats file contents as a path, and keeps the current context', async 
     user: 'eve',
     token: join(home, '.config/mokv/imported', own),
   });
-  expect((await mokv('context import -', {}, hostile)).stderr).toContain('stdin holds no token');
+  expect((await mokv('context import -', {}, hostile)).stderr).toContain(
+    'stdin does not contain a token',
+  );
   expect((await mokv('context import - --name eve -j', {}, access)).stdout).toContain(
     '"current":false',
   );
@@ -86,19 +88,19 @@ it.each([
 });
 
 it.each([
-  ['context show -e b:1,x:1', {}, 'another cluster'],
-  ['context show', { cacert: 'x.pem' }, 'another cluster'],
-  ['context show', { access, endpoints: 'x:1' }, 'another cluster'],
-  ['context show', { token, cert: 'c' }, 'both say who you are'],
-  ['context show', { token, tokenFile: 't' }, 'both say who you are'],
-  ['context show', { token, access }, 'both say who you are'],
-  ['context show -c plain', { token }, 'both say who you are'],
-  ['repl --context plain -c .show', { token }, 'both say who you are'],
-  ['context show', { token, insecure: 'true' }, 'contradict'],
-  ['context show', { access: '' }, 'does not hold'],
-  ['context show', { tokenFile: token }, 'holds a secret'],
-  [`context add x --token-file ${token}`, {}, 'holds a secret'],
-  [`context import ${access}`, {}, 'holds a secret'],
+  ['context show -e b:1,x:1', {}, 'a different cluster'],
+  ['context show', { cacert: 'x.pem' }, 'a different cluster'],
+  ['context show', { access, endpoints: 'x:1' }, 'a different cluster'],
+  ['context show', { token, cert: 'c' }, 'conflicting credentials'],
+  ['context show', { token, tokenFile: 't' }, 'conflicting credentials'],
+  ['context show', { token, access }, 'conflicting credentials'],
+  ['context show -c plain', { token }, 'conflicting credentials'],
+  ['repl --context plain -c .show', { token }, 'conflicting credentials'],
+  ['context show', { token, insecure: 'true' }, 'mutually exclusive'],
+  ['context show', { access: '' }, 'is not an access file'],
+  ['context show', { tokenFile: token }, 'looks like a secret'],
+  [`context add x --token-file ${token}`, {}, 'looks like a secret'],
+  [`context import ${access}`, {}, 'looks like a secret'],
   [token, {}, 'unknown command'],
 ])(
   'rejects input that is ambiguous or would expose a secret, case %#',

@@ -46,12 +46,12 @@ it('prints the line schema if it differs from the document schema', async () => 
 });
 
 it.each([
-  ['schema completion', "'mokv schema' lists what there is"],
-  ['schema leader', 'there is leader show, leader transfer, leader step-down'],
+  ['schema completion', "run 'mokv schema' to list the available schemas"],
+  ['schema leader', 'available schemas: leader show, leader transfer, leader step-down'],
 ])('%s has no schema', async (line, hint) => {
   const { exit, stderr } = await runCommand(line.split(' '));
   expect({ exit, stderr }).toEqual({
     exit: 3,
-    stderr: `mokv: there is no schema of "${line.slice(7)}"\nhint: ${hint}\n`,
+    stderr: `mokv: no schema found for "${line.slice(7)}"\nhint: ${hint}\n`,
   });
 });

@@ -170,7 +170,7 @@ describe('help', () => {
     const untilCodes = flags.slice(0, flags.indexOf('\nExit codes:'));
     const tooLong = untilCodes
       .split('\n')
-      .filter((line) => line.length > 40 && line.startsWith(' '));
+      .filter((line) => Buffer.from(line, 'latin1').toString().length > 40 && line.startsWith(' '));
     expect(tooLong).toEqual([]);
   });
 });

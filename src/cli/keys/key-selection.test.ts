@@ -77,7 +77,7 @@ describe('--prefix and --match', () => {
 });
 
 describe('a pattern in place of a key or a prefix', () => {
-  const stderr = expect.stringMatching(/^mokv: .*\nhint: for a pattern: mokv \w+ --match '/);
+  const stderr = expect.stringMatching(/^mokv: .*\nhint: to match a pattern: mokv \w+ --match '/);
 
   it('is rejected where an empty result would be misleading', async () => {
     await expectOfEach(['list *', 'count a*', 'export a*'], { exit: 2, stdout: '', stderr });
@@ -125,7 +125,7 @@ describe('a pattern in place of a key or a prefix', () => {
 it('an empty list is explained on a terminal, and in scripts only for likely mistakes', async () => {
   expect((await cluster.run('list z')).stderr).toBe('');
   expect((await cluster.run('list z', { isTerminal: true })).stderr).toBe(
-    'mokv: there is no key under "z"\n',
+    'mokv: no keys found under "z"\n',
   );
   expect((await cluster.run('list --match a')).stderr).toContain("--match '*a*'");
   expect((await cluster.run('export z')).stderr).toContain('the export is empty');

@@ -7,21 +7,21 @@ import { commandsForEachTest } from '../../../test/support/cli/command-cluster.t
 const cluster = commandsForEachTest();
 
 it.each([
-  ['list t/ -0', 't/a\0b', 'has a NUL byte', 't/z\0'],
-  ['list t/', 't/a\0b', 'has a NUL byte', 't/z\n'],
-  ['list t/', 't/a\nb', 'has a line end', 't/z\n'],
-  ['list t/ --delimiter b', 't/a\nb', 'has a line end', 't/z\n'],
-  ['list t/ --values', 't/a\tb', 'has a tab', 't/z\t1\n'],
-  ['get --prefix t/ -0', 't/a\0b', 'has a NUL byte', 't/z\t1\0'],
-  ['ttl --prefix t/', 't/a\nb', 'has a line end', 't/z\tnever\n'],
-  ['history --prefix t/', 't/a\nb', 'has a line end', '2\tset\tt/z\t1\n'],
-  ['watch t/ --from-rev 1 --count 2 -q -0', 't/a\0b', 'has a NUL byte', '2\tset\tt/z\t1\0'],
+  ['list t/ -0', 't/a\0b', 'contains a NUL byte', 't/z\0'],
+  ['list t/', 't/a\0b', 'contains a NUL byte', 't/z\n'],
+  ['list t/', 't/a\nb', 'contains a newline', 't/z\n'],
+  ['list t/ --delimiter b', 't/a\nb', 'contains a newline', 't/z\n'],
+  ['list t/ --values', 't/a\tb', 'contains a tab', 't/z\t1\n'],
+  ['get --prefix t/ -0', 't/a\0b', 'contains a NUL byte', 't/z\t1\0'],
+  ['ttl --prefix t/', 't/a\nb', 'contains a newline', 't/z\tnever\n'],
+  ['history --prefix t/', 't/a\nb', 'contains a newline', '2\tset\tt/z\t1\n'],
+  ['watch t/ --from-rev 1 --count 2 -q -0', 't/a\0b', 'contains a NUL byte', '2\tset\tt/z\t1\0'],
 ])('%s skips %j and continues', async (line, key, why, stdout) => {
   cluster.setKeys({ [key]: '1', 't/z': '1' });
   expect(await cluster.run(line)).toEqual({
     exit: 2,
     stdout,
-    stderr: `mokv: the key ${JSON.stringify(key)} ${why}, and is left out\nhint: -o json prints every key\n`,
+    stderr: `mokv: skipping key ${JSON.stringify(key)}: it ${why}\nhint: use -o json to print all keys\n`,
   });
 });
 
@@ -58,7 +58,7 @@ it('watch --exec continues past a key that cannot be passed in a variable', asyn
     await cluster.run([...'watch --from-rev 1 --count 2 -q --exec'.split(' '), exec]),
   ).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining('"a\\u0000b" has a NUL byte, and is left out'),
+    stderr: expect.stringContaining('skipping key "a\\u0000b": it contains a NUL byte'),
   });
   expect(await readFile(join(directory, 'seen'), 'utf8')).toBe('$(c)\n');
 });

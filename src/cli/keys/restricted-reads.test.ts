@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 
 const node = nodeForEachTest();
-const warning = 'permission to read only part of the keys';
+const warning = 'permission to read only some of the keys';
 
 it.each([
   ['diff - --prefix app/ --prune', 0],

@@ -51,7 +51,7 @@ describe('node ok-to-stop', () => {
     second.status = { nodeId: 'n3', notReadyReason: 'replaying' };
     expect(await mokv('node ok-to-stop n2')).toMatchObject({
       exit: 8,
-      stderr: expect.stringMatching(/n3, a voter, is replaying.*without n2 1 of 3/s),
+      stderr: expect.stringMatching(/n3, a voter, is replaying.*without n2, 1 of 3/s),
     });
     expect(await mokv('node ok-to-stop n3')).toMatchObject({ exit: 0 });
   });
@@ -78,7 +78,7 @@ describe('node ok-to-stop', () => {
       stdout: '',
       stderr:
         'mokv: do not stop n2, n1: one is left\n' +
-        "hint: 'mokv member list' shows who is missing\n",
+        "hint: run 'mokv member list' to see which members are unhealthy\n",
     });
     const { exit, stdout } = await mokv('node ok-to-stop n2 -j');
     expect({ exit, ok: JSON.parse(stdout).ok }).toEqual({ exit: 8, ok: false });

@@ -108,13 +108,13 @@ describe('translate', () => {
   it.each([
     ['setex k 10', 'setex takes <key> <seconds> <value>'],
     ['expire k 10 NX', 'expire takes <key> <seconds>'],
-    ['setex k 1.5 v', 'the time must be a number of seconds from 1, and is "1.5"'],
-    ['set k v EX', 'the time must be a number of seconds from 1, and none is given'],
-    ['set k v EX 10 XX', 'set has nothing for "XX"'],
-    ['mset a 1 b', 'the key "b" has no value'],
-    ['MOVE session/7 1', 'no database to move a key to'],
-    ['mkdir -p a', 'a folder exists while it has keys'],
-    ['hset h f v', 'there are no hashes'],
+    ['setex k 1.5 v', 'invalid TTL: expected a positive number of seconds, got "1.5"'],
+    ['set k v EX', 'invalid TTL: expected a positive number of seconds, got nothing'],
+    ['set k v EX 10 XX', 'set does not support "XX"'],
+    ['mset a 1 b', 'missing value for key "b"'],
+    ['MOVE session/7 1', 'cannot move a key to another database'],
+    ['mkdir -p a', 'a folder exists as long as it contains keys'],
+    ['hset h f v', 'hashes, lists and sets are not supported'],
   ])('refuses %s', (line, message) => {
     expect(() => shown(line)).toThrow(message);
   });

@@ -70,7 +70,7 @@ describe('a REPL line', () => {
     server.store.put('r/値値', Buffer.of(0xff));
     expect((await run('get r/a r/値値', false, { columns: 26 })).lines).toEqual([
       'r/a     one \\x1bxxxxxxxxx…',
-      'r/値値  1 byte of no text',
+      'r/値値  1 byte (binary)',
     ]);
   });
 
@@ -140,15 +140,15 @@ describe('a REPL line', () => {
   });
 
   it.each([
-    ['serve', 'no command of the shell'],
-    ['lock a -- true', 'no command of the shell'],
-    ["get 'a", "' is not closed"],
-    ['.context other', 'stays with its cluster'],
-    ['watch --exec date', 'a terminal of its own'],
-    ['edit d', 'needs a terminal'],
-    ['set d |', 'between a command and a program'],
-    ['set d 1; | cat', 'between a command and a program'],
-    ['set d 1\nget d | cat', 'in a single line'],
+    ['serve', 'not available in the REPL'],
+    ['lock a -- true', 'not available in the REPL'],
+    ["get 'a", "unterminated '"],
+    ['.context other', 'cannot switch contexts'],
+    ['watch --exec date', 'its own terminal'],
+    ['edit d', 'requires its own terminal'],
+    ['set d |', 'expected COMMAND | PROGRAM'],
+    ['set d 1; | cat', 'expected COMMAND | PROGRAM'],
+    ['set d 1\nget d | cat', 'on a single line'],
     ['set d 1; delete x && get a', 'unsupported shell syntax "&&"'],
     ['set d', 'value'],
     ['set d -', 'no value'],

@@ -93,8 +93,8 @@ describe('a script', () => {
         exit: 2,
         stdout: '1',
         stderr:
-          "mokv: the quote ' at the end goes on with nothing\n" +
-          'hint: close it, or put a backslash before it to mean the character itself\n' +
+          "mokv: unexpected end of input: unterminated quote '\n" +
+          'hint: complete the command, or escape the character with a backslash\n' +
           'stopped at line 3\n',
       },
     ],
@@ -104,8 +104,8 @@ describe('a script', () => {
         exit: 2,
         stdout: '',
         stderr:
-          'mokv: there is no value, and stdin holds the commands\n' +
-          'hint: give it as in: set KEY VALUE or set KEY @file\n' +
+          'mokv: cannot read a value from stdin: the script is being read from it\n' +
+          "hint: use 'set KEY VALUE' or 'set KEY @file'\n" +
           'stopped at line 1\n',
       },
     ],
@@ -115,8 +115,8 @@ describe('a script', () => {
         exit: 2,
         stdout: '',
         stderr:
-          'mokv: "serve" is no command of the shell\n' +
-          "hint: run 'mokv serve' outside of it\n" +
+          'mokv: command "serve" is not available in the REPL\n' +
+          "hint: run 'mokv serve' from your shell\n" +
           'stopped at line 1\n',
       },
     ],
@@ -126,8 +126,8 @@ describe('a script', () => {
         exit: 2,
         stdout: '1',
         stderr:
-          'mokv: the shell is read-only, and "set" may change something\n' +
-          "hint: '.readonly off' lets it\n" +
+          'mokv: cannot run "set" in read-only mode\n' +
+          "hint: run '.readonly off' to allow writes\n" +
           'stopped at line 3\n',
       },
     ],
@@ -156,8 +156,8 @@ describe('a script', () => {
     ['.readonly on; set a 2 --request-id -h', 'read-only'],
     ['.readonly on; --server-name get set a 2', 'read-only'],
     ['multi; set a 2; .readonly on; EXEC', 'read-only'],
-    ['multi\nset a 2\nSETNX b 1\nexec', 'the transaction is discarded'],
-    ['mset a 2 --dry-run', 'cannot stand in a transaction'],
+    ['multi\nset a 2\nSETNX b 1\nexec', 'transaction discarded'],
+    ['mset a 2 --dry-run', 'is not allowed in a transaction'],
   ])('rejects %j and sends nothing', async (stdin, stderr) => {
     expect(await repl(['--continue'], { stdin })).toEqual({
       exit: 2,
@@ -202,7 +202,7 @@ describe('a script', () => {
       stderr:
         'mokv: key "none" not found\n' +
         'mokv: unknown command "nonsense"\n' +
-        "hint: run 'mokv --help' for the commands\n",
+        "hint: run 'mokv --help' to list the commands\n",
     });
   });
 

@@ -36,5 +36,5 @@ it('may be written by hand', async () => {
 it('report the file name for an invalid setting', async () => {
   const file = join(directory, 'replrc');
   await writeFile(file, 'get a\n');
-  await expect(readSettings(file)).rejects.toThrow(`${file}: there is no setting "get"`);
+  await expect(readSettings(file)).rejects.toThrow(`${file}: unknown setting "get"`);
 });

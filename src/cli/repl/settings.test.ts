@@ -9,16 +9,17 @@ describe('settings', () => {
     expect(settings).toEqual({ ...defaultSettings(), mode: 'json', 'complete keys': 'off' });
   });
 
+  const hint = 'expected one of auto, plain, table, json, ndjson';
   it.each([
-    [['modes', 'json'], 'there is no setting "modes"'],
-    [[], 'there is no setting ""'],
-    [['complete', 'off'], 'there is no setting "complete"'],
-    [['mode'], 'mode takes one of auto, plain, table, json, ndjson'],
-    [['mode', 'xml'], 'mode takes one of auto, plain, table, json, ndjson'],
-    [['mode', 'json', 'now'], 'mode takes one of auto, plain, table, json, ndjson'],
-  ])('%j is rejected and changes nothing', (words, message) => {
+    [['modes', 'json'], { message: 'unknown setting "modes"' }],
+    [[], { message: 'unknown setting ""' }],
+    [['complete', 'off'], { message: 'unknown setting "complete"' }],
+    [['mode'], { message: 'invalid value for mode: (none)', hint }],
+    [['mode', 'xml'], { message: 'invalid value for mode: "xml"', hint }],
+    [['mode', 'json', 'now'], { message: 'invalid value for mode: "json now"', hint }],
+  ])('%j is rejected and changes nothing', (words, error) => {
     const settings = defaultSettings();
-    expect(() => applySetting(settings, words)).toThrow(message);
+    expect(() => applySetting(settings, words)).toThrow(expect.objectContaining(error));
     expect(settings).toEqual(defaultSettings());
   });
 

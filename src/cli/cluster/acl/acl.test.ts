@@ -63,7 +63,7 @@ describe('acl', () => {
       exit: 4,
       stdout: '',
       stderr:
-        "mokv: al may not admin the cluster\nhint: 'mokv acl explain' with the same words tells why\n",
+        "mokv: al may not admin the cluster\nhint: run 'mokv acl explain' with the same arguments to see why\n",
     });
     expect((await mokv('acl test al admin -j')).stdout).toBe('{"allowed":false,"rules":[]}\n');
     first.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
@@ -143,12 +143,12 @@ describe('acl policy', () => {
     const { exit, stderr } = await mokv('acl policy set -', { stdin: next });
     expect({ exit, hint: stderr.split('\n')[1] }).toEqual({
       exit: 6,
-      hint: 'hint: start the node first, or leave it out with --skip-silent',
+      hint: 'hint: start the node first, or skip it with --skip-silent',
     });
     expect(policies[0]).not.toBe(next);
     const skipping = await mokv('acl policy set - --skip-silent', { stdin: next });
     expect(skipping).toMatchObject({ exit: 0, stdout: 'n1: set\n' });
-    expect(skipping.stderr).toMatch(/^n2 is left out: /);
+    expect(skipping.stderr).toMatch(/^skipping n2: /);
     expect(policies[0]).toBe(next);
   });
 
@@ -161,7 +161,7 @@ describe('acl policy', () => {
     expect(await mokv('acl policy set -', { stdin: next })).toEqual({
       exit: 4,
       stdout: 'n1: set\n',
-      stderr: 'mokv: n2: the policy has changed in the meantime\n',
+      stderr: 'mokv: n2: the policy was modified concurrently\n',
     });
   });
 
@@ -256,8 +256,8 @@ describe('acl policy sync', () => {
     const { exit, stderr } = await mokv('acl policy sync -y');
     expect({ exit, stderr }).toEqual({
       exit: 2,
-      stderr: `${preview}mokv: most nodes have no rules in common: n1 and n2 differ
-hint: name the node that is right: 'mokv acl policy sync --from NODE'
+      stderr: `${preview}mokv: no policy is shared by a majority of nodes: n1 and n2 differ
+hint: choose the source node: 'mokv acl policy sync --from NODE'
 `,
     });
     expect(await mokv('acl policy sync --from n9')).toMatchObject({ exit: 3 });
@@ -277,7 +277,7 @@ hint: name the node that is right: 'mokv acl policy sync --from NODE'
       exit: 0,
       stdout: 'n1: unchanged\nn2: set as on n1\nn3: unchanged\n',
     });
-    expect(stderr).toContain('Put the policy of n1 on n2? [y/N]');
+    expect(stderr).toContain('Copy the policy from n1 to n2? [y/N]');
     expect(policies[1]).toBe(right);
   });
 
@@ -291,8 +291,8 @@ hint: name the node that is right: 'mokv acl policy sync --from NODE'
     expect(await mokv('acl policy sync --from n1')).toEqual({
       exit: 1,
       stdout: '',
-      stderr: `mokv: n2 has another model, and its program takes none
-hint: copy the model file of n1 there, or start the newer release on it first
+      stderr: `mokv: n2 has a different model, and its version does not support updating the model remotely
+hint: copy the model file from n1 to that node, or upgrade the node first
 `,
     });
   });
@@ -313,7 +313,7 @@ async function startNode(index: 0 | 1): Promise<FakeServer> {
     const digest = digestOf(request.policy);
     if (request.validateOnly) return { digest };
     if (request.expectedDigest !== digestOf(policies[index])) {
-      throw new MokvError('CONDITION_FAILED', 'the policy has changed in the meantime');
+      throw new MokvError('CONDITION_FAILED', 'the policy was modified concurrently');
     }
     policies[index] = request.policy;
     return { digest };

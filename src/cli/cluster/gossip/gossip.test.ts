@@ -90,8 +90,8 @@ describe('gossip join', () => {
       exit: 6,
       stdout: '',
       stderr:
-        'mokv: joined nobody: b:2: refused\n' +
-        'hint: it must be the bind-addr of a member, and the nodes must have the same gossip key\n',
+        'mokv: failed to join any member: b:2: refused\n' +
+        "hint: check that the address is a member's bind-addr and that the nodes use the same gossip key\n",
     });
   });
 });
@@ -144,13 +144,13 @@ describe('gossip keys', () => {
   });
 
   it.each(['install', 'use', 'remove'])('%s reports each member', async (operation) => {
-    server.keyAnswers = [answered('n1'), { name: 'n2', ok: false, message: 'no answer in time' }];
+    server.keyAnswers = [answered('n1'), { name: 'n2', ok: false, message: 'timed out' }];
     const result = {
       exit: 8,
-      stdout: 'n1: OK\nn2: no answer in time\n',
+      stdout: 'n1: OK\nn2: timed out\n',
       stderr:
         'mokv: 1 of 2 members failed: n2\n' +
-        'hint: fix what they report and repeat the command: on the others it changes nothing\n',
+        'hint: fix the reported errors and rerun the command; members that succeeded are not affected\n',
     };
     expect(await mokv(`gossip keys ${operation} ${key}`)).toEqual(result);
     expect(await mokv(`gossip keys ${operation} -`, { stdin: `${key}\n` })).toEqual(result);
@@ -183,7 +183,7 @@ describe('gossip keys', () => {
       server.keyAnswers = [answered('n1', key)];
       const { exit, stdout, stderr } = await mokv(`gossip keys ${words} -j`);
       expect(exit).toBe(0);
-      expect(stderr).toContain('the members that answered may be the outdated ones');
+      expect(stderr).toContain('the members that responded may have outdated keys');
       expect(JSON.parse(stdout).skipped).toEqual([
         { name: 'n2', status: 'failed' },
         { name: 'n3', status: 'left' },
@@ -215,7 +215,7 @@ describe('gossip keys', () => {
 
   it('includes its name in the missing subcommand error', async () => {
     expect((await mokv('gossip keys')).stderr).toBe(
-      "mokv: gossip keys needs one of list, install, use, remove\nhint: run 'mokv gossip keys --help'\n",
+      "mokv: gossip keys requires a subcommand: list, install, use, remove\nhint: run 'mokv gossip keys --help'\n",
     );
   });
 });

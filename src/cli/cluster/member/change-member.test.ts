@@ -41,7 +41,8 @@ describe('member remove', () => {
     expect(await mokv('member remove n3 --dry-run')).toEqual({
       exit: 8,
       stdout: `${consequence.replace('; 2 of', '; 1 of')}\n`,
-      stderr: 'mokv: the cluster would stop\nhint: bring a voter back or add one first\n',
+      stderr:
+        'mokv: the cluster would lose quorum\nhint: bring a voter back online or add one first\n',
     });
   });
 
@@ -49,7 +50,7 @@ describe('member remove', () => {
     cluster.server.answers.okToStop = () => ({ ok: false, voters: 3, healthy: 1, quorum: 2 });
     expect(await mokv('member remove n3 --dry-run')).toEqual({
       exit: 0,
-      stdout: `${consequence.replace('; 2 of', '; 1 of')}: writes wait until another has caught up\n`,
+      stdout: `${consequence.replace('; 2 of', '; 1 of')}: writes will block until another voter catches up\n`,
       stderr: '',
     });
   });
@@ -61,7 +62,7 @@ describe('member remove', () => {
     };
     expect(await mokv('member remove n1 --dry-run')).toMatchObject({
       exit: 8,
-      stdout: 'removing n1, the leader, leaves no voter, which is no cluster\n',
+      stdout: 'removing n1, the leader, leaves no voters\n',
     });
   });
 
@@ -70,8 +71,8 @@ describe('member remove', () => {
       exit: 2,
       stdout: '',
       stderr:
-        'mokv: removing a member needs a yes, and stdin is no terminal\n' +
-        'hint: give -y to answer beforehand; --dry-run, where there is one, shows what would happen\n',
+        'mokv: removing a member requires confirmation, but stdin is not a terminal\n' +
+        'hint: pass -y to confirm, or --dry-run (if supported) to preview the changes\n',
     });
     expect(cluster.server.calls).toEqual([]);
   });
@@ -113,8 +114,8 @@ describe('member remove', () => {
       exit: 3,
       stdout: '',
       stderr:
-        'mokv: "n9" is no member; there are n1, n2, n3, n4\n' +
-        "hint: 'mokv member list' shows them\n",
+        'mokv: member "n9" not found (members: n1, n2, n3, n4)\n' +
+        "hint: run 'mokv member list' to see all members\n",
     });
   });
 });

@@ -40,7 +40,7 @@ describe('member list', () => {
         'n3    voter      failed  127.0.0.3:9  20     100  9.4s     13ms   1.2.0    -     ! unreachable\n' +
         'n4    non-voter  -       127.0.0.4:9  -      -    never    -      -        -     ! unreachable\n' +
         '(n5)  -          alive   127.0.0.5:9  -      -    -        -      1.1.0    -     ! in gossip, not in raft\n' +
-        '2 of 3 voters in contact, needs 2, can lose 0 more; without contact: n3, n4; next: mokv doctor\n',
+        '2 of 3 voters in contact, needs 2, can lose 0 more; unreachable: n3, n4; next: mokv doctor\n',
     );
   });
 
@@ -160,7 +160,7 @@ describe('member list', () => {
     expect({ exit, first: lines[1], last: lines.at(-2) }).toEqual({
       exit: 0,
       first: 'n1    voter      alive   127.0.0.1:9  -      -    -        0.0ms  1.2.0    -',
-      last: '1 of 3 voters in contact, needs 2, quorum lost; there is no leader; without contact: n2, n3, n4; next: mokv doctor',
+      last: '1 of 3 voters in contact, needs 2, quorum lost; there is no leader; unreachable: n2, n3, n4; next: mokv doctor',
     });
   });
 });

@@ -55,22 +55,30 @@ describe('member add, promote and demote', () => {
 
   it("fail with the server's error", async () => {
     cluster.server.fate = () =>
-      new MokvError('CONDITION_FAILED', 'without n2 the cluster would stop', { hint: 'add one' });
+      new MokvError('CONDITION_FAILED', 'without n2 the cluster would lose quorum', {
+        hint: 'add one',
+      });
     expect(await mokv('member demote n2')).toEqual({
       exit: 4,
       stdout: '',
-      stderr: 'mokv: without n2 the cluster would stop\nhint: add one\n',
+      stderr: 'mokv: without n2 the cluster would lose quorum\nhint: add one\n',
     });
-    cluster.server.fate = () => new MokvError('NOT_FOUND', '"n9" is no member');
+    cluster.server.fate = () => new MokvError('NOT_FOUND', 'member "n9" not found');
     expect((await mokv('member promote n9')).exit).toBe(3);
   });
 });
 
 describe('member add, promote and demote --dry-run', () => {
   it.each([
-    ['add n5 h:5', 'with n5 as voter: 4 voters, needs 3, can lose 1; 3 could lose as many'],
+    [
+      'add n5 h:5',
+      'with n5 as voter: 4 voters, needs 3, can lose 1; 3 would tolerate as many failures',
+    ],
     ['add n5 h:5 --non-voter', 'with n5 as non-voter: 3 voters, needs 2, can lose 1'],
-    ['promote n4', 'with n4 as voter: 4 voters, needs 3, can lose 1; 3 could lose as many'],
+    [
+      'promote n4',
+      'with n4 as voter: 4 voters, needs 3, can lose 1; 3 would tolerate as many failures',
+    ],
     ['promote n2', 'with n2 as voter: 3 voters, needs 2, can lose 1'],
   ])('%s previews the result', async (words, text) => {
     const result = await mokv(`member ${words} --dry-run`);
@@ -96,7 +104,7 @@ describe('member add, promote and demote --dry-run', () => {
 it.each([
   [
     'member',
-    'member needs one of list, add, remove, promote, demote, replace',
+    'member requires a subcommand: list, add, remove, promote, demote, replace',
     "run 'mokv member --help'",
   ],
   ['member lits', 'unknown command "member lits"', "did you mean 'mokv member list'?"],

@@ -79,10 +79,12 @@ it('merges retained versions with the history, and warns about truncation', asyn
     /set {2}c\/a\t2\n.*\n~ c\/a\t"2" -> "3"\n/,
   );
   expect((await node.run('history c/a')).stderr).toBe(
-    'mokv: the oldest versions of "c/a" are not kept\nhint: to keep more: mokv retention set c/ --versions 50\n',
+    'mokv: the oldest versions of "c/a" were not retained\nhint: to retain more history: mokv retention set c/ --versions 50\n',
   );
   expect((await node.run('history c/b')).stderr).toBe('');
-  expect((await node.run('history d/a')).stderr).toMatch(/are forgotten\n.*retention set d\/ /);
+  expect((await node.run('history d/a')).stderr).toMatch(
+    /have been compacted\n.*retention set d\/ /,
+  );
 });
 
 it('reads keys as of a time, even after compaction', async () => {
@@ -118,7 +120,7 @@ it('prints the changes since a revision or a time, and the latest ones', async (
   expect(await node.run('history a --since 99')).toEqual({
     exit: 0,
     stdout: '',
-    stderr: 'mokv: no change of "a" is known in that period\n',
+    stderr: 'mokv: no changes found for "a" in that period\n',
   });
   const [last] = await records('history a --limit 1');
   expect(await values(`--since ${new Date(Number(last?.time_ms)).toISOString()}`)).toMatch(/4$/);

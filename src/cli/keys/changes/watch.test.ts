@@ -30,7 +30,7 @@ it('reports a compacted revision', async () => {
   cluster.store.compactedRevision = 2;
   expect(await cluster.run('watch --from-rev 1')).toMatchObject({
     exit: 3,
-    stderr: expect.stringContaining('mokv: revision 1 is no longer known'),
+    stderr: expect.stringContaining('mokv: revision 1 has been compacted'),
   });
 });
 
@@ -49,8 +49,8 @@ it('reports disconnects and reconnects on stderr, even with JSON output', async 
     exit: 0,
     stdout: expect.stringMatching(/^{.*"key":"w\/a".*}\n$/),
     stderr:
-      'mokv: out of touch with the cluster, trying again: n1 is behind\n' +
-      'mokv: in touch with the cluster again\n',
+      'mokv: disconnected from the cluster, retrying: n1 is behind\n' +
+      'mokv: reconnected to the cluster\n',
   });
 });
 
@@ -61,7 +61,7 @@ describe('--idle', () => {
     cluster.setKeys({ other: '' });
     expect(await running).toMatchObject({
       exit: 0,
-      stderr: expect.stringContaining('nothing has changed for'),
+      stderr: expect.stringContaining('no changes for'),
     });
   });
 
@@ -82,7 +82,7 @@ describe('--idle', () => {
         ? new MokvError('NO_LEADER', 'no leader is known')
         : 'answer';
     const { exit, stderr } = await cluster.run('watch w/ --idle 100ms --timeout 1s');
-    expect(stderr).toContain('mokv: cannot tell whether something has changed: no leader is known');
+    expect(stderr).toContain('mokv: cannot check for changes: no leader is known');
     expect(exit).toBe(6);
   });
 });

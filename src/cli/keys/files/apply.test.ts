@@ -46,7 +46,7 @@ it('preserves file bytes, follows internal symlinks, and reports skipped ones', 
   await symlink(import.meta.filename, join(directory, 'out'));
   expect(await cluster.run(['apply', directory])).toMatchObject({
     exit: 0,
-    stderr: `${directory}/out is skipped: it is not a regular file inside ${directory}\n`,
+    stderr: `skipping ${directory}/out: not a regular file inside ${directory}\n`,
   });
   expect([...cluster.store.items.keys()]).toEqual(['a', 'in']);
   expect(JSON.parse((await cluster.run(['get', 'in', '-j'])).stdout).value_b64).toBe(
@@ -78,7 +78,7 @@ it('does not empty a key whose value YAML reads as syntax', async () => {
   for (const stdin of ['full: >\n', 'full: |\nnew: 1\n', 'full: ##x1\n', 'full: #\n']) {
     expect(await cluster.run('apply -', { stdin })).toMatchObject({
       exit: 2,
-      stderr: expect.stringContaining('"full" has a value, and the file gives none for it'),
+      stderr: expect.stringContaining('"full" has a value in the cluster but none in the file'),
     });
   }
   expect((await cluster.run('apply -', { stdin: 'new:\nempty:\nfull: ""\n' })).stdout).toContain(
@@ -90,19 +90,19 @@ it('reports the parts of an export that it ignores', async () => {
   const path = join(directory, 'keys.ndjson');
   await writeFile(path, '{"key":"a","value":"1","ttl_ms":5}\n{"key":"a","value":"2"}\n');
   expect((await cluster.run(['apply', path, '-j'])).stderr).toBe(
-    'mokv: 1 key ("a") without a time to live, which only import sets\n' +
-      'mokv: 1 key ("a") given again; the last value counts\n',
+    'mokv: 1 key ("a") TTL ignored; use import to preserve TTLs\n' +
+      'mokv: 1 key ("a") defined more than once; using the last value\n',
   );
 });
 
 it('warns about empty input, e.g. from a failed program', async () => {
-  expect((await cluster.run('diff -')).stderr).toBe('mokv: there is no key in stdin\n');
+  expect((await cluster.run('diff -')).stderr).toBe('mokv: no keys found in stdin\n');
 });
 
 it('clears a value that the file leaves blank, with a warning', async () => {
   cluster.setKeys({ proxy: 'old' });
   expect((await cluster.run('apply -', { stdin: 'proxy:\n' })).stderr).toContain(
-    '("proxy") will be emptied',
+    '("proxy") will be cleared',
   );
   expect(cluster.store.items.get('proxy')?.value).toBe('');
 });

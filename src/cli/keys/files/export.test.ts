@@ -34,7 +34,7 @@ describe('mokv export from a mökv server', () => {
   });
 
   it('prints what it has and fails when keys are missing', async () => {
-    const stderr = expect.stringContaining('it has 1 of 2 keys');
+    const stderr = expect.stringContaining('found 1 of 2 keys');
     expect(await exportOf('a')).toEqual({ exit: 4, items: ['a=1'], stderr });
   });
 
@@ -43,7 +43,7 @@ describe('mokv export from a mökv server', () => {
       if (method === 'list') server.store.put('a', '3');
       return 'answer';
     };
-    const stderr = expect.stringContaining('keys have changed');
+    const stderr = expect.stringContaining('keys changed');
     expect(await exportOf('a\nb')).toMatchObject({ exit: 4, stderr });
   });
 

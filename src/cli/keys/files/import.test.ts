@@ -26,7 +26,7 @@ describe('a mokv export', () => {
     ]);
     expect(await imported(stdin)).toEqual({
       exit: 0,
-      stderr: 'mokv: 1 key ("c") left out, because a lease cannot be carried over\n',
+      stderr: 'mokv: 1 key ("c") skipped: leases cannot be imported\n',
       keys: { a: '1', b: '\0\xff' },
     });
     expect(JSON.parse((await cluster.run('get b --meta -j')).stdout)).toHaveProperty(
@@ -43,24 +43,24 @@ describe('a mokv export', () => {
   it('triggers a warning for unknown fields', async () => {
     expect(await imported('{"key":"a","value":"1","expires":5}')).toEqual({
       exit: 0,
-      stderr: 'mokv: fields that mokv does not know are left out: "expires"\n',
+      stderr: 'mokv: ignoring unknown fields: "expires"\n',
       keys: { a: '1' },
     });
   });
 
   it.each([
-    ['{"key":"a","value":"x\\ud83d"}', 'value: \\ud83d is half of a character'],
-    ['{"key":"\\uDE00","value":""}', 'key: \\ude00 is half of a character'],
-    ['{"key":"a","value":"","ttl":"30s"}', '"ttl" is not known: the time to live is ttl_ms'],
+    ['{"key":"a","value":"x\\ud83d"}', 'value: \\ud83d is an unpaired surrogate'],
+    ['{"key":"\\uDE00","value":""}', 'key: \\ude00 is an unpaired surrogate'],
+    ['{"key":"a","value":"","ttl":"30s"}', 'unknown field "ttl": use ttl_ms to set a TTL'],
     ['mokv snapshot 1', 'this is a snapshot, not an export'],
     ['x', 'Unexpected token'],
     ['{"value":"1"}', 'key: '],
     ['{"key":"","value":"1"}', 'the key is empty'],
-    ['{"key":"a"}', 'there must be a value or a value_b64'],
-    ['{"key":"a","value":null}', 'there must be a value or a value_b64'],
-    ['{"key":"a","value":"","value_b64":""}', 'there must be a value or a value_b64'],
+    ['{"key":"a"}', 'expected exactly one of value and value_b64'],
+    ['{"key":"a","value":null}', 'expected exactly one of value and value_b64'],
+    ['{"key":"a","value":"","value_b64":""}', 'expected exactly one of value and value_b64'],
     ['{"key":"a","value":"","ttl_ms":0}', 'ttl_ms: '],
-    ['{"key":"a","value":"1","value":""}', '"value" is given twice'],
+    ['{"key":"a","value":"1","value":""}', 'duplicate field "value"'],
     ['{"key":"a","flags":0}', 'value: '],
     ['{"header":"a","footer":"b"}', 'header: '],
   ])('%s is rejected', async (text, message) => {
@@ -96,11 +96,11 @@ describe('a Consul export', () => {
     expect(await imported(stdin)).toEqual({
       exit: 0,
       stderr:
-        'mokv: this is an export of Consul, so its Base64 is decoded\n' +
+        'mokv: detected Consul export format; decoding Base64\n' +
         (stdin.startsWith('{')
           ? 'mokv: --format mokv stores the values as written instead\n'
           : '') +
-        'mokv: 1 key ("app/db") without the flags of Consul, which mokv does not have\n',
+        'mokv: 1 key ("app/db") with Consul flags dropped: mokv does not support them\n',
       keys: { 'app/': '', 'app/bytes': '\0\xff', 'app/db': 'postgres' },
     });
   });
@@ -128,7 +128,7 @@ describe('a Consul export', () => {
       await imported(lines([...records, { key: 'b', flags: 0, value: 'web-1' }])),
     ).toMatchObject({
       exit: 2,
-      stderr: expect.stringContaining('line 4: the value is not Base64'),
+      stderr: expect.stringContaining('line 4: the value is not valid Base64'),
     });
   });
 });
@@ -184,8 +184,8 @@ describe('an etcd export', () => {
     ['as an array', JSON.stringify(kvs)],
   ])('is decoded %s, by import and apply', async (_, stdin) => {
     const stderr =
-      'mokv: this is an export of etcd, so its Base64 is decoded\n' +
-      'mokv: 1 key ("lock") left out, because a lease cannot be carried over\n';
+      'mokv: detected etcd export format; decoding Base64\n' +
+      'mokv: 1 key ("lock") skipped: leases cannot be imported\n';
     expect(await imported(stdin)).toEqual({
       exit: 0,
       stderr,
@@ -202,9 +202,7 @@ describe('an etcd export', () => {
     const stdin = JSON.stringify({ header, kvs: [{ key: 'cC//', ...revisions }, ...kvs] });
     expect(await imported(stdin)).toEqual({
       exit: 2,
-      stderr: expect.stringContaining(
-        '1 key ("p/\ufffd") left out, because a key that is not UTF-8',
-      ),
+      stderr: expect.stringContaining('1 key ("p/\ufffd") skipped: non-UTF-8 keys'),
       keys: { empty: '', 'e/db': 'postgres' },
     });
   });
@@ -212,7 +210,7 @@ describe('an etcd export', () => {
   it('is rejected if a script has decoded only its keys', async () => {
     expect(await imported(lines([{ key: 'e/x', ...revisions, value: 'AP8=' }]))).toEqual({
       exit: 2,
-      stderr: expect.stringContaining('line 1: the key is not Base64'),
+      stderr: expect.stringContaining('line 1: the key is not valid Base64'),
       keys: {},
     });
   });
@@ -221,7 +219,7 @@ describe('an etcd export', () => {
     cluster.setKeys({ empty: 'precious' });
     expect(await imported(JSON.stringify({ header, kvs: [empty] }))).toEqual({
       exit: 2,
-      stderr: expect.stringContaining('no key has a value'),
+      stderr: expect.stringContaining('the export contains no values'),
       keys: { empty: 'precious' },
     });
   });
@@ -229,7 +227,7 @@ describe('an etcd export', () => {
   it('may be empty or partial', async () => {
     expect(await imported(JSON.stringify({ header }))).toEqual({ exit: 0, stderr: '', keys: {} });
     expect((await imported(JSON.stringify({ header, kvs, more: true }))).stderr).toContain(
-      'etcd has more keys',
+      'this etcd export is incomplete',
     );
   });
 
@@ -241,7 +239,7 @@ describe('an etcd export', () => {
       expect(await imported(stdin, words)).toEqual({
         exit: 2,
         stderr: expect.stringMatching(
-          /^mokv: stdin is a snapshot of etcd.*\nhint: .*mokv from-etcd HOST:2379\n$/,
+          /^mokv: stdin is an etcd snapshot.*\nhint: .*mokv from-etcd HOST:2379\n$/,
         ),
         keys: {},
       });

@@ -45,14 +45,14 @@ it.each<[string | Buffer, Record<string, string>]>([
 });
 
 it.each([
-  ['a/b: 1\na: {b: 2}', 'the key "a/b" is given twice'],
-  ['A=1\nB\n', 'line 2: this is not NAME=value'],
-  ['A=1\nB="x\nC=2', 'line 2: a quote is not closed'],
-  ['A="x\nB="y"', 'line 1: text follows the closing quote'],
-  ['A=$HOME', 'not set on an earlier line'],
+  ['a/b: 1\na: {b: 2}', 'duplicate key "a/b"'],
+  ['A=1\nB\n', 'line 2: expected NAME=value'],
+  ['A=1\nB="x\nC=2', 'line 2: unterminated quote'],
+  ['A="x\nB="y"', 'line 1: unexpected text after the closing quote'],
+  ['A=$HOME', 'not defined on an earlier line'],
   ['A="$(date)"', 'unsupported substitution'],
   ['A=#fff', 'a value or a comment'],
-  ['A=“x”', 'are quotes'],
+  ['A=“x”', 'unsupported quote character'],
   [`A=x\n${'A=$A$A\n'.repeat(30)}`, 'too large'],
 ])('refuses %j', async (text, message) => {
   await expect(valuesIn(text)).rejects.toMatchObject({
@@ -141,7 +141,7 @@ describe('with a cluster', () => {
   it('export -o env reports a changed case, and keeps names on request', async () => {
     cluster.setKeys({ 'p/TF_VAR_region': 'north', 'p/db/host': 'h' });
     expect((await cluster.run('export p/ -o env')).stderr).toContain(
-      'TF_VAR_region is TF_VAR_REGION',
+      'TF_VAR_region -> TF_VAR_REGION',
     );
     const { stdout, stderr } = await cluster.run('export p/ -o env --keep-names');
     expect([stdout, stderr]).toEqual(['TF_VAR_region=north\n# key: db/host\ndb_host=h\n', '']);
@@ -155,11 +155,11 @@ describe('with a cluster', () => {
     [
       'p/ -o yaml',
       { 'p/a': '1', 'p/a/b': '' },
-      '"p/a" cannot be both a value and the folder of "p/a/b"',
+      '"p/a" cannot be both a value and the parent of "p/a/b"',
     ],
-    ['p/ -o env', { 'p/a': '', 'p/b c': '' }, '"p/b c" cannot be a variable'],
-    ['p/ -o env', { 'p/a': '\0' }, 'cannot hold the value of "p/a"'],
-    ['p -o yaml', { 'p/a': '' }, 'ends without a /'],
+    ['p/ -o env', { 'p/a': '', 'p/b c': '' }, 'cannot convert key "p/b c" to a variable name'],
+    ['p/ -o env', { 'p/a': '\0' }, 'cannot write the value of "p/a"'],
+    ['p -o yaml', { 'p/a': '' }, 'does not end with /'],
   ])('export %s prints nothing for %j', async (words, keys, message) => {
     cluster.setKeys(keys);
     expect(await cluster.run(`export ${words}`)).toEqual({
@@ -195,8 +195,8 @@ describe('with a cluster', () => {
     const { stderr } = await cluster.run('apply -', { stdin });
     expect(stderr.split('mokv: export -o yaml will print ').slice(1)).toEqual([
       '1 key ("a") as ""\n',
-      '1 key ("b") unquoted, as number or boolean\n',
-      '2 keys ("c", "d") quoted, as text\n',
+      '1 key ("b") unquoted, as numbers or booleans\n',
+      '2 keys ("c", "d") quoted, as strings\n',
       '1 key ("e/text/html") nested at each /\n',
       '1 key ("f/0") as list items\n',
     ]);
@@ -206,12 +206,12 @@ describe('with a cluster', () => {
   it('a variable updates the key that it maps to', async () => {
     cluster.setKeys({ 'p/db/host': 'old', 'p/proxy': '1' });
     const apply = (stdin: string) => cluster.run('apply - --prefix p/ --prune -y', { stdin });
-    expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('("p/db/host") will be emptied');
+    expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('("p/db/host") will be cleared');
     expect((await apply('DB_HOST=new\nproxy=1\nPROXY=2')).stdout).toContain(
       '+ p/PROXY\n~ p/db/host\n1 created',
     );
     cluster.setKeys({ 'p/db-host': '' });
-    expect((await apply('DB_HOST=x')).stderr).toContain('are both the variable DB_HOST');
+    expect((await apply('DB_HOST=x')).stderr).toContain('both map to the variable DB_HOST');
   });
 
   it('apply reports items left over from a longer list', async () => {

@@ -41,7 +41,7 @@ it('lock reports an unleased key that blocks it', async () => {
   cluster.setKeys({ 'cfg/a': '' });
   expect(await cluster.run('lock cfg --wait 0 -- true')).toMatchObject({
     exit: 4,
-    stderr: expect.stringContaining('"cfg/a" is in its queue and has no lease'),
+    stderr: expect.stringContaining('"cfg/a" is blocking the lock and has no lease'),
   });
 });
 

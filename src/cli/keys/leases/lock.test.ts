@@ -34,7 +34,7 @@ it("still treats a single word after -- as the candidate's value", async () => {
   expect(await running).toMatchObject({
     exit: 143,
     stdout: expect.stringContaining('\tfalse\n'),
-    stderr: expect.stringContaining('is not run'),
+    stderr: expect.stringContaining('not as a program'),
   });
 });
 

@@ -80,7 +80,7 @@ it('keeps a value that the same transaction writes, and reports a failed increme
     });
   expect(await node.run('txn', { stdin: `then: [${marker}, {op: incr, key: m}]` })).toMatchObject({
     exit: 4,
-    stderr: expect.stringContaining('whole number'),
+    stderr: expect.stringContaining('64-bit integer'),
   });
   expect(await stored()).toBe('');
 });

@@ -54,14 +54,17 @@ describe('an operation', () => {
   });
 
   it.each([
-    [{ op: 'delete', key: 'a', if_rev: null }, 'if_rev: expected a whole number'],
+    [{ op: 'delete', key: 'a', if_rev: null }, 'if_rev: expected a non-negative integer'],
     [{ op: 'set', key: 'a', value: null, if_value: 'x' }, 'missing value'],
     [{ op: 'foo' }, 'op: '],
-    [{ op: 'get', key: '' }, 'key: a key has 1 to 4096 bytes'],
+    [{ op: 'get', key: '' }, 'key: key must be 1 to 4096 bytes'],
     [{ op: 'get', key: 'a', vlaue: '1' }, 'Unrecognized key: "vlaue"'],
-    [{ op: 'set', key: 'a', value: '1', value_b64: 'AA==' }, 'value and value_b64 are both given'],
-    [{ op: 'set', key: 'a', ttl: 'soon' }, 'ttl: It must be a duration'],
-    [{ op: 'set', key: 'a', if_rev: 1, if_absent: true }, 'one condition is the most'],
+    [
+      { op: 'set', key: 'a', value: '1', value_b64: 'AA==' },
+      'value and value_b64 are mutually exclusive',
+    ],
+    [{ op: 'set', key: 'a', ttl: 'soon' }, 'ttl: Expected a duration'],
+    [{ op: 'set', key: 'a', if_rev: 1, if_absent: true }, 'only one condition is allowed'],
     [{ op: 'delete_range', prefix: 'a' }, 'op: '],
     ['get a', 'Invalid input'],
   ])('%j is rejected', (document, message) => {
@@ -110,13 +113,16 @@ describe('a transaction', () => {
   });
 
   it.each([
-    [{ compares: [{ key: 'a' }] }, 'the comparison of "a" must be about one thing'],
-    [{ compares: [{ key: 'a', rev: 1, version: 1 }] }, 'must be about one thing'],
+    [{ compares: [{ key: 'a' }] }, 'the comparison for "a" must have exactly one target'],
+    [{ compares: [{ key: 'a', rev: 1, version: 1 }] }, 'must have exactly one target'],
     [{ else: [{ op: 'set', key: 'a', if_rev: 1 }] }, 'else.0: Unrecognized key: "if_rev"'],
-    [{ else: [{ op: 'delete_range' }] }, 'it would delete everything'],
-    [{ compares: [{ key: 'a', rev: '' }] }, 'compares.0.rev: expected a whole number'],
+    [{ else: [{ op: 'delete_range' }] }, 'to avoid deleting all keys'],
+    [{ compares: [{ key: 'a', rev: '' }] }, 'compares.0.rev: expected a non-negative integer'],
     [{ compares: [{ key: 'a', exists: 'yes' }] }, 'compares.0.exists: expected true or false'],
-    [{ compares: [{ key: 'a', exists: true, is: 'less' }] }, 'exists of "a" cannot be less'],
+    [
+      { compares: [{ key: 'a', exists: true, is: 'less' }] },
+      'invalid comparison for "a": exists does not support less',
+    ],
     [{ else: [{ op: 'delete_range', from: 'a', to: null }] }, 'else.0.to: '],
     [{ when: [] }, 'Unrecognized key: "when"'],
   ])('%j is rejected', (document, message) => {

@@ -73,7 +73,9 @@ describe.each(['history', 'kept versions'])('from the %s', (source) => {
       (key) => ({ type: 'set', key, value: 'x' }) as const,
     );
     await node.kv.txn({ success: [{ type: 'delete', key: 'c/a' }, ...sets] });
-    expect((await revert('--prefix c/')).stderr).toContain('"c/leased" had a lease');
+    expect((await revert('--prefix c/')).stderr).toContain(
+      '"c/leased" was not reverted because it had a lease',
+    );
     expect(await values()).toEqual({ 'c/a': '2', 'c/c': '2', 'c/leased': 'x' });
   });
 
@@ -83,7 +85,7 @@ describe.each(['history', 'kept versions'])('from the %s', (source) => {
     expect(await revert(`--prefix c/ --undo ${bad}`)).toMatchObject({
       exit: 4,
       stdout: '',
-      stderr: expect.stringContaining('would discard later changes of "c/a"'),
+      stderr: expect.stringContaining('without discarding later changes to "c/a"'),
     });
     await revert(`--prefix c/ --undo ${bad} --force`);
     expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1', 'c/d': '3' });
@@ -99,7 +101,9 @@ describe.each(['history', 'kept versions'])('from the %s', (source) => {
     await node.kv.set('c/new', 'alive', { leaseId });
     const { stderr } = await revert(`--prefix c/ --to ${revision} -q`);
     expect(await values()).toEqual({ 'c/a': 'alive', 'c/c': '2', 'c/new': 'alive' });
-    expect(stderr).toMatch(/"c\/a" has a TTL.*"c\/new" has a lease.*"c\/ttl" had a TTL/s);
+    expect(stderr).toMatch(
+      /"c\/a" was not reverted because it has a TTL.*"c\/new" was not reverted because it has a lease.*"c\/ttl" was not reverted because it had a TTL/s,
+    );
     await expectRefusal('revert -y c/a', 'has a TTL');
   });
 });
@@ -120,10 +124,10 @@ it('rejects an undo if only part of the change is available', async () => {
   const bad = await change({ 'c/a': '2', 'c/b': '2', x: '2' });
   for (const value of '345') await change({ 'c/b': value });
   await node.forgetHistory();
-  await expectRefusal(`revert -y --undo ${bad}`, 'no longer known which keys');
+  await expectRefusal(`revert -y --undo ${bad}`, 'cannot determine which keys');
   await expectRefusal(`revert -y --undo ${bad} --prefix c/ --force`, '"c/b"');
   await expectRefusal(`revert -y --to ${bad} --prefix c/`, '"c/b"');
-  await expectRefusal('revert -y x', 'no revertible change of "x" is known');
+  await expectRefusal('revert -y x', 'no revertible change found for "x"');
 });
 
 it('rejects a range with keys that the user cannot read', async () => {
@@ -131,8 +135,8 @@ it('rejects a range with keys that the user cannot read', async () => {
   const stdin =
     'p, root, cluster, admin\np, root, cluster, observe\np, root, *, produce\np, root, "c,d/*", consume\n';
   expect(await node.run('acl policy set -', { stdin })).toMatchObject({ exit: 0 });
-  await expectRefusal(`revert -y --undo ${bad}`, 'read only part of the keys');
-  await expectRefusal('revert -y --prefix c', 'read only part of the keys');
+  await expectRefusal(`revert -y --undo ${bad}`, 'read only some of the keys');
+  await expectRefusal('revert -y --prefix c', 'read only some of the keys');
   await node.run(`revert -y --undo ${bad} --prefix c,d/`);
   expect(await values()).toEqual({});
 });
@@ -155,7 +159,7 @@ describe('a leased key that is missing from retained versions', () => {
     await node.forgetHistory();
     for (const to of [revision, time.toISOString()]) {
       expect((await node.run(`revert -y --prefix c/ --to ${to}`)).stderr).toContain(
-        '"c/a" had a lease',
+        '"c/a" was not reverted because it had a lease',
       );
       expect(await values()).toEqual({ 'c/a': 'new', 'c/other': '1' });
     }
@@ -170,7 +174,7 @@ describe('a leased key that is missing from retained versions', () => {
     const created = await change({ 'c/a': 'new' });
     await node.forgetHistory();
     const preview = (to: number) => node.run(`revert --dry-run --prefix c/ --to ${to}`);
-    expect((await preview(1)).stderr).toContain('deletes "c/a" even if');
+    expect((await preview(1)).stderr).toContain('"c/a" will be deleted even if');
     expect((await preview(created - 1)).stderr).not.toContain('lease');
   });
 });
@@ -196,7 +200,7 @@ describe('a command that took several revisions', () => {
   it('is undone from retained versions, and so is that revert', async () => {
     await node.kv.retention.set('c/', { versions: 5 });
     await node.kv.import(itemsOf(10_001, 'old'));
-    expect((await node.run('delete --prefix c/ -y')).stderr).toContain('several revisions');
+    expect((await node.run('delete --prefix c/ -y')).stderr).toContain('multiple revisions');
     await node.forgetHistory();
     for (const count of [10_001, 0]) {
       expect(await node.run('revert -yq --prefix c/')).toMatchObject({ exit: 0 });
@@ -220,7 +224,7 @@ describe('a command that took several revisions', () => {
     await node.kv.set('c/a', '2', { changeset });
     await change({ 'c/a': '3', 'c/other': '3' });
     await node.kv.set('c/a', '4', { changeset });
-    await expectRefusal('revert -y --prefix c/', 'would discard later changes of "c/a"');
+    await expectRefusal('revert -y --prefix c/', 'without discarding later changes to "c/a"');
     await node.run('revert -y --prefix c/ --force');
     expect(await values()).toEqual({ 'c/a': '1', 'c/other': '3' });
   });
@@ -309,7 +313,7 @@ describe('a rename', () => {
 
   it('is mentioned as a possibility, without hidden names', async () => {
     const { stderr } = await node.runReading(['store/'], 'revert --dry-run --prefix store/');
-    expect(stderr).toContain('revision 2 may also have changed keys that are hidden');
+    expect(stderr).toContain('revision 2 may also include hidden or compacted changes');
     expect(stderr).not.toContain('shop');
   });
 });
@@ -335,7 +339,7 @@ it.each([
   for (const step of [{ 'c/a': '1' }, { other: '1' }, { 'c/a': '2' }]) await change(step);
   const { stderr } = await node.run(`revert --dry-run ${words}`);
   const [, shown, time = ''] =
-    /returning to revision (\d+), the state \w+ (.* (UTC|[+-]..:..))\n/.exec(stderr) ?? [];
+    /reverting to revision (\d+), the state \w+ (.* (UTC|[+-]..:..))\n/.exec(stderr) ?? [];
   const { to_rev, to_time_ms } = JSON.parse(
     (await node.run(`revert --dry-run -j ${words}`)).stdout,
   );
@@ -347,12 +351,12 @@ it('explains an empty plan', async () => {
   const why = async (words: string) =>
     /nothing to revert: (.*)/.exec((await node.run(`revert -y ${words}`)).stderr)?.[1];
   for (const value of '1211') await change({ 'c/a': value });
-  expect(await why('c/a')).toBe('that change left every value as it was');
+  expect(await why('c/a')).toBe('the change did not modify any values');
   expect(await why('c/a --to 4')).toBe('nothing has changed since revision 4');
-  expect(await why('--undo 2')).toBe('the values are already those of revision 1');
+  expect(await why('--undo 2')).toBe('the values already match revision 1');
   await change({ 'c/earlier': '1' });
   await node.run('ttl c/a --set 1h');
-  expect(await why('--prefix c/')).toBe('the only keys that differ are left out');
+  expect(await why('--prefix c/')).toBe('all changed keys were skipped');
   expect(await values()).toEqual({ 'c/a': '1', 'c/earlier': '1' });
 });
 
@@ -365,7 +369,7 @@ it('reverts to versions from a backup, and does not mistake the restore for a cr
   await node.run(`snapshot save ${directory}/backup`);
   expect((await node.run(`snapshot inspect ${directory}/backup`)).stdout).toContain('kept:');
   await node.run(`snapshot restore ${directory}/backup -y`);
-  await expectRefusal('revert -y c/b', 'it is not known');
+  await expectRefusal('revert -y c/b', 'no history for');
   await node.run('revert -y c/a');
   expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1' });
 });
@@ -373,10 +377,10 @@ it('reverts to versions from a backup, and does not mistake the restore for a cr
 it('rejects invalid input', async () => {
   await change({ a: '1' });
   await change({ a: '2' });
-  await expectRefusal('revert a', 'needs a yes');
+  await expectRefusal('revert a', 'requires confirmation');
   await expectRefusal('revert -y', 'missing argument: KEY');
   await expectRefusal('revert -y --prefix= --to 1', 'the prefix is empty');
-  await expectRefusal('revert -y a --to 2024-02-30', 'a revision, or a time');
+  await expectRefusal('revert -y a --to 2024-02-30', 'a revision or a time');
   await expectRefusal('revert -y a --to 2999-01-01', 'future');
   await expectRefusal('revert -y a --to 99', '99');
   await expectRefusal('revert -y a --to 1 --if-rev 1', 'was not at revision 1');

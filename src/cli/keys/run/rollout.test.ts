@@ -92,7 +92,7 @@ it.each([
 ])('tries the value %s on only one instance, which rolls back', async (value, flags, reason) => {
   const instances = await startAll(() => flags);
   await node.kv.set('c/v', value);
-  for (const { told } of instances) await told('has halted at s/');
+  for (const { told } of instances) await told('halted at s/');
   const [tried = ''] = startsWith(value);
   expect(starts().slice(3)).toEqual([tried, `${tried[0]}1`]);
   expect(await status()).toMatchObject({ state: 'halted', instance: `s/${tried[0]}` });
@@ -103,14 +103,14 @@ it.each([
 it('resumes after the next change, a revert, or the deletion of the status', async () => {
   const instances = await startAll();
   await node.kv.set('c/v', 'crash');
-  for (const { told } of instances) await told('has halted');
+  for (const { told } of instances) await told('halted at');
   await node.kv.delete('r/status');
   await expect.poll(() => startsWith('crash')).toHaveLength(2);
   await expect.poll(status).toMatchObject({ state: 'halted' });
   const [, hinted] = /mokv (revert [^)]*)/.exec(instances[0]?.notes() ?? '') ?? [];
   expect(await node.run(`${hinted} -y`)).toMatchObject({ exit: 0 });
   await expect.poll(status).toMatchObject({ state: 'ok' });
-  for (const { told } of instances) await told('nothing is held back');
+  for (const { told } of instances) await told('up to date again');
   expect(starts()).toHaveLength(3 + 2 + 2);
   await node.kv.set('c/v', 'crash');
   await expect.poll(() => startsWith('crash')).toHaveLength(3);
@@ -122,7 +122,7 @@ it('halts instances that have overlays of their own, and not for a failed overla
   for (const name of 'abc') await node.kv.set(`${name}-only/x`, name);
   const instances = await startAll((name) => ['--prefix', `${name}-only/`]);
   await node.kv.set('c/v', 'crash');
-  for (const { told } of instances) await told('has halted');
+  for (const { told } of instances) await told('halted at');
   expect(startsWith('crash')).toHaveLength(1);
   await node.kv.set('c/v', '1');
   await node.kv.set('a-only/v', 'crash');
@@ -139,11 +139,11 @@ it('starts during a halted rollout from its cache, or else from the earlier keys
   const first = start('a', cache);
   await expect.poll(() => read('cache')).not.toBe('');
   await node.kv.set('c/v', 'crash');
-  await first.told('has halted');
+  await first.told('halted at');
   await first.stop();
-  await start('b').told('using the keys of revision');
+  await start('b').told('using keys from revision');
   await node.forgetHistory();
-  await start('a', cache).told('using the copy');
+  await start('a', cache).told('using cached keys');
   expect(await start('c').ended).toMatchObject({
     exit: 8,
     stderr: expect.stringContaining('mokv delete r/status'),
@@ -183,10 +183,10 @@ it('restores the files after a failed reload, and records nothing for a failed -
   const only = start('a', [...flags, ...hooks], 'exec sleep 100');
   await expect.poll(registered).toBe(1);
   await node.kv.set('c/v', 'y');
-  await only.told('held back: --validate');
+  await only.told('not applied: --validate');
   expect([await status(), await registered()]).toEqual([undefined, 1]);
   await node.kv.set('c/v', 'x');
-  await only.told('has halted at s/a: --reload failed');
+  await only.told('halted at s/a: --reload failed');
   expect([read('out'), read('loaded'), await registered()]).toEqual(['1', 'x1', 1]);
 });
 
@@ -194,7 +194,7 @@ it('reports a check that never passes, at startup and after a rollback', async (
   const only = start('a', ['--check', 'false', '--start-timeout', '50ms']);
   await only.told('until --check passes');
   await node.kv.set('c/v', '2');
-  await only.told('fails too: not healthy');
+  await only.told('also failed: not healthy');
 });
 
 it('rolls back if the check passes only once', async () => {
@@ -202,7 +202,7 @@ it('rolls back if the check passes only once', async () => {
   const only = start('a', ['--check', check, '--start-timeout', '1s']);
   await expect.poll(registered).toBe(1);
   await node.kv.set('c/v', '2');
-  await only.told('has halted at s/a: not healthy');
+  await only.told('halted at s/a: not healthy');
   expect([starts(), await registered()]).toEqual([['a1', 'a2', 'a1'], 1]);
 });
 

@@ -74,24 +74,24 @@ const logging = "sh -c 'printf $A >> ~/log; exec sleep 100'";
 
 it.each([
   ['-- true', '--prefix or --register'],
-  ['--prefix c/', 'needs a program'],
+  ['--prefix c/', 'requires a program'],
   ['--prefix c -- true', 'separator'],
   ["--prefix c/ --dir ''", '--dir is empty'],
-  ['--prefix c/ --signal HUP -- true', 'needs --dir or --template'],
+  ['--prefix c/ --signal HUP -- true', 'requires --dir or --template'],
   ['--prefix c/ --dir ~/d --check true', '--validate'],
-  ['--prefix c/ --register c/me -- true', 'would cause the next'],
-  ['--prefix c/ --template ~/in', 'is not IN:OUT'],
-  ['--prefix c/ --template ~/in:~/in', 'named twice'],
+  ['--prefix c/ --register c/me -- true', 'would cause a restart loop'],
+  ['--prefix c/ --template ~/in', 'expected IN:OUT'],
+  ['--prefix c/ --template ~/in:~/in', 'specified more than once'],
   ['--prefix c/ --cache ~/in -- true', 'not written by --cache'],
-  ['--prefix c/ --dir ~', 'has other files'],
+  ['--prefix c/ --dir ~', 'contains files not created by mokv'],
   ['--prefix c/ --dir ~/in', 'new or empty directory'],
-  ['--prefix c/ --min-uptime 0 -- true', '--min-uptime needs --rolling'],
-  ['--prefix c/ --rolling c/r -- true', 'each turn would be a change'],
+  ['--prefix c/ --min-uptime 0 -- true', '--min-uptime requires --rolling'],
+  ['--prefix c/ --rolling c/r -- true', 'each rollout would trigger another'],
   ['--prefix c/ --rolling web --register web/a -- true', 'mistaken for registered instances'],
-  ['--prefix c/ --rolling r --dir ~/d', '--rolling needs a program after --, or --reload'],
-  ['--register s/a --check-failures 2 -- true', '--check-failures needs --check'],
-  ['--prefix c/ --dir ~/d --keep-names -- true', 'with files --env'],
-  ['--prefix c/ -- ~/in/none', 'no such program'],
+  ['--prefix c/ --rolling r --dir ~/d', '--rolling requires a program after --, or --reload'],
+  ['--register s/a --check-failures 2 -- true', '--check-failures requires --check'],
+  ['--prefix c/ --dir ~/d --keep-names -- true', '--env when writing files'],
+  ['--prefix c/ -- ~/in/none', 'command not found'],
   ['--prefix c/ -- ~/in', 'not executable'],
 ])('rejects %s and changes nothing', async (line, message) => {
   await expectRefusal(line, 2, message);
@@ -102,7 +102,7 @@ describe('variables', () => {
   it('come from the last prefix that has them, unless they are inherited', async () => {
     cluster.setKeys({ 'c/db/host': 'old', 'd/DB_HOST': '$(new)', 'c/path': '/none', 'c/db/': '' });
     const line = `--prefix c/ --prefix d/ -- sh -c 'echo "$A $DB_HOST $PATH" > ~/log; exit 7'`;
-    await expectRefusal(line, 7, 'win over their keys: PATH');
+    await expectRefusal(line, 7, 'take precedence over keys: PATH');
     expect(read('log')).toBe(`1 $(new) ${process.env.PATH}\n`);
   });
 
@@ -116,12 +116,12 @@ describe('variables', () => {
   });
 
   it.each([
-    ['take over', { 'c/ld/preload': 'x' }],
-    ['both the variable A', { 'c/A': 'x' }],
-    ['no variable can hold', { 'c/b': 'x\0' }],
+    ['hijack a process', { 'c/ld/preload': 'x' }],
+    ['both map to the variable A', { 'c/A': 'x' }],
+    ['cannot be stored in an environment variable', { 'c/b': 'x\0' }],
     ['too long', { 'c/b': 'x'.repeat(128 * 1024 - 2) }],
     [
-      'are allowed',
+      'exceeding the limit',
       Object.fromEntries([...'bcdefg'].map((name) => [`c/${name}`, 'x'.repeat(1e5)])),
     ],
   ])('are rejected: %s', async (message, keys) => {
@@ -135,7 +135,7 @@ describe('variables', () => {
     await expectRefusal(
       `--prefix c/ -- ${print}`,
       0,
-      'upper case: TF_VAR_region is TF_VAR_REGION\n',
+      'uppercase: TF_VAR_region -> TF_VAR_REGION\n',
     );
     expect(read('log')).toBe(',north,,,\n');
     cluster.setKeys({ 'c/ftp_proxy': 'lower', 'c/FTP_PROXY': 'upper' });
@@ -159,7 +159,7 @@ describe('variables', () => {
 
   it('cannot configure npm in lower case', async () => {
     cluster.setKeys({ 'c/npm_config_mokv_test': 'x' });
-    await expectRefusal('--prefix c/ --keep-names -- true', 2, 'take over');
+    await expectRefusal('--prefix c/ --keep-names -- true', 2, 'hijack a process');
   });
 
   it("include mokv's credentials unless withheld", async () => {
@@ -188,25 +188,25 @@ describe('a program', () => {
     const told = start(`--prefix c/ --validate 'test $A != 3' -- ${logging}`);
     await holds('log', '1');
     cluster.setKeys({ 'c/ld/preload': 'x', 'c/a': '2' });
-    await told('held back: the key "c/ld/preload"');
+    await told('not applied: the key "c/ld/preload"');
     for (const key of ['c/a', 'c/ld/preload']) cluster.store.delete(key);
-    await told('held back: there are no keys');
+    await told('not applied: no keys');
     cluster.setKeys({ 'c/a': '3' });
-    await told('held back: --validate');
+    await told('not applied: --validate');
     cluster.setKeys({ 'c/a': '1' });
-    await told('nothing is held back');
+    await told('up to date again');
     cluster.setKeys({ 'c/a': '4' });
     await holds('log', '14');
   });
 
   it('keeps its values when a whole prefix disappears, but may start without it', async () => {
     const told = start(`--prefix c/ --prefix live/ -- ${logging}`);
-    await told('there are no keys under "live/"; starting without them');
+    await told('no keys found under "live/"; starting anyway');
     await holds('log', '1');
     cluster.setKeys({ 'live/a': '2' });
     await holds('log', '12');
     cluster.store.delete('live/a');
-    await told('held back: there are no keys under "live/" any more');
+    await told('not applied: no keys remain under "live/"');
     cluster.setKeys({ 'live/a': '3' });
     await holds('log', '123');
   });
@@ -264,7 +264,7 @@ describe('files', () => {
     const told = start(
       "--prefix c/ --template ~/in:~/out --reload 'test -e ~/up && cp ~/out ~/log'",
     );
-    await told('not loaded yet');
+    await told('failed to reload');
     save('up', '');
     await holds('log', '1');
   });
@@ -312,7 +312,7 @@ describe('files', () => {
     expect(readdirSync(at('d'))).toEqual(['..data', version, version, 'c', 'own']);
     expect([read('d/c/d'), modeOf('d/c/d'), modeOf('d/c')]).toEqual(['\0', 0o640, 0o750]);
     cluster.setKeys({ 'c/own': 'x' });
-    await expectRefusal(line, 2, 'mokv has not made');
+    await expectRefusal(line, 2, 'mokv did not create');
   });
 
   it.each(['../x', 'b/../../x', '/x', '..data', 'b//x', './x', 'b/', 'a/x', 'x\n'])(
@@ -335,9 +335,9 @@ it('starts from its own private cache, and only if the cluster is unreachable', 
   await expectRefusal(line, 5, 'denied');
   cluster.server.stop();
   expect(await run(line)).toMatchObject({ exit: 0, stdout: '1' });
-  await expectRefusal(`${line} --prefix d/`, 6, 'other prefixes');
+  await expectRefusal(`${line} --prefix d/`, 6, 'different prefixes');
   save('copy', read('copy').slice(0, -9));
-  await expectRefusal(line, 6, 'damaged');
+  await expectRefusal(line, 6, 'corrupt');
   chmodSync(at('copy'), 0o666);
   await expectRefusal(line, 6, 'another user');
 });
@@ -372,6 +372,6 @@ it('does not register over a permanent key', async () => {
   await cluster.run('set s/a precious');
   expect(await cluster.run('run --register s/a -- true')).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining('would end with the program'),
+    stderr: expect.stringContaining('would be deleted when the program exits'),
   });
 });

@@ -109,17 +109,17 @@ describe('delete of a range', () => {
   );
 
   it.each([
-    [['delete', '--prefix', '', '-y'], 'mokv: the prefix is empty: every key starts with it'],
-    [['delete'], 'mokv: there is nothing to delete: no key, --prefix, --match, --range or --all'],
-    [['delete', '--all', 'a', '-y'], 'mokv: --all goes without keys'],
+    [['delete', '--prefix', '', '-y'], 'mokv: the prefix is empty and would match every key'],
+    [['delete'], 'mokv: nothing to delete: specify a key, --prefix, --match, --range or --all'],
+    [['delete', '--all', 'a', '-y'], 'mokv: --all cannot be combined with key arguments'],
     [
       ['delete', '--range', 'a', '-y'],
-      'mokv: --range takes two keys: from the first, before the second',
+      'mokv: --range requires two keys: start (inclusive) and end (exclusive)',
     ],
-    [['delete', '--all', '--if-rev', '1', '-y'], 'mokv: --if-rev is about one key'],
+    [['delete', '--all', '--if-rev', '1', '-y'], 'mokv: --if-rev requires a single key'],
     [
       ['delete', 'a', 'b', '--request-id', 'x'],
-      'mokv: --if-rev and --request-id are about one key',
+      'mokv: --if-rev and --request-id require a single key',
     ],
   ])('%j is rejected', async (words, message) => {
     const { exit, stderr } = await cluster.run(words);

@@ -16,11 +16,15 @@ describe('copy and rename', () => {
   });
 
   it.each([
-    ['rename a b', 4, 'mokv: key "b" exists\nhint: --overwrite replaces it\n'],
-    ['copy a b', 4, 'mokv: key "b" exists\nhint: --overwrite replaces it\n'],
+    ['rename a b', 4, 'mokv: key "b" already exists\nhint: use --overwrite to replace it\n'],
+    ['copy a b', 4, 'mokv: key "b" already exists\nhint: use --overwrite to replace it\n'],
     ['rename none c', 3, 'mokv: key "none" not found\n'],
-    ['rename a a --overwrite', 2, 'mokv: the old and the new name are both "a"\n'],
-    ['rename a c --if-rev 2', 4, 'mokv: "a" was last changed at revision 1; nothing was done\n'],
+    ['rename a a --overwrite', 2, 'mokv: source and destination are both "a"\n'],
+    [
+      'rename a c --if-rev 2',
+      4,
+      'mokv: "a" was last changed at revision 1; no changes were applied\n',
+    ],
   ])('%s changes nothing', async (line, exit, stderr) => {
     cluster.setKeys({ a: '1', b: '2' });
     expect(await cluster.run(line)).toEqual({ exit, stdout: '', stderr });
@@ -101,7 +105,7 @@ describe('a source that has expired according to the node serving the get', () =
 
   it('is not moved if no TTL remains', async () => {
     const client = clientOfLeader(0);
-    await expect(moveKey(client, move)).rejects.toThrow('"a" has no time left');
+    await expect(moveKey(client, move)).rejects.toThrow('"a" has expired');
     expect(client.writes).toEqual([]);
   });
 });

@@ -48,15 +48,15 @@ it.each([
   ['copy -r a c/*', 2, 'is a pattern'],
   ['copy -r a a/y', 2, 'overlap'],
   ['rename -r a/y a -y', 2, 'overlap'],
-  ['copy -r  b', 2, 'a prefix is empty'],
-  ['copy -r none b --prune -y', 3, 'no key under "none/"'],
-  ['diff -r none nothing', 3, 'no key under'],
-  ['rename -r a c', 2, 'needs a yes'],
+  ['copy -r  b', 2, 'prefixes cannot be empty'],
+  ['copy -r none b --prune -y', 3, 'no keys found under "none/"'],
+  ['diff -r none nothing', 3, 'no keys found under'],
+  ['rename -r a c', 2, 'requires confirmation'],
   ['rename -r a c --dry-run', 0, ''],
-  ['rename a/x c --dry-run', 2, '--dry-run needs -r'],
-  ['copy a/x c --to-context prod', 2, '--to-context needs -r'],
-  ['copy -r a c --if-rev 1', 2, 'for one key'],
-  ['copy a c', 3, '"a/" is a folder; for its keys: mokv copy -r a/ c'],
+  ['rename a/x c --dry-run', 2, '--dry-run requires -r'],
+  ['copy a/x c --to-context prod', 2, '--to-context requires -r'],
+  ['copy -r a c --if-rev 1', 2, 'cannot be used with -r'],
+  ['copy a c', 3, '"a/" is a folder; try: mokv copy -r a/ c'],
 ])('%s writes nothing', async (line, exit, message) => {
   cluster.setKeys({ 'b/x': '0' });
   expect(await cluster.run(line)).toMatchObject({ exit, stderr: expect.stringContaining(message) });
@@ -68,7 +68,7 @@ it.each(['a/x', 'b/x', 'b/y/z'])('moves nothing if %s is modified concurrently',
   comeBetween({ [key]: 'theirs' });
   expect(await cluster.run('rename -r a b -y')).toMatchObject({
     exit: 4,
-    stderr: expect.stringContaining(`"${key}" was changed meanwhile; nothing was done`),
+    stderr: expect.stringContaining(`"${key}" was modified concurrently; no changes were applied`),
   });
   expect((await meta(key)).value).toBe('theirs');
   expect(keys()).toContain('a/y/z');
@@ -76,7 +76,9 @@ it.each(['a/x', 'b/x', 'b/y/z'])('moves nothing if %s is modified concurrently',
 
 it('skips and reports a key created concurrently', async () => {
   comeBetween({ 'a/new': '' });
-  expect((await cluster.run('rename -r a b -y')).stderr).toContain('("a/new") created meanwhile');
+  expect((await cluster.run('rename -r a b -y')).stderr).toContain(
+    '("a/new") created during the rename',
+  );
   expect(keys()).toEqual(['a/new', 'ab', 'b/x', 'b/y/z']);
 });
 
@@ -84,16 +86,16 @@ it('never moves, replaces, prunes or exports a leased key', async () => {
   const lease = (await cluster.run('lease grant 1h')).stdout.trim();
   await cluster.run(`set a/x 1 --lease ${lease}`);
   expect((await cluster.run('export a/ -o yaml')).stdout).toBe('"y":\n  z: 2\n');
-  expect((await cluster.run('rename -r a b -y')).stderr).toContain('("a/x") left out');
+  expect((await cluster.run('rename -r a b -y')).stderr).toContain('("a/x") skipped');
   await cluster.run('copy -r b a --prune -y');
   expect(keys()).toEqual(['a/x', 'a/y/z', 'ab', 'b/y/z']);
   cluster.setKeys({ 'b/x': '' });
-  expect((await cluster.run('copy -r b a --overwrite -y')).stderr).toContain('belongs to a lease');
+  expect((await cluster.run('copy -r b a --overwrite -y')).stderr).toContain('attached to a lease');
 });
 
 it('handles TTLs the same way as for a single key', async () => {
   await cluster.run('set a/x 1 --ttl 1h');
-  expect((await cluster.run('copy -r a b')).stderr).toContain('("a/x") copied without the time');
+  expect((await cluster.run('copy -r a b')).stderr).toContain('("a/x") copied without TTL');
   expect((await meta('b/x')).ttl_ms).toBeUndefined();
   await cluster.run('copy -r a c --keep-ttl');
   await cluster.run('rename -r c d -y');
@@ -104,7 +106,7 @@ it('warns that a large tree needs several revisions, and resumes after a conflic
   cluster.setKeys({ 'a/x': 'x'.repeat(2 ** 20), 'a/y/z': 'z'.repeat(2 ** 20) });
   comeBetween({ 'b/y/z': 'theirs' });
   expect((await cluster.run('rename -r a b -y')).stderr).toMatch(
-    /takes 2 revisions.*1 of 4 changes are done/s,
+    /needs 2 revisions.*1 of 4 changes were applied/s,
   );
   expect(keys()).toEqual(['a/x', 'a/y/z', 'ab', 'b/x', 'b/y/z']);
   comeBetween({});

@@ -10,7 +10,7 @@ it.each(['', 'terminal'])('set k=v with stdin %j suggests the correct syntax', a
   expect(await cluster.run('set k=v', { stdin })).toEqual({
     exit: 2,
     stdout: '',
-    stderr: `mokv: there is no value for the key "k=v"\nhint: mokv set k v; for an empty value: mokv set 'k=v' ''\n`,
+    stderr: `mokv: missing value for key "k=v"\nhint: mokv set k v; for an empty value: mokv set 'k=v' ''\n`,
   });
   expect(cluster.calls).toEqual([]);
 });
@@ -20,7 +20,7 @@ it('/dev/null is not accepted as a value', async () => {
   const stdin = createReadStream('', { fd: openSync('/dev/null', 'r'), autoClose: false });
   onTestFinished(() => void stdin.close());
   expect(await run({ ...context, stdin })).toBe(2);
-  expect(context.stderr.text).toContain('there is no value for the key "a"');
+  expect(context.stderr.text).toContain('missing value for key "a"');
 });
 
 it('an empty pipe is accepted as a value, with a note unless - is passed', async () => {
@@ -34,7 +34,7 @@ it('an empty pipe is accepted as a value, with a note unless - is passed', async
 it('a REPL command reports a missing value if stdin was already consumed', async () => {
   expect(await cluster.run(['repl', '-c', 'set a; set b'], { stdin: '1' })).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining('there is no value for the key "b"'),
+    stderr: expect.stringContaining('missing value for key "b"'),
   });
   expect(cluster.store.applied).toEqual(['set a 1']);
 });

@@ -113,7 +113,7 @@ describe('mokv cert ca, server, peer and client', () => {
     expect(await cert(['server', '--host', 'a'])).toEqual({
       exit: 4,
       stdout: '',
-      stderr: `mokv: ${inHome('server-key.pem')} exists already\nhint: give --force to replace it\n`,
+      stderr: `mokv: ${inHome('server-key.pem')} already exists\nhint: pass --force to replace it\n`,
     });
     expect(await readFile(inHome('server.pem'), 'utf8')).toBe(before);
     expect((await cert(['server', '--host', 'a', '--force', '--quiet'])).stdout).toBe('');
@@ -142,7 +142,7 @@ describe('mokv cert ca, server, peer and client', () => {
   it('does not suggest replacing the CA', async () => {
     expect(await cert(['ca'])).toMatchObject({
       exit: 4,
-      stderr: expect.stringContaining('hint: give another --dir: '),
+      stderr: expect.stringContaining('hint: use a different --dir: '),
     });
   });
 
@@ -157,18 +157,21 @@ describe('mokv cert ca, server, peer and client', () => {
   });
 
   it.each([
-    [['client', '../root'], 'user name "../root" is not allowed'],
-    [['client', 'a', '--name', '../x'], '--name "../x" is no file name'],
-    [['peer', 'a/b'], 'node name "a/b" is not allowed'],
-    [['server', '--force', '--host', 'h:80'], 'host "h:80" is neither a name nor an address'],
-    [['server', '--force', '--host', ''], 'host "" is neither a name nor an address'],
+    [['client', '../root'], 'invalid user name "../root"'],
+    [['client', 'a', '--name', '../x'], 'invalid --name "../x": not a valid file name'],
+    [['peer', 'a/b'], 'invalid node name "a/b"'],
+    [
+      ['server', '--force', '--host', 'h:80'],
+      'invalid host "h:80": expected a DNS name or an IP address',
+    ],
+    [['server', '--force', '--host', ''], 'invalid host "": expected a DNS name or an IP address'],
     [['client'], "missing required argument 'user'"],
     [['clint', 'a'], 'unknown command "cert clint"'],
     [['client', 'a', '--hots', 'b'], "unknown option '--hots'"],
-    [['server', '--host', 'a', '--host', 'b'], "option '--host <names>' is given twice"],
+    [['server', '--host', 'a', '--host', 'b'], "option '--host <names>' cannot be repeated"],
     [
       [],
-      'cert needs one of init, node, kubernetes, ca, server, peer, client, inspect, expiry, renew, revoke, rotate-ca',
+      'cert requires a subcommand: init, node, kubernetes, ca, server, peer, client, inspect, expiry, renew, revoke, rotate-ca',
     ],
   ])('refuses %j', async (argv, message) => {
     const { exit, stdout, stderr } = await cert(argv);
@@ -215,16 +218,14 @@ describe('mokv cert inspect', () => {
     expect(await cert(['inspect', '--dir', home])).toEqual({
       exit: 3,
       stdout: '',
-      stderr: `mokv: there are no certificates in ${home}\nhint: name certificate files, or their directory with --dir\n`,
+      stderr: `mokv: no certificates found in ${home}\nhint: pass certificate files, or specify their directory with --dir\n`,
     });
   });
 
   it('rejects a file that is not a certificate', async () => {
     const file = join(home, 'x.pem');
     await writeFile(file, '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
-    expect((await cert(['inspect', file])).stderr).toBe(
-      `mokv: ${file}:1: the certificate is damaged\n`,
-    );
+    expect((await cert(['inspect', file])).stderr).toBe(`mokv: ${file}:1: malformed certificate\n`);
   });
 
   it('asks for a directory when HOME is not set', async () => {
@@ -232,7 +233,7 @@ describe('mokv cert inspect', () => {
       exit: 2,
       stdout: '',
       stderr:
-        'mokv: HOME is not set, so there is no ~/.mokv\nhint: give the directory with --dir\n',
+        'mokv: cannot locate ~/.mokv: HOME is not set\nhint: specify the directory with --dir\n',
     });
   });
 });
@@ -273,7 +274,7 @@ describe('mokv cert revoke', () => {
     for (const [word, reason] of [
       [inHome('ca.pem'), 'is the CA itself'],
       [serial, 'is the CA itself'],
-      [join(home, 'other', 'ca.pem'), 'does not come from the CA'],
+      [join(home, 'other', 'ca.pem'), 'was not issued by the CA'],
       ['alice', 'is neither a file nor a serial number'],
     ]) {
       expect(await cert(['revoke', '01', `${word}`])).toMatchObject({

@@ -26,7 +26,7 @@ async function contents(): Promise<Record<string, string>> {
 
 it("gives each node what it needs, and not the CA's key", async () => {
   const { stdout } = await node('n1', 'n2', '--host', '10.0.0.1', '--days', '1w');
-  expect(stdout).toContain('next: copy the files of');
+  expect(stdout).toContain('next: copy the files in');
   expect((await readdir(path('nodes/n2'))).sort()).toEqual([
     ...['ca.pem', 'gossip.key', 'model.conf', 'peer-key.pem', 'peer.pem', 'policy.csv'],
     ...['server-key.pem', 'server.pem'],
@@ -73,6 +73,6 @@ it('does not create a second CA next to existing node directories', async () => 
     await rm(path(`${name}.pem`));
   expect(await node('n2')).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining('put the CA back'),
+    stderr: expect.stringContaining('restore the CA'),
   });
 });

@@ -116,7 +116,7 @@ describe('mokv cert renew', () => {
     await runCommand(['cert', 'init', '--dir', path('other')], {});
     const files = [path('alice-client.pem'), path('other/root-client.pem')];
     const { exit, stderr } = await cert('renew', '--force', ...files);
-    expect([exit, stderr]).toEqual([2, expect.stringContaining('comes from another CA')]);
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('was issued by a different CA')]);
     expect(await readdir(directory)).not.toContain('alice-client.pem.old');
   });
 
@@ -154,7 +154,9 @@ describe('mokv cert rotate-ca', () => {
     expect(await trusted()).toHaveLength(2);
     await rotate('issue');
     await copyFile(path('alice-client.pem.old'), path('alice-client.pem'));
-    expect((await rotate('drop')).stderr).toContain('alice-client.pem still comes from the old CA');
+    expect((await rotate('drop')).stderr).toContain(
+      'alice-client.pem is still signed by the old CA',
+    );
     expect((await rotate('issue')).stdout).toMatch(/^made .*alice-client.pem\nnext:/);
     await rotate('drop');
     const [ca, ...others] = await trusted();
@@ -164,7 +166,7 @@ describe('mokv cert rotate-ca', () => {
 
   it('works without the key of the old CA, when told to', async () => {
     await rm(path('ca-key.pem'));
-    expect((await cert('rotate-ca', 'trust')).stderr).toContain('not the directory of a CA');
+    expect((await cert('rotate-ca', 'trust')).stderr).toContain('not a CA directory');
     for (const step of ['trust', 'issue', 'drop'])
       expect(await rotate(step)).toMatchObject({ exit: 0 });
     const [ca] = await trusted();

@@ -58,14 +58,14 @@ it("saves a valid backup, and explains that a node's snapshot file is not one", 
   const own = join(dir, 'snapshots', '14-2.snap');
   const { exit, stderr } = await runCommand(['snapshot', 'verify', own]);
   expect(exit).toBe(2);
-  expect(stderr).toContain(`${own} is no backup, but a part of the data directory of a node`);
+  expect(stderr).toContain(`${own} is an internal file from a node's data directory, not a backup`);
 });
 
 it('explains the consequences, then recovers after confirmation', async () => {
   expect(await data(['recover'])).toMatchObject({ exit: 2 });
   const no = await data(['recover'], { typed: 'n\n' });
   expect(no.exit).toBe(9);
-  expect(no.stderr).toContain('n1 holds 307 keys of revision 315, up to entry 18 of term 2.');
+  expect(no.stderr).toContain('n1 has 307 keys at revision 315, up to entry 18 of term 2.');
   expect(await readdir(dir)).not.toContain('aside-unnamed-2-18');
   const yes = await data(['recover'], { typed: 'y\n' });
   expect(yes.stdout).toMatch(
@@ -103,7 +103,7 @@ describe('restore', () => {
     bytes[bytes.length >> 1] = ~(bytes[bytes.length >> 1] ?? 0);
     await writeFile(join(home, 'damaged.snap'), bytes);
     const { exit, stderr } = await restore(join(home, 'damaged.snap'), join(home, 'new'));
-    expect([exit, stderr]).toEqual([8, expect.stringContaining('damaged.snap is damaged')]);
+    expect([exit, stderr]).toEqual([8, expect.stringContaining('damaged.snap is corrupt')]);
     expect(await readdir(home)).not.toContain('new');
   });
 
@@ -111,7 +111,7 @@ describe('restore', () => {
     const archive = () => execFileSync('tar', ['-cz', '-C', dir, '.']);
     const before = archive();
     const { exit, stderr } = await restore(backup, dir);
-    expect([exit, stderr]).toEqual([4, expect.stringContaining('holds the data of a node')]);
+    expect([exit, stderr]).toEqual([4, expect.stringContaining('already contains node data')]);
     expect(archive().equals(before)).toBe(true);
   });
 

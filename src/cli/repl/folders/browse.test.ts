@@ -83,7 +83,7 @@ describe('ls and tree', () => {
     ['ls -la app', 'a    1\ndb/  2 keys'],
     ['ls app/a', 'mokv: folder "app/a/" not found\nhint: "app/a" is a key: get app/a'],
     ['cd app; ls -j', '{"key":"app/a"}\n{"prefix":"app/db/","keys":2}'],
-    ['ls ap', `mokv: folder "ap/" not found\nhint: for names that start with it: ls 'ap*'`],
+    ['ls ap', `mokv: folder "ap/" not found\nhint: to list names with this prefix: ls 'ap*'`],
     ['tree app', 'app/\n├── a\n└── db/\n    ├── host\n    └── port'],
     ['tree app -L 1', 'app/\n├── a\n└── db/ (2 keys)'],
   ])('%s', async (line, output) => {
@@ -206,11 +206,11 @@ describe('a script that has run cd', () => {
 describe('a message in a folder', () => {
   it.each([
     ['delete *', "mokv delete --match '*'"],
-    ['list d*', "mokv list --match 'd*'; as it stands: --prefix 'd*'"],
+    ['list d*', "mokv list --match 'd*'; for a literal prefix: --prefix 'd*'"],
     ['get d*', "mokv get --match 'd*'"],
     ['get ~/t*', "mokv get --match '~/t*'"],
     ['list --match host', "--match '*host*'"],
-    ['export db -o yaml', 'for the folder: db/; as it stands: --prefix db'],
+    ['export db -o yaml', 'use db/ for the folder, or --prefix db for the literal prefix'],
     ['set k=v', "mokv set k v; for an empty value: mokv set 'k=v' ''"],
     ['cd my service', "in quotes: cd 'my service'"],
     ['FLUSHALL', 'write it as: cd; delete --all; cd -'],

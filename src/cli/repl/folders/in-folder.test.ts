@@ -115,7 +115,7 @@ describe('a command in a folder', () => {
   });
 
   it('rejects the full key of a sibling folder', async () => {
-    expect((await receivedBy('set app/db/a 1', 'app/api/')).stderr).toContain("write '~/app/db/a'");
+    expect((await receivedBy('set app/db/a 1', 'app/api/')).stderr).toContain("use '~/app/db/a'");
   });
 
   it('treats wildcards in a folder name literally', async () => {
@@ -127,7 +127,7 @@ describe('a command in a folder', () => {
     ['batch', 'cd; batch FILE; cd -'],
     ['import a', "'--prefix .'"],
     ['delete --prefix=', 'the prefix is empty'],
-    ['set app/a 1', 'write a, or ./app/a if you mean "app/app/a"'],
+    ['set app/a 1', 'use a, or ./app/a if you mean "app/app/a"'],
   ])('rejects %s', async (line, text) => {
     const { exit, stderr, values } = await receivedBy(line);
     expect({ exit, values }).toEqual({ exit: 2, values: undefined });

@@ -66,7 +66,7 @@ describe('links', () => {
     ['none/real', 'none/real: no such file or directory'],
     ['none/../out', 'no such file or directory'],
     ['none/', 'it is a directory'],
-    ['out', 'form a loop'],
+    ['out', 'too many levels of symbolic links'],
   ])('rejects a link to %s and changes nothing', async (target, message) => {
     symlinkSync(target, at('out'));
     await expect(deliver(['first', 'out'])).rejects.toThrow(message);
@@ -124,7 +124,7 @@ describe('through the command', () => {
     symlinkSync('cache', at('out'));
     expect(await cluster.run(words('--once', '--cache', at('cache')))).toMatchObject({
       exit: 2,
-      stderr: expect.stringContaining('named twice'),
+      stderr: expect.stringContaining('specified more than once'),
     });
   });
 });
