@@ -7,7 +7,7 @@ import { type PemBlock, parsePem } from '../shared/formats/pem.ts';
 import { type KeyedCertificate, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, writeNewFile } from './private-file.ts';
 
-/** Location of `<base>.pem` and `<base>-key.pem`, following mökv's naming. */
+/** Location of `<base>.pem` and `<base>-key.pem`, following Go mökv's naming. */
 export interface CertificatePlace {
   readonly directory: string;
   readonly base: string;
@@ -92,7 +92,10 @@ async function keepOld(path: string): Promise<void> {
   }
 }
 
-/** Returns a file's PEM blocks for type detection. Returns none on error, which the real read reports later. */
+/**
+ * Returns a file's PEM blocks, for detecting the file type. Returns an empty list on error; the error is reported
+ * later, when the file is loaded.
+ */
 export function blocksOfFile(path: string): Promise<readonly PemBlock[]> {
   return readBytes(path)
     .then((content) => parsePem({ name: path, content }))

@@ -30,7 +30,7 @@ export function nodeIdOfPeerUri(uri: string): string | undefined {
 
 /**
  * Extracts the node ID from a certificate's single `mokv://peer/<node>` URI. Returns undefined for server, client and
- * mökv certificates. The caller must have verified the chain and key usage.
+ * Go mökv certificates. The caller must have verified the chain and key usage.
  */
 export function nodeIdOfCertificate(certificate: X509Certificate): string | undefined {
   const names = parseSubjectAltNames(certificate.subjectAltName ?? '');

@@ -38,7 +38,7 @@ function derValueAt(bytes: Buffer, at: number): DerValue {
   if (tag === undefined || first === undefined) throw damaged();
   const lengthBytes = first < 0x80 ? 0 : first - 0x80;
   const start = at + 2 + lengthBytes;
-  // A length of five bytes would mean more than 4 GiB. 0x80 is the indefinite length, which DER does not allow.
+  // Reject the indefinite length form (0x80), which DER forbids, and length fields over four bytes (4 GiB or more).
   if (first === 0x80 || lengthBytes > 4 || start > bytes.length) throw damaged();
   const end = start + (lengthBytes === 0 ? first : bytes.readUIntBE(at + 2, lengthBytes));
   if (end > bytes.length) throw damaged();

@@ -8,7 +8,7 @@ import { readCertificates } from './inspect-certificate.ts';
 
 /**
  * A CA rotation in progress. The rotation directory holds both CAs, and `ca-key.pem` determines which one signs. Each
- * step hinges on a single file, so an interrupted step can be rerun.
+ * step takes effect through a single file change, so an interrupted step can safely be rerun.
  */
 export interface Rotation {
   /** After `trust` both CAs are trusted and the old one signs; after `issue` the new one signs. */

@@ -45,7 +45,10 @@ export function signNextList(
   return { pem: signRevocationList(authority, content), number, serials: [...revoked.keys()] };
 }
 
-/** Writes `crl.pem` to the directory and each node directory: the new CRLs plus other CAs' unchanged ones. */
+/**
+ * Writes `crl.pem` to the CA directory and to each node directory. The file contains the newly signed CRLs and the
+ * unchanged CRLs of other CAs.
+ */
 export function publishLists(
   directory: string,
   signed: readonly SignedList[],

@@ -33,9 +33,9 @@ export interface MadeFiles {
 }
 
 /**
- * Creates the files for a first node and its users, with mökv's file names: a CA, server and peer certificates, client
- * certificates for `root` and `nobody`, the ACL files and a gossip key. Existing files are kept. Rejects with CONFIG if
- * a certificate exists without its key or vice versa, or if the CA key is needed but missing.
+ * Creates the files for a first node and its users, with Go mökv's file names: a CA, server and peer certificates,
+ * client certificates for `root` and `nobody`, the ACL files and a gossip key. Existing files are kept. Rejects with
+ * CONFIG if a certificate exists without its key or vice versa, or if the CA key is needed but missing.
  */
 export async function makeIdentitySet(
   set: IdentitySet,
@@ -84,7 +84,10 @@ export function planIdentitySet(
   };
 }
 
-/** Detects a node directory issued elsewhere, which has no CA key or client certificates and needs neither. */
+/**
+ * Whether the files are a single node's certificates, generated elsewhere. Such a directory has no CA key or client
+ * certificates, and needs neither.
+ */
 function isFolderOfNode(present: ReadonlySet<string>): boolean {
   const isThere = (base: string) => present.has(pairNames(base).certificate);
   return (

@@ -32,7 +32,7 @@ export async function readChain(
 
 export interface CertificateFacts {
   readonly kind: 'ca' | 'server' | 'peer' | 'client' | 'other';
-  /** Certificates from mokv have exactly one; others may have none or several. */
+  /** The subject's common names. Certificates issued by mokv have exactly one; others may have none or several. */
   readonly commonNames: readonly string[];
   readonly issuer: string;
   readonly names: readonly SubjectAltName[];
@@ -97,8 +97,8 @@ function kindOf(
 }
 
 function commonNamesOf(certificate: X509Certificate): readonly string[] {
-  // toLegacyObject() loads parts of node:tls. If they are loaded before node:tls itself, Node.js 24 leaves it without
-  // createSecureContext for the whole process.
+  // Load node:tls first to work around a Node.js 24 bug. toLegacyObject() loads some TLS internals, and if that happens
+  // before node:tls is loaded, tls.createSecureContext is missing for the rest of the process.
   process.getBuiltinModule('node:tls');
   // Typed as a string, but an array if the subject has several common names.
   const names: unknown = certificate.toLegacyObject().subject?.CN;

@@ -51,9 +51,9 @@ export const builtInProfiles: Profiles = {
 };
 
 /**
- * Reads profiles in cfssl's format: `ca-config.json` defines the validity of the certificates, and for each kind
- * `<kind>-csr.json` defines the subject (`CN` and the first of `names`) and the `hosts`. Keys are always ECDSA P-256,
- * and the usages of a kind are fixed; `key` and `usages` are ignored.
+ * Reads certificate profiles in cfssl's format. `ca-config.json` sets the validity periods, and each `<kind>-csr.json`
+ * sets the subject (`CN` and the first entry in `names`) and the `hosts`. The `key` and `usages` fields are ignored:
+ * keys are always ECDSA P-256, and each kind has fixed key usages.
  */
 export async function readProfiles(directory: string): Promise<Profiles> {
   const config = await readObject(join(directory, 'ca-config.json'));

@@ -38,7 +38,7 @@ function unusableFile(place: string, cause: unknown): MokvError {
   return new MokvError('CONFIG', `${place}: ${messageOf(cause)}`, { cause });
 }
 
-/** Returns each list in DER. */
+/** Extracts the DER-encoded CRLs from a PEM or DER file. */
 function revocationListsIn(content: Buffer, name: string): readonly Buffer[] {
   if (isDer(content)) return [content];
   return parsePem({ name, content }).filter(isRevocationList).map(derOf);
@@ -78,7 +78,7 @@ function readRevocationList(der: Buffer, authorities: readonly X509Certificate[]
   if (more.length > 0) throw unusable('trailing data after the CRL');
   const [signed, algorithm, signature] = derValues(contentOf(list, derTags.sequence));
   const fields = derValues(contentOf(signed, derTags.sequence));
-  // A certificate has the same outer structure, but starts with the tag [0].
+  // Reject a certificate passed as a CRL. It has the same outer structure, but its first field has the tag [0].
   if (signed === undefined || fields[0]?.tag === derTags.numbered0) {
     throw unusable('not a CRL');
   }
@@ -129,7 +129,7 @@ function entryOf(entry: DerValue): [serial: string, Revocation][] {
   if (time === undefined) throw unusable('malformed CRL');
   for (const { id, isCritical, value } of extensionsOf(extensions)) {
     if (id === extensionIds.reason) {
-      // The certificate was on hold, and is valid again.
+      // Skip entries with the reason removeFromCRL: the certificate was on hold and is valid again.
       if (value.at(-1) === removeFromCrl) return [];
     } else if (id === extensionIds.certificateIssuer) {
       throw unusable('indirect CRLs are not supported');
@@ -143,7 +143,10 @@ const extensionIds = {
   number: '2.5.29.20',
   reason: '2.5.29.21',
   delta: '2.5.29.27',
-  /** Limits the certificates that the list covers. It can be ignored, because every listed certificate is revoked. */
+  /**
+   * The issuingDistributionPoint extension, which limits the CRL's scope. It is safe to ignore, because every listed
+   * certificate is revoked regardless of scope.
+   */
   scope: '2.5.29.28',
   certificateIssuer: '2.5.29.29',
 } as const;
@@ -238,7 +241,7 @@ function signatureCheck(
   signature: DerValue | undefined,
 ): (key: KeyObject) => boolean {
   const { hash, ...options } = schemeOf(algorithm);
-  // The first byte is the number of unused bits in the last byte.
+  // In a DER BIT STRING, the first byte is the number of unused trailing bits.
   const [unused, ...bits] = contentOf(signature, derTags.bitString);
   if (unused !== 0) throw unusable('malformed CRL');
   return (key) => {

@@ -72,7 +72,7 @@ export function signerNameOf(certificate: Uint8Array): {
 }
 
 export function certificateName(parts: readonly NamePart[]): x509.Name {
-  // The library would interpret quotes in plain strings as syntax.
+  // Specify the ASN.1 string type explicitly, because the X.509 library treats quotes in plain strings as syntax.
   const text = ({ field, value }: NamePart): x509.JsonAttributeObject =>
     field === 'C' ? { printableString: value } : { utf8String: value };
   return new x509.Name(parts.map((part) => ({ [part.field]: [text(part)] })));

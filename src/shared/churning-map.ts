@@ -1,5 +1,8 @@
 const limits = {
-  /** The Map is replaced after this many insertions plus its size at the last replacement. */
+  /**
+   * Minimum number of insertions before the underlying Map is copied to a fresh one. The Map's size at the last copy is
+   * added, to amortize the cost.
+   */
   comingMin: 1024,
 } as const;
 

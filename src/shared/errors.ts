@@ -83,8 +83,8 @@ export function throwUncaught(error: unknown): void {
 }
 
 /**
- * Creates an error without a stack trace, for routine results that can occur a thousand times per batch. Capturing a
- * stack would cost more than several calls.
+ * Creates an error without a stack trace, for routine failures that can occur a thousand times per batch. Capturing a
+ * stack trace costs more than handling several requests.
  */
 export function withoutStack(code: ErrorCode, message: string, details?: ErrorDetails): MokvError {
   const { stackTraceLimit } = Error;

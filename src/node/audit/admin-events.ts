@@ -28,7 +28,7 @@ export class AdminEvents {
   readonly #path: string;
   #lines: string[];
   #inFile: number;
-  /** Lines at the end of `#lines` that are not in the file yet. */
+  /** Number of lines at the end of `#lines` that have not been written to the file yet. */
   #due = 0;
   #work: Promise<void> | undefined;
 
@@ -75,7 +75,8 @@ export class AdminEvents {
       const written = isFull
         ? writeDataFile(this.#path, `${text}\n`)
         : appendFile(this.#path, `${text}\n`, { mode: 0o600 });
-      // Safe to ignore: the Raft log is on the same disk, and a failed log write stops the node.
+      // Ignore write errors. The Raft log is on the same disk, so a disk failure will stop the node at its next log
+      // write.
       await written.catch(() => undefined);
     }
     this.#work = undefined;

@@ -72,7 +72,10 @@ export class AuditLog implements AuditRecorder {
     return { ...act, time: this.#time(), node, cluster: this.clusterId(), actor };
   }
 
-  /** Cached per millisecond, because formatting the timestamp costs more than the rest of the line. */
+  /**
+   * Returns the current timestamp. It is cached per millisecond, because formatting it costs more than the rest of the
+   * audit line.
+   */
   #time(): string {
     const nowMs = Date.now();
     if (nowMs !== this.#timeMs) this.#timeText = new Date(nowMs).toISOString();
@@ -98,7 +101,7 @@ export class AuditLog implements AuditRecorder {
   }
 }
 
-/** These fields contain access rules, which reveal key names. */
+/** Audit record fields to omit from events, because they contain access rules, which reveal key names. */
 const rulesOfPolicy = new Set(['added', 'removed']);
 
 /**

@@ -44,7 +44,8 @@ export async function openAudit(
   const alarms = new Alarms(log, journal);
   const writer = new LineWriter({
     file,
-    // A file in the data directory only hangs when the whole node does, so don't queue it behind I/O on other mounts.
+    // Bypass the shared I/O queue if the audit file is in the data directory. Such a file hangs only if the whole node
+    // does, so it should not wait behind I/O on other mounts.
     onThread: dirname(settings.file) === dataDir ? (work) => work() : onSpareThread,
     lostLine: (count) => audit.lineOfLost(count),
     onLost: () => metrics.auditRecordLost(),
@@ -68,7 +69,8 @@ export async function openAudit(
   for (const record of records) audit.add(record);
   audit.ran('Start', { version });
   if (records.length > 0) {
-    // If the file cannot be removed, the next startup logs its records again.
+    // Delete the file of offline records once they are in the audit log. If that fails, the next startup logs them
+    // again.
     void writer
       .whenWritten()
       .then((isWritten) => (isWritten ? left.remove().catch(() => undefined) : undefined));

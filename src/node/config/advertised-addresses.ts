@@ -100,7 +100,10 @@ function isLinkLocal(address: string): boolean {
   return address.startsWith('169.254.') || /^fe[89ab]/i.test(address);
 }
 
-/** The columns are: interface, destination, gateway, flags, two counters, metric, mask. */
+/**
+ * Returns the default route's interface from /proc/net/route. Columns: interface, destination, gateway, flags, two
+ * counters, metric, mask.
+ */
 function defaultInterface4(table: string): string | undefined {
   const routes = rowsOf(table).flatMap(([name, destination, , , , , metric, mask]) =>
     destination === '00000000' && mask === '00000000' ? [{ name, metric: Number(metric) }] : [],
@@ -109,8 +112,8 @@ function defaultInterface4(table: string): string | undefined {
 }
 
 /**
- * The columns are: destination, its prefix length, source, its length, next hop, metric, two counters, flags,
- * interface.
+ * Returns the default route's interface from /proc/net/ipv6_route. Columns: destination and prefix length, source and
+ * prefix length, next hop, metric, two counters, flags, interface.
  */
 function defaultInterface6(table: string): string | undefined {
   const routes = rowsOf(table).flatMap((row) => {

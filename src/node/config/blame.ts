@@ -4,8 +4,9 @@ import { lineOf } from './config-source.ts';
 import type { LoadedConfig } from './load-config.ts';
 
 /**
- * Returns an error handler that rethrows with the config file location prepended. Given several settings, it blames the
- * one whose value appears first in the message. A default file under cert-dir is blamed on cert-dir.
+ * Returns an error handler that prefixes the message with the config file line of the offending setting, and rethrows.
+ * If `keys` lists several settings, it picks the one whose value appears first in the message. Errors about default
+ * files under cert-dir are attributed to cert-dir.
  */
 export function blame(
   { values, sources }: Pick<LoadedConfig, 'values' | 'sources'>,

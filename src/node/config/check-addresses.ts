@@ -9,7 +9,7 @@ import { blame } from './blame.ts';
 import type { LoadedConfig } from './load-config.ts';
 
 const limits = {
-  /** Lower ports may need privileges. */
+  /** Lowest unprivileged port. */
   freePortMin: 1024,
 } as const;
 

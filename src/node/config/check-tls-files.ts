@@ -91,7 +91,10 @@ function warningsOf(content: TlsContent, now: Date): string[] {
   ];
 }
 
-/** Adds a hint for missing TLS files: when none are configured, mökv runs in plaintext but mokv uses default paths. */
+/**
+ * Adds a hint to the error for a missing TLS file. Users of Go mökv may expect plaintext when no files are configured,
+ * but mokv looks for them at the default paths.
+ */
 function explainMissing(error: unknown): never {
   if (!isMissingFile(error)) throw error;
   throw withHint(
@@ -146,9 +149,9 @@ function refuseWrongPurpose({ path, facts }: Pair, purpose: 'serverAuth' | 'clie
 }
 
 /**
- * Clients verify the shared server name or, for older certificates, the host they dialed. If the advertised client host
- * differs from bind-addr, a mismatch is only a warning, because clients may dial another name that the certificate
- * covers.
+ * Checks that the server certificate contains a name that clients verify: `anyServerName` or, in older certificates,
+ * the advertised client host. If that host differs from bind-addr, a mismatch is only a warning, because clients may
+ * dial another name that the certificate covers.
  */
 function warningsOfHost(pair: Pair, { bindAddress, advertised }: NodeConfig): string[] {
   const { path, certificate, facts } = pair;
@@ -217,7 +220,10 @@ function hasAuthorityKey(certFile: string): boolean {
   return existsSync(join(dirname(certFile), 'ca-key.pem'));
 }
 
-/** Suggests new file names, because the other node may still need the existing certificate and key. */
+/**
+ * Returns the hint for a peer certificate that belongs to another node. It suggests new file names, because that node
+ * may still need the existing certificate and key.
+ */
 function ownPairHint(path: string, nodeName: string): string {
   const directory = dirname(path);
   const base = join(directory, `${nodeName}-peer`);

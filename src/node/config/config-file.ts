@@ -58,7 +58,10 @@ interface Place extends TextPlace {
 
 type PlaceOf = (offset: number | undefined) => Place;
 
-/** Anchors and aliases can make a small file expand to a huge document, and tags change the type of a value. */
+/**
+ * Rejects YAML anchors and aliases, which can expand a small file to a huge document, and tags, which change a value's
+ * type.
+ */
 function refuseSpecialNodes(document: Document.Parsed, at: PlaceOf): void {
   visit(document, {
     Node: (_key, node) => {

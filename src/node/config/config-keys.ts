@@ -36,7 +36,7 @@ import {
  * All settings, in display order. Each has a flag and an environment variable: `rpc-port` is also `--rpc-port` and
  * `MOKV_RPC_PORT`.
  *
- * mökv lacks these settings: the advertised addresses, founders, statefulset, set-aside, non-voter, insecure, the
+ * Go mökv lacks these settings: the advertised addresses, founders, statefulset, set-aside, non-voter, insecure, the
  * gossip and tls-* settings, leave-on-terminate, remove-dead-after, election-timeout, verify-every, cert-dir,
  * metrics-addr, log-format, the audit and backup settings, reflection and the limits.
  */

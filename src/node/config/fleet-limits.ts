@@ -1,15 +1,15 @@
 import { clientCosts, type MemoryBudget } from '../memory/budget.ts';
 
 const costs = {
-  /** One connection plus a few long-lived streams. */
+  /** Estimated memory per client: one connection plus a few long-lived streams. */
   clientBytes: 1.5 * clientCosts.connectionBytes,
-  /** One watch on a dedicated stream. */
+  /** Estimated memory per watch, assuming that it has its own stream. */
   watchBytes: clientCosts.watchBytes + clientCosts.streamBytes,
-  /** Approximate amount of store data that one list call can pin. */
+  /** Estimated bytes of store data that one list call can keep in memory. */
   listBytes: 4 * 1024 * 1024,
 } as const;
 
-/** Lower bounds for the defaults: the fixed limits of 0.2.0. */
+/** Lower bounds for the default limits. These were the fixed limits in release 0.2.0. */
 const least = { connections: 2048, watches: 20_000 } as const;
 
 /** Share of all connections that one address may use. The rest is left for other clients, such as an operator. */
@@ -18,9 +18,9 @@ const addressShare = 15 / 16;
 export type FleetLimits = ReturnType<typeof fleetLimitsOf>;
 
 /**
- * Computes defaults for the limits that scale with the number of clients. All clients may share one user and one
- * address.
- * @param connectionsSet connections-max, if it is set
+ * Computes defaults for the limits that scale with the number of clients. The per-user and per-address limits are
+ * generous, because all clients may share one user and one IP address.
+ * @param connectionsSet the configured connections-max, if any
  */
 export function fleetLimitsOf(
   memory: MemoryBudget,
@@ -28,7 +28,8 @@ export function fleetLimitsOf(
   connectionsSet: number | undefined,
 ) {
   const fitting = Math.min(memory.clientBytes / costs.clientBytes, connectionFiles);
-  // If the open file limit is too low for the minimum, the listener warns and lowers the limit itself.
+  // The default never drops below the lower bound. If the open file limit cannot support that many connections, the
+  // listener logs a warning and lowers the limit.
   const connections = connectionsSet ?? Math.floor(Math.max(fitting, least.connections));
   const watches = between(least.watches, memory.clientBytes / costs.watchBytes, 100_000);
   return {
@@ -37,9 +38,11 @@ export function fleetLimitsOf(
     connectionsPerAddress: between(1024, addressShare * connections, connections),
     watches,
     watchesPerUser: Math.floor(watches / 2),
-    // Each list gets a time slice per event loop tick, so a higher limit would only slow down other calls.
+    // Cap concurrent list calls: each one uses CPU time on every event loop tick, so allowing more would slow down
+    // other calls.
     listsPerUser: between(4, memory.floors.pinned / costs.listBytes, 32),
-    // Each client may have a lease renewal and a write in flight at the same time.
+    // Allow two writes per connection, since each client may have a lease renewal and a write in flight at the same
+    // time.
     writesPerUser: between(4096, 2 * connections, 32_768),
   };
 }

@@ -99,7 +99,10 @@ function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boole
   return String(checked.get(key)?.value ?? '') !== '';
 }
 
-/** Resolves the memory budget and state limits, from which the other default limits are derived. */
+/**
+ * Resolves the memory budget and the size limits for history and client sessions. The other default limits are derived
+ * from these.
+ */
 function memoryOf(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLimits'> {
   const sizeOf = (key: ConfigKeyName) => checked.get(key)?.value as number | undefined;
   const found = findMemory(sizeOf('memory-max'));

@@ -85,7 +85,7 @@ export interface NodeConfig {
   readonly gossipKeyFile: string | undefined;
   readonly leaveOnTerminate: boolean;
   readonly memory: MemoryBudget & FoundMemory;
-  /** The limits that this node requests. The lowest in the cluster apply. */
+  /** This node's size limits for history and client sessions. The cluster uses the lowest values among its members. */
   readonly stateLimits: StateLimits;
   readonly isSessionsLimitSet: boolean;
   /** 0 means no limit. If undefined, the limit is derived from the members' memory. */
@@ -126,7 +126,8 @@ export function nodeConfigOf(
       clients: values['advertise-client-addr'],
     },
     startJoinAddresses: values['start-join-addrs'],
-    // A node that sets its data aside is about to join another cluster, so it does not bootstrap one.
+    // With `set-aside`, the node archives its old data in order to join another cluster, so it must not bootstrap a new
+    // one.
     bootstrap: values.bootstrap && values['set-aside'] === '',
     founders: values['set-aside'] === '' ? values.founders : [],
     statefulSet: values.statefulset || undefined,

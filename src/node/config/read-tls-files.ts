@@ -29,7 +29,7 @@ export interface TlsContent {
   readonly trusted: readonly PemCertificate[];
   /** The trusted CAs in the certificate's chain, nearest first. Empty if its issuer is not trusted. */
   readonly trustedChain: readonly X509Certificate[];
-  /** Whichever of the certificate and its bundled intermediates expires first. */
+  /** The earliest-expiring certificate in the presented chain (the leaf and its bundled intermediates). */
   readonly shown: X509Certificate;
   /**
    * The CA whose expiry to monitor: the first in `trustedChain` to expire or, if that is empty, the last in the CA file

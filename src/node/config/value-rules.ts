@@ -13,9 +13,12 @@ import {
 import { bytesOfSize, millisecondsOf } from '../../shared/text/quantity.ts';
 
 const limits = {
-  /** Long enough for gossip to detect a failure and for a node to restart. */
+  /** Minimum for remove-dead-after: long enough for gossip to detect a failure and for a node to restart. */
   patienceMsMin: 10_000,
-  /** Gossip reaps failed members after a day (serf-wire §6), so a longer timeout would never fire. */
+  /**
+   * Maximum for remove-dead-after. Gossip forgets failed members after a day (serf-wire §6), so a longer timeout would
+   * never fire.
+   */
   patienceMsMax: 23 * 3_600_000,
   backupIntervalMsMin: 1000,
   /** Node.js timers are limited to 24.8 days. */
@@ -214,7 +217,7 @@ export function choiceRule<const T extends string>(...choices: readonly [T, ...T
 
 const logLevels = choiceRule('debug', 'info', 'warn', 'error');
 
-/** Case-insensitive, because mökv uses uppercase level names. */
+/** Case-insensitive, because Go mökv uses uppercase level names. */
 export const logLevelRule: typeof logLevels = {
   ...logLevels,
   schema: z.preprocess(

@@ -17,14 +17,17 @@ import { foundersTagOf, gossipTags, knowsCluster } from './reconcile-steps.ts';
 /** All values except `pollMs` scale with the election timeout. */
 const limits = {
   /**
-   * Wait before bootstrapping. A leader contacts each member at least once per second, so a node that lost its disk is
-   * found by its existing cluster before it can create a second one.
+   * How long to wait before bootstrapping. If this node is a cluster member that lost its disk, its leader contacts it
+   * within a second, which keeps it from creating a second cluster.
    */
   hearingMs: 1200,
   /** How long a majority waits for the remaining founding members, in case one already belongs to a cluster. */
   missingFounderMs: 2000,
   pollMs: 100,
-  /** A healthy cluster adds a joining node well within this time. */
+  /**
+   * How long to wait before logging why this node has not been added. A healthy cluster adds a joining node much
+   * sooner.
+   */
   addedMs: 5000,
 } as const;
 

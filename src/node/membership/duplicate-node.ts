@@ -17,9 +17,11 @@ export interface DuplicateOptions {
 }
 
 /**
- * Probes this node's address in the Raft configuration when it differs from the actual address, a state in which the
- * node does not vote (raft/membership/relocation.ts). The configured address is either an alias of this node, a
- * duplicate running with the same data, or vacant because this node moved. If there is a duplicate, this node stops.
+ * Detects another node running with this node's identity. If the Raft configuration lists a different address for this
+ * node, the node does not vote (raft/membership/relocation.ts) and probes the listed address. There are three cases:
+ * - The probe reaches this node: the address is an alias.
+ * - The probe reaches another node with the same data: this node stops.
+ * - Neither responds: this node has moved.
  * @returns a function that cancels the check.
  */
 export function watchForDuplicate(options: DuplicateOptions): () => void {

@@ -22,7 +22,7 @@ const limits = {
 
 interface Opened {
   readonly pool: GossipNode;
-  /** Leaves the pool and the cluster. */
+  /** Leaves the gossip pool and the Raft cluster. */
   readonly leave: () => Promise<void>;
 }
 
@@ -111,7 +111,7 @@ export class GossipAccess implements GossipOperations {
     return this.#leaving;
   }
 
-  /** Leaves the pool before a fatal exit so that the leader stops counting this node as a voter. */
+  /** Leaves the gossip pool before a fatal exit, so that the leader stops counting this node as a voter. */
   withdraw(): Promise<void> {
     this.#leaving ??= this.#opened?.pool.leave() ?? Promise.resolve();
     return this.#leaving;

@@ -31,11 +31,11 @@ import type { ProbedPeer } from '../transport/probe-peer.ts';
 /** Timeouts that involve round trips between nodes scale with the election timeout. */
 const limits = {
   probeMs: 200,
-  /** How long to wait for a pending change or for this leader's first commit. */
+  /** How long a membership change waits for the previous change, or a new leader's first entry, to commit. */
   turnMs: 10_000,
   /** Timeout for a new member to receive the snapshot and the log. */
   catchUpMs: 60_000,
-  /** Timeout for a leadership transfer target to win its election, which can take long on slow disks. */
+  /** How long the target of a leadership transfer has to win its election. Slow disks can delay this considerably. */
   transferMs: 60_000,
   /** How long a new leader waits for its first heartbeat responses. */
   firstAnswersMs: 1000,
@@ -162,7 +162,10 @@ export class MemberChanges implements ClusterMembership {
     }
   }
 
-  /** Rejects a server that cannot read the log, since it would count toward the quorum but never store anything. */
+  /**
+   * Rejects a server that is incompatible with this cluster's Raft log. It would raise the quorum size without ever
+   * storing an entry.
+   */
   #refuseUnfit({ id, speaksMokv, clusterId, clusterVersion }: ProvedMember): void {
     const { cluster } = this.#leading();
     const needed = cluster?.version ?? clusterVersions.first;
@@ -230,8 +233,8 @@ export class MemberChanges implements ClusterMembership {
   }
 
   /**
-   * Rejects a change if the remaining voters would lack a quorum. Voters that started with an empty disk or relocated
-   * do not count.
+   * Rejects removing or demoting a voter if the remaining voters could not form a quorum. Voters that cannot vote yet,
+   * because they started with an empty disk or at a new address, are not counted.
    */
   async #refuseQuorumLoss({ id, suffrage }: Server): Promise<void> {
     if (suffrage !== 'voter') return;

@@ -24,16 +24,20 @@ import type { GossipPool } from './reconciler.ts';
 
 const limits = {
   pollMs: 250,
-  /** Maximum reduction per step. Evicting this much blocks each node for tens of milliseconds. */
+  /**
+   * Maximum bytes by which one log entry may lower the history or session limit. Evicting this much data blocks each
+   * node for tens of milliseconds.
+   */
   shrinkBytesMax: 16 * 1024 * 1024,
   /**
-   * Stores below this share of the ceiling don't need one: deletes grow the footprint by less than 16x, even with the
-   * smallest keys and the longest note.
+   * Fraction of the store's memory ceiling (`StoreCeiling`) above which the leader commits the ceiling to the log. A
+   * smaller store cannot reach the ceiling through deletes: recording them grows memory use by less than 16x, even with
+   * the smallest keys and the longest change note.
    */
   ceilingShareMin: 1 / 16,
 } as const;
 
-/** A member's capacity: its store budget and its history and session limits. */
+/** A member's memory budget for the store, and its size limits for history and client sessions. */
 interface MemberMemory extends StateLimits {
   readonly budget: MemberBudget;
   readonly isSessionsLimitSet: boolean;
@@ -87,14 +91,17 @@ export interface MemberMemoryOptions {
 }
 
 /**
- * Keeps the cluster within its smallest member's memory. Nodes exchange budgets over gossip, and the leader commits the
- * lowest limits to the Raft log.
+ * Keeps the replicated state small enough for the member with the least memory. Nodes exchange their memory budgets
+ * over gossip, and the leader commits the lowest limits to the Raft log.
  * @returns a function that stops polling.
  */
 export function followMemberMemory(options: MemberMemoryOptions): () => void {
   const { config, pool, gossip, replica, quota, log } = options;
   const id = config.nodeName;
-  /** Members that are down still count, because they must fit the store when they return. */
+  /**
+   * The last memory budget reported by each member. Members that are down are kept, because the store must still fit in
+   * their memory when they return.
+   */
   const known = new Map<string, MemberMemory>();
   let isProposing = false;
   const advertise = (): void => {
@@ -139,8 +146,9 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
 }
 
 /**
- * Returns the limits that a member needs. Sessions rarely fill up, so a small member without an explicit limit accepts
- * the default until sessions outgrow its capacity.
+ * Returns the size limits for history and client sessions that a member requires. If the member's session limit was
+ * derived from its memory rather than configured, the cluster keeps the default limit until the session data actually
+ * exceeds the member's limit, which is rare.
  */
 function wantedBy(
   member: MemberMemory | undefined,
@@ -153,8 +161,8 @@ function wantedBy(
 }
 
 /**
- * Sets the store ceiling before retention rules and deletes could reach it. Small stores without rules skip it to avoid
- * a log entry.
+ * Returns the store's memory ceiling (`StoreCeiling`) to commit to the Raft log, or undefined if none is needed yet. A
+ * small store without retention rules cannot reach the ceiling, so the log entry is skipped.
  */
 function nextCeiling(
   store: StoreSummary,

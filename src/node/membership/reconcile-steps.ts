@@ -2,7 +2,7 @@ import type { Member } from '../gossip/core/output.ts';
 import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
 import type { NewMember } from '../server/administration/cluster-service.ts';
 
-/** Gossip tag names. mökv nodes set only `rpc_addr`. */
+/** Gossip tag names. Go mökv nodes set only `rpc_addr`. */
 export const gossipTags = {
   rpcAddress: 'rpc_addr',
   /** The client address, if it differs from the RPC address. */
@@ -11,7 +11,10 @@ export const gossipTags = {
   commit: 'commit',
   /** Set by an empty node that requests to join as a voter. The value is a token unique to each startup. */
   join: 'join',
-  /** Replaces `join` for a permanent non-voter. Leaders that predate this tag ignore the node. */
+  /**
+   * Set instead of `join` by a node that wants to stay a non-voter. Older leaders don't recognize this tag and ignore
+   * the node.
+   */
   joinNonVoter: 'join_nonvoter',
   /** Set by a founding member until its cluster exists and has a leader. The value is a hash of the `founders` list. */
   founding: 'founding',
@@ -21,24 +24,27 @@ export const gossipTags = {
   joined: 'joined',
   /** Set by nodes with backup-dir: last success, last failure, and whether a backup is running (backup/schedule.ts). */
   backup: 'backup',
-  /** The hashes of the node's store at one index (verification/contents-report.ts). */
+  /** Hashes of the node's store at a log index, used to detect divergence (verification/contents-report.ts). */
   contents: 'contents',
   /** The node's memory budget (member-memory.ts). */
   memory: 'memory',
 } as const;
 
-/** A difference between gossip and the Raft configuration that the leader corrects. */
+/** A membership change that the leader makes to bring the Raft configuration in line with gossip. */
 export type Step =
   | ({ readonly type: 'add' } & NewMember)
   /**
-   * A voter that has lost its disk is demoted, and promoted once it has caught up. It stays a member throughout, so no
-   * leader raises the cluster version beyond what it supports.
+   * Demotes a voter that has lost its disk, and promotes it again once it has caught up. The node is not removed in
+   * between, which keeps the leader from raising the cluster version beyond what the node supports.
    */
   | ({ readonly type: 'readd' } & NewMember)
   | { readonly type: 'move'; readonly id: string; readonly address: string }
   | { readonly type: 'remove'; readonly id: string };
 
-/** Returns the first step that is due. The only possible step for the local node is a move. */
+/**
+ * Returns the first required membership change that `isDue` accepts. For the local node, only an address change is
+ * considered.
+ */
 export function nextStep(
   members: readonly Member[],
   self: string,
@@ -54,7 +60,10 @@ export function nextStep(
   return undefined;
 }
 
-/** Only deliberate changes count: a failed member stays, and a node that did not ask to join is not added. */
+/**
+ * Returns the membership change that a gossip member needs, if any. Failed members are not removed, and mokv nodes are
+ * added only if they request to join.
+ */
 function stepFor(
   member: Member,
   server: Server | undefined,
@@ -69,14 +78,14 @@ function stepFor(
     const type = server?.suffrage === 'voter' ? 'readd' : 'add';
     return { type, id, address, nonVoter: wish.nonVoter };
   }
-  // mökv nodes have no tag for joining, so they are added as soon as they are in the pool.
+  // Go mökv nodes never set the `join` tag, so add them as soon as they appear in the gossip pool.
   if (server !== undefined) return moveOf(member, server);
   return tags.has(gossipTags.version) ? undefined : { type: 'add', id, address, nonVoter: false };
 }
 
 /**
- * Returns a move step if the server's gossip address differs from the Raft configuration. The reconciler verifies a
- * remote server's certificate before applying it.
+ * Returns a `move` step if the RPC address that the server advertises over gossip differs from its address in the Raft
+ * configuration. The reconciler verifies a remote server's certificate before applying the step.
  */
 function moveOf({ name: id, tags }: Member, server: Server | undefined): Step | undefined {
   const address = tags.get(gossipTags.rpcAddress);
@@ -85,8 +94,8 @@ function moveOf({ name: id, tags }: Member, server: Server | undefined): Step | 
 }
 
 /**
- * Selects the moves that can share one configuration change. Addresses must be unique, so a move waits while its target
- * address belongs to a server that is not also moving.
+ * Selects the address changes that can be committed as one configuration change. Addresses must be unique, so a change
+ * is deferred if the new address still belongs to a server that is not also moving.
  */
 export function movesTogether(
   moves: ReadonlyMap<string, string>,
@@ -112,7 +121,7 @@ export function foundersTagOf({ status, tags }: Member): string | undefined {
   return status === 'alive' ? tags.get(gossipTags.founding) : undefined;
 }
 
-/** Whether the member had cluster data when last seen. mökv nodes don't report this and are assumed to have data. */
+/** Whether the member had cluster data when last seen. Go mökv nodes don't report this and are assumed to have data. */
 export function knowsCluster({ status, tags }: Member): boolean {
   if (status === 'left') return false;
   return (

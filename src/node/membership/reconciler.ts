@@ -26,11 +26,14 @@ import {
 const limits = {
   pollMs: 250,
   retry: { initialMs: 1000, maxMs: 30_000 },
-  /** Time for a new leader to learn over gossip which nodes its predecessor promoted. */
+  /**
+   * How long to wait before treating a voter's join request as a sign that it lost its disk. The request may be stale:
+   * a new leader needs time to learn over gossip which nodes its predecessor already promoted.
+   */
   emptyVoterMs: 3000,
   /** Keeps the `joined` tag within the 512-byte limit on a member's combined tags. */
   joinedTokensMax: 8,
-  /** Maximum number of steps in progress or queued. */
+  /** Maximum number of membership changes in progress or queued. */
   stepsMax: 16,
 } as const;
 
@@ -63,7 +66,7 @@ export interface ReconcilerOptions {
   readonly pool: GossipPool;
   readonly raft: () => RaftStatus;
   readonly membership: Pick<MemberChanges, 'prove' | 'addProved' | 'demote' | 'move' | 'remove'>;
-  /** A failed server is removed after this time; undefined for never. */
+  /** How long a server must be down before it is removed. Undefined disables removal. */
   readonly removeDeadAfterMs: number | undefined;
   readonly log: Logger;
   /** Records automatic membership changes. */
@@ -71,9 +74,9 @@ export interface ReconcilerOptions {
 }
 
 /**
- * Brings the Raft configuration in line with gossip while this node leads, one change at a time. Only deliberate
- * changes count: a new node asks to join by a tag, and a member that has left is removed. A failed member stays unless
- * `removeDeadAfterMs` is set.
+ * Reconciles the Raft configuration with gossip membership, one change at a time, while this node is the leader. It
+ * adds nodes that request to join through a gossip tag, and removes members that left gracefully. Failed members are
+ * removed only if `removeDeadAfterMs` is set.
  */
 export class MembershipReconciler {
   readonly #options: ReconcilerOptions;
@@ -165,14 +168,16 @@ export class MembershipReconciler {
   }
 
   /**
-   * Completes the join handshake: an added node drops its `join` tag, then the leader drops the token from `joined`.
+   * Updates this node's gossip tags to complete the join handshake: the added node drops its `join` tag, and the leader
+   * then drops that node's token from its own `joined` tag.
    */
   #updateTags(members: readonly Member[], status: RaftStatus): void {
     const { configuration, isBlank, cluster } = status;
     const asking = joinTokens(members);
     const joined = this.#joined.filter((token) => asking.has(token));
     const suffrage = isBlank ? undefined : serverOf(configuration, this.#options.id)?.suffrage;
-    // A non-voter that is alone in the gossip pool must have been added by an operator, so leave promotion to them.
+    // A non-voter that is alone in the gossip pool must have been added manually. Treat its join as complete, so that
+    // the operator decides whether to promote it.
     const isIn = suffrage === 'voter' || (suffrage !== undefined && members.length === 1);
     const { joinToken, founding, clusterId } = this.#tags;
     const isDone = joinToken !== undefined && (isIn || joinedTokens(members).has(joinToken));
@@ -220,7 +225,10 @@ export class MembershipReconciler {
     });
   }
 
-  /** Runs a step. Identity checks run concurrently so that an unresponsive member does not delay the others. */
+  /**
+   * Applies one membership change. Identity checks run concurrently, so that an unresponsive member does not delay the
+   * others.
+   */
   async #take(step: Step, members: readonly Member[]): Promise<void> {
     const { log, membership, audit } = this.#options;
     if (step.type === 'move') return this.#move(step);

@@ -49,7 +49,8 @@ export function reconnectPool(options: ReconnectOptions): () => void {
     }
     for (const { id, address, silentMs = Number.POSITIVE_INFINITY } of contacts) {
       const { tryAt, retries } = absent.get(id) ?? { tryAt: now, retries: 0 };
-      // Require Raft contact after the server went missing, since one that just stopped also has recent contact.
+      // Reconnect only if the server has had Raft contact since it went missing from gossip. Earlier contact proves
+      // nothing, because the server may have just stopped.
       if (now - silentMs <= tryAt) {
         absent.set(id, { tryAt, retries });
         continue;
@@ -64,11 +65,12 @@ export function reconnectPool(options: ReconnectOptions): () => void {
 }
 
 /**
- * On a leader, returns the followers that are failed or unknown in gossip. On a follower, returns the leader if it is
- * failed or if any server is unknown. Members that left deliberately are skipped.
+ * Returns the servers with which to re-establish gossip. A leader picks followers that gossip reports as failed, and
+ * voters that are missing from gossip. A follower picks the leader if gossip reports it as failed, or if any server is
+ * missing. Members that left gracefully are skipped.
  *
- * An empty node's tags request promotion to voter. If an operator added it as a non-voter, it must withdraw that
- * request (reconciler.ts) before entering the pool, so only the node itself can initiate the connection.
+ * The leader skips missing non-voters, which connect on their own. A manually added non-voter must first drop its
+ * `join` tag (reconciler.ts), or entering the gossip pool would get it promoted to voter.
  */
 function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contact[] {
   const { role, leader, leaderContactMs, peers, configuration, isBlank } = raft();

@@ -13,13 +13,13 @@ import type { RaftTransport } from '../transport/raft-transport.ts';
 
 /** A leadership transfer has two phases: the target catches up, then wins the election and commits its first entry. */
 const limits = {
-  /** Timeout per phase, assuming fast disks. */
+  /** Timeout for each phase of a leadership transfer, assuming fast disks. */
   phaseMs: 1000,
   /** Timeout per phase while writes are in flight and a quorum is reachable. Long enough for a regular election. */
   phaseWithWritesMs: 5000,
   /**
-   * Extra allowance in disk writes: the candidate's vote, the other votes and the first entry need up to three fsyncs
-   * each.
+   * Each phase's timeout is extended by the duration of this many disk writes. The candidate's vote, the other nodes'
+   * votes and the new leader's first entry each need up to three fsyncs.
    */
   phaseWrites: 9,
 } as const;
@@ -73,7 +73,8 @@ async function awaitSuccessor(
   let electionBegunMs: number | undefined;
   let writeMs = 0;
   let hadQuorum = false;
-  // Only a leader tracks its peers, so reuse the last result until a new leader is known.
+  // Only a leader knows whether a quorum is reachable, so after stepping down, reuse the last result until a new leader
+  // is known.
   const hasQuorum = (status: RaftStatus): boolean => {
     if (status.role === 'leader') hadQuorum = quorumOf(voterStates(status)).failureTolerance >= 0;
     return hadQuorum || (status.role !== 'leader' && status.leader !== undefined);

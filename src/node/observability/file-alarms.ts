@@ -5,7 +5,10 @@ import type { NodeLogger } from './logger.ts';
 
 const limits = {
   lookMs: 1000,
-  /** Saving a policy takes two fsyncs for the file and two for its copy, each up to 5 s on a slow disk. */
+  /**
+   * File I/O pending this long is reported as hung. Saving an access policy takes four fsyncs (two for the file, two
+   * for its copy), each up to 5 s on a slow disk.
+   */
   hangsMs: 20_000,
 } as const;
 

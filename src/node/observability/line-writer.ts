@@ -25,7 +25,7 @@ export interface LineWriterOptions {
   /** Formats the line that reports the number of dropped lines. */
   readonly lostLine: (count: number) => string;
   readonly onLost: () => void;
-  /** Called on the first of a run of failures. */
+  /** Called when writes start failing, but not for each subsequent failure. */
   readonly onFailed?: (reason: string) => void;
   readonly onWorksAgain?: () => void;
   /** Formats the notice that output is paused for lack of disk space. The notice itself may use reserved space. */
@@ -36,7 +36,7 @@ export interface LineWriterOptions {
 export class LineWriter {
   readonly #options: LineWriterOptions;
   readonly #closing = new AbortController();
-  /** Stored as buffers, because pending strings would add GC pressure. */
+  /** Lines waiting to be written. They are stored as buffers, because strings would add GC pressure. */
   readonly #waiting: Buffer[] = [];
   #waitingBytes = 0;
   #waitingLines = 0;
@@ -103,7 +103,7 @@ export class LineWriter {
     this.#work ??= this.#writeAll();
   }
 
-  /** Inserts the dropped-lines notice at the position of the gap. */
+  /** Queues a notice with the number of dropped lines, in place of those lines. */
   #reportLost(): void {
     if (this.#lost === 0) return;
     const line = this.#options.lostLine(this.#lost);

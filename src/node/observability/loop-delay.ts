@@ -7,7 +7,7 @@ const limits = {
   idleMs: 100,
   /** Event loop utilization between two samples above which the loop counts as busy. */
   workShare: 0.3,
-  /** A node counts as busy for this long after a call. */
+  /** How long to keep the faster sampling rate after a client call. */
   lingerMs: 1000,
 } as const;
 
@@ -16,7 +16,10 @@ const limits = {
  * busy one, and with `samplePerIteration` it misses the time that is spent on sockets and files.
  */
 export class LoopDelay {
-  /** Samples in microseconds. They include the `busyMs` sampling interval, as prom-client's do. */
+  /**
+   * Event loop delays since the last scrape, in microseconds. As in prom-client, each sample includes the sampling
+   * interval (`busyMs`).
+   */
   readonly #sinceScrape = createHistogram();
   /** Captured up front, because tests that embed a node may install fake timers later. */
   readonly #clock = { setTimeout, clearTimeout };

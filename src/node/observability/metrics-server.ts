@@ -11,7 +11,10 @@ import type { ReadinessState } from './readiness.ts';
 const limits = {
   /** Timeout for both the headers and the whole request, which has no body. */
   requestMs: 5000,
-  /** Also closes connections that don't read their response, so that they cannot lock out health probes. */
+  /**
+   * Idle timeout. It also disconnects clients that don't read their response, so that they cannot use up the
+   * connections that health probes need.
+   */
   idleMs: 5000,
   connectionsMax: 64,
   headerBytesMax: 8 * 1024,

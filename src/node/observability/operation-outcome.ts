@@ -1,7 +1,12 @@
 import { clusterReasons } from '../../api/cluster-header.ts';
 import { leaderChange, overload } from '../../shared/cluster/leader-errors.ts';
 
-/** `ok`: completed, possibly with a negative result. `refused`: client error. `failed`: cluster error. */
+/**
+ * How an operation ended:
+ * - `ok`: it completed, possibly with a negative result.
+ * - `refused`: it was rejected because of a client error.
+ * - `failed`: it failed because of a cluster error.
+ */
 export type Outcome = 'ok' | 'refused' | 'failed';
 
 /** A MokvError, or the failure of an operation in a batch. */
@@ -10,7 +15,10 @@ export interface Failure {
   readonly metadata?: Readonly<Record<string, string>> | null;
 }
 
-/** Classifies an operation. Returns undefined if it is redirected to the current or next leader, which counts it. */
+/**
+ * Classifies an operation's result for metrics. Returns undefined for an operation that is redirected to the leader,
+ * because the leader counts it.
+ */
 export function outcomeOf(failure: Failure | undefined): Outcome | undefined {
   if (failure === undefined) return 'ok';
   const reason = failure.metadata?.reason;

@@ -103,7 +103,10 @@ export class Statistics {
       this.operationEnded(kind, call.durationMs, failureOf(call, kind), call.isMonitoring);
   }
 
-  /** Monitoring reads count only in the totals, so that the dashboard does not chart its own requests. */
+  /**
+   * Records a completed operation. Reads by monitoring tools are added to the totals but not to the per-second
+   * statistics, so that the dashboard does not chart its own requests.
+   */
   operationEnded(
     kind: OperationKind,
     durationMs: number,
@@ -126,7 +129,7 @@ export class Statistics {
     return [...this.#counters.values()];
   }
 
-  /** Returns the last completed seconds, oldest first. */
+  /** Returns the most recent completed one-second buckets, oldest first. */
   last(seconds: number): readonly StatisticsBucket[] {
     return seconds === 0 ? [] : this.#buckets.slice(-seconds);
   }
@@ -171,7 +174,8 @@ export class Statistics {
 }
 
 function failureOf({ code, error }: Ended, kind: OperationKind): Failure | undefined {
-  // Cancellation and deadline expiry are normal ends for a watch, but mean that any other call got no response.
+  // A watch normally ends by cancellation or deadline. For any other call, these are failures, because the client got
+  // no response.
   const hasLeft = code === statusCodes.CANCELLED;
   const isLate = code === statusCodes.DEADLINE_EXCEEDED;
   if (kind === 'watch' && (hasLeft || isLate)) return undefined;

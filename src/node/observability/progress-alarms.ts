@@ -3,15 +3,21 @@ import type { Alarm } from './alarms.ts';
 
 const limits = {
   /**
-   * A write pending this long counts as hung. Except for a node's first write, a slow disk needs at most three 5 s
-   * fsyncs.
+   * A disk write pending this long is reported as hung. A disk that is merely slow finishes sooner: every write but the
+   * node's first needs at most three fsyncs of up to 5 s each.
    */
   hangMs: 20_000,
-  /** A write or commit pending this long is reported before it completes. */
+  /**
+   * How long a disk write may be pending before it is reported as slow. A commit blocked by undelivered entries is
+   * reported after twice this time.
+   */
   waitMs: 3000,
 } as const;
 
-/** Reports each cause once, on the node that observes it. Unreachable peers and leader loss are reported elsewhere. */
+/**
+ * Returns the alarms for slow disks and stalled replication. Each problem is reported only by the node that observes
+ * it. Unreachable peers and leader loss are reported elsewhere.
+ */
 export function diagnose(status: RaftStatus): Alarm[] {
   const disk = diskAlarms(status);
   const isBehind = status.leader !== undefined && !status.isCurrent && status.lagMs !== undefined;
@@ -65,7 +71,10 @@ function linkAlarms({ peers }: RaftStatus): Alarm[] {
     }));
 }
 
-/** Slow disks and links commit eventually, so they get a longer threshold than a link that drops entries. */
+/**
+ * Returns an alarm if the leader has stopped committing entries. The threshold is short if entries are not reaching
+ * followers, and longer otherwise, because commits still complete on a slow disk or network.
+ */
 function commitAlarms({ uncommittedMs, peers, disk, leader }: RaftStatus): Alarm[] {
   const unreached = peers.filter(({ unreachedMs }) => unreachedMs > 0).map(({ id }) => id);
   const writing = [{ id: leader?.id, ...disk }, ...peers]

@@ -56,12 +56,15 @@ export class Readiness {
       return notReady('replaying', reason);
     }
     if (!raft.isCurrent) return notReady('behind', `behind: ${lagText(raft)}`);
-    // Checked last, so that draining never masks an unhealthy voter.
+    // Check this last, so that the `drained` reason never hides an actual health problem.
     if (this.#drained) return notReady('drained', 'drained by an operator');
     return { type: 'ready' };
   }
 
-  /** Becomes true with the first read barrier, and stays true when the leader is lost. */
+  /**
+   * Whether the node has caught up with a leader (passed a read barrier) since startup. Stays true if the leader is
+   * lost.
+   */
   get hasCaughtUp(): boolean {
     return this.#caughtUp;
   }

@@ -10,7 +10,10 @@ const nearlyFullShare = 0.8;
 const dropWarning =
   '; deleting keys that have a retention rule may drop the oldest retained versions of deleted keys';
 
-/** Each node checks the store against its own limit and memory, so the smallest member raises the alarm first. */
+/**
+ * Returns an alarm if the store is full or nearly full. Each node checks against its own limit and memory, so the
+ * member with the least capacity raises the alarm first.
+ */
 export function storeAlarms(
   { storeBytes: bytes, quota }: { readonly storeBytes: number; readonly quota: StoreQuota },
   memory: FoundMemory,

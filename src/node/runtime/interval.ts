@@ -11,7 +11,7 @@ export function alignedMs(ms: number): number {
   return Math.round((now + ms) / beatMs) * beatMs - now;
 }
 
-/** Like `setInterval`, with aligned delays. */
+/** Like `setInterval`, but aligns its ticks with other timers to reduce process wakeups. */
 export class Interval {
   /**
    * Captured up front, because tests that embed a node may install fake timers later, which would drop the next run.

@@ -1,6 +1,9 @@
 import { readFile } from 'node:fs/promises';
 
-/** Share of file descriptors for connections. The node stops if it cannot open a log or snapshot file. */
+/**
+ * Fraction of the open file limit that connections may use. The rest is reserved, because failing to open a log or
+ * snapshot file is fatal.
+ */
 const connectionsShare = 0.75;
 
 /** Returns the open file limit and the share available for connections. Both are Infinity except on Linux. */

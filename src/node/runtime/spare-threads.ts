@@ -6,7 +6,8 @@ import { serialQueue } from '../../shared/async/serial-queue.ts';
 
 const limits = {
   /**
-   * The third thread is reserved for the logger, so that it can report hangs, and the fourth for the data directory.
+   * Number of libuv's four pool threads available for files outside the data directory. Of the other two, one is
+   * reserved for the data directory and one for the logger, so that it can report hangs.
    */
   threads: 2,
 } as const;

@@ -11,11 +11,9 @@ const hint =
   "copy the keys to a new cluster with 'mokv export --keys-from DIR' and 'mokv import' (docs/from-mokv.md)";
 
 /**
- * Checks entries from a mökv leader before they are stored, and returns an error if this node cannot join that cluster.
- * A write that exceeds mokv's limits is only logged, or any client could stop every mokv node.
- *
- * Decoding mökv's batch format would not make a mixed cluster work: the versions that use it parse every entry as a
- * batch, including a mokv leader's single commands.
+ * Checks entries from a Go mökv leader before they are stored, and returns an error if this node cannot join that
+ * cluster. A write that exceeds this node's limits is only logged, because otherwise any client could shut down every
+ * mokv node.
  */
 export function checkGoEntries(
   { from, entries }: AppendEntries,
@@ -23,7 +21,8 @@ export function checkGoEntries(
 ): MokvError | undefined {
   for (const { index, type, data } of entries) {
     if (type !== entryTypes.command) continue;
-    // Decoding these batches would not help: those mökv versions also misread a mokv leader's entries as batches.
+    // Supporting this batch format would not make a mixed cluster work. The Go versions that use it parse every entry
+    // as a batch, so they would misread the entries that this node writes as leader.
     if (keysOfGoBatch(data) !== undefined) {
       const message = `cannot join ${from}: entry ${index} has the batch format that mökv used from February to November 2025`;
       return new MokvError('CONFIG', message, { hint });
@@ -37,7 +36,7 @@ export function checkGoEntries(
   return undefined;
 }
 
-/** mökv snapshots are concatenated values with no keys or lengths, so they cannot be loaded. */
+/** Go mökv snapshots are concatenated values with no keys or lengths, so they cannot be loaded. */
 export function snapshotWithoutKeys(cause?: unknown): MokvError {
   const message =
     "cannot catch up: the leader's snapshot has values without keys; " +

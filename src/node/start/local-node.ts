@@ -23,7 +23,7 @@ export function localNodeOf(
   { clientAddressOf, quota, spools, isOutvoted }: Surroundings,
 ): LocalNode {
   const leads = (): boolean => replica.leader?.id === id;
-  // Outcomes come from the leader's store, so a diverged leader rejects commands while it transfers leadership.
+  // A leader whose data has diverged would return wrong results, so it rejects commands while it transfers leadership.
   const submit: LocalNode['submit'] = (command, done, sequence) => {
     if (isOutvoted() && leads()) done(outvotedNode(id, { reason: leaderChange }), undefined);
     else replica.propose(command, done, sequence);

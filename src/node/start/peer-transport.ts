@@ -15,7 +15,7 @@ import { checkGoEntries, snapshotWithoutKeys } from './go-cluster.ts';
 import type { BaseParts } from './node-parts.ts';
 
 export interface PeerTransportOptions extends BaseParts {
-  /** Only called when messages arrive, because the replica is created after the transport. */
+  /** Returns the replica, which is created after the transport. It is not called until the first message arrives. */
   replica(): Replica;
   /** Whether this node has diverged, in which case its snapshots must not be sent to peers. */
   isOutvoted(): boolean;
@@ -30,7 +30,8 @@ export function startPeerTransport(
 ): RaftTransport {
   const { config, log, storage, replica, gossip } = options;
   const { certificates, authorization, revocations } = options;
-  // A cluster with an ID has no mökv members, and the Raft core rejects their requests.
+  // Only a cluster without a cluster ID can have Go mökv members. Once it has an ID, the Raft core rejects requests
+  // from Go nodes.
   const isGoMember = (id: string) =>
     !transport.speaksMokv(id) && replica().status().cluster === undefined;
   const transport: RaftTransport = new RaftTransport({
@@ -72,7 +73,10 @@ function abandonJoin({ gossip, onFailure }: BaseParts, reason: unknown): void {
   void gossip.withdraw().finally(() => onFailure(reason));
 }
 
-/** Fails the node if the snapshot would not fit in memory even without the old store. A joining node also leaves. */
+/**
+ * Stops the node with a fatal error if an incoming snapshot would not fit in memory, even after dropping the current
+ * store. A joining node also leaves the gossip pool.
+ */
 function checkRoom(options: PeerTransportOptions, snapshot: Footprint): void {
   const { config, replica, onFailure } = options;
   try {
@@ -100,7 +104,7 @@ async function receiveSnapshot(
       await sink.write(chunk);
     }
     reader.checkEnd();
-    // A mökv snapshot whose values are all empty or zero bytes would parse as an empty snapshot.
+    // A Go mökv snapshot whose values are all empty or zero bytes would parse as an empty snapshot.
     if (!reader.hasHeader && reader.keys === 0)
       throw new MokvError('CORRUPT', 'the snapshot has no keys');
     await sink.commit();
@@ -109,7 +113,8 @@ async function receiveSnapshot(
     const isUnreadable = error instanceof MokvError && error.code === 'CORRUPT';
     if (!isUnreadable || reader.hasHeader || meta.cluster !== undefined) throw error;
     const reason = snapshotWithoutKeys(error);
-    // Only a joining node gives up: a lagging member may still get a snapshot from a future mokv leader.
+    // Abort only if this node is still joining. An existing member keeps running, because a later leader may send it a
+    // readable snapshot.
     if (options.replica().status().lastIndex === 0) abandonJoin(options, reason);
     throw reason;
   }

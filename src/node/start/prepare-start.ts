@@ -40,7 +40,8 @@ export async function prepareStart(loaded: LoadedConfig, log: Logger): Promise<r
 export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
   const missing = await checkPlaces(loaded, log);
   await checkFiles(loaded, log, missing);
-  // A real startup resolves this address last, once health probes are served, because it may have to wait for DNS.
+  // Also resolve the advertised gossip address. A real startup defers this until health probes are being served,
+  // because it may have to wait for DNS.
   const { bindAddress, advertised } = loaded.config;
   await advertisedEndpoint({ bindAddress, advertisedAddress: advertised.gossip, log }).catch(
     blame(loaded, ['advertise-addr']),
@@ -49,8 +50,8 @@ export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<rea
 }
 
 /**
- * Checks directories and listen addresses before any certificate is issued for a wrong name or address. Resolves with
- * the paths to generate.
+ * Checks the directories and listen addresses, and resolves with the paths of the files to generate. Runs first, so
+ * that no certificate is issued for a wrong name or address.
  */
 async function checkPlaces(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
   const { config } = loaded;
@@ -113,7 +114,7 @@ async function checkModel(file: string): Promise<void> {
   parseAclModel(await readText(file), file);
 }
 
-/** Runs after `checkModel`, so any error concerns the policy. */
+/** Validates the ACL policy file. `checkModel` has already validated the model file, so any error is in the policy. */
 async function checkPolicy({ acl }: NodeSecurity, dataDir: string): Promise<void> {
   await readRules(acl).catch(async (error: unknown) => {
     const copy = policyCopyIn(dataDir);

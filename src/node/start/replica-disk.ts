@@ -18,7 +18,7 @@ import type { BaseParts } from './node-parts.ts';
 const limits = {
   /** Interval between progress log lines. Faster loads log nothing. */
   intervalMs: 1000,
-  /** Bytes that an urgent snapshot writes per event loop tick, a few milliseconds of work. */
+  /** Bytes to write per event loop tick when a snapshot must finish quickly. This takes a few milliseconds. */
   urgentBatchBytes: 1024 * 1024,
 } as const;
 
@@ -58,7 +58,10 @@ export interface LoadProgress {
   readonly keys: number;
   readonly bytes: number;
   readonly bytesTotal: number;
-  /** The footprint so far plus the bytes still to be read. It grows as the load proceeds. */
+  /**
+   * Estimated memory for the whole store: the memory used so far plus the unread snapshot bytes. The estimate grows as
+   * the load proceeds.
+   */
   readonly needed: Footprint;
   /** Lower bound on the heap needed to load the whole store. */
   readonly heapBytesMin: number;
@@ -71,7 +74,7 @@ export function replicaDisk(storage: Storage, pacer: Pacer, note?: NoteProgress)
   return {
     write: (write, done) => settle(storage.write(write), done),
     saveSnapshot: (meta, chunks, done, isUrgent) => {
-      // Shutdown waits for the snapshot, so treat it as urgent once storage is closed.
+      // Write at full speed once storage is closed, because shutdown is waiting for the snapshot.
       const paced = withPauses(chunks, pacer, () => storage.isClosed || isUrgent());
       settle(saveSnapshot(storage, meta, paced), done);
     },
@@ -124,7 +127,7 @@ export function loadFittingStore(
   });
 }
 
-/** The snapshot is durable when this resolves. When it rejects, no file is left. */
+/** Saves a snapshot and resolves once it is durable. On failure, no partial file is left behind. */
 export async function saveSnapshot(
   storage: Storage,
   meta: SnapshotMeta,
@@ -141,8 +144,8 @@ export async function saveSnapshot(
 }
 
 /**
- * Paces snapshot writes. Event loop ticks are long on a busy node, so an urgent snapshot writes several chunks per
- * tick.
+ * Pauses between snapshot chunks to let other work run. While `isUrgent` returns true, several chunks are written per
+ * event loop tick, because one per tick is too slow on a busy node.
  */
 async function* withPauses(
   chunks: Iterable<Uint8Array>,

@@ -14,7 +14,10 @@ export async function openBackups(parts: NodeParts): Promise<Backups | undefined
   return backups;
 }
 
-/** Starts the backup schedule and the restored-node check, both of which need gossip. */
+/**
+ * Starts the backup schedule and, on a node restored from a backup, the check for a conflicting cluster. Both need
+ * gossip.
+ */
 export async function startBackups(
   shutdown: Shutdown,
   backups: Backups | undefined,

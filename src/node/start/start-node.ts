@@ -166,7 +166,8 @@ async function startParts(
   const pod = await startGossip(shutdown, parts);
   await startBackups(shutdown, backups, parts);
   startVerification(shutdown, parts);
-  // This is added last, so that it runs first, while everything else still works.
+  // Shutdown hooks run in reverse order. Register the leadership transfer last, so that it runs while all other
+  // components are still up.
   shutdown.add(() => {
     budget.begin();
     return retire({ id, log, journal, readiness, replica, transport, isSpent });
@@ -181,7 +182,10 @@ async function startParts(
   };
 }
 
-/** Returns `durable` separately so that no component keeps the initial log entries in memory. */
+/**
+ * Creates the components that the replica depends on. The persisted Raft state (`durable`) is returned separately, so
+ * that no component keeps the initial log entries in memory.
+ */
 async function openBase(
   shutdown: Shutdown,
   options: StartNodeOptions,
@@ -221,7 +225,8 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
   const replica: Replica = new Replica({
     id: config.nodeName,
     store: await loadFittingStore(parts, durable),
-    // Create the Raft core after loading the store, or the load time would count as a hung first write.
+    // Create the Raft core only after the store has loaded. Otherwise, the load time would be counted toward its first
+    // disk write, which would look hung.
     raft: raftOf(config, durable),
     memory: parts.memory,
     snapshotLimits: snapshotLimitsOf(parts.memory),
@@ -260,7 +265,10 @@ function startForwarding(shutdown: Shutdown, parts: NodeParts): Forwarding {
   return forwarding;
 }
 
-/** Without a leader, in-flight writes cannot commit, so waiting for them would only delay shutdown. */
+/**
+ * Whether shutdown should wait for in-flight writes. Without a leader they cannot commit, so there is no point in
+ * waiting.
+ */
 function awaitsCommit(replica: Replica, forwarding: Forwarding): boolean {
   return replica.leader !== undefined && (replica.hasOpenProposals || forwarding.hasOpenCalls);
 }
@@ -282,7 +290,8 @@ function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
   shutdown.add(
     node.followChanges({
       changed: (changes) => {
-        // Count writes only on the leader and after replay, or each would be counted per node and per restart.
+        // Count writes only on the leader and only after log replay. Otherwise, every node would count each write, and
+        // again on every restart.
         if (node.leader?.id !== node.id || !readiness.hasCaughtUp) return;
         for (const { events } of changes) statistics.countWrittenKeys(events.length);
       },
@@ -342,15 +351,16 @@ function raftOf(config: NodeConfig, durable: DurableState): Raft {
 }
 
 /**
- * Whether the Raft configuration is unchanged since bootstrap, which may have been accidental. A later change, such as
- * a recovery, means that the node is intentionally its own cluster.
+ * Whether the Raft configuration is unchanged since bootstrap. If so, the node may have created its own cluster by
+ * accident. Any later change, such as a recovery, shows that the cluster is intentional.
  */
 function hasBootstrapConfiguration(replica: Replica): boolean {
   return replica.status().configurationIndex <= 1;
 }
 
 /**
- * A cluster only gets an ID once it has no mökv nodes and admits none afterward, so there is no need to probe members.
+ * Whether the cluster is known to have no Go mökv members. A cluster is assigned an ID only when it has none, and
+ * rejects them from then on.
  */
 function hasOnlyMokvNodes({ summary }: Replica): boolean {
   return summary.clusterVersion >= clusterVersions.withId;

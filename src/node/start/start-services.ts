@@ -163,8 +163,8 @@ interface Gates {
 }
 
 /**
- * Creates the client and peer interceptors. A forwarded call counts as a gRPC call on the node that received it and as
- * an operation on the leader.
+ * Creates the interceptors for client and peer calls. For a call forwarded to the leader, the receiving node records
+ * the gRPC metrics and the leader records the operation metrics.
  */
 function gatesOf(
   options: StartServicesOptions,
@@ -211,7 +211,7 @@ async function serveMetrics(
   shutdown.add(() => server.close());
 }
 
-/** Listens last, so that no connection arrives before everything else has started. */
+/** Opens the RPC port. This is the last step, so that no connection arrives before the services have started. */
 async function listen(
   shutdown: Shutdown,
   handlers: Pick<RpcListenerOptions, 'tls' | 'http'>,
@@ -225,7 +225,7 @@ async function listen(
     limits: { ...config.limits, memory: clients },
     crowd: options.node.pacer.crowd,
     ...handlers,
-    // The transport has its own deadline for the handshake.
+    // Mark Raft connections as established immediately, because the Raft transport enforces its own handshake timeout.
     raft: (socket, established) => {
       established();
       transport.accept(socket);

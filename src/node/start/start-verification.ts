@@ -6,7 +6,10 @@ import { FileScrub } from '../verification/file-scrub.ts';
 import { promised } from './local-node.ts';
 import type { BaseParts, NodeParts } from './node-parts.ts';
 
-/** Loads the saved divergence state so that it applies from startup. Undefined if `verify-every` is `never`. */
+/**
+ * Creates the check that compares this node's data with its peers', and loads its saved state so that a diverged node
+ * stays marked after a restart. Returns undefined if `verify-every` is `never`.
+ */
 export async function openComparison(
   parts: BaseParts,
   replica: Replica,
@@ -28,7 +31,8 @@ export function startVerification(shutdown: Shutdown, parts: NodeParts): void {
     ...parts,
     everyMs: config.verifyEveryMs,
     takeSnapshot: async () => {
-      // Check free space first: a full disk would stop the node, and its corrupt files would prevent a restart.
+      // This snapshot replaces corrupt files. Check free space first: running out would stop the node, and it could not
+      // restart from the corrupt files.
       await reserve.check(config.dataDir, 0);
       return promised((done) => replica.takeSnapshot(done, { isRenewal: true }));
     },

@@ -2,11 +2,14 @@ import { diskMs } from '../raft/current.ts';
 import type { Replica } from '../replica/replica.ts';
 
 export const stopLimits = {
-  /** Together with the 3 s log flush, this fits in the default 30 s Kubernetes grace period. */
+  /** Total shutdown timeout. Together with the 3 s log flush, it fits in the default 30 s Kubernetes grace period. */
   totalMs: 25_000,
   /** Minimum time reserved at the end of shutdown for closing storage. */
   reservedMsMin: 5000,
-  /** On a slow disk, reserve time for this many writes plus a margin: up to three fsyncs in flight and a final one. */
+  /**
+   * On a slow disk, reserve enough time for this many disk writes when closing storage: up to three pending fsyncs and
+   * a final one.
+   */
   reservedWrites: 4,
   marginMs: 1000,
 } as const;

@@ -19,8 +19,9 @@ const limits = {
   lookMs: 1000,
   /** Retry interval for rejected files, since a not-yet-valid certificate becomes valid without its file changing. */
   retryMs: 5000,
-  /** Log reminder intervals for expiring and expired certificates. */
+  /** How often to log a warning about a certificate that expires soon. */
   endingMs: 60 * 60 * 1000,
+  /** How often to log that a certificate has expired. */
   expiredMs: 60 * 1000,
 } as const;
 
@@ -87,7 +88,7 @@ export class FollowedCertificate {
   readonly #timers: NodeJS.Timeout[] = [];
   #content: TlsContent | undefined;
   #refusal: string | undefined;
-  /** Initialized to now because startup has already logged any expiry warning. */
+  /** When expiry was last logged. Starts at the current time, because startup has already logged any expiry warning. */
   #remindedMs = Date.now();
 
   constructor(source: Source, options: CertificatesOptions) {
@@ -120,7 +121,10 @@ export class FollowedCertificate {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  /** The active content. Its identity changes only when the files change or a CA becomes valid or expires. */
+  /**
+   * The active certificate, key and CAs. Returns the same object until the files change, or a CA becomes valid or
+   * expires.
+   */
   get content(): TlsContent {
     invariant(this.#content !== undefined, 'certificate used before it was loaded');
     return this.#content;
@@ -203,7 +207,10 @@ export class FollowedCertificate {
     if (first !== undefined) this.#remind(first, nowMs);
   }
 
-  /** Logs expiry locally, because remote ends don't report why they reject a certificate. */
+  /**
+   * Logs that this node's certificate is expiring or has expired, because clients and peers don't report why they
+   * reject it.
+   */
   #remind(certificate: X509Certificate, nowMs: number): void {
     const { subject } = certificate;
     const notAfter = notAfterOf(certificate);

@@ -100,8 +100,8 @@ function expiryOf(
   const ending = firstToEnd([certificate, ...chainAbove(certificate, valid)]) ?? certificate;
   const expiryMs = notAfterOf(ending).getTime();
   const earlyMs = expiryMs - limits.graceMs;
-  // A client that connects within the grace period has no newer certificate, so draining early would just cause a
-  // reconnect.
+  // Don't drain a connection early if it was opened just before the certificate expires. The client evidently has no
+  // renewed certificate, and would only reconnect with the same one.
   return { ending, retireAtMs: openedMs < earlyMs ? earlyMs : expiryMs };
 }
 

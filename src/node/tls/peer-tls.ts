@@ -11,8 +11,8 @@ import type { Certificates } from './certificates.ts';
 import type { Revocations } from './revocations.ts';
 
 /**
- * A peer needs either a node certificate (`mokv://peer/<id>`) or, as mökv nodes use, a user certificate with the `peer`
- * permission on the cluster. Read access to keys is not enough.
+ * A peer needs either a node certificate (`mokv://peer/<id>`) or, as Go mökv nodes use, a user certificate with the
+ * `peer` permission on the cluster. Read access to keys is not enough.
  */
 export function peerSecurity(
   certificates: Certificates,
@@ -56,8 +56,8 @@ export function peerSecurity(
 }
 
 /**
- * mökv configs use a client-only certificate as the peer certificate, which is invalid for a TLS server. In that case,
- * presents the server certificate to incoming peers, as mökv does.
+ * Returns the credentials for accepting peer connections. Go mökv configs use a client-only peer certificate, which a
+ * TLS server cannot present. In that case, falls back to the server certificate, as the Go implementation does.
  */
 function listenerCredentials({ server, peer }: Certificates): TlsCredentials {
   const { certificate, credentials } = peer.content;

@@ -140,7 +140,10 @@ export class Revocations {
     );
   }
 
-  /** Keeps a CRL while its CA is trusted. When a CA is removed, the CRL file may be updated before the CA file. */
+  /**
+   * Rejects a reload that drops the CRL of a CA that is still trusted. This can happen while a CA is being removed, if
+   * the CRL file is updated before the CA file.
+   */
   #refuseLoss(lists: readonly RevocationList[], authorities: Chain): void {
     const lost = this.#lists.find(
       ({ authority, revoked }) =>
@@ -157,8 +160,8 @@ export class Revocations {
   }
 
   /**
-   * Returns why a TLS-verified connection must be rejected. If there is no reason, tracks the connection and closes it
-   * if its certificate is later revoked.
+   * Checks a TLS-verified connection against the CRLs, and returns the reason if it must be rejected. An accepted
+   * connection is tracked, and closed if its certificate is later revoked.
    */
   refusalOf(socket: TLSSocket): string | undefined {
     const certificate = socket.getPeerX509Certificate();

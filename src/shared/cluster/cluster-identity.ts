@@ -20,14 +20,14 @@ export interface ClusterIdentity {
  *  3  A user cannot evict other users' client sessions. Messages from removed members are rejected.
  *  4  etcd API support (kv/commands/command-versions.ts). The history is replicated, and leases use elapsed time.
  *  5  Each node stores its entries in segments (storage/segments.ts), which earlier releases cannot read.
- *  6  A restore keeps versions, creation order and leases. The log sets the history and session limits.
- *  7  Changes have authors. Prefixes can retain versions. Counters.
+ *  6  A restore preserves key versions, creation order and leases. History and session limits are replicated.
+ *  7  Adds author metadata on changes, per-prefix version retention, and counters.
  *  8  The cluster has users and roles.
  *  9  A restore stages keys as records.
- * 10  Author timestamps follow the leader's wall clock, even when it is set back. Changesets.
- *     The `empty` condition.
- * 11  A write first expires the overdue keys that it uses. A restore invalidates cached responses. An unused
- *     request ID is applied regardless of its sequence number.
+ * 10  Author timestamps follow the leader's wall clock, even when it is set back. Adds changesets and the `empty`
+ *     condition.
+ * 11  A write first deletes any expired keys that it accesses. A restore invalidates cached responses. A write with
+ *     an unused request ID is applied regardless of its sequence number.
  */
 export const clusterVersions = {
   first: 1,
@@ -57,8 +57,9 @@ export function newClusterId(random: () => number): string {
 }
 
 /**
- * Applies an identity entry. The first ID is permanent, and the version never decreases. A version 1 identity comes
- * from the bootstrapping node rather than the log, so it is replaced.
+ * Returns the cluster identity after applying an identity log entry. The cluster ID never changes once set, and the
+ * version never decreases. The exception is a version 1 identity, which is replaced because it came from the
+ * bootstrapping node rather than the log.
  */
 export function identityAfter(
   current: ClusterIdentity | undefined,

@@ -71,7 +71,10 @@ export function isLeaderRefusal({
   return code === 'NOT_LEADER' || code === 'NO_LEADER' || metadata?.reason === leaderChange;
 }
 
-/** After a partial import, converts errors that imply that nothing was written to OUTCOME_UNKNOWN. */
+/**
+ * Converts the error to OUTCOME_UNKNOWN if an import has already written some keys and the original code would imply
+ * that nothing was written.
+ */
 export function afterWrites(error: unknown, written: number): unknown {
   if (written === 0 || !(error instanceof MokvError)) return error;
   const isOverload = error.metadata.reason === overload;

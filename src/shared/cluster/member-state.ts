@@ -22,7 +22,8 @@ const levelByState = {
   // Drained and diverged members don't serve clients, but still store entries and vote.
   drained: levels.healthy,
   diverged: levels.healthy,
-  // Reported only when the whole cluster has no leader, so the member cannot be lagging.
+  // Counts as healthy: this state is reported only when the whole cluster has no leader, so there is no leader to lag
+  // behind.
   'no-leader': levels.healthy,
   behind: levels.voting,
   replaying: levels.voting,
@@ -47,7 +48,7 @@ export function countsAs(level: keyof typeof levels, state: MemberState): boolea
 
 /** The leader's view of another member. */
 interface PeerFacts {
-  /** "probe", "pipeline" or "snapshot". */
+  /** The Raft replication state: "probe", "pipeline" or "snapshot". */
   readonly state: string;
   readonly lastContactMs: number | undefined;
   readonly acceptsHeartbeats: boolean;
@@ -59,7 +60,8 @@ export function peerState(peer: PeerFacts): MemberState {
   if (!peer.acceptsHeartbeats) return 'not-voting';
   if (peer.state === 'snapshot') return 'loading-snapshot';
   if (!peer.isCurrent) return 'behind';
-  // A stopped member looks up to date for a few more seconds, but falls back to `probe` as soon as it disconnects.
+  // A stopped member still looks up to date for a few seconds. Its replication state changes to `probe` as soon as it
+  // disconnects, so check that too.
   return peer.state === 'probe' ? 'reconnecting' : 'healthy';
 }
 
@@ -72,15 +74,18 @@ export interface Quorum {
   readonly voters: number;
   readonly needed: number;
   readonly inContact: number;
-  /** Reachable voters whose votes count. */
+  /** Number of voters that are reachable and able to vote. */
   readonly voting: number;
-  /** Voting members that are caught up. */
+  /** Number of voters that are able to vote and up to date. */
   readonly healthy: number;
-  /** How many more voters can fail. Negative once quorum is lost, but 0 if lagging voters still complete a quorum. */
+  /**
+   * How many more voters can fail without losing quorum. It is 0 if the quorum depends on lagging voters, and negative
+   * if quorum is already lost.
+   */
   readonly failureTolerance: number;
 }
 
-/** The `stopping` voters remain in the configuration, but count as absent. */
+/** Computes the quorum status. Voters listed in `stopping` count toward the cluster size, but are treated as down. */
 export function quorumOf(voters: readonly Voter[], stopping: readonly string[] = []): Quorum {
   const count = (level: keyof typeof levels): number =>
     voters.filter(({ id, state }) => countsAs(level, state) && !stopping.includes(id)).length;

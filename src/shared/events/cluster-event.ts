@@ -70,7 +70,7 @@ export const catalog = {
   'backup-failed': ['alarm', '{message}'],
 } as const;
 
-/** All other fields are strings. */
+/** Event fields with numeric values. All other fields are strings. */
 export const numericFields = [
   'term',
   'index',
@@ -104,7 +104,7 @@ export type CatalogEvent = {
   [Code in keyof Catalog]: { readonly code: Code } & Fields<FieldNames<Catalog[Code]>>;
 }[keyof Catalog];
 
-/** The part of an audit record that observers may read. */
+/** The part of an audit record that is visible to users with the `observe` permission. */
 export interface AdminAction {
   readonly code: 'admin';
   /** The RPC path, `node/...` for a node's automatic action, or `data/...` for an offline command. */

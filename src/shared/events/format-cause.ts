@@ -1,4 +1,7 @@
-/** Released dashboards and scripts match on the causes that nodes send, so they are reworded only for display. */
+/**
+ * Maps event causes to display text. The causes that nodes send cannot be reworded, because scripts and released
+ * dashboards match on them.
+ */
 const displayTexts: readonly (readonly [cause: RegExp, text: string])[] = [
   [/^nothing was heard of a leader$/, 'election timeout'],
   [/^it would win$/, 'won the pre-vote'],

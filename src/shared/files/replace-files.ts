@@ -16,7 +16,9 @@ export interface Replacement {
    * name is random, which is safe for concurrent writers.
    */
   readonly suffix?: string;
-  /** `refuse` rejects with ALREADY_EXISTS, even if another process has just created the file. */
+  /**
+   * What to do if the file exists. `refuse` rejects with ALREADY_EXISTS, even if another process has just created it.
+   */
   readonly ifPresent?: 'refuse' | 'replace';
   /** Skips the fsyncs, which dominate the cost, for a file that need not outlive the process. */
   readonly isTemporary?: boolean | undefined;
@@ -48,7 +50,8 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
   const durable = files.filter(({ isTemporary }) => !isTemporary);
   for (const directory of new Set(durable.map(({ path }) => dirname(path)))) {
     await syncPath(directory).catch((error: unknown) => {
-      // Some file systems cannot sync directories. Opening a data directory on one of them fails separately.
+      // Ignore EINVAL, which means that the file system cannot fsync directories. A data directory on such a file
+      // system is rejected when it is opened.
       if (errnoCodeOf(error) !== 'EINVAL') throw fileErrorOf(error, 'write', directory);
     });
   }

@@ -91,7 +91,8 @@ export function parseExactJson(text: string, convert: (source: string) => unknow
     requoted += `${text.slice(copied, scanner.start)}"${token}"`;
     copied = scanner.end;
   }
-  // The second parse has the same shape as the first, with the source texts in place of those numbers.
+  // Walks both parse results in parallel and substitutes the converted numbers. `source` has the same shape as `value`,
+  // but holds each converted number's original text as a string.
   const merge = (value: unknown, source: unknown): unknown => {
     if (typeof value === 'number') return numbers.get(source) ?? value;
     if (isContainer(value) && isContainer(source))

@@ -17,11 +17,11 @@ import { limits as sizes } from '../keys/size-limits.ts';
 import { halfCharacterIn, placeIn, type TextPlace } from './text.ts';
 
 const limits = {
-  /** The syntax tree takes a few hundred bytes for each token. */
+  /** Limits memory use: the syntax tree takes a few hundred bytes per token. */
   tokensMax: 20 * sizes.fileKeysMax,
   /** Enough for the largest value with every byte escaped. */
   tokenCharsMax: 7 * sizes.valueBytesMax,
-  /** The library recurses for each level. */
+  /** Maximum nesting depth, because the YAML library parses recursively. */
   depthMax: 500,
 } as const;
 
@@ -82,7 +82,9 @@ function isEmpty({ contents, errors }: Document.Parsed): boolean {
   return contents === null || (isScalar(contents) && contents.range[0] === contents.range[1]);
 }
 
-/** Runs only the lexer, which needs no memory, so that an oversized text never becomes a syntax tree. */
+/**
+ * Enforces the size limits using only the lexer, so that oversized input is rejected before a syntax tree is allocated.
+ */
 function checkSize(text: string, fail: Fail): void {
   if (text.length <= sizes.fileKeysMax) return;
   let tokens = 0;
@@ -100,7 +102,10 @@ function checkSize(text: string, fail: Fail): void {
   }
 }
 
-/** A scalar counts as a value until a colon shows that it was a key. Empty collections and items count, too. */
+/**
+ * Returns how a token changes the document's value count. Each scalar adds one, and a colon subtracts one because the
+ * preceding scalar was a key. Empty collections and empty items also add one.
+ */
 function valuesAddedBy(type: CST.TokenType | null, previous: CST.TokenType | null): number {
   if (type === 'map-value-ind') return -1;
   if (type === 'comma') return Number(previous === 'comma');

@@ -59,7 +59,10 @@ function isShortAscii(text: string): boolean {
   return true;
 }
 
-/** Whether `textOf` may have replaced bytes in this key. If so, it sorts differently and cannot be used as a cursor. */
+/**
+ * Whether `textOf` may have replaced invalid UTF-8 in this key. If so, the text sorts differently from the raw key and
+ * cannot be used as a pagination cursor.
+ */
 export function mayBeInexact(text: string): boolean {
   return text.includes('\ufffd');
 }

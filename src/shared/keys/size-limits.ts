@@ -5,15 +5,19 @@ export const limits = {
   /** Maximum comparisons in a transaction, and maximum operations in each branch. */
   txnListMax: 4096,
   /**
-   * The transaction list limit for the etcd API and 0.2.0 servers. In longer lists, it also caps operations whose cost
-   * is not bounded by their size: gets, touches, range deletes and those that return the previous item.
+   * Replaces `txnListMax` in the etcd API and on 0.2.0 servers. In larger transactions, it also limits the number of
+   * operations that can be expensive despite a small request: gets, touches, range deletes, and writes that return the
+   * previous item.
    */
   shortTxnListMax: 128,
   /** Total size of a transaction's keys and values, which are replicated as a single log entry. */
   txnBytesMax: 2 * 1024 * 1024,
-  /** Keys in the input of `apply` or `diff`, which is held in memory. */
+  /** Maximum number of keys in the input of `mokv apply` or `mokv diff`, which is held in memory. */
   fileKeysMax: 100_000,
-  /** Lines, words or JSON tokens of one command or record. Each takes far more memory than its characters. */
+  /**
+   * Maximum number of lines, words or JSON tokens in one command or record. Once parsed, each takes far more memory
+   * than its source text.
+   */
   recordPartsMax: 1_000_000,
   noteBytesMax: 256,
   /** Maximum versions per key that a retention rule can keep. */

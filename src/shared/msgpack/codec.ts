@@ -11,8 +11,9 @@ import { Writer } from './writer.ts';
  *     const configuration = struct({ Servers: nullable(list(server, 1000)) });
  *     encode(configuration, { Servers: null });
  *
- * Only a schema can distinguish text from bytes in this dialect. msgpackr 2.1 decodes both as UTF-8, which corrupts log
- * entries, and `@msgpack/msgpack` 3.1 has no depth limit, so 1 MB of nested arrays uses over 200 MB.
+ * HashiCorp's msgpack encodes text and bytes identically, so decoding needs a schema. Existing libraries don't fit:
+ * msgpackr 2.1 decodes both as UTF-8, which corrupts log entries, and `@msgpack/msgpack` 3.1 has no depth limit, so
+ * 1 MB of nested arrays uses over 200 MB.
  */
 export interface Codec<T> {
   readonly zero: T;
@@ -192,7 +193,7 @@ export function struct<F extends Fields>(fields: F): Codec<Struct<F>> {
       const value = { ...zero };
       const pairs = reader.openMap();
       let taken = 0;
-      // Go peers write the fields in this order, so no name has to be looked up.
+      // Fast path: Go peers write the fields in this order, so try it first to avoid looking up field names.
       for (const { name, codec, key } of inOrder) {
         if (taken === pairs || !reader.literal(key)) break;
         value[name] = codec.read(reader);

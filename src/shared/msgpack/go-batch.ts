@@ -1,10 +1,11 @@
-/** mökv puts at most this many writes into a batch. */
+/** Maximum number of writes in a Go mökv batch. */
 const writesMax = 1000;
 
 /**
- * Extracts the keys from a log entry in the batch format that mökv used from February to November 2025, or returns
- * undefined. The format is a count, then a type byte, key and value per write, with 32-bit little-endian counts and
- * lengths. It cannot collide with other entries, where the second byte would be a tag for protobuf field 0.
+ * Extracts the keys from a log entry in the batch format that Go mökv used from February to November 2025. Returns
+ * undefined for other entries. The format is a count, then a type byte, key and value per write, with 32-bit
+ * little-endian counts and lengths. A regular entry cannot be mistaken for a batch, because a batch's second byte would
+ * be the tag of protobuf field 0, which is invalid.
  */
 export function keysOfGoBatch(data: Uint8Array): Buffer[] | undefined {
   const entry = Buffer.from(data.buffer, data.byteOffset, data.byteLength);

@@ -20,19 +20,19 @@ export class ValueScanner {
   /** Values remaining at each enclosing level. */
   readonly #outer: number[] = [];
   #skip = 0;
-  /** A header whose length has not fully arrived. */
+  /** A header whose length field has only been partially received. */
   #header: { readonly layout: Layout; missing: number; length: number } | undefined;
 
-  /** `valuesMax` limits the time for decoding, and `bytesMax` the memory. */
+  /** `bytesMax` bounds memory use, and `valuesMax` bounds decoding time. */
   constructor(bytesMax: number, valuesMax = bytesMax) {
     this.#bytesMax = bytesMax;
     this.#valuesMax = valuesMax;
   }
 
   /**
-   * Continues at `from`. Returns the offset after the value in this chunk. Undefined when the value
-   * continues in the next chunk, which must then be scanned from its start. Throws CORRUPT, after
-   * which the scanner cannot be used.
+   * Scans `chunk` starting at `from`, and returns the offset just past the end of the value. Returns undefined if the
+   * value continues in the next chunk, which must be scanned from offset 0. Throws CORRUPT, after which the scanner is
+   * unusable.
    */
   scan(chunk: Uint8Array, from = 0): number | undefined {
     let offset = from;

@@ -5,8 +5,8 @@ import { quoted } from '../text/quoted.ts';
 const limits = {
   warningMsMax: 14 * 86_400_000,
   /**
-   * cert-manager, step-ca and `mokv cert renew` renew with a third of the lifetime left, so this only triggers if they
-   * fail.
+   * Warn when this fraction of a certificate's lifetime remains. cert-manager, step-ca and `mokv cert renew` renew at
+   * one third, so the warning appears only if renewal has failed.
    */
   warningShare: 1 / 5,
 } as const;
@@ -24,12 +24,12 @@ export function validityOf(certificate: X509Certificate): Validity {
   };
 }
 
-/** Node 20 has no `validFromDate`. */
+/** Parses the certificate's start date, since Node 20 has no `validFromDate`. */
 export function notBeforeOf({ validFrom }: X509Certificate): Date {
   return new Date(validFrom);
 }
 
-/** Node 20 has no `validToDate`. */
+/** Parses the certificate's expiry date, since Node 20 has no `validToDate`. */
 export function notAfterOf({ validTo }: X509Certificate): Date {
   return new Date(validTo);
 }

@@ -34,7 +34,7 @@ export const defaultGossipPort = 8401;
 /** Appends the default port to a bare host. Returns any other text unchanged. */
 export function withDefaultPort(text: string, port: number = defaultPort): string {
   if (/^\[.*\]$/.test(text) && isIPv6(text.slice(1, -1))) return `${text}:${port}`;
-  // IPv6 needs its brackets, because `::1:8400` is a valid address too.
+  // Don't add a port to an unbracketed IPv6 address, which is ambiguous: `::1:8400` is itself a valid address.
   return isHostName(text) ? `${text}:${port}` : text;
 }
 

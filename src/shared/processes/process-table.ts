@@ -14,7 +14,7 @@ export interface ProcessInfo {
   readonly isForeground?: boolean;
   /** Set only when listed by ps. On Linux it is looked up on demand. */
   readonly executable?: string;
-  /** Bit masks of the signals 1 to 31. Only on Linux. */
+  /** Bit masks of ignored and caught signals (1 to 31). Linux only. */
   readonly signals?: { readonly ignored: number; readonly caught: number };
 }
 
@@ -80,7 +80,8 @@ function readStat(pid: number): ProcessInfo | undefined {
   // Numbered as in proc(5). Field 2 is the name, which may contain spaces and parentheses.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   const field = (number: number): number => Number(fields[number - 3]);
-  // The main thread is reported as a zombie while other threads still hold the files and sockets.
+  // Treat a zombie with several threads as running: only its main thread has exited, and the others still hold its
+  // files and sockets.
   const state = field(20) > 1 && fields[0] === 'Z' ? 'running' : stateOf(fields[0]);
   const signals = { ignored: field(33), caught: field(34) };
   const [parent, group] = [field(4), field(5)];
@@ -88,7 +89,7 @@ function readStat(pid: number): ProcessInfo | undefined {
   return { pid, parent, group, startTime: field(22), state, isForeground, signals };
 }
 
-/** For macOS and the BSDs. */
+/** Lists processes by running `ps`, for macOS and the BSDs. */
 export function listWithPs(): ProcessInfo[] | undefined {
   const columns = ['pid', 'ppid', 'pgid', 'stat', 'lstart', 'comm'].map((name) => `-o${name}=`);
   const options = { env: { LC_ALL: 'C' }, encoding: 'utf8', stdio: 'pipe' } as const;

@@ -17,23 +17,31 @@ const limits = {
   stuckMs: 2000,
 } as const;
 
-/** Lists the markers of all trees that a process belongs to, since one mokv may run another. */
+/**
+ * Environment variable that marks a process as part of a process tree. It holds a list of markers, because mokv
+ * commands can be nested.
+ */
 const markerVariable = 'MOKV_PROCESS_TREE';
 
 export interface TreeMark {
   readonly marker: string;
-  /** Older processes cannot be descendants, so their environment is not read. */
+  /**
+   * Earliest possible start time of a descendant. Older processes are skipped when searching environments for the
+   * marker.
+   */
   readonly startTimeMin: number;
 }
 
-/** Identifies a program and its descendants. It is plain data, so that another process can take over. */
+/**
+ * Identifies a program and its descendants. It is serializable, so that another process can take over terminating them.
+ */
 export interface TreeRoot extends TreeMark {
   readonly pid: number;
   readonly isGroupLeader: boolean;
 }
 
 interface Termination {
-  /** Time until SIGKILL. */
+  /** Grace period before SIGKILL is sent. */
   readonly graceMs: number;
   /**
    * Kills children first so that their parents reap them, which avoids zombies under a PID 1 that doesn't reap. A
@@ -42,7 +50,10 @@ interface Termination {
   readonly leavesFirst?: boolean | undefined;
   /** Called when the grace period is over, with the processes that get SIGKILL. */
   readonly onKill?: ((pids: readonly number[]) => void) | undefined;
-  /** Called once if processes survive SIGKILL, and the wait continues. Without it, such processes are abandoned. */
+  /**
+   * Called once if any processes survive SIGKILL. If this callback is set, termination keeps waiting for them;
+   * otherwise it gives up.
+   */
   readonly onStuck?: ((pids: readonly number[]) => void) | undefined;
 }
 
@@ -86,7 +97,10 @@ export class ProcessTree {
     this.#isRootRunning = isRootRunning;
   }
 
-  /** Asks the program to stop. `hasReceived` selects the processes that got the signal from its original sender. */
+  /**
+   * Forwards a signal to the program. Skips processes for which `hasReceived` returns true, because they already
+   * received the signal directly.
+   */
   interrupt(signal: NodeJS.Signals, hasReceived: (info: ProcessInfo) => boolean): void {
     const members = this.#scan().filter(isAlive);
     const program = members.filter(({ pid }) => Math.abs(pid) === this.#root.pid);
@@ -141,7 +155,7 @@ export class ProcessTree {
     for (const one of members) send(one, 'SIGKILL');
   }
 
-  /** Returns the members, with parents before their children. */
+  /** Returns the processes in the tree, parents before children. */
   #scan(): ProcessInfo[] {
     const table = listProcesses();
     if (table === undefined) return this.#scanWithoutTable();
@@ -161,7 +175,10 @@ export class ProcessTree {
     return [...members].sort((a, b) => a.startTime - b.startTime);
   }
 
-  /** Fallback that treats the whole group as one process. Zombies look alive here, so waiting stops after SIGKILL. */
+  /**
+   * Fallback for when the process table is unavailable: treats the whole process group as one process. Zombies cannot
+   * be told apart from live processes, so the group is assumed to have exited after SIGKILL.
+   */
   #scanWithoutTable(): ProcessInfo[] {
     const { pid, isGroupLeader } = this.#root;
     const isThere = isGroupLeader ? kill(-pid, 0) : this.#isRootRunning();
@@ -198,7 +215,10 @@ function send({ pid, state }: ProcessInfo, signal: NodeJS.Signals): void {
   if (state === 'stopped') kill(pid, 'SIGCONT');
 }
 
-/** Returns false if the process has exited or belongs to another user. 0 and ±1 would reach unrelated processes. */
+/**
+ * Sends a signal. Returns false if the process has exited or belongs to another user. Never signals PIDs 0, 1 or -1,
+ * which would hit unrelated processes.
+ */
 function kill(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return Math.abs(pid) > 1 && process.kill(pid, signal);

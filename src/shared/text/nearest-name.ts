@@ -13,7 +13,8 @@ const otherUnit = /^(in)?(s|secs?|seconds|ms|millis|milliseconds|mins?|minutes)?
 export function isOtherSpelling(written: string, name: string): boolean {
   if (!beginAlike(written, name)) return false;
   const letters = lettersOf(written);
-  // Only `lease` counts as short for its ID field. `client`, `cluster` and `request` commonly mean other things.
+  // Also match `lease` to `leaseId`. Other ID fields get no such alias, because properties named `client`, `cluster` or
+  // `request` usually mean something else.
   if (letters === lettersOf(name) || (letters === 'lease' && name === 'leaseId')) return true;
   const stem = name.endsWith('Ms') ? lettersOf(name.slice(0, -2)) : undefined;
   return (
@@ -22,11 +23,13 @@ export function isOtherSpelling(written: string, name: string): boolean {
 }
 
 /**
- * Whether `written` is a typo of `name`. Stricter than `nearestName`, because a match rejects the call: `port`/`cert`,
- * `version`/`revision` and `batch`/`match` must not match.
+ * Whether `written` is a typo of the option `name`. This is stricter than `nearestName`, because a suspected typo makes
+ * the call fail. Distinct words such as `port`/`cert`, `version`/`revision` and `batch`/`match` must not count as
+ * typos.
  */
 export function isSlip(written: string, name: string): boolean {
-  // These names are one edit away from common words such as `node`, `notes` and `author`.
+  // Never report typos of `note` or `authors`, which are one edit away from common property names such as `node`,
+  // `notes` and `author`.
   if (name === 'note' || name === 'authors' || !beginAlike(written, name)) return false;
   const [letters, meant] = [lettersOf(written), lettersOf(name)];
   const edits = distance(letters, meant);

@@ -47,11 +47,11 @@ function buildForms(): RegExp[] {
     `${clock}${zone}?`,
     `${date}(?:(?= )${zone})?`,
     `${date}[T ]${clock}${zone}?`,
-    // date -Ihours
+    // Output of `date -Ihours`
     String.raw`${date}T(?<hour>\d\d)${zone}`,
     // Timestamps in backup file names
     String.raw`${year}(?<month>\d\d)(?<day>\d\d)T(?<hour>\d\d)(?<minute>[0-5]\d)(?<second>[0-5]\d)${zone}`,
-    // date in the C and English locales, and date -R
+    // Output of `date` in the C and English locales, and of `date -R`
     ...[`${month} ${day}`, `${day} ${month}`].flatMap((named) => [
       `${weekday}${named} ${clock}${zone}? ${year}`,
       `${weekday}${named},? ${year} ${clock}${zone}?`,
@@ -106,7 +106,8 @@ function inZone(zone: string, shownMs: number): PastTime | Unclear {
 function inLocalZone({ hour }: Fields, shownMs: number, nowMs: number): PastTime | Unclear {
   const offsets = localOffsetsOf(shownMs);
   const [beforeMs = 0, afterMs] = offsets;
-  // Not ambiguous if only a date was given, or if the second occurrence is still in the future.
+  // A local time that a DST change repeats is not ambiguous if only a date was given, or if its second occurrence is
+  // still in the future.
   if (afterMs === undefined || hour === undefined || shownMs - afterMs > nowMs) {
     return { timeMs: shownMs - beforeMs };
   }

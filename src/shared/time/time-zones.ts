@@ -76,7 +76,8 @@ function localOffsetAt(unixMs: number): number {
 }
 
 /**
- * Intl lacks most abbreviations, but the ambiguous ones match the initials of its long names. Taiwan uses China's CST.
+ * Derives the local time zone's abbreviation from the initials of its long name, because Intl lacks most abbreviations.
+ * This works for the ambiguous abbreviations, except that Taiwan needs a special case (CST).
  */
 function localAbbreviation(unixMs: number): string {
   const parts = new Intl.DateTimeFormat('en-US', { timeZoneName: 'long' }).formatToParts(unixMs);

@@ -17,14 +17,21 @@ const limits = {
   pollMs: 250,
   /** How often the leader reads the StatefulSet when idle. */
   readMs: 2000,
-  /** Delay after a failed step. */
+  /** Retry delay after a failed scaling step. */
   retryMs: 2000,
-  /** Interval between a node's requests to stop, and the timeout for each response. */
+  /** How often a terminating pod asks the leader for permission to stop. */
   askMs: 500,
+  /** How long to wait for the leader's response to a stop request. */
   answerMs: 2000,
-  /** After this long without a leader, assume that quorum is already lost and stop without permission. */
+  /**
+   * After this long without a leader, a terminating pod assumes that quorum is already lost, and stops without the
+   * leader's permission.
+   */
   leaderlessMs: 10_000,
-  /** With fewer voters, stopping any of them loses quorum, so waiting is pointless. */
+  /**
+   * Minimum number of voters for a pod to wait for permission to stop. A smaller cluster loses quorum whenever a voter
+   * stops.
+   */
   votersMin: 3,
 } as const;
 
@@ -56,9 +63,9 @@ export interface PodOptions {
 export class Pod {
   readonly #options: PodOptions;
   readonly #permits = new StopPermits();
-  /** Members with a step in progress or in its retry delay. */
+  /** Members whose scaling step is in progress or waiting to be retried. */
   readonly #busy = new Set<string>();
-  /** The latest stop query and the leader's response. */
+  /** ID of the latest gossip query asking the leader for permission to stop. */
   #queryId: number | undefined;
   #answer: string | undefined;
   #scale: Scale | undefined;
@@ -70,7 +77,7 @@ export class Pod {
     this.#options = options;
   }
 
-  /** Resolves after `close`. */
+  /** Runs the pod's control loop until `close` is called. */
   async run(): Promise<void> {
     const { id, statefulSet, raft } = this.#options;
     while (!this.#isClosed) {
@@ -133,7 +140,7 @@ export class Pod {
     return false;
   }
 
-  /** Discards any earlier response, because permits expire. */
+  /** Asks the leader for permission to stop. Discards any earlier response, because permission expires. */
   #askLeader(): Promise<string | undefined> {
     this.#answer = undefined;
     this.#queryId = this.#options.pool.query({ name: stopQuery.name, payload: new Uint8Array() });
@@ -171,7 +178,10 @@ export class Pod {
     if (step !== undefined) void this.#take(step);
   }
 
-  /** Decides from the cached scale, but re-reads the StatefulSet and decides again before acting. */
+  /**
+   * Calls `decide` with the cached replica count. If the decision requires an action, re-reads the StatefulSet and
+   * calls `decide` again to confirm it.
+   */
   async #decide<Decision>(
     decide: (scale: Scale) => Decision,
     isAction: (decision: Decision) => boolean,
@@ -226,8 +236,9 @@ export class Pod {
 }
 
 /**
- * Whether a quorum may need this node, now or after a pending promotion. A node removed while down only finds out by
- * campaigning, which only voters with data do.
+ * Whether the cluster may need this node for a quorum, now or after a pending promotion. If no leader is known, this is
+ * true only for a voter with data. Such a voter would learn of its own removal when it starts an election, whereas
+ * other nodes never would.
  */
 function isCountedOn(id: string, status: RaftStatus): boolean {
   const { configuration, configurationIndex, commitIndex, leader, isBlank, isRemoved } = status;

@@ -15,7 +15,7 @@ export interface View {
   readonly stopping: readonly ServerId[];
 }
 
-/** A difference between the StatefulSet and the cluster that the leader corrects. */
+/** A change that the leader makes to bring cluster membership in line with the StatefulSet's replica count. */
 export type ScalingStep =
   | { readonly type: 'remove'; readonly id: ServerId }
   /** The leader's own pod was scaled down. It transfers leadership, and its successor removes it. */
@@ -35,7 +35,10 @@ export function scalingSteps(view: View, scale: Scale): readonly ScalingStep[] {
   ];
 }
 
-/** Removes the leader last, so that its successor is not also being scaled down. */
+/**
+ * Returns the steps that remove scaled-down pods. The leader is removed last, so that leadership does not pass to a pod
+ * that is also being removed.
+ */
 function removals(view: View, scale: Scale): ScalingStep[] {
   const { self, status } = view;
   const surplus = status.configuration.servers.filter(({ id }) => isSurplus(id, scale));

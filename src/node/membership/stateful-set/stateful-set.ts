@@ -4,7 +4,9 @@ import type { Logger } from '../../runtime/logger.ts';
 
 const limits = {
   /**
-   * A stopping pod polls twice per second. A shorter run of denials may just mean that the RBAC role is being replaced.
+   * Number of permission errors from the Kubernetes API after which the StatefulSet is assumed to be deleted. A
+   * stopping pod polls twice per second, so this is about 15 s. Briefer failures may just mean that the RBAC role is
+   * being replaced.
    */
   refusalsUntilGone: 30,
 } as const;
@@ -28,8 +30,9 @@ interface StatefulSetObject {
 }
 
 /**
- * Treats persistent permission errors as a deleted StatefulSet, because uninstalling a release also deletes the pods'
- * service account and role. Logs each ongoing failure only once.
+ * Returns a function that reads the StatefulSet's size. It treats persistent permission errors as a deleted
+ * StatefulSet, because uninstalling a Helm release also deletes the pods' service account and role. A repeated failure
+ * is logged only once.
  */
 export function scaleReader(api: Pick<KubernetesApi, 'get'>, name: string, log: Logger): ReadScale {
   const gone = { name, replicas: 0, pods: 0 };

@@ -5,8 +5,8 @@ import { voterStates } from '../../raft/voter-health.ts';
 
 const limits = {
   /**
-   * A permit lasts until the stopping node shows as unhealthy: 3 s to drain calls and 2 s for detection. One election
-   * timeout is added for the leadership transfer.
+   * How long a permission to stop stays active. It must last until the leader sees the stopping node as unhealthy,
+   * which takes 3 s to drain calls plus 2 s to detect. One election timeout is added for a leadership transfer.
    */
   permitMs: 6000,
 } as const;
@@ -26,8 +26,8 @@ export class StopPermits {
   }
 
   /**
-   * Returns the nodes with an active permit. Undefined on a follower, and on a new leader until any permits from its
-   * predecessor have expired.
+   * Returns the nodes that currently have permission to stop. Returns undefined if this node cannot know: it is a
+   * follower, or a new leader whose predecessor's permits may still be active.
    */
   stopping(status: RaftStatus, now: number): readonly ServerId[] | undefined {
     this.observe(status, now);
