@@ -2,7 +2,10 @@ import type { FrameWriter } from './frame-writer.ts';
 import { flag } from './protocol.ts';
 
 const limits = {
-  /** A quarter of the smallest window. grpc-go grows its window only when a sample reaches two thirds of it. */
+  /**
+   * Bytes to send before acknowledging a bandwidth probe: a quarter of the smallest flow-control window. An earlier ACK
+   * is useless, because grpc-go grows its window only after measuring two thirds of a window in one probe.
+   */
   sampleBytesMin: 16 * 1024,
 } as const;
 

@@ -255,7 +255,7 @@ export class ServerConnection {
       return;
     }
     const windowBytes = initialWindowIn(frame);
-    this.#writer.settingsAck(); // must precede any data that the new settings unblock
+    this.#writer.settingsAck(); // the ACK must precede any data that the new settings unblock
     if (windowBytes === undefined) return;
     this.#abuse.countChangedWindows(this.#streams.size);
     this.#streams.sendFlow.changeStreamWindow(windowBytes, this.#streams.all());

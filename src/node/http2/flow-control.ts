@@ -11,7 +11,10 @@ import {
 const limits = {
   /** Maximum output to buffer before it is handed to the socket. */
   unsentBytesMax: 64 * 1024,
-  /** Larger data is split even if it fits the windows, because the socket and TLS each retain unsent bytes. */
+  /**
+   * Maximum data written in one piece. Larger payloads are split even if they fit the flow-control windows, because the
+   * socket buffers whatever it cannot send and TLS keeps a second copy.
+   */
   atOnceBytesMax: 128 * 1024,
   /**
    * How much a client may send on one stream, and on the whole connection, before the server
@@ -129,7 +132,7 @@ export class SendFlow {
     for (const stream of streams) {
       if (!this.#widen(stream, change)) throw overflow();
     }
-    this.#pump(); // only after all windows are updated, so no stream uses its old window
+    this.#pump(); // send only after all windows are updated, so no stream uses its old window
   }
 
   /** Applies socket backpressure: data is queued until `resume` is called. */

@@ -3,8 +3,8 @@ import { type ErrorCode, flag, frameHeaderBytes, frameType, payloadBytesMax } fr
 
 const limits = {
   /**
-   * Small frames are copied into slabs. Each slab is sized as a multiple of the current write, so low-traffic
-   * connections get small slabs.
+   * Small frames are copied into a shared buffer (a slab). A new slab holds this many writes of the current size, so
+   * low-traffic connections get small slabs.
    */
   writesPerSlab: 8,
   slabBytesMin: 1024,

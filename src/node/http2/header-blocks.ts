@@ -4,8 +4,8 @@ import { enhanceYourCalm, flag, frameSizeError, protocolError } from './protocol
 
 const limits = {
   /**
-   * Deliberately above the header list limit: skipping a block is fatal to the whole connection, whereas oversized
-   * metadata should fail only its own call.
+   * Maximum size of an encoded header block. Exceeding it closes the whole connection, so it is well above the header
+   * list limit, which fails only the call with the oversized metadata.
    */
   blockBytesMax: 128 * 1024,
   continuationsMax: 16,

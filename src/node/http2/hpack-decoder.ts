@@ -4,7 +4,7 @@ import { huffmanDecoded } from './huffman.ts';
 import { ConnectionError, errorCode } from './protocol.ts';
 
 const limits = {
-  /** No valid index, length or size exceeds this. */
+  /** The largest HPACK integer accepted. No valid index, string length or table size exceeds it. */
   integerMax: 1 << 20,
   /** The default dynamic table size, which this server never changes (RFC 9113 §6.5.2). */
   sizeBytesMax: 4096,

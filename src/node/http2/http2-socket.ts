@@ -12,15 +12,19 @@ const limits = {
   /** How long the client may take to close its side after the last frame. */
   lingerMs: 1000,
   /**
-   * Idle time before sending a PING. TCP retransmission then detects a dead host while tolerating network outages of
-   * several minutes. Must fire before TCP keepalive (rpc-listener.ts), which Node times out after ten seconds.
+   * Idle time before sending a PING. If the host is dead, TCP retransmission of the PING eventually fails, but an
+   * outage of several minutes is tolerated. Must be shorter than the TCP keepalive delay (rpc-listener.ts), because
+   * Node drops a connection after only ten seconds of unacknowledged keepalives.
    */
   pingMs: 25_000,
   /** How long PINGs may go unacknowledged. Generous, as in etcd, because the client may only be stalled. */
   silentMs: 2 * 60 * 60 * 1000,
-  /** A slow client needs several event loop ticks to resume a transfer, so a probe uses several round trips. */
+  /**
+   * Consecutive PINGs that a client must acknowledge to count as responsive (see `probe`). One is not enough, because a
+   * slow client needs several ticks of its own event loop to resume a stalled transfer.
+   */
   probeRoundTrips: 3,
-  /** How long a probe result stays valid. */
+  /** How long a client counts as responsive after it has acknowledged those PINGs. */
   probeValidMs: 2000,
 } as const;
 
@@ -50,7 +54,7 @@ export class Http2Socket {
   #lingerTimer: NodeJS.Timeout | undefined;
   #unansweredPings = 0;
   #isEnding = false;
-  /** The `answeredPings` value that completes the current probe, if one is in progress. */
+  /** The `answeredPings` count at which the current liveness probe succeeds; undefined if none is in progress. */
   #probeGoal: number | undefined;
   #probedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -59,7 +63,8 @@ export class Http2Socket {
     this.#connection = new ServerConnection({
       ...events,
       hasOutput: () => {
-        // TLS writes never complete synchronously, so check for reusable buffers just before the next output.
+        // Recycle the previous output's buffers here rather than right after writing them, because TLS writes never
+        // complete synchronously.
         if (socket.writableLength === 0) this.#connection.outputWritten();
         setImmediate(flush, this);
       },
@@ -89,7 +94,10 @@ export class Http2Socket {
     this.#connection.limitStreams(max);
   }
 
-  /** Returns whether the client recently acknowledged a series of PINGs. If not, starts a new series. */
+  /**
+   * Checks that the client is responsive. Returns true if it recently acknowledged a series of PINGs. Otherwise returns
+   * false and starts a series, unless one is in progress.
+   */
   probe(): boolean {
     if (performance.now() - this.#probedAtMs < limits.probeValidMs) return true;
     if (this.#probeGoal !== undefined) return false;

@@ -2,7 +2,9 @@ import { ReceiveState, type SendingStream, type SendState } from './flow-control
 
 /** Receives a stream's inbound data and events. */
 export interface StreamReader {
-  /** The bytes count as unread until `ServerStream.read` is called for them. */
+  /**
+   * Delivers request data. For flow control, the bytes count as unread until `ServerStream.read` is called for them.
+   */
   received(bytes: Buffer): void;
   /** The peer has sent the whole request. */
   ended(): void;
@@ -28,7 +30,7 @@ export class ServerStream implements SendingStream {
   readonly id: number;
   readonly send: SendState;
   readonly receive = new ReceiveState();
-  /** If undefined, incoming data is discarded. */
+  /** Receives the request data. If undefined, incoming data is discarded. */
   reader: StreamReader | undefined;
   /** Bytes still expected according to the content-length header. */
   declaredBytes: number | undefined;
@@ -72,7 +74,10 @@ export class ServerStream implements SendingStream {
     else this.#host.sendData(this, bytes, sent);
   }
 
-  /** Called once. @param block the trailers, which may be empty, or the header block of a response without data */
+  /**
+   * Ends the response. Only the first call has an effect.
+   * @param block the trailers, which may be empty, or the header block of a response without data
+   */
   sendEnd(block: Uint8Array): void {
     if (this.isClosed || this.isAnswered) return;
     this.isAnswered = true;

@@ -15,7 +15,10 @@ export type Absence =
 export class StreamTable {
   readonly #open = new ChurningMap<number, ServerStream>();
   #lastId = 0;
-  /** The highest reset stream ID. Resets are unbounded in number, so all closed IDs up to it count as reset. */
+  /**
+   * The highest ID of a stream that the server reset. Remembering every reset would take unbounded memory, so all
+   * closed streams up to this ID are treated as reset.
+   */
   #lastResetId = 0;
   #skippedFrom = 0;
   #acceptedMax = Number.POSITIVE_INFINITY;

@@ -136,7 +136,7 @@ export class Streams implements StreamHost, ReceivingConnection {
       return;
     }
     const endsStream = (frame.flags & flag.endStream) !== 0;
-    if (dataBytes < end - start) stream.read(0); // the padding may have used up the window
+    if (dataBytes < end - start) stream.read(0); // replenish the window, which padding may have used up
     if (dataBytes > 0) this.#hand(stream, frame.bytes.subarray(payload.start, payload.end));
     else if (!endsStream) this.#abuse.countIdleFrame();
     if (endsStream && !stream.isClosed) this.#peerEnded(stream);
@@ -148,7 +148,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     const stream = this.#streams.get(streamId);
     if (stream === undefined) this.#checkAbsent(streamId, frameType.rstStream);
     else this.#abort(stream);
-    this.#abuse.countIdleFrame(); // counted either way, since the reset may have raced with the response
+    this.#abuse.countIdleFrame(); // counted even if the stream was open: resets can race with responses
   }
 
   /** Handles WINDOW_UPDATE. */
@@ -205,7 +205,7 @@ export class Streams implements StreamHost, ReceivingConnection {
   #refuse(streamId: number, code: ErrorCode): void {
     this.#writer.reset(streamId, code);
     this.#streams.ignore(streamId);
-    // A well-behaved client may exceed the stream limit before it receives our SETTINGS.
+    // Exceeding the stream limit is not abuse: a well-behaved client may do so before it receives our SETTINGS.
     if (code !== errorCode.refusedStream) this.#abuse.countFault();
   }
 

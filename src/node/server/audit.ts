@@ -10,7 +10,7 @@ export interface AuditedCaller {
   /** Undefined when the caller could not be authenticated. */
   readonly user: string | undefined;
   readonly peer: string;
-  /** Calls on the same connection with the same token (or no token) share this object. */
+  /** The caller's credentials. Calls on the same connection with the same token (or no token) share this object. */
   readonly auth: {
     readonly token?: { readonly id: string; readonly hash: string };
     readonly sslPeerCertificate?: Pick<PeerCertificate, 'serialNumber' | 'fingerprint256'>;
@@ -35,7 +35,7 @@ export interface AuditRecorder {
   /** The keys whose writes are audited; undefined if none are. */
   readonly writes: KeyScope | undefined;
   readonly reads: KeyScope | undefined;
-  /** Never throws or blocks. */
+  /** Writes an audit record. Never throws or blocks. */
   record(act: AuditedAct): void;
 }
 

@@ -10,8 +10,9 @@ import type { LocalNode, Spool } from './local-node.ts';
 type BackupSource = Pick<LocalNode, 'views' | 'spools'>;
 
 /**
- * Encodes backup chunks on demand. When views pin too much memory, the remainder is written to a spool file at full
- * speed and served from there. Memory pressure cancels a backup only if it cannot be spooled.
+ * Encodes backup chunks on demand from a point-in-time view of the store. If open views keep too much overwritten data
+ * in memory, the rest of the backup is written to a temporary spool file at full speed and served from there. Memory
+ * pressure cancels a backup only if it cannot be spooled.
  */
 export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
   readonly #node: BackupSource;
@@ -26,7 +27,7 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
   #whyNoSpool = 'too many other backups are in progress';
   #isDisposed = false;
 
-  /** Takes ownership of `view` and drains it. */
+  /** Takes ownership of the store view, and removes keys from it as they are encoded. */
   constructor(node: BackupSource, view: StoreView, consumer: Reader) {
     this.#node = node;
     this.#view = view;
@@ -53,7 +54,7 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
       yield chunk;
   }
 
-  /** Frees the view even if the consumer hangs and keeps this object. */
+  /** Empties the store view, so that its memory is freed even if a hung consumer still references this object. */
   [Symbol.dispose](): void {
     if (this.#isDisposed) return;
     this.#isDisposed = true;

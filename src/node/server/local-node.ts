@@ -65,8 +65,8 @@ export interface LocalNode extends StoreClock {
   /** Resolves once this node has applied all writes acknowledged before the call. Rejects with NO_LEADER. */
   readBarrier(): Promise<void>;
   /**
-   * The leader's clock when it confirmed the last barrier. Unlike `timeMs`, this is not an estimate and cannot run
-   * ahead.
+   * The leader's store clock when it confirmed the last read barrier. Unlike `timeMs`, this is not an estimate and
+   * cannot run ahead of the leader.
    */
   readonly barrierTimeMs: number;
   /** How far `timeMs` is ahead of this node's wall clock. */
@@ -74,7 +74,7 @@ export interface LocalNode extends StoreClock {
   readonly revision: number;
   /** Store clock time at which the last applied batch was proposed, in Unix milliseconds; 0 if there is none. */
   readonly lastBatchMs: number;
-  /** The lease clock as of the last applied batch. */
+  /** The clock used for lease expiry, as of the last applied batch. It advances only while the cluster has a leader. */
   readonly leaseClockMs: number;
   /** Time since this node last proposed a batch; 0 unless it is the leader. */
   readonly elapsedMs: number;
@@ -84,7 +84,7 @@ export interface LocalNode extends StoreClock {
   readonly storeBytes: number;
   readonly quota: StoreQuota;
   readonly memory: MemoryPool;
-  /** Any view held across an await must be registered here. */
+  /** Tracks the memory pinned by point-in-time store views. Any view held across an await must be registered here. */
   readonly views: PinnedViews;
   readonly spools: { open(): Spool | undefined };
   get(key: ByteString): Item | undefined;
@@ -97,11 +97,17 @@ export interface LocalNode extends StoreClock {
    * `history.compactedRevision`.
    */
   viewAt(revision: number): Promise<StoreView | undefined>;
-  /** Do not cache: restoring a snapshot replaces this object. */
+  /** The store's recent changes. Do not cache this object: restoring a snapshot replaces it. */
   readonly history: History;
-  /** Do not cache: restoring a snapshot replaces this object. Use a view for a stable copy. */
+  /**
+   * Retention rules and retained versions. Do not cache this object: restoring a snapshot replaces it. Use `view()` for
+   * a stable copy.
+   */
   readonly retention: Pick<Retention, 'rules' | 'kept' | 'ruleOf' | 'partsOf' | 'sinceOf'>;
-  /** Replaced on every change. Loading a snapshot, or restoring with users, also replaces every subject object. */
+  /**
+   * The cluster's users and roles. This object is replaced on every change. Loading a snapshot, or restoring a backup
+   * with users, also replaces every user and role object in it.
+   */
   readonly subjects: Subjects;
   /** Subscribes to store changes and returns an unsubscribe function. The listener must be fast and must not throw. */
   followChanges(listener: ChangeListener): () => void;

@@ -55,7 +55,9 @@ function hintOfNotKept({ retention, history }: LocalNode, range: KeyRange): stri
   return `complete history for this range starts at revision ${since.sinceRevision}; individual keys may go back further`;
 }
 
-/** The error with which a stale node ends a watch. All client versions fail over on either code. */
+/**
+ * The error that terminates a watch on a stale node. Clients of every version fail over on both error codes used here.
+ */
 export function behindNode({ id, leader }: LocalNode): MokvError {
   const what = leader === undefined ? 'has no leader' : 'lags behind the leader';
   return new MokvError(

@@ -35,7 +35,7 @@ const denyOverride = 'some(where (p.eft == allow)) && !some(where (p.eft == deny
  * Parses a Casbin model. Supports the request (sub, obj, act), the effects "some allow" and "some allow, no deny", and
  * a matcher that compares user, object and action, joined by &&.
  *
- * `r.obj == p.obj`, used by mökv's model, is treated as `keyMatch(r.obj, p.obj)`: a rule's object is a key or a prefix
+ * `r.obj == p.obj`, used by Go mökv, is treated as `keyMatch(r.obj, p.obj)`: a rule's object is a key or a prefix
  * ending in `*`. Other Casbin functions (regexMatch, eval, ...) are rejected because they can run for seconds or match
  * more than intended.
  * @throws CONFIG with the file and line.

@@ -100,7 +100,7 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
     if (!isAdministered || hasAdmin(next.policy, users, rules.policy)) return next;
     throw withoutAdmin(files.policyFile);
   };
-  /** `written` is set when this node has just written the files itself. */
+  /** Reloads the rules from disk. `written` is the new text if this node has just written the files itself. */
   const readAgain = async (written?: PolicyText) => {
     const before = rules;
     rules = await readSuccessor().catch((error: unknown) => {
@@ -170,7 +170,10 @@ async function record(
   );
 }
 
-/** A policy without an admin is nearly always a mistake, and could only be corrected by hand on each node. */
+/**
+ * The error for a policy without an admin. Such a policy is nearly always a mistake, and could only be corrected by
+ * editing the file on each node.
+ */
 function withoutAdmin(policyFile: string): MokvError {
   return new MokvError('CONFIG', `${policyFile} would leave the cluster without an admin`, {
     hint: `add a line such as: p, root, ${clusterObject}, admin; this check is skipped at startup`,

@@ -56,8 +56,8 @@ export function originOfRight(policy: Policy, question: Question): Origin | 'bot
 }
 
 /**
- * Whether at least one user has the admin permission. A name used as a role in `policy` or `before` counts as a user
- * only if it is in `users`.
+ * Whether at least one user has the admin permission. Policy files do not distinguish users from roles, so a name
+ * assigned as a role in `policy` or in the previous policy (`before`) is ignored unless it is listed in `users`.
  */
 export function hasAdmin(policy: Policy, users: ReadonlySet<string>, before = policy): boolean {
   const { rules, roles } = policy.file;

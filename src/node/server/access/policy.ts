@@ -85,8 +85,8 @@ export class Policy {
   }
 
   /**
-   * Combines the same policy file with the given cluster users and roles, in O(1). On a stale node, `whole` is the
-   * policy that also includes the subjects omitted as possibly outdated.
+   * Combines this policy file with the given cluster users and roles, in O(1). A stale node omits some users and roles
+   * because they may be outdated, and passes the unfiltered policy as `whole`.
    */
   with(subjects: Subjects['byName'], whole?: Policy): Policy {
     return new Policy(this.#compiled, subjects, whole);

@@ -143,7 +143,7 @@ async function setPolicy(
   if (Buffer.byteLength(text) + Buffer.byteLength(model ?? '') > limits.policyBytesMax) {
     throw invalid(`the policy exceeds the limit of ${limits.policyBytesMax} bytes`);
   }
-  // A dry run with an expected digest precedes a real update, so report read-only files now.
+  // A dry run with an expected digest is followed by a real update, so it also checks that the files are writable.
   const rules = { policy: text, model, isToBeWritten: !validateOnly || expectedDigest !== '' };
   const compiled = await authorization.compile(rules).catch((error: unknown) => {
     if (!(error instanceof MokvError)) throw error;

@@ -26,9 +26,15 @@ import { pacing } from '../../pacer/pacer.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 
 const limits = {
-  /** Staging a key is much cheaper than a normal write, so round trips would dominate with smaller batches. */
+  /**
+   * Maximum records per restore batch. Staging a key is much cheaper than a normal write, so round trips would dominate
+   * with smaller batches.
+   */
   batchRecords: 1024,
-  /** A restore throttles itself, so keep batches below the size at which the replica adds its own pause. */
+  /**
+   * Target size of a restore batch. Stays below the size at which the replica throttles large writes, because a restore
+   * already throttles itself.
+   */
   batchBytes: (3 / 4) * pacing.bulkBytesMax,
 } as const;
 
@@ -151,7 +157,10 @@ export class BackupReader {
     this.#batch.leases.push(lease);
   }
 
-  /** Only StagedKey records keep their lease. Lease IDs in an ordinary backup are valid only in the source cluster. */
+  /**
+   * Accepts a key that is attached to a lease. Only StagedKey records keep their lease: the lease IDs in an ordinary
+   * backup are valid only in the source cluster.
+   */
   #acceptLeased(record: mokv.v1.StagedKey): void {
     const { leaseId, leaseAlias } = record;
     if (!this.#leaseNames.has(leaseId)) this.#awaited.add(leaseId);
@@ -184,7 +193,7 @@ function keyOf(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
   };
 }
 
-/** Throws INVALID_ARGUMENT. */
+/** Validates a backup's users and roles and prepares them for the restore. Throws INVALID_ARGUMENT. */
 export function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
   if (subjects.length === 0) throw noUsersToRestore();
   const restored = { subjects, loginKey: newLoginKey() };

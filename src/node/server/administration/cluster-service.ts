@@ -36,15 +36,15 @@ export interface ClusterServiceOptions {
   readonly authorization: Pick<Authorization, 'inForce'>;
   readonly tls: () => TlsStatus;
   readonly usage: () => ResourceUsage;
-  /** Undefined if the node has no revocation lists. */
+  /** Returns the status of the node's CRLs, or undefined if it has none. */
   readonly revocations: () => mokv.v1.IRevocationLists | undefined;
   /** Why audit logging is failing; undefined if it is healthy. */
   readonly auditFailure: () => string | undefined;
-  /** Undefined unless backup-dir is set. */
+  /** The node's scheduled backups. Undefined unless backup-dir is set. */
   readonly backups?: { status(): mokv.v1.IBackupStatus } | undefined;
 }
 
-/** Empty for a node without TLS. */
+/** The TLS fields of a status response. Empty for a node without TLS. */
 export type TlsStatus = Pick<
   mokv.v1.IStatusResponse,
   'certificateExpiryMs' | 'certificates' | 'tlsFiles'
@@ -281,7 +281,7 @@ export function administrationRpcs(administration: NodeAdministration): Rpc[] {
       requires,
       audit: {
         type: 'admin',
-        // A request without a level is a read and is not audited.
+        // A request without a level only reads the current log level, so it is not audited.
         objectOf: ({ level }) => (level === '' ? undefined : { level }),
       },
       handle: ({ level }) => {
@@ -338,9 +338,12 @@ export interface ClusterMembership {
    */
   add(member: NewMember, waitMs?: number): Promise<void>;
   promote(id: string): Promise<void>;
-  /** Rejects with CONDITION_FAILED if the remaining voters could not form a quorum. */
+  /** Makes a voter a non-voter. Rejects with CONDITION_FAILED if the remaining voters could not form a quorum. */
   demote(id: string): Promise<void>;
-  /** Rejects like `demote`. With `isExpulsion`, the node cannot rejoin until it is explicitly added. */
+  /**
+   * Removes a member. Fails in the same cases as `demote`. With `isExpulsion`, the node cannot rejoin until it is
+   * explicitly added.
+   */
   remove(id: string, isExpulsion: boolean): Promise<void>;
   /** Resolves with the new leader's ID. The default target is the most up-to-date voter. */
   transferLeadership(target: string | undefined): Promise<string>;

@@ -128,7 +128,7 @@ function changingRpcs(gossip: GossipOperations): Rpc[] {
   ];
 }
 
-/** Identifies a key without revealing it. */
+/** Returns a fingerprint that identifies a gossip encryption key without revealing it. */
 function fingerprintOf(key: Uint8Array): { readonly key_sha256?: string } {
   return key.length === 0 ? {} : { key_sha256: sha256Of(key) };
 }
@@ -208,7 +208,10 @@ export interface GossipOperations {
   forceLeave(name: string, prune: boolean): void;
   /** Transfers leadership, then leaves the pool and the cluster. The node stops shortly after this resolves. */
   leave(): Promise<void>;
-  /** Resolves with each member's response. `ok` is false for members that timed out. */
+  /**
+   * Runs a keyring operation on all members and resolves with their responses. `ok` is false for members that timed
+   * out.
+   */
   keys(operation: PoolKeyOperation, key: Uint8Array): Promise<mokv.v1.IKeyAnswer[]>;
   /** @throws INVALID_ARGUMENT if the name and payload exceed 512 bytes. */
   sendEvent(name: string, payload: Uint8Array): void;

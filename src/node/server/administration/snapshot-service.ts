@@ -148,7 +148,7 @@ class Restore {
     };
     // A follower must catch up to have the current cluster ID, version and revision.
     if (!dryRun || withUsers) await node.readBarrier();
-    // A single-node cluster raises its version on demand.
+    // A single-node cluster raises its cluster version on demand, so it can always use the newest features.
     const isAlone = node.status().raft.configuration.servers.length === 1;
     this.#version = isAlone ? clusterVersions.current : node.clusterVersion;
     this.#backup.hasRecords = this.#version >= clusterVersions.records;
@@ -167,7 +167,7 @@ class Restore {
     await this.#step({ type: 'stageRestore', restoreId, keys: [] });
     await this.#step({ type: 'finishRestore', restoreId, keys: 0, revision: 0 });
     await this.#node.readBarrier();
-    // Clients can write to the emptied store, so count it toward the quota again.
+    // Clients can write to the emptied store during the restore, so later quota checks must include its contents.
     this.#discardsStore = false;
   }
 
@@ -180,7 +180,8 @@ class Restore {
   }
 
   /**
-   * Returns the revision to jump to so that none is reused. Undefined if the backup is from this cluster's own history.
+   * Returns the store revision to continue from after the restore, chosen so that no revision number is reused.
+   * Undefined if no jump is needed, because the backup is from this cluster's own history.
    */
   #jumpFor(backup: BackupSummary): number | undefined {
     const { cluster, revision } = this.#node.view();
@@ -188,7 +189,10 @@ class Restore {
     return unusedRevision(Math.max(backup.revision, revision), Date.now());
   }
 
-  /** The state machine rejects this command if the staged keys were dropped, e.g. because another restore started. */
+  /**
+   * Replaces the store with the staged keys. The state machine rejects the command if those keys were dropped, e.g.
+   * because another restore started.
+   */
   #finishRestore(backup: BackupSummary, subjects: RestoredSubjects | undefined): Promise<number> {
     const { keys, leases, kept } = backup;
     const revision = this.#jumpFor(backup) ?? 0;
@@ -212,7 +216,7 @@ class Restore {
   async abandon(): Promise<void> {
     if (this.#staging === undefined) return;
     await this.#staging.catch(() => undefined);
-    // The caller may already be staging its next attempt at the new leader.
+    // Skip the cleanup after a leader change: it could drop keys that the client's retry has staged on the new leader.
     if (this.#hasLeaderChanged) return;
     await this.#step(dropStaged).catch(() => undefined);
   }
@@ -226,7 +230,10 @@ class Restore {
     }
   }
 
-  /** Works on followers too, because every node has all members' memory budgets. */
+  /**
+   * Throws if the staged data exceeds the store quota. Works on followers too, because every node has all members'
+   * memory budgets.
+   */
   #checkQuota(staged: Held): void {
     const refusal = this.#node.quota.refusalToRestore(staged, this.#discardsStore);
     if (refusal !== undefined) throw refusal;
@@ -259,7 +266,8 @@ class Restore {
         this.#stagedTerm ??= this.#node.term;
       },
       (error: unknown) => {
-        // Staged keys are invisible, so it does not matter whether the command was applied.
+        // Report an unknown outcome as a retryable failure: staged keys are not visible to clients, so the store is
+        // unchanged either way.
         const isUnknown = error instanceof MokvError && error.code === 'OUTCOME_UNKNOWN';
         throw isUnknown ? interrupted('the leader did not respond') : error;
       },
@@ -283,7 +291,7 @@ function knownIn(clusterVersion: number, staged: StagedKey): StagedKey {
   return clusterVersion >= clusterVersions.longRun ? withVersion : plain;
 }
 
-/** The store is unchanged, so the caller can start over. */
+/** The retryable error for a restore that was interrupted before it changed the store. */
 function interrupted(cause: string): MokvError {
   return new MokvError('UNAVAILABLE', `the restore was interrupted: ${cause}`, {
     hint: 'nothing was changed; restore the snapshot again',

@@ -26,7 +26,7 @@ export interface Present {
 }
 
 /**
- * Returns the subject with the request applied, except for any password change.
+ * Returns the user or role with the requested changes applied, except for any password change.
  * @throws INVALID_ARGUMENT, NOT_FOUND or CONDITION_FAILED
  */
 export function changedSubject(present: Present, request: mokv.v1.ChangeSubjectRequest): Subject {
@@ -53,7 +53,7 @@ export function changedSubject(present: Present, request: mokv.v1.ChangeSubjectR
   };
 }
 
-/** @throws NOT_FOUND */
+/** Looks up a cluster user or role. @throws NOT_FOUND */
 export function subjectOf({ subjects, policy }: Present, named: Named): Subject {
   checkName(named);
   const subject = subjects.byName.get(named.name);
@@ -67,8 +67,8 @@ export function subjectOf({ subjects, policy }: Present, named: Named): Subject 
 }
 
 /**
- * Checks that no other subject has `name` as a role. It would inherit the permissions of any future subject with that
- * name.
+ * Checks that `name` is not assigned as a role to any other user. That user would otherwise inherit the permissions of
+ * any user or role created later with the same name.
  * @throws CONDITION_FAILED
  */
 export function checkUnused({ subjects }: Present, name: string): void {
@@ -102,7 +102,7 @@ function newSubject(present: Present, { name, isRole }: Named): Subject {
   return { name, isRole, ...empty, createdMs: present.timeMs };
 }
 
-/** The error omits the name, in case it is a token pasted by mistake. */
+/** Validates a user or role name. The error omits the name, in case it is a token pasted by mistake. */
 function checkName(named: Named): void {
   if (!isUserName(named.name))
     throw invalid(`invalid ${kindOf(named)} name: expected ${userNameRule}`);

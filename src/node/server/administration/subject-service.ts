@@ -40,11 +40,9 @@ const limits = {
   passwordCharsMin: 12,
   noteBytesMax: 200,
   ttlMsMax: 100 * 365 * 24 * 3600_000,
-  /**
-   * While waiting for a change to reach the followers: the poll interval, and the time reserved for responding before
-   * the deadline.
-   */
+  /** Poll interval while waiting for a user or role change to reach the followers. */
   spreadLookMs: 10,
+  /** Stop waiting for the followers this long before the call's deadline, to leave time to respond. */
   answerMs: 250,
 } as const;
 
@@ -98,7 +96,7 @@ export function subjectRpcs(node: LocalNode, users: ClusterUsers | undefined): R
   ];
 }
 
-/** The subject to store or, with `isRemoved`, to remove. */
+/** The user or role to store or, with `isRemoved`, to remove. */
 interface Decision {
   readonly subject: Subject;
   readonly isRemoved?: boolean;
@@ -208,7 +206,8 @@ class SubjectService {
   }
 
   /**
-   * Evaluates changes on the leader, one at a time. The log entry holds only the result and the version it is based on.
+   * Computes and commits a user or role change on the leader, one change at a time. The log entry holds only the result
+   * and the version of the user data that it was computed from.
    */
   async #write<Result extends Decision>(
     call: ServedCall,
@@ -322,7 +321,7 @@ function shownToken(user: string, { id, createdMs, expiresMs, note }: Token): mo
   return { id, user, createdMs, expiresMs, note };
 }
 
-/** Omits invalid names from the audit record, in case they are tokens. */
+/** Omits an invalid name from the audit record, in case it is a token pasted by mistake. */
 function auditedName(named: Pick<Subject, 'name' | 'isRole'>): AuditObject {
   return isUserName(named.name) ? { [kindOf(named)]: named.name } : {};
 }

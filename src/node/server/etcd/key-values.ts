@@ -56,7 +56,7 @@ function writeKeyValue(
   const bytes = keyEnd - start + numbers + (valueBytes && lengthDelimitedBytes(valueBytes));
   writer.reserve(lengthDelimitedBytes(bytes));
   writer.number(tag, bytes);
-  // Copy the key field verbatim: a packed item uses the same tag.
+  // Copy the key field verbatim: the store's packed item format uses the same protobuf tag.
   writer.copy(item.bytes, start, keyEnd);
   writer.number(tags.createRevision, createRevision);
   writer.number(tags.modRevision, modRevision);

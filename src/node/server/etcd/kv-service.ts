@@ -187,7 +187,7 @@ async function execute(
   const revisions = operationsOf(query).flatMap((each) =>
     each.type === 'range' ? each.revision : [],
   );
-  // A compare-only transaction has no serializable flag, so it is always linearizable.
+  // Only range operations carry the serializable flag, so a transaction with only comparisons is always linearizable.
   const mayBeStale = revisions.length > 0 && readsOnly(request, isSerializable);
   const consistency = mayBeStale
     ? await store.prepare(call, query, () => member.serializable(Math.max(...revisions)))

@@ -133,7 +133,7 @@ async function find(
 ): Promise<Lease | undefined> {
   await member.ready(call);
   const name = leaseNameOf(id);
-  // Aliases always need a barrier, because they can be reassigned to another lease.
+  // A lookup by alias always needs a read barrier, because the alias may have been reassigned to another lease.
   if (typeof name === 'string' || node.lease(name) === undefined) await store.reads.barrier();
   return node.lease(name);
 }
@@ -190,7 +190,8 @@ const responseBytes = 64;
 /** Renews a lease and returns its TTL in seconds, or 0 if it does not exist. Safe to retry. */
 async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promise<number> {
   const name = leaseNameOf(id);
-  // The leader checks the lease again, so a node without a store needs to look up only an alias.
+  // While the local store is unavailable (loading a snapshot), skip the lookup for a numeric ID, which the leader
+  // validates anyway. An alias must still be resolved locally.
   const skipsLookup = typeof name === 'number' && !context.node.hasStore;
   const leaseId = skipsLookup ? name : (await find(context, call, id))?.id;
   if (!leaseId) return 0;

@@ -168,7 +168,7 @@ async function alarm(
   });
 }
 
-/** A revision below 1 means the current revision. */
+/** Hashes the store at `revision`, or at the current revision if it is below 1. */
 async function hashAt(
   { node, member, store }: MaintenanceContext,
   revision: number,

@@ -21,7 +21,8 @@ const limits = {
 } as const;
 
 /**
- * Followers call this method to trigger `ready` on the leader, because it has no other effect and any user may call it.
+ * etcd's LeaseTimeToLive method. Followers also call it to make the leader initialize the etcd API (`Member.ready`),
+ * because it has no other side effect and any user may call it.
  */
 export const timeToLiveMethod = etcdMethod(
   '/etcdserverpb.Lease/LeaseTimeToLive',
@@ -35,7 +36,7 @@ export interface EtcdContext {
   readonly store: StoreService;
   readonly leaderCalls: LeaderCalls;
   readonly member: Member;
-  /** Undefined on a node without TLS. */
+  /** The cluster's users and roles. Undefined on a node without TLS. */
   readonly users?: ClusterUsers | undefined;
 }
 
@@ -59,8 +60,9 @@ export class Member {
 
   /**
    * Whether the cluster version supports the etcd API and the store is past revision 0, which etcd clients treat as
-   * unset. The first etcd call advances an unwritten store to revision 1. Adding 1 in this API would give each change
-   * two revision numbers, and starting every store at 1 would break scripts.
+   * unset. The first etcd call advances an unwritten store to revision 1. The alternatives are worse: offsetting
+   * revisions by 1 would number each change differently in the two APIs, and starting every store at 1 would break
+   * scripts.
    */
   get isReady(): boolean {
     const { revision, clusterVersion } = this.#context.node;
@@ -119,7 +121,7 @@ export class Member {
   header(revision: number = this.#context.node.revision): pb.IResponseHeader {
     const { clusterId: digits = '0', term } = this.#context.node;
     const clusterId = this.#clusterId ?? BigInt(`0x${digits}`);
-    // Cache the ID only once ready. Before that it may be just a bootstrapping node's proposal.
+    // Cache the cluster ID only once the member is ready. During bootstrap, the ID may be an uncommitted proposal.
     if (this.isReady) this.#clusterId = clusterId;
     return { clusterId, memberId: this.id, revision, raftTerm: term };
   }

@@ -7,7 +7,9 @@ import { etcdError, translate } from './errors.ts';
 export const messageLimits = {
   /** etcd's default `--max-request-bytes`, plus overhead so that a value of that size fits. */
   requestBytesMax: 1536 * 1024 + 8 * 1024,
-  /** Large because a Range response is a single message, regardless of the number of keys. */
+  /**
+   * Maximum response size. It is large because a Range response is a single message, regardless of the number of keys.
+   */
   responseBytesMax: 256 * 1024 * 1024,
 } as const;
 

@@ -105,7 +105,8 @@ export function keyOf(key: Bytes): ByteString {
 }
 
 /**
- * Converts a transaction recursively. The limit for a nested transaction is `listMax` minus its parent's longest list.
+ * Converts a transaction recursively. `listMax` limits the length of its compare, success and failure lists. A nested
+ * transaction's limit is its parent's limit minus the length of the parent's longest list.
  */
 function nested(request: pb.ITxnRequest, listMax: number, depth: number): Transaction {
   const [compare, success, failure] = [

@@ -90,7 +90,10 @@ interface Held {
   readonly target: number | StoredBytes;
 }
 
-/** Only short values (strings) are copied. Long values are shared with the store and not counted. */
+/**
+ * Estimates a sort entry's memory. Short values (strings) are copies and are counted; long values are shared with the
+ * store.
+ */
 function bytesOf({ target }: Held): number {
   return limits.heldEntryBytes + (typeof target === 'string' ? target.length : 0);
 }

@@ -11,11 +11,14 @@ import type { Reservation } from '../memory/memory-queue.ts';
 import { messageLimits } from './method.ts';
 
 const limits = {
-  /** For JSON, a huge response is copied only once, to join its parts. The JSON text is streamed. */
+  /**
+   * Maximum in-memory copies to reserve for a response over 4 MiB. Even the JSON gateway needs only two, the encoded
+   * parts and their concatenation, because it streams the JSON text.
+   */
   hugeCopiesMax: 2,
   /**
-   * A response up to this fraction of the node's memory may exceed the pool limit, so that responses allowed in 0.3.0
-   * still fit.
+   * A response up to this fraction of the node's memory may exceed the memory pool's limit, so that requests that
+   * succeeded in mokv 0.3.0 still succeed.
    */
   overdraftShare: 1 / 5,
 } as const;
@@ -23,12 +26,12 @@ const limits = {
 type Call = Pick<ServedCall, 'memory' | 'cancelled' | 'responseCopies'>;
 
 /**
- * Reserves memory for a response whose size is unknown until it is built. Starts with the maximum size of a large
- * response and, if that is exceeded, reserves the entire huge-response queue. Reserving the maximum up front keeps two
- * partially built responses from deadlocking.
+ * Reserves memory for a response whose size is unknown until it is built. A response that outgrows the small size class
+ * reserves 4 MiB ("large"). If it outgrows that too, it reserves all the memory set aside for "huge" responses.
+ * Reserving each maximum up front keeps two partially built responses from deadlocking.
  */
 export class ResponseRoom implements Disposable {
-  /** The trees that the response is read from. */
+  /** The store trees that the response is read from, which stay in memory while it is being built. */
   readonly sources: Tree[] = [];
   readonly #call: Call;
   readonly #views: PinnedViews | undefined;
@@ -75,7 +78,10 @@ export class ResponseRoom implements Disposable {
     releaseSoon(last);
   }
 
-  /** Only one huge response is built at a time, and it may use all of the pool's remaining memory for calls. */
+  /**
+   * Reserves memory for a response over 4 MiB. Only one is built at a time, and it may use all the memory that remains
+   * available for calls.
+   */
   #reserveHuge(bytes: number): Promise<void> | undefined {
     const { memory } = this.#call;
     const { pool, queues } = memory.node;
@@ -98,8 +104,8 @@ export class ResponseRoom implements Disposable {
   }
 
   /**
-   * Checks actual headroom, which often exceeds the pool's worst-case estimate. Parts already encoded are resident and
-   * not counted again.
+   * Whether the response fits in the process's measured free memory, which often exceeds the memory pool's worst-case
+   * estimate. Parts already encoded are resident and not counted again.
    */
   #fitsProcess(bytes: number): boolean {
     const { processBytes, promisedBytes } = this.#call.memory.node.pool;
@@ -107,7 +113,10 @@ export class ResponseRoom implements Disposable {
     return bytes - this.#bytes + promisedBytes <= measureHeadroom(processBytes);
   }
 
-  /** Waits for the reservation, accounting for the source trees as pinned in the meantime. */
+  /**
+   * Waits for the memory reservation to be granted. Meanwhile, `sources` is registered as an open store view, so that
+   * the call can be canceled if it keeps too much overwritten data in memory.
+   */
   async #wait(reservation: Reservation): Promise<void> {
     const ended = Promise.withResolvers<never>();
     using _view =

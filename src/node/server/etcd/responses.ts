@@ -38,7 +38,7 @@ const streamedRangeTag = 0x0a;
 
 export type Result = Extract<TransactionResult, { type: keyof typeof tags }>;
 
-/** Returns the next part, starting at `from`, and its estimated encoded size. */
+/** Returns the entries for the next response part, starting at index `from`, and their estimated encoded size. */
 export function partAt(
   entries: ItemRange,
   from: number,
@@ -75,7 +75,7 @@ export class ResponseEncoder {
   readonly #room: ResponseRoom | undefined;
   readonly #slices: Slices;
 
-  /** @param room undefined if the caller has already waited for memory */
+  /** @param room reserves memory as the response grows; undefined if the caller has already waited for memory */
   constructor(room: ResponseRoom | undefined, pacer: Pacer) {
     this.#slices = pacer.slices('call');
     this.#room = room;

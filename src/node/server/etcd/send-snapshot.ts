@@ -55,7 +55,7 @@ export async function sendSnapshot(
   stream.write({ blob, version: etcdVersion }, blob.length);
 }
 
-/** Measures the view's encoded size, draining the view in the process. */
+/** Measures the encoded size of a store view. This consumes the view. */
 async function encodedBytes(
   { views, pacer }: EtcdContext['node'],
   view: StoreView,

@@ -48,7 +48,7 @@ export class UnfinishedResponse implements Disposable {
 
   add(piece: Buffer): void {
     this.pieces.push(piece);
-    // Counted twice because the pieces are copied into the response.
+    // Count the size twice, because the encoded events are later copied into the response.
     this.#bytes += 2 * piece.length;
   }
 
@@ -63,7 +63,10 @@ export class UnfinishedResponse implements Disposable {
   }
 }
 
-/** Groups pieces into fragments within the request size limit. Only a single oversized event can exceed it. */
+/**
+ * Groups encoded events into response fragments no larger than the request size limit. Only a single oversized event
+ * can exceed it.
+ */
 export function fragmentsOf(pieces: readonly Buffer[]): Buffer[][] {
   const fragments: Buffer[][] = [];
   let bytes = Number.POSITIVE_INFINITY;

@@ -17,11 +17,11 @@ import { keyOf, keysOf } from './operations.ts';
 import { eventEncoder, fragmentsOf, UnfinishedResponse } from './watch-responses.ts';
 
 const limits = {
-  /** How often a stream rechecks the leader and the policy. */
+  /** How often a watch stream rechecks that the node has a leader and that the user still has permission. */
   tickMs: 1000,
   /** A watch with progress_notify gets a notification after this many ticks without events. */
   progressTicks: 5,
-  /** Retry delay while the node waits for a leader in order to become ready. */
+  /** Delay between attempts to initialize the etcd API (`Member.ready`) while there is no leader. */
   retryMs: 100,
 } as const;
 
@@ -218,7 +218,7 @@ class WatchStream {
     this.#open.delete(open.id);
   }
 
-  /** Some clients only half-close the stream and never cancel it. */
+  /** Ends the stream once the client has half-closed it and no watches remain. Some clients never cancel the stream. */
   #endIfDone(): void {
     if (this.#hasAllRequests && this.#open.size === 0) this.#ended.resolve();
   }
@@ -258,7 +258,8 @@ class WatchStream {
   #tick(): void {
     const { member, store } = this.#context;
     try {
-      // Only needed without watches. The hub ends open watches itself, which is cheaper.
+      // If the stream has no watches, check here whether this node can still serve them. Otherwise the watch hub
+      // terminates the open watches itself, which is cheaper.
       const end = this.#open.size === 0 ? store.watchHub.endOfWatches() : undefined;
       if (end !== undefined) throw end;
       member.checkLeader(this.#call);

@@ -40,8 +40,8 @@ export class Gateway {
       const head = {
         ...exchange.head,
         path: form.method,
-        // No deadline for /v1/keys: it would report a timeout as a definite failure, but the write may still be
-        // applied.
+        // Ignore the timeout header for /v1/keys. An expired deadline would be reported as a definite failure, although
+        // the write may still be applied.
         timeout: isForKeys(exchange.head) ? undefined : exchange.head.timeout,
         encoding: undefined,
         clusterId: undefined,

@@ -127,11 +127,11 @@ export class HttpCall implements CallStream {
     this.#queue(reply);
     if (!reply.isLast) return;
     this.sendEnd(undefined);
-    // Deferred because the handler is still inside its write. It then sees the call as canceled.
+    // Cancel the handler in a microtask, because this code runs inside the handler's own write call.
     queueMicrotask(() => this.#reader?.aborted());
   }
 
-  /** Skipped while replies are pending, so that keep-alives do not pile up for a stalled client. */
+  /** Sends a keep-alive unless replies are pending, so that keep-alives do not pile up for a stalled client. */
   #sendKeepAlive(): void {
     const reply = this.#unsentReplies === 0 && this.#form.keepAlive?.();
     if (reply) this.#queue(reply);

@@ -2,7 +2,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { JsonScanner } from '../../../shared/formats/json-scanner.ts';
 
 const limits = {
-  /** The largest etcd request is 2 MiB when base64-encoded. */
+  /** Maximum size of one JSON request. The largest valid etcd request is 2 MiB when base64-encoded. */
   objectBytesMax: 4 * 1024 * 1024,
   /** Limits on an object's fields and elements and on its depth, which bound how long parsing blocks the event loop. */
   partsMax: 50_000,
@@ -71,7 +71,7 @@ export class ObjectSplitter {
     const end = Math.min(this.#scanned + limits.chunkBytes, this.#end);
     const text = this.#openString + this.#bytes.toString('latin1', this.#scanned, end);
     const scanner = new JsonScanner(text, /["{}[\],]/g);
-    if (this.#openString) scanner.next(); // already counted in an earlier chunk
+    if (this.#openString) scanner.next(); // skip the string continued from the previous chunk, already counted
     while (this.#depth > 0 && scanner.next()) this.#count(scanner.mark);
     this.#openString = scanner.openString;
     this.#scanned = this.#depth > 0 ? end : end - text.length + scanner.end;
@@ -94,7 +94,8 @@ export class ObjectSplitter {
     if (this.#parts > limits.partsMax)
       throw malformed(`more than ${limits.partsMax} fields and elements`);
     if (mark === '"') this.#strings += 1;
-    // Valid JSON has at most two strings per field. Scanning millions in a row would block the event loop.
+    // Limit strings too, because scanning millions without separators would block the event loop. Valid JSON has at
+    // most two per field (name and value).
     if (this.#strings > 2 * (limits.partsMax + 1)) throw malformed('invalid JSON');
     if (this.#depth > limits.depthMax)
       throw malformed(`nested more than ${limits.depthMax} levels deep`);

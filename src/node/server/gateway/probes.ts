@@ -109,7 +109,10 @@ async function illnessOf(
   return failure && `RANGE ERROR:${failure}`;
 }
 
-/** Nodes in the majority report healthy, so that a load balancer removes only the corrupt node. */
+/**
+ * Whether this node has diverged, or no majority agrees (member ID 0). Nodes in the majority stay healthy, so that a
+ * load balancer removes only the corrupt node.
+ */
 function mayBeCorrupt(options: ProbeOptions): boolean {
   return corruptMembers(options).some((id) => id === 0n || id === memberIdOf(options.node.id));
 }

@@ -20,11 +20,12 @@ export class RequestBody implements StreamReader, Transfer {
   callerLeft: (() => void) | undefined;
   readonly #exchange: HttpExchange;
   readonly #memory: ConnectionMemory;
-  /** Undefined once the rest of the body is dropped. */
+  /** Buffers the body and splits it into JSON objects. Undefined after `drop`. */
   #objects: ObjectSplitter | undefined = new ObjectSplitter();
   #unreadBytes = 0;
-  /** The reservation for the incoming object, and the backlog received before that reservation was granted. */
+  /** Memory reserved for the request object being received. */
   #reservation: Reservation | undefined;
+  /** Accounts for the bytes that arrived before `#reservation` was granted. */
   #backlog: Reservation | undefined;
   #bytesMax: number = objectBytesMax;
   #awaitsContinue: boolean;

@@ -23,7 +23,7 @@ import type { LastingKind } from '../memory/client-memory.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
 
-/** Long enough for two election rounds. */
+/** How long a node may be without a leader before it fails calls that require one. Allows for two election rounds. */
 const electionMs = 4000;
 
 /** The permissions required to call a method. */
@@ -78,7 +78,7 @@ export interface Gate {
   readonly startedMs: number;
   readonly authentication: Pick<Authentication, 'userOf'>;
   readonly authorization: Pick<Authorization, 'policy'>;
-  /** Undefined on a node without TLS. */
+  /** The cluster's users and roles. Undefined on a node without TLS. */
   readonly users?: ClusterUsers | undefined;
   readonly audit: AuditRecorder;
   readonly memory: CallMemory;
@@ -96,9 +96,9 @@ interface Call {
   readonly isMonitoring?: boolean;
   readonly memory: ConnectionMemory;
   readonly responseCopies?: number;
-  /** Undefined for calls forwarded by another node. */
+  /** See the `TransportCall` method of the same name. Undefined for calls forwarded by another node. */
   keepRequest?(): Disposable | undefined;
-  /** Undefined for calls forwarded by another node. */
+  /** See the `TransportCall` method of the same name. Undefined for calls forwarded by another node. */
   countAsLasting?(kind: LastingKind): void;
   trackLogin?(login: Promise<string | undefined>): void;
   sendClusterId(id: string): void;
@@ -161,8 +161,8 @@ export class CallContext {
   }
 
   /**
-   * Forces forwarding for the rest of the call. A partly applied call cannot be retried by the client after a leader
-   * change.
+   * Forwards the rest of the call to the leader, even if the client normally routes there itself. Needed once a call is
+   * partly applied, because the client can no longer safely retry it.
    */
   forwardFromNow(): void {
     this.#mustForward = true;
@@ -173,7 +173,7 @@ export class CallContext {
     return this.#call.clusterId !== undefined;
   }
 
-  /** Unix milliseconds; Infinity if there is none. */
+  /** The call's deadline in Unix milliseconds; Infinity if there is none. */
   get deadline(): number {
     return this.#call.getDeadline();
   }
@@ -303,7 +303,7 @@ export class CallContext {
     });
   }
 
-  /** The code of a call whose deadline passed or whose caller disconnected. */
+  /** Returns the gRPC status code for a call that timed out or whose client disconnected. */
   #endedEarly(): number {
     return this.#isPastDeadline() ? statusCodes.DEADLINE_EXCEEDED : statusCodes.CANCELLED;
   }

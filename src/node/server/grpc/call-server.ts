@@ -296,7 +296,8 @@ export class CallServer {
           const call = new StreamingCall(transport, codec, this.pacer);
           const served = handler.handle(call);
           transport.servedUntil(served);
-          // On close, a finite stream still responds to the requests already read.
+          // When the connection is closing, terminate open-ended streams. Other streams stop reading, but still respond
+          // to the requests already received.
           this.#untilClosed(connection, transport, served, (reason) =>
             handler.isEndless ? call.breakOff(reason) : transport.endRequests(),
           );
@@ -316,7 +317,10 @@ export class CallServer {
   }
 }
 
-/** Authenticates before the body is read, so that the first request with a valid token is charged to its user. */
+/**
+ * Counts a request without a valid token against the limits for unauthenticated connections. The token is checked
+ * before the body is read, so that the first authenticated request's memory is charged to its user.
+ */
 function countIfUnauthenticated(
   connection: Connection,
   token: string | undefined,

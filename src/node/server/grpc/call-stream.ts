@@ -21,7 +21,7 @@ export interface CallStream {
    * Calls the listener once the stream is fully closed, or immediately if it already is. Supports only one listener.
    */
   onClosed(listener: () => void): void;
-  /** Must be called before anything is sent. */
+  /** Adds the cluster ID to the response headers. Must be called before anything is sent. */
   sendClusterId?(id: string): void;
   /** Sends the headers, unless they were sent or depend on the first message. */
   sendHead?(): void;

@@ -58,7 +58,7 @@ export class ConnectionAccess implements AccessChecks {
     login.then(
       (token) => {
         if (token === undefined) unauthenticated.loginFailed('wrong password');
-        // The password may have changed during the login.
+        // Verify the new token, because a password change during the login would have invalidated it.
         else if (this.#socket.destroyed || this.authOf(token).token === undefined)
           unauthenticated.loginFailed('unavailable');
       },

@@ -3,7 +3,7 @@ import type { CallServer } from './call-server.ts';
 
 const limits = {
   pollMs: 50,
-  /** Less traffic than this is not progress, so that pings do not keep a connection open. */
+  /** Minimum traffic that counts as progress during shutdown, so that pings alone do not keep a connection open. */
   progressBytesMin: 1024,
 } as const;
 

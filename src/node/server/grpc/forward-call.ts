@@ -48,7 +48,7 @@ export async function tryToForward(exchange: ForwardedExchange): Promise<boolean
 async function relayEnding(exchange: ForwardedExchange, ending: CallEnding): Promise<boolean> {
   const { context, call, relay } = exchange;
   if (ending.type === 'failure') {
-    // No leader has executed the call, so this node records why it failed.
+    // Throw so that this node logs the failure, because no leader executed or logged the call.
     if (isRefusal(ending)) throw errorOfCallStatus(ending.status);
     call.sendStatus(ending.status);
     context.forwarded(ending.status.code);

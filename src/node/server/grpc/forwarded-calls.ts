@@ -44,7 +44,10 @@ export class ForwardedCalls {
     if (handler.type === 'unary') this.#methods.set(path, handler.handle);
   }
 
-  /** A follower rejects every call except Status. `clusterId` is the forwarding node's cluster ID. */
+  /**
+   * Executes a forwarded call. If this node is a follower, it rejects every method except Status. `clusterId` is the
+   * forwarding node's cluster ID.
+   */
   execute(
     call: ForwardedCall,
     clusterId: string | undefined,
@@ -67,7 +70,8 @@ export class ForwardedCalls {
 function userOfForwarded({ forwarded }: AuthContext, { users }: Gate): string {
   const { user, auth } = forwarded ?? {};
   if (user === undefined) throw new MokvError('UNAUTHENTICATED', 'the forwarded call has no user');
-  // Either node may be behind: the follower on a revocation, or a new leader on a new token. A retry resolves this.
+  // The follower accepted a token that is unknown here. Either the follower has not applied its revocation yet, or this
+  // new leader has not applied its creation. Both are temporary, so return a retryable error.
   if (auth?.token && !users?.knows(auth.token.hash)) {
     throw new MokvError('UNAVAILABLE', 'the leader does not recognize the token', {
       hint: 'nothing was changed; the token may have just been revoked',

@@ -14,7 +14,10 @@ import { type Rpc, refuseBy } from './rpc.ts';
 import type { ConnectionHandler } from './rpc-listener.ts';
 
 const limits = {
-  /** Must be smaller than Node's initial TLS input buffer. */
+  /**
+   * Chunk size for feeding the ClientHello to TLS. Must be smaller than Node's initial TLS input buffer (see
+   * `withHelloInPieces`).
+   */
   helloPieceBytes: 1000,
 } as const;
 

@@ -33,7 +33,7 @@ export class Http1Socket {
     this.#connection = connection;
     this.#socket = socket;
     this.#opened = opened;
-    // Node's built-in timeouts work only on a listening server.
+    // Use our own idle timer, because Node's built-in HTTP timeouts work only on a listening server.
     this.#idle = setTimeout(() => this.#endIfIdle(), silentMs).unref();
     socket.once('close', () => clearTimeout(this.#idle));
     // Disable Node's automatic responses, which would bypass our limits.
@@ -98,7 +98,10 @@ export class Http1Socket {
   }
 }
 
-/** The authority of an absolute-form target overrides Host (RFC 9112 §3.2.2). `URL` would resolve the dots in a key. */
+/**
+ * Splits a request target into authority and path. The authority of an absolute-form target overrides Host (RFC 9112
+ * §3.2.2). Avoids `URL`, which would resolve dot segments in a key.
+ */
 function splitTarget(target: string): { authority: string | undefined; path: string } {
   const [, authority, path = target] = /^https?:\/\/([^/?@]+)(\/.*)$/is.exec(target) ?? [];
   return { authority, path };

@@ -8,7 +8,10 @@ const limits = {
   shortStreamsMin: 128,
   /** The stream limit is adjusted in steps of this size. */
   stepStreams: 128,
-  /** Streams allowed per watch in the per-user watch limit, so that a client hits the watch limit first. */
+  /**
+   * A connection's limit on long-lived streams is this multiple of `watches-per-user-max`, so that a client hits the
+   * watch limit first.
+   */
   streamsPerWatch: 2,
   /** Additional streams per connection. Keep-alives get more, so that watches can never block lease renewal. */
   extraStreams: { watch: 128, keepAlive: 192 },
@@ -35,7 +38,7 @@ export class LastingCalls {
     this.#clients = clients;
   }
 
-  /** Counts a call until `remove`. @throws RESOURCE_EXHAUSTED */
+  /** Registers a long-lived call, raising the stream limit if needed. Pair with `remove`. @throws RESOURCE_EXHAUSTED */
   add(kind: LastingKind): void {
     const forWatches = limits.streamsPerWatch * this.#clients.limits.watchesPerUserMax;
     const steps = Math.ceil(forWatches / limits.stepStreams);

@@ -9,7 +9,9 @@ import type { AuditedCaller } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 
 export const leaderWait = {
-  /** How long a call waits for a leader. An election takes one to two timeouts, and a second one may follow. */
+  /**
+   * How long a call waits for a leader. An election takes one to two election timeouts, and may need a second round.
+   */
   totalMs: 5000,
   /** Delay between retries. */
   pauseMs: 20,
@@ -39,7 +41,10 @@ export interface ForwardedCall {
   readonly deadline: number;
   /** Set if the client retries on its own, possibly on another node. The call then does not wait for a leader. */
   readonly repeatsItself?: boolean | undefined;
-  /** Evaluated only when the leader is lost, because it decodes the request. The default is `never`. */
+  /**
+   * Returns whether the call is safe to resend; the default is `never`. Called only when the leader is lost, because it
+   * has to decode the request.
+   */
   readonly retrySafety?: (() => RetrySafety) | undefined;
   /** Called before a write that may have been executed is sent again. */
   readonly onResend?: (() => void) | undefined;
@@ -77,7 +82,7 @@ interface LeaderCallOptions extends Pick<ForwardedCall, 'retrySafety' | 'onResen
   /** Unix milliseconds. */
   readonly deadline?: number | undefined;
   readonly repeatsItself?: boolean | undefined;
-  /** Checked before each attempt. */
+  /** Whether the original call was canceled. Checked before each attempt. */
   readonly cancelled?: boolean | undefined;
 }
 

@@ -4,7 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { bufferOf } from '../../../shared/keys/byte-string.ts';
 
 export const limits = {
-  /** Fits a 4 MiB batch plus framing. Applies both before and after decompression. */
+  /** Maximum gRPC message size, both before and after decompression. Fits a 4 MiB batch plus framing. */
   messageBytesMax: 4 * 1024 * 1024 + 64 * 1024,
   joinedBytesMax: 16 * 1024,
 } as const;
@@ -26,7 +26,7 @@ export function answerFrameOf(
   return frameOf(message);
 }
 
-/** @throws like `answerFrameOf` */
+/** @throws RESOURCE_EXHAUSTED if the response exceeds `bytesMax` */
 export function checkAnswerSize(bytes: number, bytesMax: number = limits.messageBytesMax): void {
   if (bytes > bytesMax) throw tooLarge('the response', bytesMax);
 }
@@ -124,7 +124,7 @@ export class FrameReader {
     return Math.min(deflateRatioMax * bytes, this.#messageBytesMax);
   }
 
-  /** Returns the next message when it is complete. @throws like `nextBytes` */
+  /** Returns the next message if it is complete. Throws the same errors as `nextBytes`. */
   take(): Frame | undefined {
     const frameBytes = this.nextBytes;
     if (frameBytes === undefined || this.heldBytes < frameBytes) return undefined;

@@ -153,7 +153,7 @@ export class RequestReader implements StreamReader, Transfer {
     }
   }
 
-  /** @throws like FrameReader.take */
+  /** Returns the next complete message, if any. Throws the same errors as `FrameReader.take`. */
   #nextFrame(): Frame | undefined {
     const frames = this.#frames;
     this.#feed(prefixBytes);
@@ -192,7 +192,7 @@ export class RequestReader implements StreamReader, Transfer {
     return true;
   }
 
-  /** @throws RESOURCE_EXHAUSTED */
+  /** Charges the connection for buffered bytes that have no memory reservation yet. @throws RESOURCE_EXHAUSTED */
   #countBacklog(): void {
     const bytes = this.#isAsked ? 0 : this.#frames.heldBytes + this.#earlyBytes;
     if (bytes > 0) this.#frames.shrink();

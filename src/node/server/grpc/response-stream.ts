@@ -14,11 +14,14 @@ const limits = {
   /** A client that reads nothing for this long counts as stalled, even without memory pressure. */
   idleMsMax: 30_000,
   idlePollMs: 1000,
-  /** When views pin too much memory, calls whose clients have read nothing for this long are canceled first. */
+  /**
+   * When open store views keep too much overwritten data in memory, calls whose clients have read nothing for this long
+   * are canceled first.
+   */
   stalledReaderMs: 500,
   /** Approximate memory overhead per queued response. */
   responseBytes: 256,
-  /** A granted reservation is released if it is not used within this time. */
+  /** Memory reserved for the next response is released if it is not used within this time. */
   unusedMs: 500,
 } as const;
 
@@ -37,8 +40,9 @@ export class ResponseStream<Response> {
   readonly #cancelled: Promise<void>;
   #unreadBytes = 0;
   #unreadResponses = 0;
-  /** Reservations for the unread responses and, made by `room`, for the next response. */
+  /** Memory reserved for responses that the client has not read yet. */
   #unread: Reservation | undefined;
+  /** Memory reserved by `room` for the next response. */
   #next: Reservation | undefined;
   #read: PromiseWithResolvers<true> | undefined;
   #room: Promise<void> | undefined;
@@ -174,8 +178,8 @@ export class ResponseStream<Response> {
       this.#unread?.[Symbol.dispose]();
       this.#unread = share?.take(0).dependOn(transport);
     }
-    // Cap at the per-connection share. Any excess is a huge response, counted separately, or values that a pipeline has
-    // not yet copied from the store.
+    // Reserve at most one connection's share of the response memory (half). Anything beyond that is already accounted
+    // for: either a response over 4 MiB, which has its own reservation, or pipeline values still shared with the store.
     if (share)
       this.#unread?.resize(
         Math.min(heldBytes * transport.responseCopies, Math.ceil(share.queue.capacity / 2)),

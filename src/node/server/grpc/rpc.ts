@@ -92,8 +92,8 @@ interface ServerStreamRpc<Request, Response> extends Declaration<Request, Respon
   /** The stream continues until its caller disconnects, so the server ends it when the node stops. */
   readonly isEndless?: true;
   /**
-   * See `UnaryRpc.awaitsLog`. Streams are not forwarded, so only clients that route to the leader themselves are
-   * redirected.
+   * Whether the request must wait for this node to apply the Raft log (see `UnaryRpc.awaitsLog`). Streams cannot be
+   * forwarded, so a slow node only redirects clients that route to the leader themselves.
    */
   readonly awaitsLog?: (request: Request) => boolean;
   /** Resolves when everything has been written. */

@@ -22,7 +22,7 @@ export interface MessageCodec<Request, Response> {
    */
   readonly isFramed?: true | undefined;
   readonly dialect?: Dialect | undefined;
-  /** Whether the request may be expensive to decode, and so must wait for a `heavyStep`. */
+  /** Whether the request may be expensive to decode. If so, decoding is scheduled through `Pacer.heavyStep`. */
   readonly isHeavy?: ((bytes: Buffer) => boolean) | undefined;
 }
 
@@ -74,7 +74,7 @@ export class StreamingCall<Request, Response> extends EventEmitter {
     this.transport.breakOff(reason);
   }
 
-  /** Ends after the caller's last request, or without an error when the caller disconnects. */
+  /** Iterates over the client's requests. Iteration also ends normally if the client disconnects. */
   requests(): AsyncIterable<Request> {
     return { [Symbol.asyncIterator]: () => ({ next: () => this.#nextRequest() }) };
   }
@@ -133,7 +133,9 @@ export class StreamingCall<Request, Response> extends EventEmitter {
   }
 }
 
-/** Use instead of `for await`, which retains each request until the next one arrives. */
+/**
+ * Handles each request in order. Unlike `for await`, this does not keep a request in memory until the next one arrives.
+ */
 export async function forEachRequest<Request>(
   requests: AsyncIterable<Request>,
   take: (request: Request) => Promise<void>,

@@ -25,7 +25,10 @@ import {
 export interface AccessChecks {
   /** Authenticates a call by its token header. A valid token also marks the connection as authenticated. */
   authOf(token: string | undefined): AuthContext;
-  /** A successful login, which resolves with a token, authenticates the connection. A failed one counts against it. */
+  /**
+   * Tracks a password login. Success (a token) authenticates the connection; failure counts toward its limit on failed
+   * logins.
+   */
   trackLogin(login: Promise<string | undefined>): void;
   /** Looks for credentials that have become invalid, and enforces deadlines. */
   poll(nowMs: number): void;
@@ -41,13 +44,13 @@ export interface Connection {
   memory: ConnectionMemory;
   /** The credentials from the TLS handshake. */
   readonly auth: AuthContext;
-  /** Undefined on a node without TLS. */
+  /** The connection's credential checks. Undefined on a node without TLS. */
   access: AccessChecks | undefined;
   /** Set while the connection has no valid credential. */
   unauthenticated: UnauthenticatedConnection | undefined;
   /** Open calls that presented a token. Allocated on first use. */
   tokenCalls: Set<TransportCall> | undefined;
-  /** Undefined for HTTP/1.1, which has one call at a time. */
+  /** Tracks the connection's long-lived streams. Undefined for HTTP/1.1, which has one call at a time. */
   lastingCalls: LastingCalls | undefined;
   /** Number of short requests whose handlers are still running after cancellation or timeout. */
   abandonedCalls: number;
@@ -180,7 +183,10 @@ export class TransportCall implements Transfer {
     this.keepRequest()?.[Symbol.dispose]();
   }
 
-  /** Counts the call until its stream is closed and its handler has ended. @throws RESOURCE_EXHAUSTED */
+  /**
+   * Charges `bytes` of per-call overhead to the connection until the stream has closed and the handler has returned.
+   * @throws RESOURCE_EXHAUSTED
+   */
   count(bytes: number): void {
     const connection = this.#connection;
     const isCounted = connection.lastingCalls !== undefined;

@@ -16,18 +16,21 @@ export const unauthenticatedLimits = {
   closingMs: 2000,
   /** Input is read in steps of this size, because tiny requests or chunks cost up to 1,000 times more CPU per byte. */
   stepBytes: 1024,
-  /** A connection's work is measured in input bytes, plus this much per call. */
+  /** Work units charged per call. Work approximates a connection's CPU cost; each input byte is one unit. */
   callWork: 2048,
-  /** After this much work, the connection's input is read at low priority. */
+  /** A connection that has used this many work units is read at low priority. */
   throttledWork: 32 * 1024,
   /**
-   * The connection is closed beyond this much work: thousands of calls with an expired token, or 256 that fill their
-   * flow-control window.
+   * A connection that exceeds this many work units is closed. Allows thousands of calls with an expired token, or 256
+   * calls that each fill their flow-control window.
    */
   workMax: 32 * 1024 * 1024,
-  /** Work forgiven per poll, enough to offset keep-alive pings. */
+  /** Work units subtracted on each `poll`, so that keep-alive pings alone never reach the limits. */
   workPerPoll: 64,
-  /** Input after the last response is discarded, because some clients read only when they have sent everything. */
+  /**
+   * Maximum input to read and discard after the last response. Some clients do not read the response until they have
+   * sent their whole request.
+   */
   discardedBytesMax: 5 * 1024 * 1024,
   /** Reading pauses while more than this is waiting to be written. Large enough for a response on every stream. */
   unsentBytesMax: 256 * 1024,
@@ -92,7 +95,8 @@ export class UnauthenticatedConnection implements TrackedConnection {
     this.#protocol = protocol;
     this.#calls = calls;
     socket.on('readable', this.#scheduleRead).on('close', this.#untrack);
-    // HTTP/1.1 closes with destroySoon, which would reset a client that is still sending and lose its response.
+    // Half-close instead of destroying. The HTTP/1.1 server calls destroySoon, which would reset a client that is still
+    // sending before it can read its response.
     socket.destroySoon = socket.end;
   }
 
@@ -136,7 +140,7 @@ export class UnauthenticatedConnection implements TrackedConnection {
     const isIdle = this.#protocol.isIdle && this.#socket.writableLength === 0;
     if (isIdle) this.#inputBytes = 0;
     if (this.#isClosing) {
-      this.#protocol.dismiss(); // the client may ignore the request to disconnect
+      this.#protocol.dismiss(); // stop accepting requests, in case the client ignores the graceful close
       if (this.#pendingLogins > 0) this.#deadlineMs = nowMs + limits.closingMs;
       else if (nowMs > this.#deadlineMs) this.#socket.destroy();
     } else if (this.#pendingLogins > 0 || (isIdle && !this.#hasRejectedCall)) {

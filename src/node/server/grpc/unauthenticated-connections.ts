@@ -9,7 +9,10 @@ const limits = {
    * logins.
    */
   busyBytesMax: 64 * 1024 * 1024,
-  /** Also cap that memory at this fraction of the backlog pool, to leave capacity for authenticated calls. */
+  /**
+   * Unauthenticated connections may use at most this fraction of the memory for queued calls (the backlog), to leave
+   * capacity for authenticated calls.
+   */
   backlogShareMax: 1 / 4,
   /** A new connection is not evicted for this long, so that it can present its credential. */
   evictionAgeMsMin: 1000,
@@ -51,7 +54,10 @@ export class UnauthenticatedConnections implements Evictable {
     return this.#evictable.size;
   }
 
-  /** Only for connections in a regular slot. Evicting one in a spare slot would not free capacity. */
+  /**
+   * Makes a connection eligible for eviction. Do not add connections that were accepted over the connection limit,
+   * because evicting them would not free a slot.
+   */
   addEvictable(connection: TrackedConnection): void {
     this.#evictable.add(connection);
   }
@@ -77,8 +83,8 @@ export class UnauthenticatedConnections implements Evictable {
   }
 
   /**
-   * Over the memory limit, evicts the connections that have been busy longest, so that unfinished requests cannot block
-   * all logins.
+   * Updates a connection's memory usage. If the total exceeds the limit, evicts the connections that have been busy
+   * longest, so that unfinished requests cannot block all logins.
    */
   updateMemory(connection: TrackedConnection): void {
     this.#count(connection, connection.busyBytes);

@@ -15,7 +15,7 @@ import { operationRules, writeRpc } from './key-rpc.ts';
 import { listKeys } from './range-keys.ts';
 import { deleteResponseOf, getResponseOf, setResponseOf } from './response-of-outcome.ts';
 
-/** Implements api.KV, the mökv-compatible API, with additional message fields. */
+/** Implements api.KV, the API of mökv (the Go project), with additional message fields. */
 export function kvRpcs(store: StoreService): Rpc[] {
   const { node } = store;
   const allKeys = namedRange({});

@@ -74,7 +74,7 @@ export class RangeItems {
     const bytes = end - start + numbers;
     writer.reserve(lengthDelimitedBytes(bytes));
     writer.number(tags.items, bytes);
-    // Copy the key and value fields verbatim: a packed item uses the same tags.
+    // Copy the key and value fields verbatim: the store's packed item format uses the same protobuf tags.
     writer.copy(item.bytes, start, end);
     writer.number(tags.createRevision, createRevision);
     writer.number(tags.modRevision, modRevision);

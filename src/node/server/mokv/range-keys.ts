@@ -65,7 +65,7 @@ export async function rangeKeys(
   let sentAtMs = performance.now();
 
   const send = (summary?: mokv.v1.IRangeResponse): boolean => {
-    // The policy can change during a long list.
+    // Recheck for every message, because the access policy can change during a long list.
     common.restricted ||= isRestricted(listing, request);
     const rest = keysService.range.responseSerialize({
       ...common,

@@ -71,7 +71,7 @@ export function deleteRangeResponseOf(outcome: CommandOutcome): mokv.v1.IDeleteR
   return { revision, deleted };
 }
 
-/** @throws like `expectOutcome`, or OUTCOME_UNKNOWN if the results exceed `txnReadBytesMax` */
+/** @throws if the transaction was rejected, or OUTCOME_UNKNOWN if its results exceed `txnReadBytesMax` */
 export function txnResponseOf(
   { success, failure }: mokv.v1.ITxnRequest,
   outcome: CommandOutcome,
@@ -100,10 +100,7 @@ export function txnResponseOf(
   };
 }
 
-/**
- * Builds the result of a write in a batch, pipeline or transaction.
- * @throws like `expectOutcome`
- */
+/** Builds the result of a write in a batch, pipeline or transaction. Throws if the write was rejected. */
 export function resultOfOutcome(
   { set, delete: deletion, touch, increment, txn }: mokv.v1.IOperation,
   outcome: CommandOutcome,
@@ -158,7 +155,7 @@ export function outcomeResultOf(
     case 'forgotten':
     case 'staged':
     case 'restored':
-      // No request with an ID has these outcomes.
+      // Commands that carry a request ID never produce these outcomes.
       return undefined;
   }
 }

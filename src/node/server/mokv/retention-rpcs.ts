@@ -36,7 +36,8 @@ export function retentionRpcs(store: StoreService): Rpc[] {
     unary({
       method: keysService.newChangeset,
       requires: { type: 'anyGrant' },
-      // A lagging node's revision is still a lower bound, so this needs no read barrier.
+      // No read barrier is needed. The revision in a changeset ID is only a lower bound for the changeset's writes, so
+      // a lagging node's revision works too.
       handle: () => ({
         id: formatChangesetId(node.revision, randomBytes(3).toString('base64url')),
       }),

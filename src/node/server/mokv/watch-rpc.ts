@@ -63,7 +63,7 @@ export class WatchCall implements WatchEncoder {
   /** A batch held back until we know whether its last revision has more events visible to the user. */
   #held: EventBatch | undefined;
   #progress: NodeJS.Timeout | undefined;
-  /** Kept as an integer so that V8 stores it without a heap allocation. */
+  /** Time of the last write to the stream. Kept as an integer so that V8 stores it without a heap allocation. */
   #writtenAtMs = 0;
   /** The revision after which the client would resume on another node. */
   #knownRevision = 0;
@@ -136,7 +136,8 @@ export class WatchCall implements WatchEncoder {
   look(behind: MokvError | undefined): void {
     const { node, watchHub } = this.#context;
     this.#right.check();
-    // Drop a client that stalls on the initial keys, because their view pins every value overwritten since.
+    // Drop a client that stalls while receiving the initial keys, because the store view that they are read from keeps
+    // every overwritten value in memory.
     const first = this.#watch?.firstRevision ?? 0;
     if (this.#initial && first <= node.history.compactedRevision && this.isStalled()) {
       throw compacted(node, first);
@@ -207,7 +208,10 @@ export class WatchCall implements WatchEncoder {
     return this.#watch?.isAtPresent === true && this.#initial === undefined && this.#stream.isReady;
   }
 
-  /** Checks the last write time when the timer fires, which is cheaper than resetting the timer on every message. */
+  /**
+   * Schedules the next progress notification. The timer checks the last write time when it fires, which is cheaper than
+   * resetting it on every message.
+   */
   #timeProgress(ms: number): void {
     this.#progress = setTimeout(() => {
       const leftMs = Math.floor(this.#writtenAtMs + this.#progressMs - performance.now());

@@ -47,7 +47,7 @@ export class ReadRight {
   readonly #authorization: Pick<Authorization, 'policy'>;
   readonly #user: string;
   readonly #forbidden: ForbiddenKeys;
-  /** The policy that was checked last, and whether it allows the whole range. */
+  /** The policy at the last `check`, for which `#allowsAll` was computed. */
   #checked: Policy | undefined;
   #allowsAll = false;
 

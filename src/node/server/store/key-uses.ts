@@ -67,7 +67,7 @@ export function readOf(operation: string, keys: ByteString | NamedRange): KeyUse
   return { operation, keys, writes: false, reads: true };
 }
 
-/** Without an outcome, includes the keys and ranges of both branches. */
+/** Returns a transaction's key accesses. If it has not run yet, includes both the success and failure branches. */
 function usesOfTransaction(
   { compares, success, failure }: Transaction,
   done: TransactionOutcome | undefined,

@@ -9,7 +9,10 @@ import type { LocalNode } from '../local-node.ts';
 import { leaseNotFound } from './outcomes.ts';
 
 const limits = {
-  /** How many keys are checked one by one before a write when no single rule allows all of them. */
+  /**
+   * Maximum keys of a lease whose permissions are checked individually before a write attaches a key to it. For a
+   * larger lease, a single policy rule must cover all its keys.
+   */
   keysMax: 100,
 } as const;
 

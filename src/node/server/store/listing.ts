@@ -16,9 +16,14 @@ import type { Age } from './store-reads.ts';
 
 const limits = {
   patternBytesMax: 1024,
-  /** V8's substring search is linear only for search strings up to about this length. */
+  /**
+   * Maximum length of the text to search for in values. V8's substring search is linear only up to about this length.
+   */
   containedBytesMax: 256,
-  /** Matching costs up to key length × pattern length comparisons. This many count as one step of a time slice. */
+  /**
+   * Character comparisons that count as one unit of work when deciding whether a scan should yield. Matching one key
+   * costs up to key length × pattern length comparisons.
+   */
   comparisonsPerStep: 4096,
 } as const;
 
@@ -61,7 +66,10 @@ interface ListSummary {
   readonly more: boolean;
 }
 
-/** Scans a range at bulk priority. Resolves with undefined if the client cancels. Rejects with INVALID_ARGUMENT. */
+/**
+ * Scans a range, yielding periodically to other calls. Resolves with undefined if the client cancels. Rejects with
+ * INVALID_ARGUMENT.
+ */
 export async function walk(
   listing: Listing,
   options: ListOptions,
@@ -104,7 +112,10 @@ interface Search {
   /** The entries that start with the pattern's literal prefix, in list order. */
   readonly entries: ItemRange;
   readonly isWanted: ItemTest;
-  /** How many keys to count and skip at this prefix: all of them if nothing is filtered, otherwise 1. */
+  /**
+   * Returns how many keys the scan can count in one step: all keys under the prefix if none can be filtered out,
+   * otherwise 1.
+   */
   readonly countOf: (prefix: ByteString | undefined) => number;
 }
 

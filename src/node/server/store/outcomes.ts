@@ -58,7 +58,7 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
         },
       );
     case 'requestBeforeRestore':
-      // Clients of all releases treat this code as final, and do not mistake it for a failed condition.
+      // Use ALREADY_EXISTS because no client version retries it or mistakes it for a failed condition.
       return new MokvError(
         'ALREADY_EXISTS',
         'the request ID was used before a restore, which may have undone that write',

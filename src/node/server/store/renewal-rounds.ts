@@ -2,7 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 const limits = {
   roundMs: 50,
-  /** Each connection is delayed at most once per period, because it may renew many leases sequentially. */
+  /**
+   * A connection's lease renewals are delayed at most once in this period. Otherwise the delays would add up for a
+   * client that renews many leases sequentially.
+   */
   periodMs: 1000,
   /** Batching is only worthwhile with at least this many renewing connections per period. */
   connectionsMin: 50,

@@ -33,9 +33,10 @@ export async function revisionAt(
       },
     );
   }
-  // Older cluster versions stamp changes with the store clock, which measures durations correctly even when it is ahead.
+  // Older cluster versions timestamp changes with the store clock, so resolve relative times against that clock. It may
+  // be ahead of the wall clock, but still measures durations correctly.
   const usesStoreClock = 'agoMs' in time && node.clusterVersion < clusterVersions.wallClock;
-  // The clock may have jumped since the last batch.
+  // Extend the timeline to the present, to include any clock jump since the last applied batch.
   const timeline = advanceTimeline(
     view.timeline,
     { revision: view.revision, timeMs: node.lastBatchMs },
@@ -66,7 +67,10 @@ export async function revisionAt(
   throw ambiguousTime(cause, found.revisions);
 }
 
-/** Returns the alternative interpretation of `time` when the leader's clock is `skewMs` ahead of the client's. */
+/**
+ * Converts `time`, as the client's clock would interpret it, to the leader's clock, which is `skewMs` ahead. Returns
+ * undefined if the skew makes no difference.
+ */
 function timeByCaller(
   { wallMs, epochs }: Timeline,
   time: PastTime,

@@ -54,7 +54,10 @@ export function faultOfRequest({ client, sequence, firstOpen }: RequestKey): Mok
     : undefined;
 }
 
-/** User names cannot contain NUL, so request IDs from different users never collide. */
+/**
+ * Returns the prefix that scopes request IDs to a user. User names cannot contain NUL, so different users' IDs never
+ * collide.
+ */
 function prefixOf(user: string): string {
   return `${byteStringOfText(user)}\0`;
 }

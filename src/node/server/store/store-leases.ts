@@ -50,7 +50,7 @@ export class StoreLeases {
     return this.#parts.writes.propose(user, commandFor(user, requestId, grant));
   }
 
-  /** Rejects with NOT_FOUND and PERMISSION_DENIED. */
+  /** Renews a lease. Rejects with NOT_FOUND or PERMISSION_DENIED. */
   async keep({ user, peer }: Caller, leaseId: number): Promise<Outcome<'lease'>> {
     const { node, writes } = this.#parts;
     const known = node.lease(leaseId);
@@ -59,7 +59,7 @@ export class StoreLeases {
     return expectOutcome(await writes.propose(user, { type: 'keepLease', leaseId }), 'lease');
   }
 
-  /** Rejects like `keep`. */
+  /** Revokes a lease and deletes its keys. Rejects with NOT_FOUND or PERMISSION_DENIED. */
   async revoke(
     caller: Caller,
     leaseId: number,
@@ -70,7 +70,8 @@ export class StoreLeases {
       recordUses(audit, caller, [revocation], { error });
       throw error;
     });
-    // A retried revoke no longer finds the lease, but the state machine still has its recorded outcome.
+    // With a request ID, continue even if the lease is gone. This may be a retry, in which case the state machine
+    // returns the first attempt's outcome.
     if (lease === undefined && !requestId) throw leaseNotFound();
     const command = commandFor(caller.user, requestId, { type: 'revokeLease', leaseId } as const);
     const keys = audit.writes ? [...(node.lease(leaseId)?.keys ?? [])] : [];
@@ -110,7 +111,7 @@ export class StoreLeases {
 
   remainingMs({ expiresAtMs }: Lease): number {
     const { node } = this.#parts;
-    // In older cluster versions, leases use the store clock.
+    // Older cluster versions have no separate lease clock, and expire leases by the store clock.
     const hasOwnClock = node.clusterVersion >= clusterVersions.etcd;
     const sinceBatchMs = hasOwnClock ? node.elapsedMs : node.timeMs - node.lastBatchMs;
     return Math.max(expiresAtMs - node.leaseClockMs - sinceBatchMs, 0);

@@ -18,7 +18,7 @@ import { keyNotFound } from './outcomes.ts';
 import { Waits, waitMs } from './waits.ts';
 
 const limits = {
-  /** Maximum reads waiting for a barrier. Further reads are rejected. */
+  /** Maximum reads waiting for a read barrier. Further reads are rejected. */
   waitingMax: 65_536,
   overduePoll: { initialMs: 4, maxMs: 250 },
 } as const;
@@ -73,7 +73,7 @@ export class StoreReads {
   readonly #pause: Pause;
   readonly #startedAt = performance.now();
   readonly #waits = new Waits<(error: MokvError) => void>((reject) => reject(late()));
-  /** The next barrier, which has not been requested yet and can still be joined. */
+  /** The next read barrier. It has not been requested yet, so new reads can still share it. */
   #next: SharedBarrier | undefined;
   #waiting = 0;
 
@@ -84,7 +84,7 @@ export class StoreReads {
     this.#hasCaughtUp = hasCaughtUp;
   }
 
-  /** Rejects with NOT_FOUND, and like `view`. */
+  /** Reads a key. Rejects with NOT_FOUND if it does not exist, or with the same errors as `view`. */
   get(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
     if (!isLinearizable(consistency)) return this.#getEarlier(key, consistency, reader);
     return this.barrier().then(() => this.getPresent(key, reader));
@@ -97,7 +97,7 @@ export class StoreReads {
     return { ...existing(key, await this.#seen(key, view, reader)), ...age };
   }
 
-  /** Like `lookUp`. @throws NOT_FOUND */
+  /** Like `lookUp`, but throws NOT_FOUND if the key does not exist. */
   getPresent(key: ByteString, reader: Reader): Found | Promise<Found> {
     const seen = this.lookUp(key, reader);
     return seen instanceof Promise
@@ -105,7 +105,7 @@ export class StoreReads {
       : existing(key, seen);
   }
 
-  /** Reads a key after a barrier, usually synchronously. If the key has expired, waits for its deletion. */
+  /** Reads a key, usually synchronously. Call after a read barrier. If the key has expired, waits for its deletion. */
   lookUp(key: ByteString, reader: Reader): Seen | Promise<Seen> {
     const node = this.#node;
     const item = node.get(key);
@@ -123,8 +123,8 @@ export class StoreReads {
   }
 
   /**
-   * Waits for memory and, for a large value, for a `heavyStep` in which to copy it. Callers read the key again
-   * afterwards, so that waiting reads do not pin overwritten values.
+   * Waits for memory for the response and, for a large value, for the pacer to schedule copying it. Callers read the
+   * key again afterwards, so that waiting reads do not keep overwritten values in memory.
    */
   #turnFor(bytes: number, { peer, memory }: Reader): Promise<void> | undefined {
     if (bytes <= pacing.smallBytesMax) return memory.roomFor(bytes);
@@ -135,7 +135,8 @@ export class StoreReads {
   async query(query: Query, consistency: Consistency, reader: Reader): Promise<CommandOutcome> {
     await this.#readable(consistency, usedRanges(query, this.#node));
     const ranges = operationsOf(query).filter((part) => part.type === 'range');
-    // Build the historical view first, because the query would do it without yielding.
+    // Build the store view for the past revision in advance. The query would build it synchronously and block the event
+    // loop.
     const old = ranges.find(({ revision }) => revision > 0);
     if (old !== undefined) await this.#node.viewAt(old.revision);
     const key = onlyKeyOf(query);
@@ -198,8 +199,8 @@ export class StoreReads {
   }
 
   /**
-   * Returns a view at the requested or current revision. Rejects like `#readable`, or with COMPACTED; that error
-   * mentions only keys that the caller is `allowed` to read.
+   * Returns a store view at the requested or current revision. Rejects with NO_LEADER, UNAVAILABLE or COMPACTED. The
+   * COMPACTED error mentions only keys that pass the `allowed` check.
    */
   async view(
     consistency: Consistency,

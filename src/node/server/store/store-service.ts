@@ -52,14 +52,17 @@ export type KeyCommand = Command & (Write | Transaction);
 interface ListRequest {
   readonly range: NamedRange;
   readonly consistency?: Consistency;
-  /** If omitted, the caller must register the view with `node.views` itself. */
+  /**
+   * Cancels the list if its store view pins too much memory. If omitted, the caller must register the view with
+   * `node.views` itself.
+   */
   readonly reader?: Reader;
 }
 
-/** Reads keys behind a shared barrier, usually synchronously. Fails like `StoreService.get`. */
+/** Reads a key after a shared read barrier, usually synchronously. Fails with the same errors as `StoreService.get`. */
 export type KeyReader = (key: ByteString) => Found | Promise<Found>;
 
-/** Counts toward the user's watch limit until disposed. */
+/** An authorized watch. Counts toward the user's watch limit until disposed. */
 export interface WatchPermit extends Disposable {
   readonly right: ReadRight;
   /** Audits the error that terminated the watch. */
@@ -124,7 +127,7 @@ export class StoreService {
 
   /**
    * Authorizes and validates an operation without running it. Rejections are audited.
-   * @throws PERMISSION_DENIED, or like `checkOperation`
+   * @throws PERMISSION_DENIED, or a validation error from `checkOperation`
    */
   admit(caller: Caller, operation: TransactionOperation): void {
     const uses = usesOf(operation);
@@ -150,7 +153,10 @@ export class StoreService {
     });
   }
 
-  /** Throws like `admit`. Rejects with NOT_FOUND, or if this node cannot provide the requested consistency. */
+  /**
+   * Reads a key. Throws if `admit` rejects the read. Rejects with NOT_FOUND, or if this node cannot provide the
+   * requested consistency.
+   */
   get(caller: Caller, key: ByteString, consistency: Consistency): Promise<Found> {
     return this.#get(caller, key, () => this.#reads.get(key, consistency, caller));
   }
@@ -203,8 +209,8 @@ export class StoreService {
   }
 
   /**
-   * Resolves with the outcome, which may be a rejection (see outcomes.ts). Rejects like `admit` and
-   * `StoreWrites.propose`.
+   * Executes a write and resolves with its outcome, even if the state machine rejected it (see outcomes.ts). Fails with
+   * the errors of `admit` and `StoreWrites.propose`.
    */
   write(caller: Caller, command: KeyCommand, sequence?: object): Promise<CommandOutcome> {
     return new Promise((applied, failed) =>

@@ -53,7 +53,7 @@ export class StoreWrites {
   #inFlight = 0;
   /** Bytes that in-flight writes would add to the store, assuming no overwrites. */
   #addingBytes = 0;
-  /** Timed-out writes still count toward the limits until the node completes them. */
+  /** Tracks write timeouts. A timed-out write still counts toward the in-flight limits until the node completes it. */
   readonly #waits = new Waits<WriteListener>((listener) => listener.failed(late()));
   #decisions: Decision[] = [];
 
@@ -72,7 +72,10 @@ export class StoreWrites {
     return this.#inFlight;
   }
 
-  /** Rejects like `LocalNode.propose`, with RESOURCE_EXHAUSTED at a limit, or with OUTCOME_UNKNOWN on timeout. */
+  /**
+   * Proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached, OUTCOME_UNKNOWN on timeout, or any error
+   * from `LocalNode.propose`.
+   */
   propose(user: string, command: Command): Promise<CommandOutcome> {
     return new Promise((applied, failed) => this.begin(user, command, { applied, failed }));
   }
@@ -126,7 +129,10 @@ export class StoreWrites {
     );
   }
 
-  /** Deferred until after the replica's loop iteration, so that its next disk write has already started. */
+  /**
+   * Notifies the listeners of completed writes. Runs after the replica's loop iteration, so that it does not delay the
+   * replica's next disk write.
+   */
   #tellDecisions(): void {
     const decisions = this.#decisions;
     this.#decisions = [];
@@ -135,7 +141,8 @@ export class StoreWrites {
       const listener = this.#waits.end(wait);
       if (outcome === undefined) listener?.failed(error);
       else if (resultBytes(outcome) <= pacing.smallBytesMax) listener?.applied(outcome);
-      // The connection is unknown here, so pace by user instead.
+      // Large results are expensive to send, so schedule them through the pacer. Key them by user, because the
+      // connection is unknown here.
       else void this.#node.pacer.heavyStep(user).then(() => listener?.applied(outcome));
     }
   }

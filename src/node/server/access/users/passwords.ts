@@ -10,7 +10,7 @@ const limits = {
   batchMax: 64,
   /** The response to a wrong password is delayed by this much per recent failure from the same address. */
   delayStepMs: 250,
-  /** Keeps the delay below etcdctl's 2 s timeout. */
+  /** Maximum delay after a wrong password. Stays below etcdctl's 2 s timeout. */
   delayMsMax: 1500,
   /** Failure counts are reset at this interval. */
   recentMs: 60_000,
@@ -29,7 +29,7 @@ interface Waiter {
   /** Failure counter keys, most significant first: address, user, connection. */
   readonly sources: readonly string[];
   readonly caller: PasswordCaller;
-  /** Returns a promise only if a password must be hashed. */
+  /** Processes the queued request. Returns a promise only if a password must be hashed. */
   run(): Promise<void> | undefined;
   reject(error: unknown): void;
 }
@@ -57,7 +57,7 @@ export class Passwords {
     this.#hash = hash;
   }
 
-  /** Rejects with UNAVAILABLE. */
+  /** Hashes a new password through the login queue. Rejects with UNAVAILABLE if the queue is full. */
   newHash(password: string, caller: PasswordCaller): Promise<string> {
     return new Promise((resolve, reject) => {
       this.#enqueue({ sources: [], caller, reject, run: () => this.#hash(password).then(resolve) });
@@ -87,7 +87,8 @@ export class Passwords {
         this.#knownRight.has(attempt) || this.#knownWrong.has(attempt)
           ? answer()
           : this.#check(attempt, password, stored).then(answer);
-      // Cached attempts are queued too. Otherwise a slow response would reveal that a guess is wrong.
+      // Queue cached attempts too. If a cached correct password skipped the queue, an attacker could tell from the
+      // delay alone that a guess is wrong.
       this.#enqueue({ sources, caller, reject, run });
     });
     if (isValid) return true;
@@ -119,7 +120,10 @@ export class Passwords {
     this.#isDraining = false;
   }
 
-  /** Stops after the first hash, because a failed login may reorder the queue. */
+  /**
+   * Processes a batch of queued logins. Stops at the first one that needs hashing, because its failure may reorder the
+   * queue.
+   */
   #runBatch(): Promise<void> | undefined {
     for (let count = 0; count < limits.batchMax; count += 1) {
       const waiter = this.#waiting.shift();

@@ -66,8 +66,8 @@ function readForm(target: Target, head: RequestHead): HttpForm {
   const state = {
     revision: target.number('rev') ?? 0,
     consistency: target.flag('stale') ? api.Consistency.CONSISTENCY_STALE : null,
-    // Use retained versions only with an explicit `rev`. They exclude leased keys, so later pages of a normal list
-    // would be incomplete.
+    // Fall back to retained versions after compaction only if the client passed `rev`. Retained versions exclude leased
+    // keys, so the fallback would silently drop keys from later pages of a normal list.
     kept: target.text('rev') !== undefined,
   };
   if (kind === 'list') return listForm(target, state);

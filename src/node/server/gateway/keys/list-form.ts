@@ -9,8 +9,8 @@ import type { Target } from './target.ts';
 const limits = { pageKeysDefault: 1000 } as const;
 
 /**
- * The start of a page. A range cannot start at a non-UTF-8 key, so `skipped` counts such keys already returned after
- * `start`.
+ * The pagination cursor of a list. `start` must be valid UTF-8, so it cannot point at a binary key. `skipped` is the
+ * number of binary keys after `start` that earlier pages already returned.
  */
 interface Place {
   readonly revision: number;

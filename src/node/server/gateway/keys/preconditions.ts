@@ -13,14 +13,14 @@ export interface Precondition {
 
 const always: Precondition = { isAmong: false, revisions: [] };
 
-/** RFC 9110 §13.1.1. @throws INVALID_ARGUMENT */
+/** Parses the If-Match header (RFC 9110 §13.1.1). @throws INVALID_ARGUMENT */
 export function ifMatch({ headers: { 'if-match': tags } }: RequestHead): Precondition {
   if (tags === undefined) return always;
   if (tags === '*') return { isAmong: false, revisions: [0] };
   return { isAmong: true, revisions: revisionsIn(tags, 'If-Match') };
 }
 
-/** RFC 9110 §13.1.2. @throws INVALID_ARGUMENT */
+/** Parses the If-None-Match header (RFC 9110 §13.1.2). @throws INVALID_ARGUMENT */
 export function ifNoneMatch({ headers: { 'if-none-match': tags } }: RequestHead): Precondition {
   if (tags === undefined) return always;
   if (tags === '*') return { isAmong: true, revisions: [0] };
@@ -52,7 +52,10 @@ export function conditionOf({
   return isAmong ? { revision } : undefined;
 }
 
-/** Transactions can only AND comparisons, so "any of these revisions" uses the failure branch of "none of them". */
+/**
+ * Wraps the write in a transaction that checks the precondition. Comparisons can only be ANDed, so to match any of
+ * several revisions, it tests that none matches and puts the write in the failure branch.
+ */
 export function transactionOf(
   { isAmong, revisions }: Precondition,
   key: string,

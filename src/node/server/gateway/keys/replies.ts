@@ -18,7 +18,10 @@ const guards = {
   'x-content-type-options': 'nosniff',
 } as const;
 
-/** Only 504 and 500 mean that a write's outcome is unknown, matching their meaning when a proxy returns them. */
+/**
+ * Maps error codes to HTTP statuses. Only 500 and 504 mean that a write may have been applied, as they do when a proxy
+ * returns them.
+ */
 const statusOfCode: Partial<Record<ErrorCode, number>> = {
   INVALID_ARGUMENT: 400,
   UNAUTHENTICATED: 401,

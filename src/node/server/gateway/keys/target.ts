@@ -79,7 +79,8 @@ export class Target {
     const known: readonly string[] = parameters[kind];
     const all: readonly string[] = Object.values(parameters).flat();
     for (const [name, value] of this.#query) {
-      // Client libraries send disabled flags explicitly. Released versions also ignore "false" for any known parameter.
+      // Ignore a parameter meant for another kind of request if it is set to false. Client libraries send disabled
+      // flags explicitly, and earlier mokv releases accept "false" for any known parameter.
       const isOff = flags.includes(name) ? booleanOf(value) === false : value === 'false';
       if (known.includes(name) || (isOff && all.includes(name))) continue;
       throw new MokvError(
@@ -127,7 +128,10 @@ export class Target {
   }
 }
 
-/** Python and PowerShell send `False`, R sends `FALSE`, and PHP sends `0`. A flag without a value is on. */
+/**
+ * Parses a boolean query parameter; an empty value means true. Lenient because Python and PowerShell send `False`, R
+ * sends `FALSE`, and PHP sends `0`.
+ */
 function booleanOf(text: string): boolean | undefined {
   if (/^(|true|1)$/i.test(text)) return true;
   return /^(false|0)$/i.test(text) ? false : undefined;

@@ -32,7 +32,10 @@ class EventStream {
   readonly fromRevision: number = 0;
   readonly keysOnly: boolean;
   readonly #isOnce: boolean;
-  /** An EventSource needs progress events, and never reconnects after a status other than 200. */
+  /**
+   * Whether the client is an EventSource, which needs progress events and never reconnects after a status other than
+   * 200.
+   */
   readonly #isEventSource: boolean;
   /** The last event ID sent. */
   #lastId: string | undefined;
@@ -86,8 +89,9 @@ class EventStream {
   }
 
   /**
-   * Python's requests assumes Latin-1 without a charset, while SSE libraries assume UTF-8 and some require an exact
-   * content type. X-Accel-Buffering stops nginx from buffering the events.
+   * Builds an event stream reply. The charset is omitted for EventSource clients, which assume UTF-8 and may require an
+   * exact content type. Other clients need it: Python's requests defaults to Latin-1. X-Accel-Buffering stops nginx
+   * from buffering the events.
    */
   #reply(body: Reply['body']): Reply {
     const type = this.#isEventSource ? 'text/event-stream' : 'text/event-stream; charset=utf-8';
@@ -102,8 +106,8 @@ class EventStream {
   }
 
   /**
-   * Only EventSource clients get a data line. npm's eventsource 3 and 4 ignore an ID without data, but scripts treat
-   * every data line as a change.
+   * Formats a message that updates the client's last event ID. Only EventSource clients also get a data line: npm's
+   * eventsource 3 and 4 ignore an ID without data, whereas scripts treat every data line as a change.
    */
   #position(id: string): string {
     const event = this.#isEventSource ? `event: progress\ndata: ${jsonText({ id })}\n` : '';
@@ -133,7 +137,10 @@ class EventStream {
     return `id: ${this.#lastId}\ndata: ${jsonText(fields)}\n\n`;
   }
 
-  /** Reports a missing resume point. The event ID makes a reconnecting client replay the whole revision. */
+  /**
+   * Ends the stream with an error when the client's last event is not found. The error's event ID is the previous
+   * revision, so a reconnecting client replays the interrupted revision in full.
+   */
   #lostPlace(): string {
     this.#isOver = true;
     const before = this.fromRevision - 1;
@@ -148,7 +155,10 @@ class EventStream {
   }
 }
 
-/** Wildcards do not count: curl sends one by default. A weight of 0 means "not acceptable" (RFC 9110 §12.4.2). */
+/**
+ * Whether the Accept header lists text/event-stream. Wildcards do not count, because curl sends one by default. A
+ * weight of 0 means "not acceptable" (RFC 9110 §12.4.2).
+ */
 function acceptsEventStream({ headers: { accept = '' } }: RequestHead): boolean {
   return accept.split(',').some((range) => {
     const [type, ...parameters] = range.split(';').map((part) => part.trim().toLowerCase());

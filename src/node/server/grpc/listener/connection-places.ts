@@ -5,7 +5,10 @@ import { openFilesMax } from '../../../runtime/open-files.ts';
 import type { ClientMemory } from '../../memory/client-memory.ts';
 
 const limits = {
-  /** Spare slots for over-limit connections: this many awaiting their first byte, and as many awaiting rejection. */
+  /**
+   * Maximum temporary ("spare") slots for connections over the connection limit. Applies separately to connections that
+   * have sent nothing yet and to those waiting to receive their rejection.
+   */
   sparePlacesMax: 128,
   /** Caps each kind of spare slot at this fraction of the open file limit. */
   spareFilesShare: 1 / 64,
@@ -17,8 +20,8 @@ export interface ConnectionLimits {
   readonly connectionsMax: number;
   readonly connectionsPerAddressMax: number;
   /**
-   * Connections are charged before their handshake. Otherwise early clients' watches could use up the memory needed by
-   * later connections.
+   * The memory budget that connections are charged to. They are charged before their handshake, so that earlier
+   * clients' watches cannot use up the memory that they need.
    */
   readonly memory?: ClientMemory;
 }
@@ -94,8 +97,8 @@ export class ConnectionPlaces {
   }
 
   /**
-   * Holds a spare slot so that the client can receive its rejection. Returns false if all slots were taken too
-   * recently.
+   * Keeps an over-limit connection open so that the client can receive its error, evicting the oldest rejected
+   * connection if needed. Returns false if no slot is free and that connection is too recent to evict.
    */
   keepForRefusal(socket: Socket, nowMs: number): boolean {
     this.leaveSpare(socket);

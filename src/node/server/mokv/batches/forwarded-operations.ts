@@ -33,13 +33,17 @@ import {
 } from './operation-executor.ts';
 
 const limits = {
-  /** Maximum operations per round. Must not exceed the per-user limit on in-flight writes. */
+  /**
+   * Maximum operations forwarded to the leader in one request (a "round"). Must not exceed the per-user limit on
+   * in-flight writes.
+   */
   operationsMax: 1024,
   /**
-   * Maximum size of a forwarded round. A client message always fits: if it were split, the halves could be reordered.
+   * Maximum size of one forwarded request. Fits any client message, because the parts of a split message could be
+   * reordered.
    */
   requestBytesMax: frameLimits.messageBytesMax,
-  /** Maximum size of a round's results, which the leader sends in one message. Lower on a leader with little memory. */
+  /** Maximum size of the leader's response to one forwarded request. A low-memory leader applies a lower limit. */
   answerBytesMax: 64 * 1024 * 1024,
 } as const;
 
@@ -101,7 +105,7 @@ interface Queued {
 class ForwardingExecutor implements Executor {
   readonly #route: Route;
   readonly #broken: (error: unknown) => void;
-  /** Operations awaiting a result, starting with the current round. */
+  /** Operations awaiting a result, in order, starting with those in flight to the leader. */
   readonly #queue: Queued[] = [];
 
   constructor(route: Route, broken: (error: unknown) => void) {
@@ -136,7 +140,10 @@ class ForwardingExecutor implements Executor {
     }
   }
 
-  /** Executes as many leading operations as fit in one round. `isFinal` means that retrying would not help. */
+  /**
+   * Executes as many operations from the front of the list as fit in one request to the leader. `isFinal` means that
+   * retrying would not help.
+   */
   async #round(
     operations: readonly Operation[],
   ): Promise<{ readonly results: readonly Result[]; readonly isFinal?: true }> {
@@ -160,7 +167,8 @@ class ForwardingExecutor implements Executor {
       );
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
-      // No leader accepted the round. Run it locally: writes fail with the proper error, and gets may still succeed.
+      // No leader accepted the operations. Run them locally: writes fail with the proper error, and gets may still
+      // succeed.
       if (isForLeader(error)) return { results: await executeAll(local, sent), isFinal: true };
       return { results: sent.map((operation) => failedWith(error, operation)) };
     }
@@ -176,8 +184,9 @@ function inOneRequest(operations: readonly Operation[]): Operation[] {
 }
 
 /**
- * Only write-only rounds are resent, because a repeated get would see later writes from its round. A client that
- * retries on its own gets the unknown outcome immediately and decides per operation.
+ * Decides whether a forwarded batch may be resent after the leader is lost. Batches with gets are never resent, because
+ * a repeated get could see writes that follow it in the batch. A client that retries on its own gets OUTCOME_UNKNOWN
+ * immediately and decides per operation.
  */
 function retrySafetyOf(operations: readonly Operation[], { repeatsItself }: Call): RetrySafety {
   const isSafe = operations.every((one) => (one.get ? repeatsItself : requestIdOf(one)));

@@ -46,7 +46,7 @@ export async function importKeys(
   const slices = context.store.node.pacer.slices('bulk');
   try {
     await forEachRequest(requests, async (request) => {
-      // A dry run bypasses the write limits but reads as much as a list, so it takes a list slot.
+      // A dry run writes nothing but reads as much as a list, so it counts toward the user's limit on concurrent lists.
       if (keys === undefined && request.dryRun) place = context.store.lists.take(call.user);
       keys ??= new KeyImport(context, call, request);
       for (const item of request.items ?? []) {
@@ -132,7 +132,9 @@ class KeyImport {
     return { written: this.#written, skipped: this.#skipped, revision: this.#revision };
   }
 
-  /** Retries only the writes that were rejected at the end of the batch, so none is applied twice or out of order. */
+  /**
+   * Writes a batch. Only a trailing run of rejected writes is retried, so no write is applied twice or out of order.
+   */
   async #write(batch: readonly SetWrite[]): Promise<void> {
     const call = this.#call;
     const giveUpMs = Math.min(call.deadline - leaderWait.answerMs, Date.now() + waitMs);
@@ -152,7 +154,7 @@ class KeyImport {
       this.isSuspended = this.#written + this.#skipped > 0 && failures.every(isUnapplied);
       return false;
     }
-    // While nothing is written, the caller can safely retry the whole call.
+    // If no key has been written yet, fail instead of forwarding: the client can safely retry the whole import.
     if (this.#written === 0 || !failures.every(isForLeader)) return false;
     this.#call.forwardFromNow();
     return this.#call.leaderCalls !== undefined;

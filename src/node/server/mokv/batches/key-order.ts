@@ -64,13 +64,15 @@ export class KeyOrder {
     return allOf(keys.map((key) => this.#keys.get(key)?.writes));
   }
 
-  /** Adds a read. When it finishes, call `ended` with the same completion before completing it. */
+  /** Registers a pending read. When it finishes, pass `answered` to `ended` first, and then complete it. */
   addRead(key: ByteString, answered: Completion): void {
     const state = this.#stateOf(key);
     state.reads = this.#joined(key, state.reads, answered);
   }
 
-  /** Adds a write. When it finishes, call `ended` for each key with the same completion before completing it. */
+  /**
+   * Registers a pending write. When it finishes, pass `answered` to `ended` for each key first, and then complete it.
+   */
   addWrite(scope: WriteScope, answered: Completion): void {
     for (const key of scope.keys) {
       const state = this.#stateOf(key);
@@ -93,7 +95,8 @@ export class KeyOrder {
 
   #waitFor(before: Promise<void>): void {
     this.#waiting = before;
-    // The write itself waits for the same promise, and must continue before `#waiting` is cleared.
+    // Attach this callback in a microtask, so that the blocked write, which awaits the same promise, resumes before
+    // `#waiting` is cleared.
     queueMicrotask(() => {
       void before.then(() => {
         if (this.#waiting === before) this.#waiting = undefined;

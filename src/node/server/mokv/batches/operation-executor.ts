@@ -12,7 +12,7 @@ import { Completion, KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 
 const limits = {
-  /** A group of at least this many gets waits for the pacer's `heavyStep`. */
+  /** A group of at least this many gets counts as expensive and is scheduled through `Pacer.heavyStep`. */
   heavyGetsMin: 16,
 } as const;
 
@@ -44,7 +44,7 @@ export function executeAll(
 
 export interface BatchContext {
   readonly store: StoreService;
-  /** Each operation is counted as a separate call. */
+  /** Request statistics, in which each operation counts as a separate call. */
   readonly statistics: Pick<Statistics, 'operationEnded'>;
 }
 
@@ -151,7 +151,7 @@ export class OperationExecutor {
     const read = await reader;
     const isHeavy = gets.length >= limits.heavyGetsMin;
     if (isHeavy) await node.pacer.heavyStep(this.#caller.peer);
-    // Small values skip the memory check individually, so check their combined size.
+    // Individual small values are exempt from memory accounting, so wait for enough memory for the whole group.
     const room = isHeavy ? this.#caller.memory.roomFor(gets.length * sizes.freeBytes) : undefined;
     for (const { position, key, request } of gets) {
       let result: Result;
@@ -166,7 +166,7 @@ export class OperationExecutor {
       }
       answer(position, result);
     }
-    // Release keys only after the whole group, because a key may appear again after an await.
+    // Unblock later operations on these keys only after all gets are done, because the group may read a key twice.
     for (const { key } of gets) this.#order.ended(key, answered);
     answered.complete();
   }

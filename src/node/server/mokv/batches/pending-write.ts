@@ -15,7 +15,7 @@ export interface Submission {
   readonly operations: readonly mokv.v1.IOperation[];
   readonly clock: StoreClock;
   readonly order: WriteOrder;
-  /** Delivers a result. `done` is the actual result, for metrics, if it was too large to return. */
+  /** Delivers a result. If an oversized result was replaced by an error, `done` is the real result, for metrics. */
   answer(position: number, result: Result, done?: Result): void;
   /** Converts an error to an operation result. */
   failed(error: unknown): Result;
@@ -118,7 +118,10 @@ export class WriteOrder {
   }
 }
 
-/** Includes the keys that a transaction only reads, so that later operations on them wait for it. */
+/**
+ * Returns the keys and ranges that a command accesses. Includes keys that a transaction only reads, so that later
+ * operations on them wait for the transaction.
+ */
 function scopeOf(command: KeyCommand): WriteScope {
   const used = [...new Set(usesOf(command).map(({ keys }) => keys))];
   return {

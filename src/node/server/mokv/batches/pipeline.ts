@@ -16,8 +16,8 @@ const limits = {
   /** Results are flushed when a message reaches this size. */
   chunkBytesMin: 64 * 1024,
   /**
-   * Heartbeat interval while waiting for memory. mokv's client fails over after 2.5 s of silence, which would cost it
-   * its queue position every time.
+   * Heartbeat interval while the stream is queued for memory. Without heartbeats, mokv's client would fail over after
+   * 2.5 s of silence and lose its place in the queue every time.
    */
   signOfLifeMs: 1000,
 } as const;
