@@ -70,7 +70,10 @@ export class Forwarding implements LeaderCalls {
     });
   }
 
-  /** Must be called before the node accepts connections. If two methods share a path, the last one wins. */
+  /**
+   * Registers the RPC methods that forwarded calls can invoke. Must be called before the node accepts connections. If
+   * two methods share a path, the last one wins.
+   */
   start(rpcs: readonly Rpc[], gate: Gate): void {
     this.#own = new ForwardedCalls(rpcs, gate);
   }
@@ -139,8 +142,9 @@ export class Forwarding implements LeaderCalls {
   }
 
   /**
-   * Retries while there is no leader or a former leader rejects the call. Calls from mokv's client don't wait here: it
-   * retries on its own, which lets it distinguish a lost quorum from a lost response.
+   * Executes a call, retrying while there is no leader or a former leader rejects it. Calls from the mokv client
+   * library fail immediately instead: the library does its own retries, which lets it distinguish a lost quorum from a
+   * lost response.
    */
   async #executeSoon(call: ForwardedCall): Promise<Ending> {
     const giveUpMs = endOfLeaderWait(call, this.#options.node);

@@ -15,7 +15,8 @@ type Execute = (call: ForwardedCall, clusterId: string | undefined) => Promise<C
 
 /** Executes the calls forwarded by a peer until the connection closes. */
 export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Execute): void {
-  // A peer with the same memory budget never exceeds this limit, so its small calls are never blocked.
+  // Cap in-flight request bytes at the combined size of this node's request queues. A peer with the same memory budget
+  // never forwards more than that at a time, so the cap never blocks its small calls behind large ones.
   const { requests, smallRequests } = memory.node.queues;
   const openBytesMax = requests.ceilingBytes + smallRequests.ceilingBytes;
   let open = 0;

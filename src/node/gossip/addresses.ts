@@ -11,7 +11,7 @@ import type { Endpoint } from './core/messages.ts';
 import { bytesOfIp } from './transport/ip-address.ts';
 
 const limits = {
-  /** A container's host name may not resolve until a few seconds after the container starts. */
+  /** How long to retry DNS lookups. A container's host name may not resolve until a few seconds after it starts. */
   patienceMs: 30_000,
   pauseMs: 250,
 } as const;

@@ -56,7 +56,10 @@ export interface GossipNodeOptions {
   readonly keyFile: string | undefined;
   /** Members to join. Retried for as long as this node has no peers. */
   readonly seeds: readonly HostPort[];
-  /** Also scales the probe and suspicion timeouts. Defaults to the LAN profile's interval. */
+  /**
+   * Interval between failure detection probes. The probe and suspicion timeouts scale with it. Defaults to the value in
+   * Serf's LAN profile.
+   */
   readonly probeIntervalMs?: number;
   /** Optional file that persists the member list across restarts. */
   readonly snapshotFile: string | undefined;
@@ -289,7 +292,10 @@ export class GossipNode {
     });
   }
 
-  /** Runs a network or timer input. Errors go to `onFailure`, since there is no caller to catch them. */
+  /**
+   * Feeds a network or timer event to the gossip core. Errors go to `onFailure`, since there is no caller to catch
+   * them.
+   */
   #react(work: (now: number) => void): void {
     if (this.#isStopped) return;
     try {

@@ -55,8 +55,9 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
 }
 
 /**
- * A heartbeat response only confirms that this node has seen no newer term. It need not wait for the disk, because a
- * majority had persisted this term before its leader could send anything.
+ * Handles a heartbeat and returns the response fields. The response only confirms that this node has seen no newer
+ * term. It is sent without waiting for a disk write, because a majority had already persisted the term when it elected
+ * the leader.
  */
 function onHeartbeat(state: RaftState, request: AppendEntries) {
   const { persistence, commitIndex, appliedIndex, restore, now } = state;
@@ -80,7 +81,7 @@ function matches({ log, commitIndex }: RaftState, request: AppendEntries): boole
   const { prevLogIndex, prevLogTerm } = request;
   if (prevLogIndex > log.lastIndex) return false;
   const term = log.termAt(prevLogIndex);
-  // Compacted entries were committed, and every leader holds all committed entries (I4).
+  // Compacted entries were committed, and every leader holds all committed entries (invariant I4 in simulator.md).
   if (term === undefined || term === prevLogTerm) return true;
   invariant(prevLogIndex > commitIndex, `the leader is missing committed entry ${prevLogIndex}`);
   return false;

@@ -4,8 +4,8 @@ const limits = {
   /** A gap between inputs of more than this many heartbeat intervals is treated as a process pause. */
   pauseHeartbeats: 3,
   /**
-   * After more than this many gaps with no on-time tick between them, the process is considered CPU-starved rather than
-   * paused.
+   * Maximum consecutive pauses with no on-time tick between them. Beyond this, the process is considered CPU-starved,
+   * and further delays count as normal elapsed time.
    */
   consecutivePausesMax: 3,
 } as const;
@@ -18,7 +18,7 @@ const limits = {
  * - For one heartbeat interval, election timers and the quorum check are suspended and a known leader
  *   is assumed alive. The queued messages are handled during this grace period.
  * - A leader sends heartbeats immediately and serves reads only after a quorum has acknowledged them:
- *   a read round older than an election timeout is restarted (I21).
+ *   a read round older than an election timeout is restarted (invariant I21 in simulator.md).
  * - The gap does not count toward disk or replication latency.
  *
  * A CPU-starved process sees a gap before every tick. Its gaps count as ordinary time, or its timers would never fire.
@@ -36,7 +36,10 @@ export function advanceClock(state: RaftState, now: number): void {
   state.now = Math.max(state.now, now);
 }
 
-/** Advances the clock for a tick. A tick outside the grace period is on time and resets the gap count. */
+/**
+ * Advances the clock on a timer tick. A tick that is not within the grace period after a process pause counts as on
+ * time, and resets the count of consecutive pauses.
+ */
 export function tickClock(state: RaftState, now: number): void {
   advanceClock(state, now);
   if (state.now >= state.graceUntil) state.consecutiveGaps = 0;
@@ -50,7 +53,10 @@ function isStarved({ consecutiveGaps }: RaftState): boolean {
   return consecutiveGaps > limits.consecutivePausesMax;
 }
 
-/** Stall timers are shifted rather than reset, so that frequent pauses cannot hide a stall. */
+/**
+ * Excludes a process pause from the timers that detect stalled disk writes and replication. The timers are shifted
+ * rather than reset, so that frequent pauses cannot hide a real stall.
+ */
 function discountPause({ persistence, role }: RaftState, pauseMs: number): void {
   persistence.paused(pauseMs);
   if (role.type !== 'leader') return;
@@ -58,7 +64,7 @@ function discountPause({ persistence, role }: RaftState, pauseMs: number): void 
   for (const peer of role.peers.values()) peer.servedAt += pauseMs;
 }
 
-/** Returns a new election deadline, randomized so that two nodes rarely campaign simultaneously (§5.2). */
+/** Returns a new election deadline, randomized so that two nodes rarely campaign simultaneously (Raft paper §5.2). */
 export function nextElectionAt(state: RaftState): number {
   return state.now + state.settings.electionTimeoutMs * (1 + state.random());
 }

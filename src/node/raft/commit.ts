@@ -46,8 +46,8 @@ export function takeRestore(state: RaftState): SnapshotMeta | undefined {
 }
 
 /**
- * Returns the entries to apply, which are both committed and locally durable (I9). Returns none while a snapshot
- * restore is pending.
+ * Returns the entries to apply, which are both committed and locally durable (invariant I9 in simulator.md). Returns
+ * none while a snapshot restore is pending.
  */
 export function takeCommitted(state: RaftState): readonly Entry[] {
   const { commitIndex, persistence, applyingIndex, log } = state;

@@ -3,12 +3,12 @@ import type { Progress } from './progress.ts';
 import type { RaftState } from './state.ts';
 
 const limits = {
-  /** Fractions of `logBytesMax`; see `LogRoom`. */
+  /** The fractions of `logBytesMax` at which the log enters the `short` and `reserve` states of `LogRoom`. */
   shortShare: 5 / 8,
   reserveShare: 7 / 8,
   /**
-   * Cooldown after a catch-up wait times out, as a multiple of the wait. Keeps a persistently slow peer from throttling
-   * writes.
+   * After timing out while waiting for a lagging peer to catch up, the leader does not wait again for this multiple of
+   * the timeout. This keeps a persistently slow peer from throttling writes.
    */
   restPerWait: 4,
 } as const;
@@ -29,8 +29,8 @@ export function logRoomOf({ log, settings, commitIndex, snapshot }: RaftState): 
 }
 
 /**
- * Sets the log's memory limit. The log shrinks only after a snapshot, so until then the limit stays high enough to
- * preserve the reserve for small commands.
+ * Sets the log's memory limit. The log can shrink only after a snapshot, so a lower limit takes effect gradually: the
+ * limit stays far enough above the log's current size that small commands are still accepted.
  */
 export function limitLog(state: RaftState, wantedBytes: number): void {
   const { log, settings, ownSettings } = state;
@@ -42,8 +42,9 @@ export function limitLog(state: RaftState, wantedBytes: number): void {
 }
 
 /**
- * Deletes the entries covered by a new snapshot, except for the trailing entries and those a peer still needs.
- * Otherwise, under sustained writes, that peer would need one snapshot after another.
+ * Deletes the entries covered by a new snapshot, except for the most recent ones (`trailingEntries`) and those that a
+ * lagging peer still needs. Without those entries, the peer would need one snapshot after another under sustained
+ * writes.
  */
 export function compactLog(state: RaftState): void {
   if (isCrowded(state)) makeRoom(state);
@@ -51,9 +52,9 @@ export function compactLog(state: RaftState): void {
 }
 
 /**
- * Deletes the entries retained for lagging peers once commands are waiting for the space. Large commands first wait for
- * the peers to catch up. Space is not freed incrementally during that wait, because a peer that is no faster than the
- * others would then never close the gap.
+ * When the log is nearly full, deletes the entries that were retained for lagging peers. The peers first get a limited
+ * time to catch up, during which large commands are blocked. No space is freed during that time: new writes would
+ * refill it, and a peer that is no faster than the others would never catch up.
  */
 export function makeRoom(state: RaftState): void {
   if (!isCrowded(state)) return;
@@ -91,7 +92,7 @@ function firstNeeded(state: RaftState, includes: (peer: Progress) => boolean = (
   return first;
 }
 
-/** Whether waiting can help the peer. It cannot if replication to the peer or the peer's disk is stalled. */
+/** Whether a lagging peer can be expected to catch up: neither replication to it nor its disk is stalled. */
 function canCatchUp(state: RaftState, peer: Progress): boolean {
   return !isUnreached(state, peer) && diskMs(peer) < stallMs(state);
 }

@@ -7,15 +7,21 @@ const limits = {
   /** How far an up-to-date node may lag in a cluster with fast disks, in election timeouts. */
   lagTimeouts: 3,
   /**
-   * Additional lag allowed, as a multiple of the quorum's write latency. A node may have started a write just before an
-   * entry arrived, and a write that also updates the log head takes three fsyncs.
+   * Additional lag allowed for slow disks, as a multiple of the quorum's disk write latency. An entry may have to wait
+   * for a write that has just started, and a single write can take three fsyncs.
    */
   lagWrites: 3,
-  /** Cap on the quorum's write latency, in election timeouts. */
+  /** Upper bound on the estimate of the quorum's disk write latency (`paceMs`), in election timeouts. */
   paceTimeoutsMax: 5,
-  /** Write latency, in election timeouts, from which a follower can be considered too slow for reads. */
+  /**
+   * Minimum disk write latency, in election timeouts, at which a follower is considered too slow to serve linearizable
+   * reads.
+   */
   heldUpTimeouts: 0.25,
-  /** To be too slow for reads, a follower's write latency must also be this multiple of the quorum's. */
+  /**
+   * A follower is considered too slow to serve linearizable reads only if its disk write latency is also at least this
+   * many times the quorum's.
+   */
   heldUpFactor: 4,
 } as const;
 
@@ -42,16 +48,16 @@ export function isHeldUp(state: RaftState): boolean {
 }
 
 /**
- * Returns an upper bound on the commit index. Until its noop commits, a leader cannot tell how much its predecessors
- * committed.
+ * Returns an upper bound on the cluster's commit index. Until the no-op entry that starts its term commits, a new
+ * leader cannot tell how many entries earlier leaders committed.
  */
 export function commitBound({ commitIndex }: RaftState, { startIndex }: Leadership): number {
   return Math.max(commitIndex, startIndex);
 }
 
 /**
- * Records the current commit bound in the lag trackers of the leader and its peers, and updates the quorum's write
- * latency.
+ * Updates the lag trackers of the leader and its peers with the current upper bound on the commit index, and recomputes
+ * the quorum's disk write latency.
  */
 export function measureLag(state: RaftState, leadership: Leadership): void {
   const index = commitBound(state, leadership);

@@ -30,16 +30,16 @@ import {
 const limits = {
   /** A follower whose leader has disconnected campaigns within this fraction of the election timeout. */
   disconnectedShare: 0.15,
-  /** A leader that yielded does not campaign for this many election timeouts. */
+  /** A leader that stepped down for lack of progress does not campaign for this many election timeouts. */
   abstainTimeouts: 5,
   /**
-   * Once an election has started, the former leader also waits for this many disk writes, since the first round may be
-   * a split vote.
+   * Extends `abstainTimeouts` by the duration of this many disk writes once the other nodes have started an election.
+   * This gives them time to retry after a split vote.
    */
   abstainWrites: 8,
   /**
-   * Caps the write latency estimate at three fsyncs on the slowest tested disk. A longer write is a hang and does not
-   * predict the next write.
+   * Caps the disk write duration used for `abstainWrites` at the time that three fsyncs take on the slowest tested
+   * disk. A longer write means that the disk hung, which says nothing about its normal latency.
    */
   abstainWriteMsMax: 15_000,
   /** Interval between a candidate's repeated vote requests, in election timeouts. */
@@ -65,7 +65,7 @@ export function tickElection(state: RaftState): void {
   if (role.type === 'leader' || isInGrace(state)) return;
   if (role.type === 'candidate' && role.votes !== undefined) askAgain(state, role.votes);
   if (state.now < role.electionAt) return;
-  // This node's vote is still being written to a slow disk. `onWritten` restarts the timer.
+  // Do not campaign while this node's vote is still being written to disk. `onWritten` restarts the election timer.
   if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;
   if (mayCampaign(state) && !abstains(state)) {
     campaign(state, 'nothing was heard of a leader');
@@ -101,8 +101,8 @@ export function mayCampaign(state: RaftState): boolean {
 }
 
 /**
- * Whether a leader that recently yielded should sit out elections. It has the longest log, so it would win and stall
- * again.
+ * Whether this node should skip elections because it recently stepped down for lack of progress. It has the longest
+ * log, so it would otherwise be re-elected and stall the cluster again.
  */
 function abstains({ now, gaveWay, settings, persistence }: RaftState): boolean {
   if (gaveWay === undefined) return false;
@@ -145,7 +145,9 @@ function preVote(state: RaftState, cause: string): void {
   countVotes(state);
 }
 
-/** Campaigns in a new term. The node cannot win before its own vote is durable (I7, I8). */
+/**
+ * Campaigns in a new term. The node cannot win before its own vote is durable (invariants I7 and I8 in simulator.md).
+ */
 export function requestVotes(
   state: RaftState,
   cause: string,
@@ -231,7 +233,10 @@ export function onWritten(state: RaftState, sequence: WriteSequence): void {
   countVotes(state);
 }
 
-/** Moves to the next phase once a majority of voters have granted their votes. Non-voters do not count (I11). */
+/**
+ * Moves to the next phase once a majority of voters have granted their votes. Non-voters do not count (invariant I11 in
+ * simulator.md).
+ */
 function countVotes(state: RaftState): void {
   const { role, persistence, membership } = state;
   if (role.type !== 'candidate' || !persistence.isVoteDurable) return;
@@ -258,8 +263,8 @@ function becomeCandidate(
 }
 
 /**
- * Appends a noop first: a leader can commit older entries only together with one of its own term
- * (§5.4.2, §8).
+ * Appends a noop first: a leader can commit older entries only together with one of its own term (Raft paper §5.4.2,
+ * §8).
  */
 function becomeLeader(state: RaftState): void {
   const { role, persistence, log, outbox } = state;

@@ -9,27 +9,32 @@ import { handOver } from './transfer.ts';
 
 const limits = {
   /**
-   * The leader's disk counts as slower when two consecutive writes take this many times as long as the peers' writes.
-   * On identical disks, an append takes one fsync, or three if it starts a segment.
+   * The leader's disk is considered slower than a peer's if two consecutive writes each take this many times as long as
+   * the peer's. The factor exceeds normal variation: an append takes one fsync, or three if it starts a new log
+   * segment.
    */
   betterFactor: 4,
   /**
-   * Like `betterFactor`, but for a single write, which can take seven fsyncs: three for the append, two for the log
-   * head and two for a new format version. The remainder allows for jitter.
+   * The leader's disk is also considered slower than a peer's if a single write takes this many times as long. A normal
+   * write can take up to seven fsyncs (three to append, two to update the log head and two to upgrade the storage
+   * format), and the factor adds a margin for jitter.
    */
   singleWriteFactor: 10,
-  /** A write is slow if it takes this many election timeouts. */
+  /** A disk write is considered slow if it takes at least this fraction of the election timeout. */
   slowWriteTimeouts: 0.5,
   /** A disk is slow once its consecutive slow writes add up to this many election timeouts. */
   slowDiskTimeouts: 5,
-  /** How long a leader waits before yielding again if yielding did not help, in election timeouts. */
+  /**
+   * Minimum time, in election timeouts, before a leader that stepped down for lack of progress and was re-elected steps
+   * down again because of stalled replication.
+   */
   retryTimeouts: 20,
 } as const;
 
 /**
- * A leader that makes no progress yields if a majority of voters could do better without it. Otherwise it stays: a slow
- * leader is better than none, and a leader that cannot commit still serves reads (docs/internals/decisions.md, "Leaders
- * must make progress").
+ * Gives up leadership if this leader's disk or network links are blocking progress and a majority of voters could do
+ * better without it. Otherwise the node remains leader: a slow leader is better than none, and a leader that cannot
+ * commit still serves reads (docs/internals/decisions.md, "Leaders must make progress").
  */
 export function tickProgress(state: RaftState, leadership: Leadership): void {
   for (const peer of leadership.peers.values()) {
@@ -68,7 +73,8 @@ function awaitsEntries(state: RaftState, peer: Progress): boolean {
 function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
   const own = state.persistence.writeTimes(state.now);
   if (own.writingMs < state.settings.electionTimeoutMs && !hasSlowDisk(state)) return false;
-  // Older versions and mökv do not report disk latency, so infer it from how long their response has been outstanding.
+  // Older versions and Go mökv do not report disk latency, so infer it from how long their response has been
+  // outstanding.
   const peerMs = (peer: Progress): number =>
     peer.tellsOfDisk && isUnreached(state, peer)
       ? diskMs(peer)
@@ -81,8 +87,9 @@ function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
 }
 
 /**
- * Whether commits are blocked only by stalled replication to some peers, and the other voters could elect a leader.
- * Only an election can show whether they can reach each other.
+ * Whether the leader's network links appear to be at fault: commits are blocked only by stalled replication to some
+ * peers, and the other voters are numerous enough to elect a new leader. The only way to find out whether those voters
+ * can reach each other is to let them hold an election.
  */
 function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
   const { now, settings, gaveWay } = state;
@@ -103,7 +110,10 @@ function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
   return wouldCommit && peers.some(isCutOff) && areMajority(state, leadership, isIdle);
 }
 
-/** Whether entries reach a majority whose disks are making progress, each at roughly the latency of its last write. */
+/**
+ * Whether replication is merely slow rather than stuck: a majority of voters are receiving entries, and their current
+ * disk writes are not taking much longer than their previous ones.
+ */
 function isOnlySlow(state: RaftState, { peers }: Leadership): boolean {
   return hasQuorum(state.membership.configuration, (voter) => {
     const peer = peers.get(voter);
@@ -133,12 +143,18 @@ function areMajority(
   });
 }
 
-/** A voter that asks these peers for pre-votes is alive, even if the leader cannot reach it. */
+/**
+ * Whether `voter` recently requested a pre-vote from any of these peers. If so, it is alive even if the leader cannot
+ * reach it.
+ */
 function campaignsAmong(peers: readonly Progress[], voter: ServerId): boolean {
   return peers.some(({ candidates }) => candidates?.includes(voter));
 }
 
-/** Updates the slow-write total after a write becomes durable. */
+/**
+ * Called after each disk write. Adds a slow write's duration to `slowWritesMs`, and resets the total after a fast
+ * write.
+ */
 export function noteWrite(state: RaftState): void {
   const { lastWriteMs: ms } = state.persistence.writeTimes(state.now);
   const isSlow = ms >= limits.slowWriteTimeouts * state.settings.electionTimeoutMs;

@@ -19,8 +19,8 @@ export function tickHeartbeats(state: RaftState, leadership: Leadership): void {
 }
 
 /**
- * Sends a read round's heartbeats only to the fastest voters needed for a quorum, which halves the leader's cost per
- * round. The remaining voters become the round's spares.
+ * Sends the heartbeats that confirm leadership for a batch of linearizable reads. Only the fastest voters needed for a
+ * quorum are contacted, which halves the leader's cost. The other voters are saved in `round.spares` as a fallback.
  */
 export function askQuorum(state: RaftState, leadership: Leadership, round: ReadRound): void {
   const voters = votersOf(state.membership.configuration);
@@ -38,7 +38,10 @@ export function askQuorum(state: RaftState, leadership: Leadership, round: ReadR
   round.spares = peers;
 }
 
-/** Sends heartbeats to the spare voters of a read round that has not completed in time. */
+/**
+ * Sends heartbeats to the voters that `askQuorum` skipped. Used when the fastest voters have not confirmed a batch of
+ * reads in time.
+ */
 export function askSpares(state: RaftState, leadership: Leadership, round: ReadRound): void {
   for (const peer of round.spares) sendHeartbeat(state, leadership, peer);
   round.spares = [];
@@ -95,14 +98,16 @@ export function onHeartbeatResponse(
   peer.heartbeats.delete(rpcId);
   peer.heartbeatMs = success ? now - sentAt : Number.POSITIVE_INFINITY;
   peer.acceptsHeartbeats = success;
-  // The peer started with an empty disk. Resend the commit index, which it needs to determine that it has caught up.
+  // A rejected heartbeat indicates a peer that started with an empty disk. Resend the commit index, which the peer
+  // needs to determine that it has caught up.
   if (!success) peer.sentCommit = 0;
   peer.writingMs = writingMs;
   peer.tellsOfDisk = lastWriteMs !== undefined;
   peer.lastWriteMs = lastWriteMs ?? peer.lastWriteMs;
   if (isBusy(response)) {
-    // A single busy report does not prove progress: a faulty link may deliver the first bytes of each attempt and drop
-    // the rest.
+    // Count this as replication progress only if the peer is writing to disk or has reported incoming data twice in
+    // quick succession. One report is not enough, because a faulty link may deliver the first bytes of each request and
+    // drop the rest.
     if (writingMs > 0 || now - peer.busyAt < settings.rpcTimeoutMs / 2) peer.servedAt = now;
     peer.busyAt = now;
   }

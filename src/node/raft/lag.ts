@@ -3,7 +3,10 @@ const limits = {
   commitsMax: 64,
 } as const;
 
-/** Measures a node's lag: the time since the latest moment whose committed entries the node now has in full. */
+/**
+ * Measures a node's replication lag. A lag of N ms means that the node has every entry that was committed as of N ms
+ * ago.
+ */
 export class Lag {
   /** Commit indexes that the node has not reached yet, with their timestamps, oldest first. */
   readonly #commits: { readonly index: number; readonly at: number }[] = [];
@@ -13,7 +16,8 @@ export class Lag {
   /** Records that nothing beyond `index` was committed as of time `at`. */
   committed(index: number, at: number): void {
     const commits = this.#commits;
-    // The index can decrease when one leader's noop is replaced by the next leader's.
+    // Drop the records that this one supersedes. `index` is only an upper bound on the commit index, so it can decrease
+    // after a leader change.
     while ((commits.at(-1)?.index ?? -1) >= index) commits.pop();
     if (commits.length >= limits.commitsMax) commits.pop();
     commits.push({ index, at });

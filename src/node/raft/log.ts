@@ -17,8 +17,8 @@ export interface BatchLimit {
 }
 
 /**
- * The log in memory: contiguous entries after a base, whose terms never decrease. Persistence
- * tracks which of them are on disk.
+ * The in-memory Raft log: a contiguous sequence of entries with non-decreasing terms. `Persistence` tracks which
+ * entries are on disk.
  */
 export class Log {
   #base: LogBase;
@@ -60,8 +60,8 @@ export class Log {
   }
 
   /**
-   * Returns undefined for an index after the end and for a compacted one. All logs agree at index
-   * 0.
+   * Returns the term of the entry at `index`, or undefined if it was compacted or is past the end of the log. Index 0
+   * always has term 0.
    */
   termAt(index: number): number | undefined {
     if (index === 0) return 0;

@@ -21,7 +21,10 @@ interface Envelope {
   readonly clusterId?: string | undefined;
 }
 
-/** A response also carries the highest cluster version that its sender supports. Undefined means the first version. */
+/**
+ * Fields common to all responses. `clusterVersion` is the highest cluster version that the sender supports, or
+ * undefined if it supports only the initial version.
+ */
 interface Response extends Envelope {
   readonly clusterVersion?: number | undefined;
   /** The sender's configured election timeout, or undefined for the default (timeouts.ts). */
@@ -45,13 +48,13 @@ export interface AppendEntries extends Envelope {
    * never to commit entries (current.ts).
    */
   readonly commitBound?: number | undefined;
-  /** mokv heartbeats only: the write latency of the fastest majority of disks. */
+  /** The disk write latency of the fastest majority of voters. Set only in heartbeats from mokv leaders. */
   readonly paceMs?: number | undefined;
   /** mokv heartbeats only: the longest election timeout of any member, or undefined for the default (timeouts.ts). */
   readonly electionTimeoutMs?: number | undefined;
   /**
-   * Not on the wire. Set by the receiver if the sender is known to batch up to this many entries regardless of their
-   * size.
+   * The sender's maximum entries per request, if it is known to fill requests up to that count regardless of their
+   * size. Set locally by the receiving transport and never sent on the wire.
    */
   readonly entriesMax?: number;
 }
@@ -90,7 +93,7 @@ export interface RequestVoteResponse extends Response {
   readonly granted: boolean;
 }
 
-/** Raft thesis §9.6. `term` is the term in which the candidate would campaign. */
+/** A pre-vote request (Raft thesis §9.6). `term` is the term in which the candidate would campaign. */
 export interface PreVote extends Envelope {
   readonly type: 'preVote';
   readonly lastLogIndex: number;

@@ -11,7 +11,7 @@ import type { Persistence, WriteSequence } from './persistence.ts';
 
 /**
  * Actions for the driver. All can be performed immediately, because the core holds back each message, entry and read
- * until the writes it depends on are durable (I8, I9).
+ * until the writes it depends on are durable (invariants I8 and I9 in simulator.md).
  */
 export interface Output {
   readonly messages: readonly RaftMessage[];
@@ -66,7 +66,7 @@ export type RaftEvent =
       readonly acknowledgedIndex: number;
       readonly lastIndex: number;
     }
-  /** This node's votes and acknowledgments count from now on (membership/blank.ts). */
+  /** This node started with an empty disk and can now safely vote and count toward a quorum (membership/blank.ts). */
   | { readonly type: 'blanknessEnded'; readonly cause: string }
   | { readonly type: 'electionTimeoutChanged'; readonly electionTimeoutMs: number }
   /**
@@ -120,17 +120,19 @@ export interface Proposed {
 
 const limits = {
   /**
-   * Caps held messages, since peers keep retrying while the disk hangs. The oldest requests have long since timed out.
+   * Maximum messages waiting for a disk write. If the disk hangs, peers keep retrying and responses pile up. By the
+   * time the limit is reached, the oldest requests have long since timed out.
    */
   heldMax: 1024,
 } as const;
 
-/** A message that asserts what is stored on its sender's disk. */
+/** A message that may be sent only after the state it reports has been persisted. */
 type Pledge = RequestVote | RequestVoteResponse | AppendEntriesResponse | InstallSnapshotResponse;
 
 /**
- * Holds back votes and acknowledgments of entries or snapshots until the state they assert is durable (I8). All other
- * messages, events and read outcomes are released immediately, so that a node with a slow disk stays responsive.
+ * Holds back votes and acknowledgments of entries or snapshots until the state they assert is durable (invariant I8 in
+ * simulator.md). All other messages, events and read outcomes are released immediately, so that a node with a slow disk
+ * stays responsive.
  */
 export class Outbox {
   readonly #persistence: Persistence;

@@ -4,7 +4,7 @@ import type { Entry, SnapshotMeta } from './entry.ts';
 import type { Log } from './log.ts';
 
 const limits = {
-  /** Writes older than this no longer reflect the disk's latency. */
+  /** How long the last write's duration remains valid as an estimate of disk latency. */
   lastWriteAgeMs: 60_000,
 } as const;
 
@@ -76,12 +76,12 @@ export class Persistence {
     return this.isDurable(this.#hardStateSequence);
   }
 
-  /** The write that contains the current term, vote and `blank` flag. */
+  /** The sequence number of the disk write that persists the current hard state. */
   get hardStateSequence(): WriteSequence {
     return this.#hardStateSequence;
   }
 
-  /** Returns the write that makes the current entries up to this index durable. */
+  /** Returns the sequence number of the disk write that makes the log durable through `index`. */
   sequenceOf(index: number): WriteSequence {
     invariant(index <= this.log.lastIndex, `entry ${index} is beyond the end of the log`);
     if (index <= this.#durableIndex) return 0;
@@ -113,15 +113,18 @@ export class Persistence {
   }
 
   /**
-   * Clears the `blank` flag so that this node's votes and acknowledgments count. They are held until this change is
-   * durable.
+   * Clears the `blank` flag, which marks a node that started with an empty disk, so that the node can vote and
+   * acknowledge entries. Those responses are not sent until this change is durable.
    */
   endBlankness(): void {
     const { blank: _, ...hardState } = this.#hardState;
     this.#replaceHardState(hardState);
   }
 
-  /** Messages need not wait for this write, because the identity is also stored in the log or snapshot. */
+  /**
+   * Stores the cluster identity in the hard state. Outgoing messages need not wait for this write, because the identity
+   * is also stored in the log or snapshot.
+   */
   setCluster(cluster: ClusterIdentity): void {
     this.#hardState = { ...this.#hardState, cluster };
     this.#pending.hardState = this.#hardState;
@@ -224,8 +227,8 @@ export interface HardState {
    */
   readonly blank?: true;
   /**
-   * Absent until the entry with the identity is committed, unless this node bootstrapped the
-   * cluster alone.
+   * The cluster's ID and version. Absent until the log entry that assigns them is committed, unless this node
+   * bootstrapped the cluster alone.
    */
   readonly cluster?: ClusterIdentity;
 }

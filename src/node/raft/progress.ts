@@ -59,7 +59,10 @@ export interface Progress {
   lastWriteMs: number;
   /** When the peer last reported that it was receiving or writing entries, which can delay its acknowledgments. */
   busyAt: number;
-  /** The last time entries reached the peer, or the peer needed none (give-way.ts). */
+  /**
+   * When replication to the peer last made progress or had nothing to send. Used to detect stalled replication
+   * (give-way.ts).
+   */
   servedAt: number;
 
   /** Whether a snapshot transfer to the peer failed and the peer has kept responding to heartbeats since. */
@@ -85,8 +88,8 @@ export interface Inflight {
   readonly prevLogIndex: number;
   readonly sentAt: number;
   /**
-   * matchIndex when the request was sent. A peer whose log ends before it has lost entries that it
-   * had acknowledged.
+   * The peer's matchIndex when the request was sent. If the response reports a shorter log, the peer has lost
+   * acknowledged entries.
    */
   readonly matchIndex: number;
 }

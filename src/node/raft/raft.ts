@@ -152,8 +152,8 @@ export class Raft {
   }
 
   /**
-   * The ID of the current read round if only a minimal quorum has been contacted, otherwise undefined. The driver calls
-   * `hedgeRead` after a short delay.
+   * The ID of the pending batch of linearizable reads if its heartbeats were sent only to a minimal quorum, otherwise
+   * undefined. If the batch is still pending after a short delay, `hedgeRead` contacts the remaining voters.
    */
   get unhedgedRead(): number | undefined {
     const { role } = this.#state;
@@ -162,8 +162,8 @@ export class Raft {
   }
 
   /**
-   * Sends the read round's heartbeats to the remaining voters in the next output. Returns false if the round has
-   * finished.
+   * Queues heartbeats to the voters not yet asked to confirm this batch of linearizable reads. Returns false if the
+   * batch has already completed.
    */
   hedgeRead(id: number, now: number): boolean {
     const state = this.#state;
@@ -298,7 +298,7 @@ export class Raft {
     return isHeldUp(this.#state);
   }
 
-  /** The effective settings (timeouts.ts). */
+  /** The effective settings, with timeouts adjusted to the longest election timeout of any member (timeouts.ts). */
   get settings(): RaftSettings {
     return this.#state.settings;
   }
@@ -391,7 +391,7 @@ export class Raft {
   }
 
   /**
-   * Whether this node is the only server and supports a later cluster version. The first command triggers the upgrade.
+   * Whether this is a single-node cluster with a pending cluster version upgrade, which its first write will trigger.
    */
   get raisesVersionAlone(): boolean {
     return (

@@ -13,7 +13,7 @@ import {
 } from './state.ts';
 
 const limits = {
-  /** Maximum reads waiting for a round. Additional reads fail immediately. */
+  /** Maximum reads waiting for leadership confirmation. Additional reads fail immediately. */
   waitingMax: 65_536,
 } as const;
 
@@ -41,9 +41,9 @@ export function onReadIndex(state: RaftState, request: ReadIndex): void {
 }
 
 /**
- * Starts a round for all waiting reads unless one is in progress, and returns it so that the caller can send
- * heartbeats. Reads wait until the leader has committed an entry from its own term, because its commit index may be out
- * of date until then (Raft thesis §6.4).
+ * Starts a heartbeat round that confirms leadership for all waiting reads, unless one is in progress. Returns the round
+ * so that the caller can send the heartbeats. Reads wait until the leader has committed an entry from its own term,
+ * because its commit index may be out of date until then (Raft thesis §6.4).
  */
 export function beginReadRound(state: RaftState, leadership: Leadership): ReadRound | undefined {
   const { reads, startIndex } = leadership;
@@ -62,7 +62,8 @@ export function beginReadRound(state: RaftState, leadership: Leadership): ReadRo
 
 /**
  * Confirms the round's reads once a quorum of voters has acknowledged requests sent after the round started. If that
- * took an election timeout or longer, another node may now be leader, so the round restarts (I21).
+ * took an election timeout or longer, another node may now be leader, so the round restarts (invariant I21 in
+ * simulator.md).
  */
 export function finishReadRound(state: RaftState, leadership: Leadership): void {
   const { reads, peers } = leadership;

@@ -16,8 +16,8 @@ const limits = {
   /** How long the leader tries to notify a peer of its removal, in election timeouts. */
   removedPeerTimeouts: 1,
   /**
-   * Maximum noops appended to outgrow a peer's longer log. For a larger gap, the peer waits until client writes fill
-   * it.
+   * Maximum no-op entries that the leader appends to make its log longer than a stuck peer's (see
+   * `awaitNewerSnapshot`). If more are needed, the peer waits until client writes have extended the log.
    */
   noopsMax: 10_000,
 } as const;

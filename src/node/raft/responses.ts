@@ -46,8 +46,9 @@ export function responseTo(state: RaftState, request: RaftRequest) {
 }
 
 /**
- * A relocated node reports only the cluster's current version, because it may be a disk clone running a newer version
- * than the original node.
+ * Returns the highest supported cluster version to report to peers. A node that is not running at its configured
+ * address reports the cluster's current version instead. It may have been started from a copy of another node's disk,
+ * and must not trigger an upgrade that the original node does not support.
  */
 function versionOf(state: RaftState): number {
   if (displacedFrom(state) === undefined) return state.clusterVersion;

@@ -24,11 +24,11 @@ export interface RaftState {
    */
   readonly ownAddresses: Set<string>;
   /**
-   * The address to which a candidate with a newer log sent its vote request, if that is not one of
-   * this node's own.
+   * The address that a candidate with a newer log has for this node, if it is not in `ownAddresses`. Another node with
+   * the same name may be running there (membership/relocation.ts).
    */
   addressInRequest: string | undefined;
-  /** When this node began probing, so far without result, for another node with the same name. */
+  /** When this node started checking whether another node with the same name is running at its old address. */
   probingSince: number | undefined;
   /** `ownSettings` is this node's configuration; `settings` holds the effective values (timeouts.ts). */
   ownSettings: RaftSettings;
@@ -56,8 +56,8 @@ export interface RaftState {
    */
   restore: { readonly snapshot: SnapshotMeta; readonly after: WriteSequence } | undefined;
   /**
-   * Used while the `blank` flag is set: in `term`, the leader's log ended at `index` and this node's log matched it.
-   * `isFresh` means that this is known to have held after this process started.
+   * Tracks catch-up on a node that started with an empty disk: in `term`, this node had the leader's entire log, which
+   * ended at `index`. `isFresh` is set once `index` is known not to predate this process's start (membership/blank.ts).
    */
   caughtUp:
     | { readonly term: number; readonly index: number; readonly isFresh: boolean }
@@ -68,7 +68,7 @@ export interface RaftState {
   appliedIndex: number;
   /** How far the state machine lags behind the cluster's commit index. */
   readonly lag: Lag;
-  /** The write latency of the fastest majority of disks, as last measured by the leader. */
+  /** The disk write latency of the fastest majority of voters, as last measured by the leader. */
   paceMs: number;
   /** Total duration of the current streak of slow disk writes. */
   slowWritesMs: number;
@@ -80,11 +80,11 @@ export interface RaftState {
   gaveWay: { readonly at: number; readonly term: number; readonly peerWriteMs: number } | undefined;
   /** When this process started. */
   readonly startedAt: number;
-  /** The time of the newest input. */
+  /** The current time in monotonic milliseconds, as of the latest tick or other input. */
   now: number;
   /** The end of the grace period after a process pause, during which no peer is considered unresponsive (clock.ts). */
   graceUntil: number;
-  /** The number of gaps between inputs since the last on-time tick (clock.ts). */
+  /** The number of process pauses detected since the last on-time tick (clock.ts). */
   consecutiveGaps: number;
   /**
    * Servers that a committed configuration removed, each with the index of that configuration or of
@@ -171,7 +171,10 @@ export interface Leadership {
   committedAt: number;
   /** The cluster identity according to the log, committed or not. */
   cluster: ClusterIdentity | undefined;
-  /** Whether the log contains commands. hashicorp/raft nodes cannot read commands written by a single-node leader. */
+  /**
+   * Whether the log contains any commands. A single-node cluster delays version upgrades until it does. From then on,
+   * hashicorp/raft nodes cannot join anyway, because they cannot decode those commands.
+   */
   hasCommands: boolean;
   transfer: Transfer | undefined;
 }
@@ -181,7 +184,7 @@ export interface LeaderReads {
   round: ReadRound | undefined;
 }
 
-/** A read of this node's own state machine, or of a follower's. */
+/** A linearizable read awaiting confirmation, requested either locally or by a follower. */
 export type Read =
   | { readonly type: 'local'; readonly id: number }
   | { readonly type: 'remote'; readonly request: ReadIndex };
@@ -193,7 +196,10 @@ export interface ReadRound {
   readonly afterRpcId: number;
   readonly startedAt: number;
   readonly reads: readonly Read[];
-  /** The voters that were not sent a heartbeat for this round (`Raft.hedgeRead`). */
+  /**
+   * The voters that have not been asked to confirm these reads. They are contacted only if the others are slow
+   * (`Raft.hedgeRead`).
+   */
   spares: readonly Progress[];
 }
 
@@ -231,8 +237,8 @@ export function knownCluster(state: RaftState): ClusterIdentity | undefined {
 }
 
 /**
- * Returns the identity to send with requests. A leader may use an uncommitted one: it will commit
- * it, or lose its leadership.
+ * Returns the cluster identity to send with requests. A leader may send an uncommitted identity, since it will either
+ * commit that identity or lose leadership.
  */
 function requestedCluster(state: RaftState): ClusterIdentity | undefined {
   const { role } = state;
@@ -240,8 +246,8 @@ function requestedCluster(state: RaftState): ClusterIdentity | undefined {
 }
 
 /**
- * Hides a first-version identity once the cluster has several servers. That identity is never written to the log, so
- * only the founding member has it.
+ * Returns `cluster`, or undefined if a multi-node cluster is still at the initial cluster version. At that version the
+ * cluster ID is not replicated through the log, so only the node that bootstrapped the cluster has it.
  */
 function whileItCounts(
   { membership }: RaftState,
@@ -264,13 +270,13 @@ export function knownLeader(state: RaftState): Leader | undefined {
 }
 
 /**
- * Limits on how far a leader accommodates peers that are catching up (compaction.ts). The driver sets them from the
- * cost of sending a snapshot instead.
+ * Limits on how much log a leader retains, and how long it delays writes, so that lagging peers can catch up without a
+ * snapshot (compaction.ts). The replica derives them from the cost of a snapshot.
  */
 export interface CatchUpLimits {
   /** Entries are not retained for lagging peers once the log exceeds this size. */
   readonly logBytesMax: number;
-  /** How long large commands wait for lagging peers. */
+  /** How long large writes may be blocked while lagging peers catch up. */
   readonly waitMs: number;
 }
 

@@ -41,7 +41,10 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
   };
 }
 
-/** A node without a leader is never up to date, because it cannot tell what has been committed. */
+/**
+ * Computes how up to date this node is. A node without a leader is never up to date, because it cannot tell what has
+ * been committed.
+ */
 export function currencyOf(state: RaftState, now: number): OwnCurrency {
   const { role, appliedIndex, lag } = state;
   const hasAll = role.type === 'leader' && appliedIndex >= commitBound(state, role);
@@ -59,8 +62,8 @@ function uncommittedMs({ commitIndex, log }: RaftState, role: Leadership, now: n
 
 function peerStatusOf(state: RaftState, peer: Progress, now: number): PeerStatus {
   const lastContactMs = peer.contactAt === undefined ? undefined : now - peer.contactAt;
-  // The lag is at least the time since the last contact: a disconnected peer may have every entry, but cannot verify
-  // that.
+  // Report a lag of at least the time since the last contact. Even if a disconnected peer has every entry, it has no
+  // way to confirm that it is up to date.
   const heldMs = peer.lag.msAt(now);
   const lagMs = heldMs === undefined ? undefined : Math.max(heldMs, lastContactMs ?? 0);
   return {
@@ -120,8 +123,8 @@ export interface RaftStatus extends OwnCurrency {
   readonly term: number;
   readonly leader: Leader | undefined;
   /**
-   * Milliseconds since this node last heard from a leader. Undefined when it never did. On a
-   * leader: 0 within the lease, else the time since a quorum last responded.
+   * Milliseconds since the last contact with a leader, or undefined if there has been none. On a leader, this is the
+   * time since a quorum last responded, or 0 if that was within the leader lease timeout.
    */
   readonly leaderContactMs: number | undefined;
   /** `isSlow` is set if every write in the last several seconds was slow. */
@@ -141,8 +144,8 @@ export interface RaftStatus extends OwnCurrency {
   /** Members that an operator removed. They may join again only when an operator adds them. */
   readonly expelled?: ReadonlySet<ServerId>;
   /**
-   * The address at which other nodes expect this one. Its vote does not count while it runs
-   * elsewhere (membership/relocation.ts).
+   * The address that other nodes have for this node, if it differs from the actual one. This node does not vote until
+   * the mismatch is resolved (membership/relocation.ts).
    */
   readonly addressToProbe?: string | undefined;
   /** Undefined while the cluster has no committed identity. */

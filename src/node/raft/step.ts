@@ -127,7 +127,7 @@ function handleResponse(state: RaftState, response: RaftResponse): void {
       onReadIndexResponse(state, response);
       break;
     case 'timeoutNowResponse':
-      // The response carries no information. The target campaigns if it accepts.
+      // Nothing to do for a TimeoutNow response. If the target accepts the leadership transfer, it starts an election.
       break;
   }
 }
@@ -141,8 +141,8 @@ function forgetRequest(state: RaftState, { from, rpcId }: RaftResponse): void {
 }
 
 /**
- * Whether a response reveals a newer term (§5.1). Pre-vote responses are excluded, since they may carry a term that no
- * node has entered.
+ * Whether a response reveals a newer term (Raft paper §5.1). Pre-vote responses are excluded, since they may carry a
+ * term that no node has entered.
  */
 function showsNewerTerm(response: RaftResponse, term: number): boolean {
   return response.type !== 'preVoteResponse' && response.term > term;
@@ -229,8 +229,8 @@ function faultOfData(decode: () => unknown): string | undefined {
 }
 
 /**
- * Returns an error message if this build does not support the cluster version. It would otherwise apply later entries
- * under an older version's rules.
+ * Returns an error message if this build does not support the cluster version. Without this check, the node would apply
+ * later entries under an older version's rules.
  */
 function faultOfVersion(
   { clusterVersion }: RaftState,

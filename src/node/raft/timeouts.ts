@@ -13,8 +13,9 @@ export function timeoutToTell(electionTimeoutMs: number): number | undefined {
 }
 
 /**
- * Handles the timeout reported in a response. A candidate adopts its voters' timeouts, or it could win and then step
- * down before the first response arrives.
+ * Handles the election timeout that a peer reports in a response. A candidate adopts a longer timeout immediately.
+ * Otherwise, on a slow network, it could win the election and then step down before the first heartbeat response
+ * arrives.
  */
 export function onToldTimeout(state: RaftState, response: RaftResponse): void {
   const { role, membership, settings } = state;

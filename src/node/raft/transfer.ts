@@ -73,7 +73,8 @@ export function continueTransfer(state: RaftState, leadership: Leadership): void
 export function tickTransfer(state: RaftState, leadership: Leadership): void {
   const { transfer } = leadership;
   if (transfer === undefined) return;
-  // After an idle period, only the write in progress shows that the disks are slow.
+  // Extend the deadline if the measured disk latency rises. After an idle period there is no recent measurement, so
+  // slow disks may become apparent only during the transfer.
   transfer.paceMs = Math.max(transfer.paceMs, state.paceMs);
   if (state.now < transfer.begunAt + state.settings.electionTimeoutMs + 2 * transfer.paceMs) return;
   leadership.transfer = undefined;

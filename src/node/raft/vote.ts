@@ -62,8 +62,8 @@ export function onPreVote(state: RaftState, request: PreVote): void {
 }
 
 /**
- * Returns the voters, if any, that can reach this node but no leader. Entries expire after two election timeouts, by
- * which time a candidate would have asked again.
+ * Returns the voters that recently requested a pre-vote, which means that they can reach this node but not a leader. A
+ * request is forgotten after two election timeouts, by which time an active candidate would have sent another.
  */
 export function recentCandidates(state: RaftState): readonly ServerId[] | undefined {
   const { preVotesAskedAt, now, settings } = state;
@@ -85,8 +85,8 @@ function leaderToReport(state: RaftState): PreVoteResponse['leader'] {
 }
 
 /**
- * Whether the request was sent to one of this node's own addresses. A candidate with a newer log may list another node
- * that votes under this name at a different address (membership/relocation.ts).
+ * Whether the vote request was addressed to one of this node's own addresses. If a candidate with a newer log has a
+ * different address for this node, another node with the same name may be voting from there (membership/relocation.ts).
  */
 function isAddressedHere(state: RaftState, request: RequestVote | PreVote): boolean {
   if (state.ownAddresses.has(request.toAddress) || compareLogs(state, request) <= 0) return true;
@@ -95,8 +95,8 @@ function isAddressedHere(state: RaftState, request: RequestVote | PreVote): bool
 }
 
 /**
- * Grants one vote in each term, to the first candidate whose log is up to date. A repeated request
- * gets the same response (§5.2).
+ * Grants one vote in each term, to the first candidate whose log is up to date. A repeated request gets the same
+ * response (Raft paper §5.2).
  */
 function grantVote(state: RaftState, request: RequestVote): boolean {
   const { term, votedFor, votedForAddress } = state.persistence.hardState;

@@ -2,7 +2,7 @@ import { type MemberState, peerState, type Voter } from '../../shared/cluster/me
 import { type ServerId, votersOf } from './membership/configuration.ts';
 import type { RaftStatus } from './status.ts';
 
-/** `status` must be the leader's. */
+/** Returns a member's health as seen by the leader. Must be called with the leader's Raft status. */
 export function memberState({ leader, peers, isCurrent }: RaftStatus, id: ServerId): MemberState {
   if (id === leader?.id) return isCurrent ? 'healthy' : 'behind';
   const peer = peers.find((one) => one.id === id);

@@ -12,19 +12,25 @@ import type { Done, ReplicaPorts } from './ports.ts';
 import { type StoreSummary, summaryOf } from './store-summary.ts';
 
 const limits = {
-  /** The fixed cost of applying an entry and each of its commands, expressed in bytes and added to the data size. */
+  /**
+   * Fixed overhead per entry and per command, in bytes. Added to an entry's data size when limiting how much is applied
+   * at a time.
+   */
   entryBytes: 64,
   commandBytes: 128,
-  /** The heap has room for this many full stores. */
+  /** How many maximum-size stores fit on the JavaScript heap at the same time, as needed when loading a snapshot. */
   storesOnHeap: 2,
 } as const;
 
 interface ApplyListener {
-  /** `timeMs` is the store's clock if the entry advanced it. */
+  /**
+   * Called after an entry is applied. `timeMs` is the store's new clock value, or undefined if the entry did not
+   * advance it.
+   */
   applied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void;
   dropped(): void;
   restored(meta: SnapshotMeta): void;
-  /** Runs the work that follows a snapshot load, handling any error it throws, then runs a loop iteration. */
+  /** Called when a snapshot load finishes. Runs `work`, handles any error it throws, and resumes the replica loop. */
   resume(work: () => void): void;
 }
 
@@ -47,7 +53,7 @@ export class Applier {
   #waiting: Entry[] = [];
   /** The latest snapshot to restore. Loading starts once any earlier load has finished. */
   #restoring: SnapshotMeta | undefined;
-  /** Resumes a load that is waiting for the dropped store's views to be released. */
+  /** Resumes a snapshot load that is waiting for readers of the old store to release its memory. */
   #paused: Done<void> | undefined;
   #isStopped = false;
 
@@ -65,7 +71,7 @@ export class Applier {
     this.#listener = listener;
   }
 
-  /** @throws UNAVAILABLE unless `hasStore` */
+  /** @throws UNAVAILABLE if the store was dropped to load a snapshot (`hasStore` is false) */
   get store(): Store {
     if (this.#store === undefined) throw loadingSnapshot();
     return this.#store;
@@ -108,13 +114,16 @@ export class Applier {
     if (!isLoading) this.#load(meta);
   }
 
-  /** Cancels a load, so that it closes its file. */
+  /** Cancels any snapshot load in progress so that the snapshot file is closed. */
   stop(): void {
     this.#isStopped = true;
     this.#unpause();
   }
 
-  /** Applies one slice of entries, so that a node replaying its whole log at startup stays responsive. */
+  /**
+   * Applies pending entries up to a time and size limit, so that a node replaying its whole log at startup stays
+   * responsive.
+   */
   applySome(): void {
     // Limit time as well as bytes: a tiny entry, such as an expiry command, can be expensive to apply.
     const end = this.#ports.now() + pacing.sliceMs;
@@ -170,8 +179,8 @@ export class Applier {
   }
 
   /**
-   * The old store keeps serving as long as both stores fit in memory (docs/internals/decisions.md, "Followers may drop
-   * their store to load a snapshot").
+   * Reserves memory for the snapshot being loaded. The old store keeps serving reads as long as both fit in memory, and
+   * is dropped otherwise (docs/internals/decisions.md, "Followers may drop their store to load a snapshot").
    */
   #reserve(meta: SnapshotMeta, needed: Footprint, proceed: Done<void>): void {
     if (this.#isStopped || this.#restoring !== meta) {

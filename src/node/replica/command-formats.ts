@@ -4,15 +4,15 @@ import type { ServerId } from '../raft/membership/configuration.ts';
 import type { Raft } from '../raft/raft.ts';
 
 /**
- * Decides whether new entries may use the batch format. mökv nodes can read only single commands, so batching requires
- * a cluster without them (docs/internals/decisions.md, "Mixed clusters with mökv").
+ * Decides whether new entries may use the batch format. Go mökv nodes can read only single commands, so batching
+ * requires a cluster without them (docs/internals/decisions.md, "Mixed clusters with mökv").
  */
 export class CommandFormats {
   readonly #raft: Raft;
   readonly #readsBatches: (server: ServerId) => boolean;
   /** The index of the last known batch, or 0 if there is none. */
   #lastBatchIndex = 0;
-  /** The index of the configuration for which the log was searched for batches. */
+  /** The configuration index at the time of the last scan of the log for batch entries. Avoids repeating the scan. */
   #searchedFor: number | undefined;
 
   constructor(raft: Raft, readsBatches: (server: ServerId) => boolean) {
@@ -21,7 +21,8 @@ export class CommandFormats {
   }
 
   /**
-   * A follower has no peer connections to decide from, but its choice is irrelevant because its proposals are rejected.
+   * Returns `batch` if every server supports it, and `single` otherwise. A follower cannot tell what its peers support
+   * and always returns `batch`, which is harmless because its proposals are rejected.
    */
   choose(): CommandFormat {
     if (!this.#raft.isLeader || this.#hasRecentBatch()) return 'batch';
@@ -33,7 +34,10 @@ export class CommandFormats {
     if (hasBatch(entry)) this.#lastBatchIndex = entry.index;
   }
 
-  /** A batch after the last configuration change proves that every server supports batches. */
+  /**
+   * Whether a batch entry follows the last configuration change, which proves that every current server supports
+   * batches.
+   */
   #hasRecentBatch(): boolean {
     const { configurationIndex } = this.#raft;
     if (this.#lastBatchIndex > configurationIndex) return true;

@@ -7,13 +7,16 @@ const limits = {
    * command within this time.
    */
   commitDelayMs: 3,
-  /** A read round still pending after one to two of these delays is sent to all voters. */
+  /**
+   * How long the leader waits for the fastest voters to confirm a linearizable read before it contacts the other voters
+   * too. Reads share one timer, so the actual wait can be up to twice as long.
+   */
   hedgeDelayMs: 2,
 } as const;
 
 /**
- * Schedules commit notifications and read hedges, which are sent only if they are still needed after a few
- * milliseconds.
+ * Delays two kinds of messages by a few milliseconds, and sends them only if they are still needed: commit index
+ * updates, and heartbeats to additional voters when a linearizable read has not been confirmed yet.
  */
 export class DelayedSends {
   readonly #raft: Raft;

@@ -7,11 +7,14 @@ import { pacing } from '../pacer/pacer.ts';
 
 const limits = {
   /**
-   * Maximum keys deleted per expiry command. The size starts at the usual bulk batch size, and doubles while writers
-   * replace more than half of the expired keys.
+   * Maximum keys deleted per expiry command. The batch size starts at `pacing.bulkKeysMax`, and doubles up to this
+   * limit while clients create keys more than half as fast as expiry deletes them.
    */
   keysMax: 1000,
-  /** Maximum expired keys in the ranges used by one disk write's commands, since they are all deleted in one step. */
+  /**
+   * Maximum expired keys that the range operations in one disk write may cover. Applying those operations deletes all
+   * the expired keys in their ranges without yielding, so operations over the limit wait for background expiry.
+   */
   inRangesMax: 1000,
   /**
    * How often elapsed time is checkpointed to the log while leases exist. A leader change extends leases by the time
@@ -22,7 +25,7 @@ const limits = {
 
 interface Leading {
   readonly term: number;
-  /** The next batch's timestamp, and the time elapsed since the last batch. */
+  /** The timestamp that the next batch of commands will carry. */
   readonly timeMs: number;
   readonly elapsedMs: number;
 }
@@ -30,11 +33,14 @@ interface Leading {
 /** Decides when the leader proposes to delete expired keys and leases, one command at a time. */
 export class Expiry {
   /**
-   * The term of the in-flight command. A command from an earlier term is disregarded, since it may stay pending until
-   * the log reaches its index again.
+   * The term in which the in-flight expiry command was proposed. A command from an earlier term does not block a new
+   * one, because it may remain unresolved until the log grows back to its index.
    */
   #proposedIn: number | undefined;
-  /** The last command's size and the store's key count before it ran. Reset when nothing is due. */
+  /**
+   * The previous expiry command's key limit, and the store's key count before it ran. Used to size the next command,
+   * and cleared when nothing is left to expire.
+   */
   #last: { readonly keysMax: number; readonly keys: number } | undefined;
 
   /**
@@ -104,7 +110,10 @@ export class ElapsedTime {
   #term = 0;
   #since = 0;
 
-  /** Returns whole milliseconds. `now` is monotonic, and this node must be the leader of `term`. */
+  /**
+   * Returns the elapsed time not yet written to the log, in whole milliseconds. `now` is monotonic, and this node must
+   * be the leader of `term`.
+   */
   at(now: number, term: number): number {
     if (term !== this.#term) {
       this.#term = term;

@@ -2,19 +2,25 @@ import { type Pacer, pacing } from '../pacer/pacer.ts';
 import type { LogRoom } from '../raft/compaction.ts';
 
 const limits = {
-  /** The longest a large write can block others, including the pause after it, even if its entry is never applied. */
+  /**
+   * Maximum time that one large write can delay the next, including the pause between them. Applies even if the first
+   * write's entry is never applied.
+   */
   heldMsMax: 120,
 } as const;
 
-/** A disk write accepts commands larger than `smallBytesMax` until they total `largeBytesMax`. */
+/**
+ * Limits the large commands in one disk write. A command is large if it exceeds `smallBytesMax`, and large commands are
+ * added until their total size reaches `largeBytesMax`.
+ */
 export interface Allowance {
   readonly smallBytesMax: number;
   readonly largeBytesMax: number;
 }
 
 /**
- * The last of the log's capacity is reserved for commands that keep leases and locks alive, which are too small to fill
- * it quickly.
+ * The limits when the in-memory log is nearly full. The remaining space is reserved for tiny commands, such as lease
+ * and lock renewals, which cannot fill it quickly.
  */
 const ofReserve: Allowance = { smallBytesMax: 512, largeBytesMax: 0 };
 
@@ -23,9 +29,9 @@ function isLarge({ bytes }: { readonly bytes: number }): boolean {
 }
 
 /**
- * Paces large commands as bulk work, with one slice lasting from an entry's proposal until it is applied. Back-to-back
- * megabyte writes would keep every node busy, and small commands would queue behind them at every stage. A value cannot
- * be split, so any small call triggers the full pause.
+ * Throttles large writes while the node is also serving small requests. Back-to-back megabyte writes would keep every
+ * node busy, and small requests would queue behind them. Each large entry therefore blocks the next until it has been
+ * applied, followed by a pause proportional to the time it took.
  */
 export class LargeWrites {
   readonly #pacer: Pacer;
@@ -37,7 +43,7 @@ export class LargeWrites {
     this.#pacer = pacer;
   }
 
-  /** With `mustWait`, only small commands are allowed. */
+  /** Returns the size limits for the next disk write. If `mustWait` is set, only small commands are allowed. */
   allowance(room: LogRoom, now: number, mustWait = false): Allowance {
     if (room === 'reserve') return ofReserve;
     return {
@@ -58,10 +64,14 @@ export class LargeWrites {
     this.#heldUntil = now + limits.heldMsMax;
   }
 
-  /** Returns how long to pause after this entry, or undefined if no pause is needed. */
+  /**
+   * Called when an entry is applied. Returns the delay in milliseconds before the next large write may start, or
+   * undefined if this entry was not blocking large writes.
+   */
   applied(index: number, endedAt: number): number | undefined {
     if (this.#underWay?.index !== index) return undefined;
-    // Use the full pause even if only one other caller is active, because a large value cannot be split into slices.
+    // If there were any recent small requests, use `background` priority, whose pause does not shrink when traffic is
+    // light. A large value is written in one piece, so the only chance to yield to other requests is between writes.
     const priority = this.#pacer.areOthersActive ? 'background' : 'call';
     const pauseMs = this.#pacer.pauseMs(priority, endedAt - this.#underWay.since);
     this.#heldUntil = Math.min(this.#heldUntil, endedAt + pauseMs);

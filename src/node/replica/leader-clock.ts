@@ -2,15 +2,15 @@ import type { Entry } from '../raft/entry.ts';
 import type { AppendEntries, RaftMessage } from '../raft/messages.ts';
 
 /**
- * A follower's estimate of the leader's clock: the timestamp of a batch or read index, plus the time since it arrived.
- * Only batches that their own leader had not yet committed are used, because a batch received while catching up can be
- * arbitrarily old.
+ * A follower's estimate of the leader's clock: the timestamp in a log entry or read index response, plus the time since
+ * it arrived. Only uncommitted entries from the leader's current term are used, because entries received while catching
+ * up can be arbitrarily old.
  */
 export class LeaderClock {
   /** An entry that was uncommitted on arrival, tracked until it is applied. */
   #arrived: { readonly index: number; readonly term: number; readonly now: number } | undefined;
   #offsetMs: number | undefined;
-  /** The timestamp of the last read index, or 0 if the leader sent none (releases up to 0.2.0). */
+  /** The leader's timestamp in the last read index response, or 0 if it had none (mokv 0.2.0 and earlier). */
   readTimeMs = 0;
 
   /** Returns Unix milliseconds, or undefined until a timestamp has been received. `now` is monotonic. */
@@ -18,7 +18,7 @@ export class LeaderClock {
     return this.#offsetMs === undefined ? undefined : Math.floor(now + this.#offsetMs);
   }
 
-  /** `term` is this node's current term. */
+  /** Collects timing information from an incoming Raft message. `term` is this node's current term. */
   received(message: RaftMessage, term: number, now: number): void {
     if (message.type === 'appendEntries') this.#receivedEntries(message, now);
     if (message.type !== 'readIndexResponse' || message.term !== term || message.index === 0)
@@ -27,7 +27,10 @@ export class LeaderClock {
     if (message.timeMs !== undefined) this.#offsetMs = message.timeMs - now;
   }
 
-  /** `timeMs` is the store's new clock value, or undefined if the entry did not advance it. */
+  /**
+   * Updates the clock estimate when the tracked entry is applied. `timeMs` is the store's new clock value, or undefined
+   * if the entry did not advance it.
+   */
   applied({ index, term }: Entry, timeMs: number | undefined): void {
     const arrived = this.#arrived;
     if (arrived === undefined || index < arrived.index) return;

@@ -34,13 +34,14 @@ export interface ReplicaPorts {
   fail(error: unknown): void;
 }
 
-/** At most one write, one save and one load are in flight at a time. */
+/** The replica's storage. At most one log write, one snapshot save and one snapshot load are in flight at a time. */
 export interface ReplicaDisk {
   /** Calls `done` once the write is durable. After an error, no further writes are accepted. */
   write(write: Write, done: Done<void>): void;
   /**
-   * Pulls the next chunk once the previous one is written, pausing in between unless `isUrgent`. The previous chunk's
-   * buffer is then reused. Calls `done` once the file is durable under its final name.
+   * Writes a snapshot chunk by chunk, pausing between chunks unless `isUrgent` returns true. Each chunk must be written
+   * before the next is requested, because chunk buffers are reused. Calls `done` once the file is durable under its
+   * final name.
    */
   saveSnapshot(
     meta: SnapshotMeta,
@@ -61,7 +62,7 @@ export interface ReplicaObserver {
   raftEvent(event: RaftEvent): void;
   writeDurable(durationMs: number, entries: number): void;
   snapshotSaved(meta: SnapshotMeta, durationMs: number): void;
-  /** The store was dropped because it and the snapshot's store do not both fit in memory. */
+  /** Called when the current store is discarded to free memory for loading a snapshot. */
   storeDropped?(meta: SnapshotMeta): void;
   snapshotRestored(meta: SnapshotMeta): void;
   /** Called after each entry is applied to `store`. */

@@ -108,7 +108,9 @@ export class Proposals {
     };
   }
 
-  /** Whether any queued command requires a later cluster version, even just to record its author. */
+  /**
+   * Whether any queued command needs a cluster version above `version`, either to run or to store its author metadata.
+   */
   needMoreThan(version: number): boolean {
     if (version >= clusterVersions.current) return false;
     const losesAuthors = version < clusterVersions.authors;
@@ -129,8 +131,9 @@ export class Proposals {
   }
 
   /**
-   * Dequeues the commands for one disk write, as one batch per entry. In the `single` format, commands that mökv nodes
-   * cannot read are rejected. Commands that match `mustWait` stay queued, along with any that may not overtake them.
+   * Dequeues the commands for one disk write, as one batch per entry. In the `single` format, commands that Go mökv
+   * nodes cannot read are rejected. Commands that match `mustWait` stay queued, along with any that may not overtake
+   * them.
    */
   takeBatches(
     format: CommandFormat,

@@ -82,7 +82,8 @@ export class Replica {
     );
     this.views = new PinnedViews({
       pool: memory,
-      // Once the store is dropped, everything the views reference counts as pinned.
+      // If the store was dropped to load a snapshot, compare against an empty store, so that all data still held by
+      // readers is counted as pinned memory.
       store: () => (this.hasStore ? this.store : new Store()),
       ports,
       wake: () => this.#wake(),
@@ -243,12 +244,15 @@ export class Replica {
     return answer;
   }
 
-  /** Whether the log has entries that a joining mökv node could not read. */
+  /** Whether the log has entries that a joining Go mökv node could not read. */
   logHoldsBatches(): boolean {
     return this.#raft.someEntry(hasBatch);
   }
 
-  /** The running hash after this index, or undefined if the index is no longer retained or not yet applied. */
+  /**
+   * Returns the state machine's running hash as of this log index, or undefined if the index is no longer retained or
+   * not yet applied.
+   */
   hashAt(index: number): number | undefined {
     return this.#applier.hashAt(index);
   }
@@ -299,7 +303,10 @@ export class Replica {
     this.#wake();
   }
 
-  /** Must be called every few tens of milliseconds. The core notices when a call is late. */
+  /**
+   * Runs the timers. Must be called every few tens of milliseconds; the Raft core treats a long delay as a process
+   * pause.
+   */
   tick(): void {
     this.#guard(() => {
       this.#turn();
@@ -369,8 +376,8 @@ export class Replica {
       this.#elapsed.logged(this.elapsedMs);
       return;
     }
-    // Also pause the lease clock while views block applying: clients do not send a renewal until the previous one
-    // completes.
+    // Also pause the lease clock while applying entries is blocked because snapshots or backups pin too much memory.
+    // Leases cannot be renewed then either, since a client waits for each renewal to complete before sending the next.
     if (this.views.isBlocking) this.#elapsed.logged(this.elapsedMs);
     if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
     const format = this.#formats.choose();
@@ -400,7 +407,8 @@ export class Replica {
   ): ReturnType<Proposals['takeBatches']> {
     const { isLeader, clusterVersion, raisesVersionAlone, logRoom } = this.#raft;
     if (isLeader && this.#proposals.needMoreThan(clusterVersion)) {
-      // Propose an empty batch, which counts as the first command and triggers the cluster version upgrade.
+      // A single-node cluster upgrades its cluster version only after its first write. Propose an empty batch to
+      // trigger the upgrade.
       if (raisesVersionAlone) return [[]];
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
@@ -447,7 +455,10 @@ export class Replica {
     if (this.#raft.isLeader && this.summary.stagedBytes > 0) this.propose(dropStaged, () => {});
   }
 
-  /** Sends, then writes, then applies, so that the peers and the disk work in parallel with applying. */
+  /**
+   * Processes the Raft core's output. Sends messages and starts the disk write before applying entries, so that network
+   * and disk I/O overlap with applying.
+   */
   #pump(): void {
     const output = this.#raft.takeOutput();
     for (const message of output.messages) {

@@ -20,7 +20,10 @@ export interface SnapshotLimits {
   readonly logEntriesMax: number;
 }
 
-/** Triggers snapshots early enough that the log can grow by the same amount again while the snapshot is saved. */
+/**
+ * Returns the snapshot thresholds for this memory budget. A snapshot starts early enough that the log can double in
+ * size while the snapshot is being saved.
+ */
 export function snapshotLimitsOf(memory: MemoryPool): SnapshotLimits {
   return {
     logBytesMin: 8 * 1024 * 1024,
@@ -36,11 +39,14 @@ export const catchUpWaitMs = { min: 3000, max: 15_000 } as const;
 
 const costs = {
   /**
-   * For a peer that is catching up, retain this many snapshot intervals of log, and wait as long as saving this many
-   * snapshots takes.
+   * Scales the limits for a lagging peer that is catching up. The leader retains up to this multiple of the log size
+   * that triggers a snapshot, and blocks large writes for up to this multiple of the time it takes to save one.
    */
   snapshotsPerCatchUp: 4,
-  /** A small store's log may grow to this multiple of the store size, which keeps snapshots to about 1% of the work. */
+  /**
+   * For a small store, the log may grow to this multiple of the store size before a snapshot is taken. This keeps
+   * snapshot overhead at about 1%.
+   */
   logPerStore: 16,
   /** Caps the log size allowed by `logPerStore`, unless the store itself is larger. */
   smallLogBytesMax: 64 * 1024 * 1024,
@@ -49,13 +55,20 @@ const costs = {
    * loading a key.
    */
   revisionsMin: 200_000,
-  /** For large stores, the revision threshold is this many revisions per key instead. */
+  /**
+   * Raises the snapshot threshold for large stores to this many revisions per stored key, if that exceeds
+   * `revisionsMin`.
+   */
   revisionsPerKey: 0.2,
   /**
-   * After a write burst, this fraction of the revision threshold triggers a snapshot, since it then has little impact.
+   * When a write burst ends, the revision count that triggers a snapshot is lowered to this fraction, because a
+   * snapshot has little impact while the node is quiet.
    */
   shareAfterBurst: 0.25,
-  /** The sampling interval for detecting the end of a burst. A shorter lull could be just an election. */
+  /**
+   * The sampling interval for detecting the end of a write burst. A shorter interval could mistake a leader election
+   * for the end of the burst.
+   */
   intervalMs: 1000,
   /** A burst has ended when an interval has less than this fraction of the busiest interval's writes. */
   calmShare: 0.1,

@@ -16,8 +16,8 @@ export function syncMemory(pool: MemoryPool, store: Store | undefined, raft: Raf
 }
 
 /**
- * Called right after applying entries instead of on the next tick, because one delete can turn the whole store into
- * pinned memory.
+ * Reports the store's memory usage to the pool. Called right after applying entries instead of on the next tick,
+ * because a single delete can empty the store while readers still keep all of its old data in memory.
  */
 export function reportStore(pool: MemoryPool, store: Store | undefined): void {
   pool.used.store = store ? store.footprint.bytes + store.stagedFootprint.bytes : 0;

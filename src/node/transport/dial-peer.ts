@@ -20,8 +20,8 @@ import {
 } from './transport-security.ts';
 
 /**
- * The first byte of a Raft connection. mökv's port multiplexer uses it to distinguish Raft from other protocols on the
- * port.
+ * The first byte of a Raft connection. Go mökv's port multiplexer uses it to distinguish Raft from other protocols on
+ * the port.
  */
 const raftByte = 1;
 
@@ -39,14 +39,15 @@ export interface Peer {
 /** An open connection. */
 export interface Dialled {
   readonly socket: Duplex;
-  /** True for a mokv peer, false for a mökv peer. */
+  /** True if the peer runs mokv, false if it runs mökv (the Go project). */
   readonly speaksMokv: boolean;
 }
 
 /**
- * Connects to a peer's Raft port: TCP, then the byte 1, then TLS. Without `security`, the mokv greeting replaces TLS.
- * `signal` aborts the attempt; once connected, the caller is responsible for destroying the socket. `onAccepted` is
- * called when the TCP connection is accepted, before the peer is identified.
+ * Connects to a peer's Raft port: opens a TCP connection, sends the Raft protocol byte and performs the TLS handshake.
+ * Without `security`, a plaintext greeting replaces the handshake. `signal` aborts the attempt; once connected, the
+ * caller is responsible for destroying the socket. `onAccepted` is called when the TCP connection is accepted, before
+ * the peer is identified.
  */
 export async function dialPeer(
   peer: Peer,
@@ -65,7 +66,7 @@ export async function dialPeer(
 }
 
 /**
- * Connects without TLS. A mökv node treats the greeting as an unknown request and closes the connection, so it is
+ * Connects without TLS. A Go mökv node treats the greeting as an unknown request and closes the connection, so it is
  * redialed without a greeting. A node that requires TLS also closes the connection, so check for that case first.
  *
  * Connecting to a mökv node thus takes three attempts, and that node logs two errors. An overloaded mokv node that

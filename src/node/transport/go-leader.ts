@@ -1,6 +1,6 @@
 import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
 
-/** `MaxAppendEntries` in hashicorp/raft and mökv. Neither has a byte limit. */
+/** Maximum entries per request sent by a Go leader (hashicorp/raft's `MaxAppendEntries`). There is no byte limit. */
 const appendEntriesMax = 64;
 
 /** Annotates a request from a hashicorp/raft node with that library's known batch size. */

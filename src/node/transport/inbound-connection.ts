@@ -16,11 +16,11 @@ export const limits = {
   unansweredMax: 128,
   /** A request must be complete within this time after its first byte. */
   requestMs: 30_000,
-  /** A snapshot is allowed `requestMs` for every this many bytes. */
+  /** Sets the minimum transfer rate for an incoming snapshot: this many bytes per `requestMs`. */
   bodyPortionBytes: 256 * 1024,
   /**
-   * The connection is closed if the core does not respond within one to two of these intervals. The interval is long
-   * because a snapshot's response waits for the restore.
+   * How often to check for stuck requests. The connection is closed if the same request is awaiting a response at two
+   * consecutive checks. The interval is long because the response to a snapshot waits for the restore.
    */
   answerMs: 300_000,
 } as const;

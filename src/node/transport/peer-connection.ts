@@ -19,8 +19,9 @@ export const limits = {
   /** Event loop ticks to wait after a timeout, so that buffered responses are read before the connection is failed. */
   readTurns: 3,
   /**
-   * How long a retired connection stays open after its last use, in request timeouts. This gives its replacement time
-   * to connect, since a follower assumes that the leader crashed when its last connection closes.
+   * How long a connection that is being replaced stays open after its last use, as a multiple of the RPC timeout. This
+   * gives the replacement time to connect, since a follower assumes that the leader crashed when its last connection
+   * closes.
    */
   lingerTimeouts: 1.5,
   redial: { initialMs: 10, maxMs: 1000 },
@@ -69,13 +70,15 @@ export class PeerConnection {
   readonly #pending: PendingRequest[] = [];
   #pendingBytes = 0;
   #state: State = { type: 'idle' };
-  /** The most recently retired socket. It is abandoned as soon as it has no pending requests. */
+  /**
+   * A socket that must be replaced because its certificates are outdated. It is used until it has no pending requests.
+   */
   #retired: Duplex | undefined;
   /** The deadline of the newest request. */
   #lastDeadline = 0;
   /**
-   * One timer for the whole connection, because a timer for each request costs too much. It never
-   * fires later than a deadline.
+   * A single timeout timer shared by all pending requests, because per-request timers are too expensive. It fires no
+   * later than the earliest deadline.
    */
   #timer: NodeJS.Timeout | undefined;
 

@@ -4,8 +4,8 @@ import { callsProtocol, mokvProtocol } from './transport-security.ts';
 
 /**
  * Identifies mokv nodes to each other without TLS. (With TLS, they use ALPN and certificates.) The dialer sends this
- * string, and the listener echoes it, followed by a one-byte length and its node ID. A mökv node treats the first byte
- * as an unknown request and closes the connection. The node ID guards against misconfiguration, not attackers.
+ * string, and the listener echoes it, followed by a one-byte length and its node ID. A Go mökv node treats the first
+ * byte as an unknown request and closes the connection. The node ID guards against misconfiguration, not attackers.
  */
 const greeting = Buffer.from(mokvProtocol, 'latin1');
 

@@ -13,16 +13,16 @@ import type { TransportSecurity } from './transport-security.ts';
 
 const limits = {
   /**
-   * How long the process listening at this node's address has to identify itself. A cloned node that gave up too early
-   * would vote alongside the original, so this is the request timeout for the largest allowed `election-timeout`,
-   * regardless of the clone's own setting.
+   * How long to wait for the process at this node's configured address to identify itself. If a node started from a
+   * copied disk gave up too early, both it and the original would vote. The value is therefore the RPC timeout for the
+   * largest allowed `election-timeout`, regardless of this node's own setting.
    */
   ownerMs: 2 * electionTimeouts.msMax,
 } as const;
 
 /** Information reported by a prospective peer. */
 export interface ProbedPeer {
-  /** True for a mokv node, false for a mökv node. */
+  /** True if the peer runs mokv, false if it runs mökv (the Go project). */
   readonly speaksMokv: boolean;
   /** The server's cluster ID, if it has one. */
   readonly clusterId: string | undefined;
@@ -42,8 +42,8 @@ interface ProbeOptions {
 
 /**
  * Connects to a server, verifies that its certificate matches `peer`, and requests its cluster ID and version. The
- * request is a pre-vote, which changes no state on either side. It is not sent to mökv nodes, which could not provide
- * the information.
+ * request is a pre-vote, which changes no state on either side. It is not sent to Go mökv nodes, which could not
+ * provide the information.
  */
 export async function probePeer(
   peer: Peer,
@@ -117,7 +117,7 @@ export class SelfProbe {
     return true;
   }
 
-  /** `connectMs` applies only to the TCP handshake. */
+  /** Determines which process is listening at `address`. The `connectMs` timeout applies only to the TCP handshake. */
   async ownerOf(
     address: string,
     security: TransportSecurity | undefined,

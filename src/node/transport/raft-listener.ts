@@ -27,7 +27,7 @@ export interface AdmittedConnection {
   readonly remote: string;
   /** The node ID in the peer's certificate, if any. */
   readonly peerId: ServerId | undefined;
-  /** True for a mokv peer, false for a mökv peer. */
+  /** True if the peer runs mokv, false if it runs mökv (the Go project). */
   readonly speaksMokv: boolean;
   /** True if the connection carries forwarded client calls instead of Raft messages. */
   readonly isForCalls: boolean;
@@ -94,7 +94,7 @@ export class RaftListener {
       // In order of preference: the first protocol that the peer also offers is selected.
       ALPNProtocols: [callsProtocol, mokvProtocol],
       requestCert: true,
-      // Checked in #handshakeDone, which can report the reason.
+      // The certificate is verified in #handshakeDone instead, so that the reason for a rejection can be logged.
       rejectUnauthorized: false,
       handshakeTimeout: limits.handshakeMs,
     });

@@ -63,7 +63,7 @@ export class RaftTransport {
   readonly #routes = new Map<number, Respond>();
   readonly #serving = new Set<Promise<void>>();
   readonly #inbound = new Set<InboundConnection>();
-  /** Whether each peer was running mokv (true) or mökv (false) when it last connected. */
+  /** Whether each peer was running mokv (true) or Go mökv (false) when it last connected. */
   readonly #speakMokv = new Map<ServerId, boolean>();
   readonly #selfCall: SelfProbe;
   #lastRpcId = 0;
@@ -113,7 +113,7 @@ export class RaftTransport {
     }
   }
 
-  /** Whether the peer was running mokv, as opposed to mökv, when it last connected. */
+  /** Whether the peer was running mokv, as opposed to Go mökv, when it last connected. */
   speaksMokv(id: ServerId): boolean {
     return this.#speakMokv.get(id) === true;
   }
@@ -161,7 +161,10 @@ export class RaftTransport {
     await Promise.all(this.#serving);
   }
 
-  /** Fails locally for a mökv peer, which would log an error and close the connection on this unknown request. */
+  /**
+   * Sends a ReadIndex request. If the peer runs Go mökv, the request fails without being sent, because that peer does
+   * not support it and would log an error and close the connection.
+   */
   #askReadIndex(request: ReadIndex): void {
     if (this.#speakMokv.get(request.to) !== false) this.#clientOf(request).send(request);
     else setImmediate(() => this.#failed(request));
@@ -303,8 +306,8 @@ export class RaftTransport {
   #ended(connection: InboundConnection): void {
     this.#inbound.delete(connection);
     const { sender } = connection;
-    // Only the last connection counts: a Go leader may close individual pooled connections at any time, for example
-    // after a snapshot.
+    // Report a disconnect only when the peer's last connection closes. A Go leader may close individual pooled
+    // connections at any time, for example after a snapshot.
     const isGone = ![...this.#inbound].some((other) => other.sender === sender);
     if (sender !== undefined && isGone && !this.#isClosed) this.#options.onDisconnected(sender);
     for (const rpcId of connection.unanswered) this.#routes.delete(rpcId);

@@ -5,7 +5,10 @@ import { refused, rpcTypes } from './rpc-records.ts';
 export const limits = {
   /** Enough for 64 entries (hashicorp/raft's default batch), each with the largest value that mokv accepts. */
   requestBytesMax: 72 * 1024 * 1024,
-  /** 1024 entries with six fields each need about 13,000 values. The rest is headroom for future fields. */
+  /**
+   * Maximum msgpack values per request. 1024 entries with six fields each need about 13,000; the rest is headroom for
+   * future fields.
+   */
   requestValuesMax: 32_768,
   responseBytesMax: 64 * 1024,
   responseValuesMax: 256,

@@ -119,7 +119,7 @@ export const appendEntriesResponseRecord = struct({
   LastWriteMs: omitEmpty(uint),
   Unapplied: omitEmpty(uint),
   Receiving: omitEmpty(bool),
-  /** Encoded `names`. */
+  /** The IDs of the voters that recently requested a pre-vote from the sender, encoded with the `names` codec. */
   Candidates: omitEmpty(blob),
 });
 

@@ -8,9 +8,12 @@ import { type DecodedResponse, decodeResponse } from './response-codec.ts';
 import { ResponseParser } from './rpc-parser.ts';
 
 const limits = {
-  /** As in hashicorp/raft, a transfer gets one RPC timeout for every this many bytes. */
+  /** The transfer timeout scales with the snapshot size: one RPC timeout per this many bytes, as in hashicorp/raft. */
   bytesPerTimeout: 256 * 1024,
-  /** Generous because the peer responds only after it has stored and restored the whole snapshot. */
+  /**
+   * Minimum timeout for a transfer. It is generous because the peer responds only after it has stored and restored the
+   * whole snapshot.
+   */
   timeoutMsMin: 30_000,
 } as const;
 

@@ -1,9 +1,11 @@
 import type { GossipState, Timers } from './state.ts';
 
 export const limits = {
-  /** Maximum interval between the owner's calls to tick. */
+  /** Maximum interval between calls to `Gossip.tick`. */
   tickIntervalMs: 50,
-  /** A longer gap between two inputs means that the process stalled. */
+  /**
+   * If two consecutive inputs (ticks or messages) are further apart than this, the process is assumed to have stalled.
+   */
   stallMs: 150,
 } as const;
 

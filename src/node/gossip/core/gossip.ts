@@ -87,7 +87,7 @@ export class Gossip {
     return { type: 'ackResp', seqNo, payload: new Uint8Array() };
   }
 
-  /** Handles the response to an exchange requested in an earlier output. */
+  /** Handles the response to a TCP exchange (push/pull or ping) that `takeOutput` requested earlier. */
   exchangeAnswered(id: number, reply: ExchangeAnswer, now: number): void {
     const state = this.#state;
     advanceClock(state, now);
@@ -117,7 +117,7 @@ export class Gossip {
     join(this.#state, endpoints);
   }
 
-  /** Tries each endpoint once. */
+  /** Attempts a push/pull with each endpoint once, without retrying. */
   reconnect(endpoints: readonly Endpoint[], now: number): void {
     advanceClock(this.#state, now);
     for (const to of endpoints) reconnectTo(this.#state, to);
@@ -194,7 +194,7 @@ export class Gossip {
     return 'sent';
   }
 
-  /** Returns the actions queued for the owner since the last call. */
+  /** Returns and clears the queued output: packets to send, TCP exchanges to start, events and snapshot records. */
   takeOutput(): GossipOutput {
     this.#persistClocks();
     return this.#state.outbox.take();

@@ -112,7 +112,10 @@ function initialTimers({ settings, random, now }: GossipOptions): Timers {
   };
 }
 
-/** This must happen before any packet is read (serf-wire §7.12). */
+/**
+ * Restores the Lamport clocks and known members from the snapshot file. Must run before any packet is read (serf-wire
+ * §7.12).
+ */
 function restore(state: GossipState, restored: RestoredGossip): void {
   const { member, event, query } = state.clocks;
   witnessStored(member, restored.clock);

@@ -21,7 +21,7 @@ export interface Endpoint {
 
 export interface Ping {
   readonly type: 'ping';
-  /** u32 */
+  /** An unsigned 32-bit integer. */
   readonly seqNo: number;
   /** The target node's name. If empty, any node responds. */
   readonly node: string;
@@ -57,7 +57,7 @@ export interface NackResp {
 
 export interface Suspect {
   readonly type: 'suspect';
-  /** u32 */
+  /** An unsigned 32-bit integer. */
   readonly incarnation: number;
   readonly node: string;
   readonly from: string;
@@ -164,7 +164,7 @@ export interface UserEvent {
 export interface Query extends Endpoint {
   readonly type: 'query';
   readonly ltime: LTime;
-  /** u32 */
+  /** An unsigned 32-bit integer. */
   readonly id: number;
   readonly sourceNode: string;
   readonly filters: readonly QueryFilter[];
@@ -204,7 +204,7 @@ export interface ConflictResponse {
 export interface ConflictMember extends Endpoint {
   readonly name: string;
   readonly tags: ReadonlyMap<string, string>;
-  /** 1 alive, 2 leaving, 3 left, 4 failed */
+  /** Serf's member status code: 1 = alive, 2 = leaving, 3 = left, 4 = failed. */
   readonly status: number;
   readonly vsn: Uint8Array;
 }
@@ -219,7 +219,7 @@ export interface KeyResponse {
   /** Whether the key operation succeeded on the responding node. */
   readonly result: boolean;
   readonly message: string;
-  /** base64 */
+  /** The installed keys, base64-encoded. */
   readonly keys: readonly string[];
   readonly primaryKey: string;
 }

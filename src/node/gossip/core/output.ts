@@ -1,6 +1,6 @@
 import type { AckResp, Endpoint, KeyResponse, LTime, Ping, PushPull } from './messages.ts';
 
-/** Actions for the core's owner to perform. Each list must be processed in order. */
+/** The I/O that the gossip core needs its caller to perform. Each list must be processed in order. */
 export interface GossipOutput {
   /** UDP packets to send. A packet with several parts is sent as a compound message. */
   readonly packets: readonly GossipPacket[];
@@ -52,7 +52,7 @@ export type GossipEvent =
     }
   /** An application query. Call Gossip.respond(queryId, payload) before its deadline. */
   | QueryReceived
-  /** A `_serf_` key query for the keyring's owner. Respond with Gossip.respondKeys. */
+  /** A request to list or change the gossip encryption keys. Respond with Gossip.respondKeys. */
   | KeyQuery
   | {
       readonly type: 'queryAck';
@@ -81,7 +81,7 @@ export type GossipEvent =
     }
   | { readonly type: 'joined'; readonly endpoint: Endpoint; readonly nodes: number }
   | { readonly type: 'joinFailed'; readonly endpoint: Endpoint; readonly reason: string }
-  /** Both leave messages were sent and have had time to spread. The sockets may close. */
+  /** The Serf and memberlist leave messages were sent and have had time to propagate. The sockets can now be closed. */
   | { readonly type: 'leaveFinished' }
   /** This node refuted a claim that it is suspect, dead or left, or other incorrect state about itself. */
   | { readonly type: 'refuted'; readonly incarnation: number; readonly accuser: string }
@@ -179,7 +179,7 @@ export interface Member {
   /** The Lamport time of the latest join or leave intent for this member. */
   readonly statusLTime: LTime;
   readonly incarnation: number;
-  /** pmin, pmax, pcur, dmin, dmax, dcur */
+  /** The minimum, maximum and current protocol versions of memberlist, followed by those of Serf. */
   readonly vsn: Uint8Array;
 }
 
@@ -214,7 +214,7 @@ const droppable: ReadonlySet<GossipEvent['type']> = new Set([
   'memberSuspected',
 ]);
 
-/** Collects the output of one or more inputs until the owner takes it. */
+/** Buffers the gossip core's output until `take` is called. */
 export class Outbox {
   #packets: GossipPacket[] = [];
   #exchanges: Exchange[] = [];

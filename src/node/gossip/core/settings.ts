@@ -19,9 +19,9 @@ export interface GossipSettings {
   readonly packetOverheadBytes: number;
   readonly reapIntervalMs: number;
   readonly reconnectIntervalMs: number;
-  /** A failed member is forgotten after this long. */
+  /** How long a failed member stays in the member list. */
   readonly reconnectTimeoutMs: number;
-  /** A left member is forgotten after this long. */
+  /** How long a member that has left stays in the member list. */
   readonly tombstoneTimeoutMs: number;
   readonly recentIntentTimeoutMs: number;
   /** Timeout for broadcasting each of the two leave messages. */

@@ -18,7 +18,7 @@ export interface GossipState {
   readonly settings: GossipSettings;
   readonly random: Random;
   readonly outbox: Outbox;
-  /** The time of the newest input. */
+  /** The current time in monotonic milliseconds, as of the latest tick or other input. */
   now: number;
   readonly timers: Timers;
   lifeCycle: LifeCycle;
@@ -42,7 +42,7 @@ export interface GossipState {
   readonly clocks: Readonly<Record<ClockName, LamportClock>>;
   readonly eventBuffer: EventBuffer<StoredEvent>;
   readonly queryBuffer: EventBuffer<number>;
-  /** Incoming queries that the owner has not responded to yet. */
+  /** Incoming queries that the application has not responded to yet. */
   readonly openQueries: Map<number, OpenQuery>;
   nextOpenQueryId: number;
   /** Queries sent by this node, by wire ID. */
@@ -120,8 +120,8 @@ export type PendingExchange =
   | { readonly type: 'tcpPing'; readonly seqNo: number };
 
 /**
- * `join` contacts a seed supplied by the owner, `rejoin` a previously known member while this node has no peers, and
- * `reconnect` a failed member.
+ * Why a push/pull was started. `join` contacts a seed address, `rejoin` contacts a previously known member while this
+ * node has no peers, and `reconnect` contacts a failed member.
  */
 export type PushPullPurpose = 'join' | 'rejoin' | 'reconnect' | 'periodic';
 
@@ -140,7 +140,7 @@ export interface MemberState {
 }
 
 export interface Joining {
-  /** Join addresses supplied by the owner. */
+  /** The addresses passed to `Gossip.join`. */
   seeds: readonly Endpoint[];
   /** Current backoff for retrying a seed that is not a member. */
   seedRetryMs: number;
@@ -185,6 +185,6 @@ export interface NameConflict {
   readonly endpoint: Endpoint;
   /** The ping sent to the conflicting address after this node lost the vote. */
   ping: { readonly seqNo: number; readonly votes: number; readonly answers: number } | undefined;
-  /** When to claim the name again. Infinity once the name is lost. */
+  /** When this node next re-announces itself under the contested name. Infinity once it has lost the conflict. */
   claimAgainAt: number;
 }

@@ -92,7 +92,7 @@ class CodeTable {
   #last: number = lzw.end;
   #width: number = lzw.widthMin;
 
-  /** Each byte of the input adds at most one code. */
+  /** Sizes the table for the input: each input byte adds at most one code. */
   constructor(inputBytes: number) {
     const bits = Math.ceil(Math.log2(inputBytes + 1)) + 1;
     this.#slotBits = Math.min(limits.slotBitsMax, Math.max(limits.slotBitsMin, bits));
@@ -116,7 +116,7 @@ class CodeTable {
     return this.#keys[slot] === -1 ? undefined : this.#codes[slot];
   }
 
-  /** Defines the current code. */
+  /** Maps the pair (prefix, byte) to the most recently allocated code. */
   insert(prefix: number, byte: number): void {
     const key = (prefix << 8) | byte;
     const slot = this.#slotOf(key);

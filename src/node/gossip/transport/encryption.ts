@@ -74,7 +74,7 @@ function decryptWith(
   }
 }
 
-/** PKCS #7 */
+/** Strips PKCS #7 padding. Returns undefined if the padding length is invalid. */
 function withoutPadding(plain: Buffer): Buffer | undefined {
   const count = plain.at(-1) ?? 0;
   return count >= 1 && count <= blockBytes ? plain.subarray(0, -count) : undefined;

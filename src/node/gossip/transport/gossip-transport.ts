@@ -24,7 +24,9 @@ const limits = {
   sendQueueBytesMax: 4 * 1024 * 1024,
   /** Packets that arrive while the event loop is busy wait in this buffer. */
   receiveBufferBytes: 2 * 1024 * 1024,
-  /** With port 0 the system chooses a port for TCP, which may be in use for UDP. */
+  /**
+   * How many ports to try when binding to port 0. The OS picks a free TCP port, which may already be in use for UDP.
+   */
   bindAttempts: 16,
 } as const;
 

@@ -24,7 +24,7 @@ const crcHeaderBytes = 5;
 
 /** Why all or part of a packet was rejected. */
 export type PacketRefusal =
-  /** The packet belongs to a pool with a label (serf-wire §1.6). */
+  /** The packet has a memberlist label header, so it belongs to a different gossip pool (serf-wire §1.6). */
   'label' | 'encryption' | 'checksum' | 'compression' | 'compound' | 'empty' | 'tooManyMessages';
 
 export interface DecodedPacket {
@@ -59,7 +59,7 @@ export function decodePacket(packet: Buffer, keyring: Keyring | undefined): Deco
   return unpacked;
 }
 
-/** `07 | count | lengths | messages` (serf-wire §1.2). */
+/** Encodes a compound message as `0x07 | count | lengths | messages` (serf-wire §1.2). */
 export function encodeCompound(parts: readonly Uint8Array[]): Buffer {
   invariant(
     parts.length <= limits.partsMax,
@@ -111,7 +111,7 @@ function withoutChecksum(plain: Buffer): Buffer | undefined {
   return crc32(rest) === plain.readUInt32BE(1) ? rest : undefined;
 }
 
-/** Collects the messages of one packet within its limits. */
+/** Extracts a packet's messages, enforcing the limits on nesting depth, message count and decompressed size. */
 class Unpacked implements DecodedPacket {
   readonly messages: Uint8Array[] = [];
   refusal: PacketRefusal | undefined;
@@ -127,7 +127,8 @@ class Unpacked implements DecodedPacket {
 
   #addCompressed(frame: Uint8Array, depth: number): void {
     const inner = depth > limits.depthMax ? undefined : this.#decompressed(frame);
-    // A failure exhausts the budget, so that hundreds of decompression bombs in a packet cost no more than one.
+    // A failed decompression uses up the packet's whole size budget, so that a packet with hundreds of decompression
+    // bombs costs no more to process than a packet with one.
     this.#bytesLeft -= inner?.length ?? this.#bytesLeft;
     if (inner === undefined) this.refusal = 'compression';
     else this.add(inner, depth);

@@ -11,7 +11,7 @@ import type { Keyring } from './keyring.ts';
 import { encryptionHeaderBytes, streamTypes, userHeader } from './stream-framer.ts';
 
 const limits = {
-  /** serf-wire §1.3 */
+  /** Maximum size of a TCP message after decompression (serf-wire §1.3). */
   decompressedBytesMax: 40 * 1024 * 1024,
 } as const;
 

@@ -8,9 +8,9 @@ import { receiveFrame } from './stream-framer.ts';
 import { decodeStream, encodeStream, type StreamMessage } from './stream-message.ts';
 
 export const limits = {
-  /** serf-wire §3.2 */
+  /** Maximum concurrent incoming TCP streams (serf-wire §3.2). */
   streamsMax: 128,
-  /** Allows for several nodes sharing one IP address. */
+  /** Maximum concurrent streams per remote IP address. High enough for several nodes to share one address. */
   streamsPerAddressMax: 32,
   /** Maximum bytes buffered for incomplete messages across all streams. */
   bufferedBytesMax: 64 * 1024 * 1024,
@@ -18,7 +18,7 @@ export const limits = {
 
 /** Handles requests received on streams. */
 export interface StreamReceiver {
-  /** Returns the state of this node before the request. */
+  /** Merges the peer's state and returns this node's state from before the merge. */
   pushPullReceived(request: PushPull): PushPull;
   /** Returns undefined when the ping is for another node. */
   pingReceived(ping: Ping): AckResp | undefined;

@@ -101,10 +101,12 @@ function isNewcomer({ id, log, membership }: RaftState, request: AppendEntries):
 }
 
 /**
- * Whether an entry was committed after this node caught up with the leader's log. A request that is not full reveals
- * where that log ends. The first one may reflect the log from before the disk was lost, because hashicorp/raft reads
- * its last index and then backs off for up to ten seconds if the peer has failed. It rereads the index only after that
- * request, so only the second request is trusted.
+ * Whether an entry was committed after this node caught up with the leader's log.
+ *
+ * An AppendEntries request with less than a full batch shows where the leader's log ends. The first such request may be
+ * outdated, even predating the loss of this node's disk: hashicorp/raft reads its last index and then backs off for up
+ * to ten seconds before sending to a failed peer. It rereads the index for the next request, so only the second one is
+ * trusted.
  */
 function hasLaterCommit(state: RaftState, request: AppendEntries): boolean {
   const { term, entries, entriesMax = 1 } = request;

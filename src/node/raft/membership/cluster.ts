@@ -85,8 +85,8 @@ function isOfLeader(message: RaftMessage): message is AppendEntries | InstallSna
 }
 
 /**
- * Upgrades to the next cluster version once every server supports it. A single-node leader waits for the first command,
- * so that until then hashicorp/raft nodes, which support only the first version, can still join.
+ * Upgrades to the next cluster version once every server supports it. A single-node cluster delays the upgrade until
+ * its first write, so that hashicorp/raft nodes, which support only the initial cluster version, can join until then.
  */
 export function raiseClusterVersion(state: RaftState, leadership: Leadership): void {
   const version = leadership.cluster?.version ?? clusterVersions.first;
@@ -96,8 +96,8 @@ export function raiseClusterVersion(state: RaftState, leadership: Leadership): v
   const { configuration, latest } = state.membership;
   const { servers } = configuration;
   if (servers.length === 1 && !leadership.hasCommands) return;
-  // Also require the latest configuration: a peer without it may be a clone of a member's disk running a newer version
-  // than the real member.
+  // A peer's reported version counts only once the peer has acknowledged the latest configuration. Until then, it may
+  // be a node started from a copy of a member's disk, running a newer mokv version than the real member.
   const canFollow = ({ clusterVersion = 0, matchIndex }: Progress): boolean =>
     clusterVersion >= next && matchIndex >= latest.configurationIndex;
   const others = servers.filter(({ id }) => id !== state.id);
@@ -118,8 +118,8 @@ export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leader
 }
 
 /**
- * Whether a peer's version is too old for the log. A relocated node may report a lower version than it supports
- * (`responses.ts`), so only peers that accept heartbeats are checked.
+ * Whether the peer's software is too old for the cluster version in the leader's log. Peers that reject heartbeats are
+ * skipped, because they may be running at a new address and then underreport their version (`responses.ts`).
  */
 export function isOutdated({ cluster }: Leadership, peer: Progress): boolean {
   const { acceptsHeartbeats, clusterVersion = clusterVersions.first } = peer;

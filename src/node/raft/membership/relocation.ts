@@ -3,12 +3,13 @@ import { type Configuration, isOnlyVoter, serverOf } from './configuration.ts';
 
 const limits = {
   /**
-   * A relocated node takes over its old address after this many election timeouts with no response there and no leader
-   * contact.
+   * A node whose address has changed assumes that no copy of it is running at the old address, and resumes voting,
+   * after this many election timeouts with no response from that address and no contact with a leader.
    */
   unansweredTimeouts: 2,
   /**
-   * Like `unansweredTimeouts`, but for when a leader exists and cannot commit the new address without this node's vote.
+   * A node whose address has changed resumes voting after this many election timeouts with no response from its old
+   * address, even if there is a leader. The leader may need this node's vote to commit the new address.
    */
   uncommittedTimeouts: 5,
 } as const;
@@ -59,8 +60,8 @@ export type ProbeResult = 'underWay' | 'itself' | 'nobody';
 
 export function onAddressProbed(state: RaftState, address: string, answer: ProbeResult): void {
   const { now, settings, leaderContactAt = Number.NEGATIVE_INFINITY } = state;
-  // Keep one start time across addresses: the log of a node that has moved repeatedly may list several old ones in
-  // turn.
+  // Do not restart the timer when the probed address changes. A node that has moved repeatedly may have several old
+  // addresses in its log, which are probed one after another.
   state.probingSince ??= now;
   if (answer === 'underWay') return;
   const since = state.probingSince;

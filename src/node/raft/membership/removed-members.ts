@@ -75,7 +75,10 @@ export function removedMembersAt(
   };
 }
 
-/** Called for both requests and responses, since a leader receives only responses and a follower only requests. */
+/**
+ * Records the time of the last message from a cluster member. Called for both requests and responses, since a leader
+ * receives only responses and a follower only requests.
+ */
 export function noteMemberContact(state: RaftState, { from }: RaftMessage): void {
   const isMember = serverOf(state.membership.configuration, from) !== undefined;
   if (isMember) state.memberContactAt = state.now;
@@ -101,7 +104,10 @@ export function isFromRemovedMember(state: RaftState, { from }: RaftMessage): bo
   );
 }
 
-/** A leader ignores the notice, because its configuration is more recent than a lagging member's. */
+/**
+ * Handles a peer's report that this node was removed from the cluster. A leader ignores the report, because it can only
+ * come from a lagging member with an older configuration.
+ */
 export function onRemovalNotice(state: RaftState, { from }: RaftMessage): void {
   if (state.role.type === 'leader' || state.isReportedRemoved) return;
   state.isReportedRemoved = true;

@@ -4,7 +4,7 @@ import { bytes, type Codec, list, text, uint, uint64 } from '../../../../shared/
 import type { LTime } from '../messages.ts';
 
 const limits = {
-  /** Serf limits names to 128 bytes if name validation is enabled, and has no limit otherwise. */
+  /** Maximum length of a node name. Serf allows 128 bytes if name validation is enabled, and has no limit otherwise. */
   nameBytesMax: 255,
 } as const;
 

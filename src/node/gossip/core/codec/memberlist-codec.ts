@@ -12,7 +12,7 @@ import type { Alive, MemberlistMessage, PingSource } from '../messages.ts';
 import { bytesOrNil, malformed, name, u32 } from './fields.ts';
 
 export const limits = {
-  /** serf-wire §3 */
+  /** Maximum size of a node's metadata (serf-wire §3). */
   metaBytesMax: 512,
 } as const;
 
@@ -54,7 +54,7 @@ const alive = struct({
   Vsn: bytesOrNil,
 });
 
-/** A type byte, then msgpack (serf-wire §3). */
+/** Encodes a message as a type byte followed by a msgpack body (serf-wire §3). */
 export function encodeMessage(message: MemberlistMessage): Buffer {
   switch (message.type) {
     case 'ping':

@@ -13,7 +13,7 @@ import { limits as memberlistLimits } from './memberlist-codec.ts';
 import { decodeSerfMessage, encodeSerfMessage } from './serf-codec.ts';
 
 const limits = {
-  /** serf-wire §3.2 */
+  /** Maximum number of nodes in a push/pull message (serf-wire §3.2). */
   nodesMax: 1024 * 1024,
   /** Nodes decoded per step. A step takes a few milliseconds. */
   stepNodes: 1000,
@@ -34,7 +34,7 @@ const nodeRecord = struct({
   Vsn: bytesOrNil,
 });
 
-/** `06 | header | nodes | user state` (serf-wire §3.2). */
+/** Encodes a push/pull message as `0x06 | header | nodes | user state` (serf-wire §3.2). */
 export function encodePushPull({ isJoin, nodes, userState }: PushPull): Buffer {
   const tail = userState === undefined ? Buffer.alloc(0) : encodeSerfMessage(userState);
   return Buffer.concat([

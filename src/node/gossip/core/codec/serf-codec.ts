@@ -147,7 +147,9 @@ export function decodeSerfMessage(bytes: Uint8Array): SerfMessage {
 const limits = {
   /** Matches the maximum number of nodes in a push/pull (serf-wire §3.2). */
   namesMax: 1024 * 1024,
-  /** Serf agents send 512 slots, most of them nil (serf-wire §6.1). */
+  /**
+   * Maximum length of the recent-events list in a push/pull. Serf agents send 512 slots, mostly nil (serf-wire §6.1).
+   */
   eventSlotsMax: 16 * 1024,
   eventsPerSlotMax: 16 * 1024,
 } as const;

@@ -10,7 +10,10 @@ import { versionsOf } from './versions.ts';
 // Handlers for the alive, suspect and dead messages (serf-wire §4).
 
 const limits = {
-  /** A well-behaved node never jumps this far past its last known incarnation (serf-wire §7.5). */
+  /**
+   * Largest accepted increase in a node's incarnation number. A well-behaved node never jumps this far (serf-wire
+   * §7.5).
+   */
   incarnationJumpMax: 1 << 20,
   /** Minimum interval between responses to one node's stale alive messages. */
   staleAliveAnswerMs: 1000,

@@ -6,7 +6,10 @@ import type { GossipState, QueueName } from '../state.ts';
 import type { NodeState } from './node-table.ts';
 
 const limits = {
-  /** A compound message stores its part count in one byte, which overflows in older senders (serf-wire §7.4). */
+  /**
+   * Maximum messages per compound packet. The count is stored in one byte, which older memberlist versions overflow
+   * (serf-wire §7.4).
+   */
   partsMax: 100,
   /** A compound message starts with a type byte and a count byte. Each part adds a length field. */
   compoundHeaderBytes: 2,

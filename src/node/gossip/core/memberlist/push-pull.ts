@@ -110,8 +110,9 @@ function mergeNode(state: GossipState, node: PushPullNode): void {
       // Treat a node that the peer considers dead as merely suspect, so that it can still refute the claim.
       onSuspect(state, { type: 'suspect', incarnation, node: name, from: state.name });
   }
-  // If this node has moved and its old address is suspect, keep claiming the name. Peers reject the new address until
-  // the suspicion expires, and then notify only the old address.
+  // The peer may list this node as suspect at an old address. In that case, keep announcing the new address: peers
+  // reject it until the suspicion expires, and this node cannot tell when that happens because they notify only the old
+  // address.
   const isElsewhere = name === state.name && !isSameEndpoint(node, state.nodes.self.endpoint);
   if (isElsewhere && node.state === 'suspect' && state.lifeCycle.type === 'running') {
     state.delegate.contestName(state, node);

@@ -4,7 +4,7 @@ import { broadcastAbout } from './broadcast.ts';
 import type { NodeState } from './node-table.ts';
 
 const limits = {
-  /** u32 */
+  /** Incarnation numbers are unsigned 32-bit integers. */
   incarnationMax: 0xffff_ffff,
   /** Rate-limits repeated refutations, since peers keep gossiping a suspicion for a while after it is refuted. */
   repeatIntervalMs: 1000,

@@ -6,7 +6,10 @@ import { type GossipSettings, suspicionTimeout } from '../settings.ts';
  * declare healthy peers dead.
  */
 export interface Suspicion {
-  /** Shifted forward by the duration of any stall of this process. */
+  /**
+   * When the suspicion started. Moved forward after this process stalls, so that the stall does not count toward the
+   * timeout.
+   */
   startedAt: number;
   readonly minMs: number;
   readonly maxMs: number;

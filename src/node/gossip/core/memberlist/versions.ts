@@ -9,7 +9,7 @@ export const limits = {
   relayProtocol: 5,
 } as const;
 
-/** The protocol versions in the six bytes of Vsn (serf-wire §3). */
+/** The protocol versions encoded in memberlist's six-byte `Vsn` field (serf-wire §3). */
 export interface Versions {
   readonly protocolMin: number;
   readonly protocolMax: number;
@@ -19,12 +19,13 @@ export interface Versions {
   readonly delegate: number;
 }
 
-/** The Vsn of this node and of every agent since Serf 0.9. */
+/** The protocol versions (memberlist's `Vsn` field) advertised by this node, and by every Serf agent since 0.9. */
 export const ownVsn = Uint8Array.of(1, 5, 2, 2, 5, 5);
 
 /**
- * Parses a Vsn, returning undefined if it is invalid. Nodes with an invalid Vsn are not accepted, because a single one
- * with zeros here makes every Go node reject entire push/pulls (serf-wire §7.2).
+ * Parses a node's protocol versions (`Vsn`), returning undefined if they are invalid. Nodes with invalid versions must
+ * not be accepted: a single node with zeroed versions makes Go peers reject every push/pull that lists it (serf-wire
+ * §7.2).
  */
 export function versionsOf(vsn: Uint8Array): Versions | undefined {
   if (vsn.length !== 6) return undefined;

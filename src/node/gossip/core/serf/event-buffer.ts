@@ -3,7 +3,7 @@ import type { LTime } from '../messages.ts';
 const limits = {
   /** How many recent Lamport times are retained. Matches Serf's buffer size. */
   ltimes: 512,
-  /** Maximum distinct messages per Lamport time. Reaching it takes this many nodes sending concurrently. */
+  /** Maximum distinct messages per Lamport time. The limit is reached only if this many nodes send concurrently. */
   perLTime: 64,
   /** Maximum total size of the payloads retained for push/pulls. */
   bytesMax: 2 * 1024 * 1024,
@@ -33,7 +33,10 @@ export class EventBuffer<T> {
     this.#ignoreBefore = Math.max(this.#ignoreBefore, ltime);
   }
 
-  /** `clock` is the time after witnessing `ltime`, and `bytes` is the size of the item. */
+  /**
+   * Adds an item unless it is a duplicate, is too old or does not fit. `ltime` is the item's Lamport time, `clock` is
+   * the local Lamport time after witnessing `ltime`, and `bytes` is the item's size.
+   */
   add(
     item: T,
     {

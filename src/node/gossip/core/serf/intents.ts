@@ -30,7 +30,8 @@ export function onLeaveIntent(state: GossipState, { node, ltime, prune }: LeaveI
     announceJoin(state);
     return false;
   }
-  // Update the time first, or members would rebroadcast the intent forever (serf-wire §7.11).
+  // Always record the intent's Lamport time. Otherwise the intent would still look new the next time it arrives, and
+  // members would rebroadcast it forever (serf-wire §7.11).
   member.statusLTime = ltime;
   if (member.status === 'alive') member.status = 'leaving';
   else if (member.status === 'failed') failedMemberLeft(state, member);

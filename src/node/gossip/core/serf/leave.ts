@@ -6,7 +6,7 @@ import type { GossipState } from '../state.ts';
 import { onLeaveIntent } from './intents.ts';
 
 const limits = {
-  /** How many peers a stopping node sends its dead message to. They rebroadcast it. */
+  /** How many peers a node notifies directly when it shuts down. Those peers gossip the notification to the rest. */
   stopSentMax: 8,
 } as const;
 

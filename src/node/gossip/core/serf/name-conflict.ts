@@ -8,7 +8,9 @@ import type { GossipState, OwnQuery } from '../state.ts';
 import { conflictQuery, startQuery } from './queries.ts';
 
 const limits = {
-  /** How often a node that has moved reclaims its name, until peers notice that its old address is dead. */
+  /**
+   * How often a node whose address has changed re-announces itself, until peers detect that its old address is dead.
+   */
   claimIntervalMs: 1000,
 } as const;
 

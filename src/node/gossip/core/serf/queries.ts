@@ -13,11 +13,11 @@ const limits = {
   queryBytesMax: 1024,
   ownQueriesMax: 256,
   relayFactorMax: 5,
-  /** Maximum incoming queries awaiting the owner's response. */
+  /** Maximum incoming queries awaiting a response from the application. */
   openQueriesMax: 1024,
   /** Upper bound on any query's timeout. */
   timeoutMsMax: 10 * 60_000,
-  /** The size of a query ID, which is all that the buffer stores. */
+  /** Bytes counted per query in the deduplication buffer, which stores only the query ID. */
   idBytes: 8,
 } as const;
 
@@ -114,8 +114,8 @@ export function onQuery(state: GossipState, query: Query): boolean {
 }
 
 /**
- * Removes and returns an open query so that the owner can respond. Returns undefined if it is already closed or has
- * expired.
+ * Removes and returns a pending incoming query so that it can be responded to. Returns undefined if it is already
+ * closed or has expired.
  */
 export function closeQuery(state: GossipState, id: number): Query | undefined {
   const open = state.openQueries.get(id);
@@ -164,7 +164,7 @@ function serveQuery(state: GossipState, query: Query): void {
   state.outbox.report({ type: 'query', queryId, name, payload, sourceNode, timeoutMs });
 }
 
-/** Throws CORRUPT. */
+/** Handles a built-in `_serf_` query. Throws CORRUPT if its payload is malformed. */
 function serveInternalQuery(state: GossipState, query: Query): void {
   if (query.name === conflictQuery) serveConflictQuery(state, query);
   const operation = keyOperations.get(query.name);
@@ -196,7 +196,7 @@ function keyOf({ payload }: Query, operation: KeyOperation): Uint8Array {
   return request.type === 'keyRequest' ? request.key : new Uint8Array();
 }
 
-/** Stores a query until the owner responds. Returns the ID to pass to closeQuery. */
+/** Stores an incoming query until the application responds. Returns the ID to pass to closeQuery. */
 function openQuery(state: GossipState, query: Query): number {
   if (state.openQueries.size >= limits.openQueriesMax) {
     for (const oldest of state.openQueries.keys()) {

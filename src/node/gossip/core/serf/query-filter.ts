@@ -3,9 +3,11 @@ import type { QueryFilter } from '../messages.ts';
 import type { GossipState } from '../state.ts';
 
 const limits = {
-  /** Half of the 1024-byte limit for an entire query. */
+  /** Maximum length of a tag filter's regular expression: half of the 1024-byte limit for an entire query. */
   expressionLengthMax: 512,
-  /** Each counted repetition can grow the compiled expression by a factor of 1000. */
+  /**
+   * Maximum number of `{n,m}` repetitions in an expression. Each can make the compiled expression 1000 times larger.
+   */
   countedRepetitionsMax: 4,
 } as const;
 

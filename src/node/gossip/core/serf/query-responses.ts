@@ -7,7 +7,7 @@ import type { KeyResponse, Query, QueryResponse } from '../messages.ts';
 import type { GossipState, OwnQuery } from '../state.ts';
 
 const limits = {
-  /** serf-wire §6.6 */
+  /** Maximum size of an encoded query response (serf-wire §6.6). */
   responseBytesMax: 1024,
 } as const;
 
