@@ -10,8 +10,8 @@ const limits = {
    */
   busyBytesMax: 64 * 1024 * 1024,
   /**
-   * Unauthenticated connections may use at most this fraction of the memory for queued calls (the backlog), to leave
-   * capacity for authenticated calls.
+   * Unauthenticated connections may use at most this fraction of the memory for per-call overhead and buffered input
+   * (the backlog), to leave capacity for authenticated calls.
    */
   backlogShareMax: 1 / 4,
   /** A new connection is not evicted for this long, so that it can present its credential. */

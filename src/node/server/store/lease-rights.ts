@@ -10,8 +10,8 @@ import { leaseNotFound } from './outcomes.ts';
 
 const limits = {
   /**
-   * Maximum keys of a lease whose permissions are checked individually before a write attaches a key to it. For a
-   * larger lease, a single policy rule must cover all its keys.
+   * Attaching a key to a lease that the user does not own requires write permission on the lease's keys. Up to this
+   * many are checked individually; for a larger lease, a single policy rule must cover them all.
    */
   keysMax: 100,
 } as const;
