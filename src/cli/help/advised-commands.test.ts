@@ -13,7 +13,9 @@ const commands = new Map(commandPaths(await loadProgram(context, shownCommands(c
 /** Finds quoted command lines that start with mokv and splits them at shell operators. */
 function advisedIn(file: string): string[] {
   const text = readFileSync(`${root}/${file}`, 'utf8');
-  const quoted = file.endsWith('.md') ? /`mokv ([^`]+)`/g : /hint.*'mokv ([a-z][^'\n]*)'/gi;
+  const quoted = file.endsWith('.md')
+    ? /`mokv ([^`]+)`/g
+    : /hint(?:.*[:=+]\n)*.*(?<!\n *)'mokv ([a-z][^'\n]*)'/gi;
   return Array.from(text.matchAll(quoted), ([, words = '']) => words.split(/ [|>&-]+ /)[0] ?? '');
 }
 

@@ -144,10 +144,13 @@ describe('gossip keys', () => {
   });
 
   it.each(['install', 'use', 'remove'])('%s reports each member', async (operation) => {
-    server.keyAnswers = [answered('n1'), { name: 'n2', ok: false, message: 'timed out' }];
+    server.keyAnswers = [
+      answered('n1'),
+      { name: 'n2', ok: false, message: 'timed out waiting for a response' },
+    ];
     const result = {
       exit: 8,
-      stdout: 'n1: OK\nn2: timed out\n',
+      stdout: 'n1: OK\nn2: timed out waiting for a response\n',
       stderr:
         'mokv: 1 of 2 members failed: n2\n' +
         'hint: fix the reported errors and rerun the command; members that succeeded are not affected\n',
