@@ -10,7 +10,7 @@ import { failedTo } from '../../shared/files/file-error.ts';
 import { onSpareThread } from '../runtime/spare-threads.ts';
 import type { Reserve } from '../storage/reserve.ts';
 
-/** mokv-SERIES-TIME-INDEX-NODE.snap, with a .part suffix until the file is verified. */
+/** Matches backup file names: mokv-SERIES-TIME-INDEX-NODE.snap, with a .part suffix until the file is verified. */
 const namePattern = /^mokv-([0-9a-z]+)-\d{8}T\d{6}Z-(\d+)-(.+)\.snap(\.part)?$/;
 
 export interface BackupOrigin {

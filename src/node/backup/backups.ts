@@ -63,8 +63,9 @@ type Saved = NonNullable<BackupRecord['saved']>;
 export class Backups {
   readonly #options: BackupsOptions;
   readonly #inTurn = serialQueue();
-  /** The record waiting to be written, and the last one written. */
+  /** The record waiting to be written to disk. */
   #wanted: BackupRecord | undefined;
+  /** The record last written to disk. */
   #written: BackupRecord | undefined;
   #record: BackupRecord;
   #schedule: Schedule;
@@ -74,7 +75,7 @@ export class Backups {
   #retryAtMs = 0;
   #isClosed = false;
   #isPrepared = false;
-  /** Allows one operation at a time, because each call to a hung directory ties up a spare thread. */
+  /** Allows one operation at a time, because each call to a hung backup directory blocks a thread pool thread. */
   #isBusy = false;
   #isSaving = false;
 
@@ -149,7 +150,8 @@ export class Backups {
     }
     const { newest, saved, failure } = this.#record;
     if (saved && isOfLaterPeriod(saved.timeMs, clock)) this.#change({ saved: undefined });
-    // Clear a failure once a later period has a backup: a fallback node may not get another turn for months.
+    // Clear this node's failure once any node has saved a backup in a later period. Otherwise it could be reported for
+    // months, because a fallback node rarely saves a backup itself.
     const isOvertaken =
       isOfThisPeriod(newest?.timeMs, clock) && !isOfThisPeriod(failure?.timeMs, clock);
     if (failure && isOvertaken) this.#change({ failure: undefined });

@@ -9,7 +9,10 @@
  */
 
 const limits = {
-  /** A turn must be long enough for gossip to announce that a node has started saving. */
+  /**
+   * Minimum delay between two nodes' turns to save a backup. It must be long enough for gossip to announce that the
+   * first node has started.
+   */
   turnMsMin: 1000,
   turnMsMax: 3000,
   retryMsMin: 1000,
@@ -66,7 +69,8 @@ export function advance(schedule: Schedule, moment: Moment): Schedule {
   const newest = newestOf(schedule.newest, moment);
   if (isOfThisPeriod(newest?.timeMs, moment)) {
     if (newest === schedule.newest) return { ...schedule, line: undefined };
-    // The pause never extends past the current period, so it only affects a node whose clock jumps back and forth.
+    // Wait after each new backup, so that a clock that jumps back and forth between periods does not trigger continuous
+    // backups. The wait ends within the current period, so it has no effect if the clock is correct.
     const pauseMs = Math.min(everyMs / 4, everyMs - (nowMs % everyMs));
     return { newest, line: undefined, notBeforeMs: monotonicMs + pauseMs };
   }
@@ -78,7 +82,8 @@ export function advance(schedule: Schedule, moment: Moment): Schedule {
 
 export function isOwnTurn({ line }: Schedule, clock: Clock): boolean {
   if (line === undefined) return false;
-  // Even the first node waits half a turn, because after startup it has not yet received the other nodes' reports.
+  // Even the first node in the queue waits half a time slot, because right after startup it has not yet received the
+  // other nodes' backup reports.
   return clock.monotonicMs - line.sinceMs >= (line.place + 0.5) * turnMs(clock.everyMs);
 }
 
@@ -95,7 +100,10 @@ export function isOfThisPeriod(timeMs: number | undefined, { everyMs, nowMs }: C
   return timeMs !== undefined && Math.floor(timeMs / everyMs) === Math.floor(nowMs / everyMs);
 }
 
-/** Detects a timestamp from a clock that is or was ahead. It must not suppress backups in the intervening periods. */
+/**
+ * Whether the time is in a future backup period, i.e. it came from a clock that is or was ahead. A backup with that
+ * timestamp must not suppress the backups due before then.
+ */
 export function isOfLaterPeriod(timeMs: number, { everyMs, nowMs }: Clock): boolean {
   return Math.floor(timeMs / everyMs) > Math.floor(nowMs / everyMs);
 }
@@ -111,7 +119,10 @@ function newestOf(known: Success | undefined, moment: Moment): Success | undefin
   return newest;
 }
 
-/** Nodes are ordered by name, except that the leader follows the followers and nodes that have failed come last. */
+/**
+ * Returns this node's position in the backup queue: followers by name, then the leader, then nodes whose backup failed
+ * in this period.
+ */
 function placeOf(moment: Moment): number | undefined {
   const { self, leader, reports } = moment;
   if (leader === undefined || reports.some(({ isSaving }) => isSaving)) return undefined;

@@ -7,17 +7,25 @@ import type { Reserve } from '../storage/reserve.ts';
 import { UnlinkedFile } from '../storage/unlinked-file.ts';
 
 const limits = {
-  /** Each spool can grow to the size of the store, and writes may have to wait for all of them. */
+  /**
+   * Maximum number of open spool files. Each can grow to the size of the store, and client writes may be paused while
+   * they are being filled.
+   */
   spoolsMax: 4,
   /** Free disk space is checked in increments of this size. */
   checkedBytes: 4 * 1024 * 1024,
 } as const;
 
-/** Temporary files in the data directory. They are unlinked immediately, so a crash leaves no data behind. */
+/**
+ * Creates spools: temporary files in the data directory that buffer a backup when memory is low. They are unlinked
+ * immediately, so a crash leaves no data behind.
+ */
 export class Spools {
   readonly #dataDir: string;
   readonly #reserve: Pick<Reserve, 'check'>;
-  /** Serializes file I/O. Avoids the spare threads, because a hung backup directory can occupy all of them. */
+  /**
+   * Serializes file I/O. Does not use `onSpareThread`, because a hung backup directory can block all of its threads.
+   */
   readonly #inTurn = serialQueue();
   #count = 0;
 

@@ -16,16 +16,25 @@ import { defaultStateLimits } from './state-limits.ts';
 import type { Item } from './tree/items.ts';
 
 const limits = {
-  /** `bytesMax` divided by this is the maximum number of clients with cached responses (65,536 by default). */
+  /**
+   * Session memory budgeted per client. `bytesMax` divided by this is the maximum number of clients with cached
+   * responses (65,536 by default).
+   */
   bytesPerClient: 2048,
-  /** For each client with cached responses, this many evicted clients can keep their name and `firstOpen`. */
+  /**
+   * Maximum number of clients remembered only by name and `firstOpen`, as a multiple of the maximum number of clients
+   * with cached responses.
+   */
   namesPerClient: 2,
   /** Maximum cached responses per client. Higher than the number of requests a client ever has in flight. */
   requestsMax: 1024,
   /** Maximum size of one client's cached responses, which can include previous values and transaction reads. */
   clientBytesMax: 8 * 1024 * 1024,
 
-  /** Values at least this large are cached without copying, since the key that shares their memory adds little. */
+  /**
+   * Values at least this large are cached without copying. That also keeps the key in memory, since both share a
+   * buffer, but the key is small by comparison.
+   */
   sharedValueBytesMin: 32 * 1024,
   /** Granularity of `seenMs`. Rounding avoids reordering the eviction queue on every write from a busy client. */
   seenStepMs: 1000,
@@ -176,8 +185,9 @@ export class ClientSessions {
   }
 
   /**
-   * Evicting a response marks all lower sequence numbers in its session as used. A client that sends no `firstOpen` may
-   * still use those numbers, so its request gets a separate session unless it continues a gapless series.
+   * Chooses the session that caches this request's response. Once a response is evicted, its session rejects all lower
+   * sequence numbers. A client that does not acknowledge responses (no `firstOpen`) may still send those numbers, so a
+   * request from it that skips a number gets a session of its own.
    */
   #sessionNameFor(request: LoggedRequest, { clusterVersion }: RequestMoment): ByteString {
     const { client, sequence, firstOpen } = request;

@@ -14,40 +14,49 @@ export interface Footprint {
 }
 
 export interface StoreFootprint extends Footprint {
-  /** The value of `bytes` for a member running 0.3.0, whose pages have more slack. */
+  /** The equivalent of `bytes` for a member running mokv 0.3.0, whose item buffers have more unused capacity. */
   readonly legacyBytes: number;
 }
 
 const legacyPageWasteMax = 1.6;
 
 /**
- * Memory costs in bytes. `test/bench/footprint.ts` checks them against measurements of many store shapes. The state
- * machine compares the footprint with its ceiling, so changing these or `pageWasteMax` requires a new cluster version.
+ * Estimated memory costs in bytes. `test/bench/footprint.ts` checks them against measurements of many store shapes. The
+ * state machine uses the footprint to decide when to drop retained versions, so changing these or `pageWasteMax`
+ * requires a new cluster version.
  */
 const costs = {
-  /** Encoded item metadata: tags, lengths, revisions and version; expiry time; lease ID and alias. */
+  /** Bytes per item for its protobuf tags, lengths, revisions and version. */
   numbers: 24,
+  /** Extra bytes for an item with an expiry time. */
   expiry: 8,
+  /** Extra bytes for a leased item's lease ID and alias. */
   leaseName: 28,
-  /** An item's share of a narrow B-tree leaf and of that leaf's separator key. */
+  /** Heap bytes of B-tree leaf overhead per item, assuming a sparsely filled leaf. */
   leafHeap: 32,
+  /** Off-heap bytes of B-tree leaf overhead per item. */
   leafNative: 10,
+  /** Fraction of each key's size charged for the separator key that the B-tree stores per leaf. */
   separatorShare: 1 / 24,
-  /** Buffer overhead for a large item, and allocator fragmentation between buffers. */
+  /** Heap bytes of overhead for a large item, which has its own Buffer. */
   bufferHeap: 200,
+  /** Off-heap bytes of overhead for a large item's Buffer. */
   bufferNative: 220,
+  /** Allocator fragmentation between buffers, as a fraction of a large item's size. */
   gapShare: 1 / 16,
-  /** A lease stores a copy of each attached key. */
+  /** Heap bytes of overhead per leased key, because the lease stores its own copy of the key. */
   leasedKeyHeap: 48,
-  /** A lease with its alias and owner, and the tree for its keys. */
+  /** Estimated heap bytes per lease, including its alias and owner name. */
   leaseHeap: 450,
+  /** Extra heap bytes per lease with attached keys, for the B-tree that holds them. */
   leaseTreeHeap: 400,
-  /** Minimum heap usage per key and per lease. */
+  /** Lower bound on the heap bytes per key. */
   keyHeapMin: 16,
+  /** Lower bound on the heap bytes per lease. */
   leaseHeapMin: 150,
 } as const;
 
-/** Returns integers, so that the tree's running totals stay exact. */
+/** Estimates one item's memory usage. The results are integers, so that the tree's running totals stay exact. */
 export function itemFootprint({
   keyBytes,
   valueBytes,

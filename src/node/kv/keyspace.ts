@@ -80,7 +80,7 @@ export class Keyspace {
     return this.#items.hasOverdue(start, end, timeMs);
   }
 
-  /** Stops counting at `countMax`. */
+  /** Counts the keys in the range that have expired at `timeMs` but are not yet deleted, up to `countMax`. */
   countOverdue(range: KeyRange, timeMs: number, countMax: number): number {
     const keys = this.#items.overdue(range, timeMs);
     let count = 0;
@@ -199,7 +199,8 @@ export class Keyspace {
   }
 
   /**
-   * A large lease's keys usually share an exclusive prefix, in which case they are removed as one range in O(log n).
+   * Removes and returns a lease's keys. If no other keys lie between them, as is usual for a large lease, they are
+   * removed as one range in O(log n).
    */
   #takeKeysOf({ keys }: Lease, { start, end }: KeyRange): Items {
     const { size } = keys;

@@ -10,9 +10,9 @@ export interface Lease {
   /** The user the lease was granted to. */
   readonly owner: ByteString;
   readonly ttlMs: number;
-  /** Measured on the lease clock (keyspace.ts). */
+  /** Expiry time on the lease clock, which advances only while the cluster has a leader (keyspace.ts). */
   readonly expiresAtMs: number;
-  /** A live reference that reflects later writes. */
+  /** The attached keys. This is a live reference that reflects later writes. */
   readonly keys: Omit<KeysOfLease, 'add' | 'delete'>;
 }
 

@@ -4,7 +4,7 @@ import type { ByteString } from '../../shared/keys/byte-string.ts';
 /** A sorted map with an O(1) copy-on-write clone. */
 export type OrderedMap<Key, Value> = BTree<Key, Value>;
 
-/** The fastest node size in benchmarks of 16 to 128. */
+/** Maximum keys per B-tree node. This was the fastest of the benchmarked sizes, which ranged from 16 to 128. */
 const keysPerNodeMax = 64;
 
 export function orderedMap<Key, Value>(

@@ -2,7 +2,7 @@ import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
 
 // Reads and writes protobuf without generated code, for messages on hot paths.
 
-/** A varint of up to this many bytes is always a safe integer. One that is a byte longer may be. */
+/** A varint of up to this many bytes always decodes to a safe integer. With one more byte, it depends on the value. */
 const exactBytesMax = 7;
 /** Up to this length, a loop copies a string faster than a native call. */
 const shortMax = 48;

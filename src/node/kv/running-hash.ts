@@ -57,7 +57,7 @@ export class AppliedHashes {
   #last = -1;
 
   applied(index: number, hash: number): void {
-    // A snapshot skips indices, and the hashes before the gap are dropped.
+    // Installing a snapshot skips log indices. In that case, drop the hashes recorded before it.
     if (index !== this.#last + 1) this.#first = index;
     this.#hashes[index % limits.hashesMax] = hash;
     this.#last = index;

@@ -1,6 +1,6 @@
 import type { ByteString } from '../../shared/keys/byte-string.ts';
 
-/** User and client names are UTF-8, which never contains this byte. */
+/** Separates the client name from the sequence number. Names are UTF-8, which never contains this byte. */
 const separator = '\xff';
 
 /** The name of a session that holds only this request (docs/internals/decisions.md, "Request IDs"). */
@@ -13,7 +13,7 @@ export function formatSessionName(name: ByteString): ByteString {
   return name.replace(separator, '/') as ByteString;
 }
 
-/** Counts the separate sessions of each client, so that the requests of other clients need no second lookup. */
+/** Counts each client's single-request sessions, so that looking one up can be skipped for clients that have none. */
 export class SeparateSessions {
   readonly #counts = new Map<string, number>();
 
@@ -21,7 +21,7 @@ export class SeparateSessions {
     return this.#counts.has(client);
   }
 
-  /** Ignores the name of a client's main session. */
+  /** Updates the count when a single-request session is added or removed. Does nothing for a client's main session. */
   count(name: ByteString, change: 1 | -1): void {
     const end = name.lastIndexOf(separator);
     if (end === -1) return;

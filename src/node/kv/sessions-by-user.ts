@@ -33,8 +33,8 @@ export class SessionsByUser {
   }
 
   /**
-   * Returns the user with the largest share of `total`. As a shortcut, returns the writer if its share is at least
-   * average.
+   * Returns the user with the largest share of `total`. To avoid scanning all users, returns `writer` (the current
+   * request's user) if its share is at least average.
    */
   greatest(
     writer: UserSessions | undefined,

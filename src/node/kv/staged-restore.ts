@@ -107,7 +107,7 @@ export class StagedRestore {
     return terms;
   }
 
-  /** O(1). */
+  /** Returns a copy-on-write clone in O(1). */
   clone(): StagedRestore {
     return new StagedRestore(
       this.restoreId,

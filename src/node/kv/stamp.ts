@@ -27,9 +27,12 @@ export interface Signature {
 const timeBytes = 6;
 /** Longer user names are truncated. */
 const userBytesMax = 256;
-/** User names and notes are UTF-8, which never contains this byte. */
+/** Marks the start of the changeset. User names and notes are UTF-8, which never contains this byte. */
 const changesetMarker = '\xff';
-/** Version 0.3.0 drops longer stamps during a restore, so the changeset shares the space allotted to the user name. */
+/**
+ * Maximum size of encoded author metadata. It cannot grow, because mokv 0.3.0 drops longer metadata during a restore. A
+ * changeset therefore uses part of the space allotted to the user name.
+ */
 export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;
 
 const scratch = Buffer.allocUnsafeSlow(stampBytesMax);

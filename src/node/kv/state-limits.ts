@@ -8,13 +8,14 @@ const mebibyte = 1024 * 1024;
 export interface StateLimits {
   readonly historyBytes: number;
   readonly sessionsBytes: number;
-  /** Since cluster version 11. */
+  /** The store size above which retained versions of deleted keys are dropped. Added in cluster version 11. */
   readonly ceiling?: StoreCeiling;
 }
 
 /**
- * Above this footprint, any growth is offset by dropping retained versions of deleted keys, because deletes are never
- * rejected (docs/internals/decisions.md, "Retained versions").
+ * The memory usage above which the store offsets any growth by dropping retained versions of deleted keys. Deletes add
+ * retained versions but are never rejected, so the quota alone cannot bound the store (docs/internals/decisions.md,
+ * "Retained versions").
  */
 export interface StoreCeiling extends Footprint {
   /**

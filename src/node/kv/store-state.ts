@@ -22,7 +22,7 @@ export interface StoreState {
   readonly cluster: ClusterIdentity | undefined;
   /** State machine time: the highest batch timestamp so far, in Unix milliseconds. */
   readonly timeMs: number;
-  /** The lease clock (keyspace.ts). */
+  /** The clock used for lease expiry. It advances only while the cluster has a leader (keyspace.ts). */
   readonly leaseClockMs: number;
   readonly timeline: Timeline;
   readonly limits: StateLimits;

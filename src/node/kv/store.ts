@@ -174,7 +174,7 @@ export class Store {
     return this.#subjects;
   }
 
-  /** Defaults to the first version until the cluster has an identity. */
+  /** The active cluster version. Defaults to the first version until a log entry sets the cluster identity. */
   get clusterVersion(): number {
     return this.#cluster?.version ?? clusterVersions.first;
   }
@@ -216,7 +216,7 @@ export class Store {
     return this.#keys.hasOverdue(start, end, timeMs);
   }
 
-  /** Stops counting at `countMax`. */
+  /** Counts the keys in the range that have expired at `timeMs` but are not yet deleted, up to `countMax`. */
   countOverdue(range: KeyRange, timeMs: number, countMax: number): number {
     return this.#keys.countOverdue(range, timeMs, countMax);
   }
@@ -240,7 +240,7 @@ export class Store {
     return this.#sessions.outcomeOf(request);
   }
 
-  /** Unaffected by later writes. */
+  /** Returns a point-in-time view of the client sessions. */
   sessions(): Iterable<ClientSession> {
     return this.#sessions.view().clients();
   }

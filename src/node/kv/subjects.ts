@@ -1,7 +1,10 @@
 import { mokv } from '../../api/gen/messages.js';
 
 const limits = {
-  /** All subjects must fit in one command so that a restore can replace them atomically. */
+  /**
+   * Maximum encoded size of all users and roles. They must fit in one command, so that a restore can replace them
+   * atomically.
+   */
   bytesMax: 1024 * 1024,
 } as const;
 

@@ -19,8 +19,9 @@ import type { ItemsView } from './tree/items.ts';
 
 const limits = {
   /**
-   * Bounds the synchronous work per transaction: keys in compared ranges, plus the events since each past revision it
-   * reads (except the first). This limit affects replicated state.
+   * Maximum number of keys and events a transaction may visit, which bounds its synchronous work. Counts the keys in
+   * compared ranges and, for each past revision it reads except the first, the events since that revision. This limit
+   * affects replicated state.
    */
   visitsMax: 250_000,
 } as const;

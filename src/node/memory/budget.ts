@@ -12,14 +12,14 @@ export interface Memory {
   readonly heapBytes: number;
 }
 
-/** Guaranteed minimums for the pool's short-lived consumers, even when the pool is full. */
+/** Bytes guaranteed to the Raft log, in-flight calls and pinned store views, even when the memory pool is full. */
 export interface Floors {
   readonly log: number;
   readonly calls: number;
   readonly pinned: number;
 }
 
-/** The static division of a node's memory. `MemoryPool` shares out the pool at run time. */
+/** The static division of a node's memory. `MemoryPool` distributes `poolBytes` among its consumers at run time. */
 export interface MemoryBudget extends Memory {
   /** Allowance for uncollected garbage. */
   readonly garbageBytes: number;
@@ -34,11 +34,11 @@ const costs = {
   /** Baseline usage of a warmed-up node, including V8's new space and compiler caches. */
   runtimeBytes: 144 * mebibyte,
   /**
-   * Budgets scale with the memory above this amount, because a small node has no slack for the allocator fragmentation
-   * that short-lived buffers cause.
+   * Memory set aside before the proportional budgets are computed. Without it, a low-memory node would have no room for
+   * the allocator fragmentation that short-lived buffers cause.
    */
   baseBytes: 256 * mebibyte,
-  /** Enough for the 2,048 connections that every node allows. */
+  /** Minimum memory budget for clients: enough for the 2,048 connections that every node allows. */
   clientBytesMin: 128 * mebibyte,
   /** The share of the heap that the store may use. */
   storeHeapShare: 1 / 4,
@@ -49,11 +49,11 @@ export const storeBytesMin = 32 * mebibyte;
 
 /** Approximate memory usage of idle clients. */
 export const clientCosts = {
-  /** Mostly TLS state. */
+  /** Bytes per connection, mostly TLS state. */
   connectionBytes: 64 * 1024,
-  /** A streaming or long-lived call. */
+  /** Bytes per streaming or long-lived call. */
   streamBytes: 7 * 1024,
-  /** One watch, excluding its stream, which may be shared. */
+  /** Bytes per watch, excluding its stream, which several watches may share. */
   watchBytes: 2 * 1024,
 } as const;
 
@@ -81,7 +81,10 @@ function scalingBytes(bytes: number): number {
   return Math.max(bytes - costs.baseBytes, bytes / 2);
 }
 
-/** Memory left for the store and clients after the floors and the history and session limits. May be negative. */
+/**
+ * Memory left for the store and clients after subtracting the guaranteed minimums (`floors`) and the history and
+ * session limits. May be negative.
+ */
 export function longLivedBytesOf({ poolBytes, floors }: MemoryBudget, limits: StateLimits): number {
   const floorBytes = floors.log + floors.calls + floors.pinned;
   return poolBytes - floorBytes - limits.historyBytes - limits.sessionsBytes;

@@ -3,7 +3,10 @@ import { formatBytes } from '../../shared/text/quantity.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import type { FoundMemory } from './find-memory.ts';
 
-/** Bare minimum memory costs, so that a store that is only over its budget can still be opened. */
+/**
+ * Lower bounds on memory usage. They are deliberately low, so that a store that exceeds its budget but fits in memory
+ * can still be opened.
+ */
 const costs = {
   idleBytes: 64 * 1024 * 1024,
   perStoredByte: 1.1,

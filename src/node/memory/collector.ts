@@ -2,15 +2,20 @@ import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'no
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-/** On a large machine, V8 would grow the new space to as much as eight times this size with no speedup. */
+/**
+ * Size cap for V8's new space (young generation). On a large machine, V8 would grow it to as much as eight times this
+ * size with no speedup.
+ */
 export const newSpaceBytesMax = 16 * 1024 * 1024;
 
 /** Memory held by the process, including garbage. */
 export interface UsedBytes {
-  /** Excludes objects in the new space (up to `newSpaceBytesMax`), which is allocated regardless. */
+  /**
+   * Heap bytes in use, excluding V8's new space (up to `newSpaceBytesMax`), which stays allocated however full it is.
+   */
   readonly heap: number;
   readonly buffers: number;
-  /** Heap and buffers. */
+  /** The sum of `heap` and `buffers`. */
   readonly all: number;
   /** Size of V8's new space. */
   readonly newSpace: number;
@@ -52,7 +57,8 @@ export class Collector {
 
   /** Runs a collection and frees dead buffers synchronously. */
   collect(kind: Collection): void {
-    // Finishes any full collection in progress. A plain `gc()` would run a second one in the same pause.
+    // --gc-global turns the minor GC below into a full one, which finishes any full collection in progress. A plain
+    // `gc()` would finish that collection and then run a second one in the same pause.
     if (kind === 'full') setFlagsFromString('--gc-global');
     setFlagsFromString('--no-concurrent-array-buffer-sweeping');
     this.#gc({ type: 'minor' });

@@ -53,8 +53,8 @@ function readFacts(): MemoryFacts {
   // biome-ignore lint/style/noProcessEnv: NODE_OPTIONS is a runtime option, not a mokv setting
   const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
   const [, mebibytes] = /.*--max[-_]old[-_]space[-_]size[= ]([1-9]\d*)/.exec(options) ?? [];
-  // Prefer the option's value, because V8's figure includes the new space, which the store cannot use. That is 5% of a
-  // default-sized heap, but up to 192 MiB on top of an explicitly sized one.
+  // Prefer --max-old-space-size if set, because V8's heap_size_limit includes the new space, which the store cannot
+  // use. The new space is 5% of a default-sized heap, but adds up to 192 MiB to an explicitly sized one.
   const heapBytes = mebibytes ? Number(mebibytes) * mebibyte : getHeapStatistics().heap_size_limit;
   const heapBasisBytes = (!mebibytes && process.constrainedMemory()) || Number.POSITIVE_INFINITY;
   return { limits, heapBytes, heapBasisBytes };

@@ -4,14 +4,17 @@ import { usedBytes } from './collector.ts';
 import type { MemoryPool } from './pool.ts';
 import { trimAllocator } from './trim-allocator.ts';
 
-/** Shares are fractions of the memory limit. */
+/** The `*Share` values are fractions of the process's memory limit. */
 const limits = {
   pollMs: 100,
-  /** The remainder covers kernel buffers and allocations made before backpressure takes effect. */
+  /**
+   * Fraction of the memory limit that the process may use. The rest covers kernel buffers and allocations made before
+   * backpressure takes effect.
+   */
   usableShare: 15 / 16,
   /**
-   * Trimming the allocator pauses the node, so it runs only above this share. A trim takes about 40 ms on a 512 MiB
-   * node.
+   * The allocator is trimmed only when resident memory exceeds this fraction of the limit, because a trim pauses the
+   * node (about 40 ms on a 512 MiB node).
    */
   trimShare: 13 / 16,
   /** Trimming also requires that unused resident memory has grown by this share since the last trim. */
@@ -21,9 +24,9 @@ const limits = {
 const statusFile = '/proc/self/status';
 
 /**
- * Guards against fragmentation, which the pool cannot account for. Near the memory limit, trims the allocator, and
- * stops the pool from lending if that is not enough. Linux only, since other systems do not report unreclaimable
- * memory.
+ * Polls resident memory to guard against fragmentation, which the memory pool cannot account for. Near the memory
+ * limit, trims the allocator; if that is not enough, stops the pool from handing out spare memory. Linux only, since
+ * other systems do not report unreclaimable memory.
  */
 export function followHeadroom(
   pool: Pick<MemoryPool, 'headroomBytes'>,

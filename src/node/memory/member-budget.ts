@@ -4,25 +4,26 @@ import type { MemoryPool } from './pool.ts';
 
 const limits = {
   /**
-   * Memory available to the store is rounded up to one of this many steps, so the gossip tag rarely changes as clients
-   * connect.
+   * The memory available to the store is rounded up to one of this many levels before it is gossiped, so that the
+   * gossip tag does not change with every client connection.
    */
   steps: 64,
   /**
-   * If the existing store is small, a restore may use this multiple of the budget. It is higher than the estimated
-   * overshoot from in-flight writes, so that a backup of any full store fits.
+   * If the existing store is small, a restore may use this multiple of the store budget. In-flight writes can push a
+   * full store over its budget, and this factor is high enough that a backup of that store can still be restored.
    */
   restoreOvershoot: 1.3,
   /**
-   * Version 0.3.0 gave the store half of the memory not reserved for clients, and admitted a restore of 1.25 times that
-   * on top. Above about 20 GiB, this exceeds the pool.
+   * The limit that mokv 0.3.0 put on the store plus a restore, as a multiple of the memory not reserved for clients:
+   * half for the store, and 1.25 times that for the restore. It is kept as a lower bound on the current limit. On nodes
+   * with more than about 20 GiB, it exceeds the memory pool.
    */
   legacyStoresShare: 2.25 / 2,
 } as const;
 
 export const { restoreOvershoot } = limits;
 
-/** The largest footprints a member can hold, in bytes. */
+/** The maximum memory that a member can use for store data, in bytes. */
 export interface StoreSpace {
   readonly storeBytes: number;
   /** Limit for the store and a staged restore combined. */
@@ -33,9 +34,9 @@ export interface StoreSpace {
 export interface MemberBudget {
   readonly member: string;
   readonly heapBytes: number;
-  /** With the member's current clients. */
+  /** The space available to the store, given the memory that the member's clients currently use. */
   readonly present: StoreSpace;
-  /** Without clients. Used while the member is down. */
+  /** The space available to the store with no clients connected. Used while the member is down. */
   readonly max: StoreSpace;
   /** Whether the member runs version 0.3.0, in which case its sizes are compared with `legacyBytes`. */
   readonly isLegacy: boolean;

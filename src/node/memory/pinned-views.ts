@@ -16,35 +16,48 @@ import {
 export type { Reader };
 
 const limits = {
-  /** View holders stop pausing once this share of the limit is pinned. */
+  /**
+   * Once pinned memory exceeds this fraction of its limit, snapshots and backups run at full speed to release their
+   * views sooner.
+   */
   hurryShare: 1 / 2,
-  /** The share of the limit that readers keep when competing with a snapshot or backup. */
+  /**
+   * Read calls are not canceled as long as they pin at most this fraction of the limit, even if a snapshot or backup
+   * needs the memory.
+   */
   readersShare: 3 / 4,
   /**
-   * While the store is small, readers may always pin this multiple of its size: enough for one slow list and a few fast
-   * ones.
+   * While the store is well below its budget, read calls may always pin this multiple of its size: enough for one slow
+   * list request and a few fast ones.
    */
   readerStoresMin: 1.25,
-  /** Writes are throttled once draining holders use this share of the memory not used by readers. */
+  /**
+   * Writes are throttled once tasks that cannot be canceled, such as snapshots, pin this fraction of the memory that
+   * read calls leave free.
+   */
   throttleShare: 3 / 4,
-  /** While writes are throttled, one slice of entries is applied after each pause of this length. */
+  /** While writes are throttled, the replica pauses this long between time slices of applying log entries. */
   throttledPauseMs: 100,
-  /** Measurement intervals: normally, and while applying entries is paused. */
+  /** How often pinned memory is normally measured. */
   intervalMs: 250,
+  /** How often pinned memory is measured while writes are paused. */
   pausedIntervalMs: 5,
   /**
-   * Measurements are spaced by at least this multiple of their duration, leaving CPU for holders to drain and end the
-   * pause.
+   * While writes are paused, the interval between measurements is at least this multiple of the time one takes. This
+   * leaves CPU for snapshots and backups to release memory, so that writes can resume.
    */
   intervalPerMeasurement: 8,
   /** Caps the recorded duration of a measurement. Anything longer is assumed to have been interrupted. */
   measurementMsMax: 10,
-  /** A write can copy its key's whole page, which holds up to this many items. */
+  /**
+   * Worst-case bytes pinned per byte written. A write can trigger a copy of a whole tree leaf, which holds up to this
+   * many items.
+   */
   pinnedPerWrittenByte: 64,
 } as const;
 
 export interface HeldView extends Disposable {
-  /** @throws RESOURCE_EXHAUSTED */
+  /** @throws RESOURCE_EXHAUSTED if the read was canceled to free memory */
   throwIfCancelled(): void;
 }
 
@@ -57,13 +70,14 @@ export interface PinnedViewsOptions {
     defer(work: () => void): void;
     later(delayMs: number, work: () => void): void;
   };
-  /** Called while applying is paused, to make the replica check `mayApply` again. */
+  /** Called while log application is paused, to make the replica check `mayApply` again. */
   readonly wake: () => void;
 }
 
 /**
- * Measures the memory pinned by store views and keeps it within the pool's limit (docs/internals/decisions.md, "Pinned
- * memory is measured"). A view's leases, client sessions and tree branches are not counted.
+ * Measures the memory that point-in-time views of the store keep alive (pin), and keeps it within the pool's limit
+ * (docs/internals/decisions.md, "Pinned memory is measured"). A view's leases, client sessions and tree branches are
+ * not counted.
  */
 export class PinnedViews {
   /** Cumulative counters for metrics. */
@@ -73,7 +87,7 @@ export class PinnedViews {
   readonly #meter: ViewMeter;
   /** Upper bound on the memory pinned by all writes so far. */
   #changedBytes = 0;
-  /** The next measurement runs when either threshold is reached. */
+  /** Pinned memory is measured again when `#changedBytes` reaches this value, or at time `#dueMs`. */
   #dueBytes = 0;
   #dueMs = 0;
   #measurementMs = 0;
@@ -89,17 +103,20 @@ export class PinnedViews {
     this.#meter = new ViewMeter(options.pool.floors.pinned, options.store);
   }
 
-  /** Whether holders should work without pauses. */
+  /** Whether so much memory is pinned that tasks holding a view should run at full speed. */
   get isUrgent(): boolean {
     return this.#isUrgent;
   }
 
-  /** Whether draining holders are near their limit, so that large writes should wait. */
+  /**
+   * Whether tasks that cannot be canceled, such as snapshots, are near their pinned memory limit. If so, large writes
+   * should wait.
+   */
   get isTight(): boolean {
     return this.#isTight;
   }
 
-  /** Whether applying entries has been paused for longer than one throttling pause. */
+  /** Whether log application has been paused for longer than `throttledPauseMs`. */
   get isBlocking(): boolean {
     const sinceMs = this.#pausedSinceMs;
     return sinceMs !== undefined && this.#options.ports.now() - sinceMs > limits.throttledPauseMs;
@@ -116,7 +133,10 @@ export class PinnedViews {
     };
   }
 
-  /** Tracks immutable trees. Without a `reader`, the caller must call `throwIfCancelled` after each pause. */
+  /**
+   * Tracks the memory pinned by a read of immutable trees. Without a `reader` to notify of cancellation, the caller
+   * must call `throwIfCancelled` each time it resumes.
+   */
   read(trees: readonly Tree[], reader: Reader = polling): HeldView {
     return this.hold({ trees, reader, isFrozen: true });
   }
@@ -139,8 +159,8 @@ export class PinnedViews {
   }
 
   /**
-   * Calls `done`, possibly synchronously, once the views fit within the pool's current limit. Cancels readers as needed
-   * and waits for other holders to drain.
+   * Calls `done`, possibly synchronously, once pinned memory is within the pool's current limit. Cancels read calls as
+   * needed, and waits for other tasks, such as snapshots, to release memory.
    */
   whenWithinLimit(done: () => void): void {
     this.#waiting.push(done);
@@ -152,13 +172,13 @@ export class PinnedViews {
     this.#changedBytes += limits.pinnedPerWrittenByte * bytes;
   }
 
-  /** Call every few tens of milliseconds. */
+  /** Measures pinned memory if a measurement is due. Call every few tens of milliseconds. */
   tick(): void {
     if (this.#isPolling) return;
     if (this.#isTight || this.#options.ports.now() >= this.#dueMs) this.#measure();
   }
 
-  /** Check before applying each slice of entries. */
+  /** Whether the replica may apply log entries now. Call before each time slice. */
   mayApply(): boolean {
     if (this.#changedBytes >= this.#dueBytes) this.#measure();
     if (this.#writes === 'free') return true;
@@ -202,8 +222,8 @@ export class PinnedViews {
     const { readers, draining, history } = usage;
     const leftBytes = (takenBytes: number): number =>
       Math.max(limit - takenBytes, (1 - limits.readersShare) * limit);
-    // History is not counted as draining: a snapshot releases it only on completion, so waiting would cause one long
-    // pause.
+    // Pause writes only for memory that is released incrementally (`draining`). A snapshot releases pinned history only
+    // when it completes, so waiting for that memory would cause one long pause.
     const drainingMax = leftBytes(readers + history);
     if (draining > drainingMax) this.#writes = 'blocked';
     else this.#writes = draining > limits.throttleShare * drainingMax ? 'throttled' : 'free';
@@ -240,7 +260,10 @@ export class PinnedViews {
     return usage;
   }
 
-  /** Readers are guaranteed part of the store's unused budget, so that a burst of calls cannot evict a slow list. */
+  /**
+   * The memory that read calls may always pin, taken from the store's unused budget. Without it, a burst of other calls
+   * could shrink the limit and get a slow list request canceled.
+   */
   #guaranteedBytes(readers: readonly Held[]): number {
     const { storeMax, used } = this.#options.pool;
     const largest = readers.reduce((max, { holder }) => Math.max(max, sizeOf(holder.trees)), 0);

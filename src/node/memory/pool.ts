@@ -10,27 +10,34 @@ import {
 
 const limits = {
   /**
-   * Clients must leave room for the store to grow by this factor, so they cannot trigger its 80% alarm on their own.
+   * The client memory limit leaves room for the store to grow by this factor, so that connections and watches alone
+   * cannot trigger the alarm for a store that is 80% full.
    */
   storeGrowth: 4 / 3,
-  /** Clients must leave this share of the store's maximum free, even when the store is empty. */
+  /** Fraction of the store's budget that connections and watches may never use, even when the store is empty. */
   storeShareMin: 1 / 3,
   /**
-   * Only this share of unused memory is lent out. Freed memory stays with the allocator, partly in fragments too small
-   * for the next borrower's buffers.
+   * Fraction of the unused memory that the log, calls and views may borrow. It is below 1 because the allocator keeps
+   * freed memory, partly in fragments too small to reuse.
    */
   lentShare: 3 / 4,
   /**
-   * The log frees memory only after a snapshot, so it leaves part of the spare memory to calls and views. Borrowing is
-   * worthwhile because a larger log needs fewer snapshots, each of which rewrites the whole store.
+   * Fraction of the spare memory that the Raft log may borrow. A larger log needs fewer snapshots, each of which
+   * rewrites the whole store. But the log frees memory only after a snapshot, so the rest is left to calls and views.
    */
   logSpareShare: 1 / 2,
-  /** The allocator retains memory that the log has freed, so the log is capped at this multiple of its floor. */
+  /**
+   * Caps the Raft log's memory at this multiple of its guaranteed minimum, because the allocator retains memory that
+   * the log has freed.
+   */
   logGrowthMax: 4,
   clientHeapShare: 1 / 2,
 } as const;
 
-/** Connections may exceed the client memory limit by this factor, so that watches cannot lock an operator out. */
+/**
+ * New connections are accepted up to this multiple of the client memory limit, so that an operator can still connect
+ * when watches have exhausted it.
+ */
 export const clientOvershoot = 17 / 16;
 
 /** The pool's consumers, in display order. */
@@ -46,7 +53,7 @@ export const consumers = [
   'log',
   /** Requests and responses in flight. */
   'calls',
-  /** Old pages and values that only snapshots, backups and slow readers still refer to. */
+  /** Overwritten or deleted data that only snapshots, backups and slow readers still reference. */
   'pinned',
 ] as const;
 
@@ -56,8 +63,8 @@ export type Consumer = (typeof consumers)[number];
  * The memory pool shared by all parts of a node (docs/running/memory.md). It only does the accounting: each consumer
  * reports its usage, queries its limit and applies its own backpressure.
  *
- * Memory cannot be reclaimed from the store or clients, so they are admitted against the worst case of all other
- * consumers. The log, calls and views can release memory, so they borrow whatever is currently unused.
+ * Memory cannot be reclaimed from the store or clients, so their limits assume that all other consumers use their full
+ * guaranteed amounts. The log, calls and views can release memory, so they borrow whatever is currently unused.
  */
 export class MemoryPool {
   /** Usage in bytes. Each consumer updates its own entry. */
@@ -71,7 +78,7 @@ export class MemoryPool {
     calls: 0,
     pinned: 0,
   };
-  /** How much the process can still grow, where that is known. The pool lends no more than this. */
+  /** How much the process can still grow, or Infinity if unknown. Caps the spare memory that consumers may borrow. */
   headroomBytes = Number.POSITIVE_INFINITY;
   readonly bytes: number;
   /** The memory limit of the whole process. */
@@ -107,7 +114,10 @@ export class MemoryPool {
     );
   }
 
-  /** Memory that is neither used nor reserved by a floor. Negative until borrowers release their excess. */
+  /**
+   * Memory that is neither in use nor guaranteed to a consumer. Negative while consumers have borrowed more than is now
+   * spare.
+   */
   get #freeBytes(): number {
     const { used, floors } = this;
     return (
@@ -123,11 +133,15 @@ export class MemoryPool {
     return Math.floor(this.longLivedBytes - this.used.clients / clientOvershoot);
   }
 
-  /** The unused part of the floors. The guarantee is void if `store-bytes-max` lets the store exceed its budget. */
+  /**
+   * Memory that is guaranteed to the log, calls and views but not yet in use. 0 if `store-bytes-max` has let the store
+   * exceed its budget, because the guarantees then no longer hold.
+   */
   get promisedBytes(): number {
     const { used, floors } = this;
     if (used.store > this.storeMax.bytes) return 0;
-    // The floor for calls is counted in full, because a single response may be using all of it.
+    // Count the guaranteed minimum for calls in full: a single response may be using all of it, leaving none for other
+    // calls.
     return (
       floors.calls + Math.max(floors.log - used.log, 0) + Math.max(floors.pinned - used.pinned, 0)
     );
@@ -160,7 +174,7 @@ export class MemoryPool {
     }
   }
 
-  /** Memory available for lending, after the long-lived consumers and the floors. */
+  /** Memory that the log, calls and views may borrow on top of their guaranteed minimums. */
   get #spareBytes(): number {
     const { used, floors } = this;
     const longLived = used.store + used.incoming + used.history + used.sessions + used.clients;
@@ -169,7 +183,8 @@ export class MemoryPool {
   }
 
   /**
-   * Capped at the store budget, so that a store allowed to exceed it by `store-bytes-max` does not lock clients out.
+   * Memory reserved for the store, which clients may not use. Capped at the store budget, so that clients can still
+   * connect if `store-bytes-max` lets the store exceed it.
    */
   get #storeReserveBytes(): number {
     const wanted = Math.max(limits.storeGrowth * this.used.store, this.#storeBytesMin);

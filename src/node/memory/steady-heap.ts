@@ -8,23 +8,33 @@ const mebibyte = 1024 * 1024;
 const limits = {
   /** Garbage allowed before a full collection, as a share of heap and buffer usage. */
   garbageShare: 0.15,
-  /** A small heap gets a larger garbage share, since it has room and would otherwise be collected constantly. */
+  /**
+   * Below this memory usage, the higher `smallGarbageShare` applies, because a small heap has room to grow and would
+   * otherwise be collected constantly.
+   */
   smallBytesMax: 256 * mebibyte,
   smallGarbageShare: 0.5,
-  /**
-   * Shares of `garbageBytes` at which a full collection starts and must finish. The remainder covers garbage created
-   * during the collection and allocator fragmentation.
-   */
+  /** Fraction of the garbage budget (`garbageBytes`) at which a full collection starts. */
   beginShare: 0.3,
+  /**
+   * Fraction of the garbage budget at which a full collection is forced to finish. The rest of the budget covers
+   * garbage created during the collection and allocator fragmentation.
+   */
   endShare: 0.45,
-  /** Scavenge once new buffers reach this share of the full-collection threshold. V8 alone would wait for 128 MiB. */
+  /**
+   * Run a minor GC (scavenge) once new buffers reach this fraction of the threshold for a full collection. V8 alone
+   * would wait for 128 MiB.
+   */
   newBufferShare: 0.4,
   /**
    * If V8 does not count buffers toward its heap limit, 64 MB of them trigger a full collection. Stay safely below
    * that.
    */
   uncountedBytesMax: 48 * mebibyte,
-  /** V8 13.6 collects continuously once the memory it counts reaches twice the heap limit. */
+  /**
+   * Buffers count toward V8's heap limit only while total usage is below this multiple of the limit, because V8 13.6
+   * collects continuously at twice the limit.
+   */
   countedHeapsMax: 1.75,
   /**
    * Poll each time usage changes by this share of `garbageBytes`, capped at `lookBytesMax`. A poll takes up to 0.1 ms.
@@ -85,19 +95,22 @@ function growthFlags(used: UsedBytes, budget: MemoryBudget): string {
   return flags.join(' ');
 }
 
-/** V8 paces collections by heap growth, so it falls behind under heavy churn of large buffers. */
+/**
+ * Triggers a garbage collection if memory has grown too much. V8 schedules its own collections by heap growth, so it
+ * falls behind under heavy churn of large buffers.
+ */
 function collectIfDue(collector: Collector, used: UsedBytes, budget: MemoryBudget): void {
   const grown = collector.growthTo(used);
   let beginBytes = limits.beginShare * budget.garbageBytes;
   if (!countsBuffers(used, budget)) beginBytes = Math.min(beginBytes, limits.uncountedBytesMax);
-  // If a full collection has started, V8 13.6 would finish it instead of running the requested scavenge.
+  // Skip the minor GC if a full collection may have started, because V8 13.6 would finish the full collection instead.
   const mayScavenge = grown.all < Math.min(beginBytes, growthBytes(used, budget));
   if (grown.all > limits.endShare * budget.garbageBytes) collector.collect('full');
   else if (mayScavenge && grown.buffers > limits.newBufferShare * beginBytes)
     collector.collect('young');
 }
 
-/** By how much heap and buffers may grow before a full collection begins. */
+/** How many bytes the heap and buffers may grow before a full collection starts. */
 function growthBytes({ all }: UsedBytes, { garbageBytes }: MemoryBudget): number {
   const share = all < limits.smallBytesMax ? limits.smallGarbageShare : limits.garbageShare;
   return Math.min(share * all, limits.beginShare * garbageBytes);

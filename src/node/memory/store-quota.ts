@@ -8,9 +8,15 @@ import type { StoreCeiling } from '../kv/state-limits.ts';
 import { type MemberBudget, restoreOvershoot, withoutClients } from './member-budget.ts';
 
 const limits = {
-  /** Writes in flight, and deletes under a retention rule, may take a store to this multiple of its budget. */
+  /**
+   * The store may grow to this multiple of its budget through in-flight writes, and through deletes that add retained
+   * versions.
+   */
   overshoot: 1.25,
-  /** A prior added to the store size when extrapolating, because the first few keys are not representative. */
+  /**
+   * Smoothing term added to the store size when estimating memory per stored byte, because the first few keys are not
+   * representative.
+   */
   priorBytes: 1024 * 1024,
 } as const;
 
@@ -63,8 +69,8 @@ export class StoreQuota {
   }
 
   /**
-   * Undefined if there is no limit. Ignores client memory, since clients are transient but dropping versions is
-   * permanent.
+   * The store size above which retained versions of deleted keys are dropped, or undefined if there is no limit.
+   * Ignores client memory, since clients are transient but dropping versions is permanent.
    */
   get ceiling(): StoreCeiling | undefined {
     if (this.#setting === 0) return undefined;
@@ -90,7 +96,9 @@ export class StoreQuota {
     return `${close}${this.wayToShrink}, or ${moreMemory(budget)}; store-bytes-max overrides this limit`;
   }
 
-  /** Whether the member's clients have lowered its budget, and the store would have room to grow without them. */
+  /**
+   * Whether the member's connections and watches have lowered its store budget, and the store could grow without them.
+   */
   isLimitedByClients(budget: MemberBudget): boolean {
     const store = this.#store();
     const isLowered = budget.present.storeBytes < budget.max.storeBytes;
@@ -181,8 +189,8 @@ export class StoreQuota {
 }
 
 /**
- * Extrapolates the size at which similar keys and values would exhaust the budget. If it is already exhausted, the
- * result is at most the current size.
+ * Estimates the total size of keys and values that fits in the budget, assuming that new data resembles the existing
+ * data. If the budget is already exhausted, the result is at most the current size.
  */
 function fittingBytes({ bytes, footprint }: Held, budget: MemberBudget): number {
   const usedBytes = budget.isLegacy ? footprint.legacyBytes : footprint.bytes;

@@ -7,14 +7,14 @@ interface Sqlite {
 }
 
 /**
- * Makes glibc return the free pages inside its heap to the kernel. On its own it returns only the top, so the holes
- * that a store of small keys leaves would stay resident, and be too small for large values.
+ * Makes glibc return free pages inside its heap to the kernel. By default it releases only the top of the heap, so the
+ * holes left by freed small keys would stay resident while being too small to reuse for large values.
  *
- * Node has no binding for `malloc_trim`, but its SQLite calls any function of a shared library as the entry point of an
- * extension (docs/internals/decisions.md, "Heap sizing"). The function's one argument, the padding to leave at the top,
- * receives a pointer and is therefore huge, which is harmless.
+ * Node has no binding for `malloc_trim`, but `node:sqlite` can call any function in a shared library as an extension
+ * entry point (docs/internals/decisions.md, "Heap sizing"). SQLite passes a pointer as the `pad` argument (the space to
+ * leave at the top of the heap), so the padding is huge, which is harmless.
  *
- * It does nothing on Node 20, or with another C library.
+ * Does nothing on Node 20, or with another C library.
  */
 export function trimAllocator(): void {
   try {

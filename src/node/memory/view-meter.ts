@@ -4,15 +4,18 @@ import type { Store } from '../kv/store.ts';
 import { estimateUnsharedBytes, type Tree } from '../kv/tree/unshared-bytes.ts';
 
 const limits = {
-  /**
-   * Maximum samples per view. Small views use fewer: just enough for a resolution of 1/`floorSteps` of the pool's
-   * floor.
-   */
+  /** Maximum number of samples used to estimate the memory that one store view pins. */
   samplesMax: 256,
+  /**
+   * Small views need fewer samples: each sample covers at least the memory guaranteed to views divided by this number.
+   */
   floorSteps: 64,
-  /** Two views are considered similar if the writes between them could have pinned at most this share of the floor. */
+  /**
+   * Two store views count as similar if the writes between them could have pinned less than this fraction of the memory
+   * guaranteed to views.
+   */
   stepShare: 1 / 8,
-  /** Maximum number of similar views added per measurement. */
+  /** Maximum number of new views that one pass measures even though they are similar to an already measured view. */
   similarViewsAtOnce: 4,
 } as const;
 
@@ -27,11 +30,15 @@ export interface ViewHolder {
   /** Whether the trees are immutable, so that a measurement stays valid. Requires a `reader`. */
   readonly isFrozen?: boolean;
   /**
-   * A holder with no reader cannot be canceled and may block applying entries. It must therefore drain its trees, and
-   * must not wait on the log, a client, or any disk other than the data directory's.
+   * The call to cancel when memory runs low. If omitted, the holder cannot be canceled, and writes may be paused until
+   * it releases memory. It must then free its trees as it reads them, and must not wait on the log, a client, or any
+   * disk other than the data directory's.
    */
   readonly reader?: Reader | undefined;
-  /** Called at each measurement while `isUrgent`, before any reader is cancelled. */
+  /**
+   * Asks the holder to release its view faster. Called at each measurement while `isUrgent`, before any reader is
+   * canceled.
+   */
   hurry?(): void;
   readonly history?: HistoryState;
 }
@@ -44,16 +51,17 @@ export interface Held {
   isMeasured: boolean;
   isCancelled: boolean;
   bytes: number;
-  /** Identifies what `bytes` was measured against. */
+  /** Cache key for `bytes`. Identifies the trees that this view was compared with. */
   basis: string;
 }
 
-/** Pinned bytes. */
+/** Bytes of memory pinned by store views, by type of holder. */
 export interface Usage {
   cached: number;
   readers: number;
-  /** Trees and history pinned by holders that cannot be canceled. */
+  /** Tree memory pinned by tasks that cannot be canceled, such as snapshots. */
   draining: number;
+  /** History that the store has evicted but that tasks such as snapshots still pin. */
   history: number;
 }
 
@@ -61,7 +69,7 @@ export interface Usage {
 export class ViewMeter {
   /** Oldest first. */
   readonly held = new Set<Held>();
-  /** Writes that could have pinned less than this do not trigger a measurement. */
+  /** The minimum amount of memory that writes must potentially have pinned to trigger a new measurement. */
   readonly stepBytes: number;
   readonly #strideBytesMin: number;
   readonly #store: () => Store;
@@ -93,7 +101,10 @@ export class ViewMeter {
     this.held.delete(held);
   }
 
-  /** Removes a view. The next frozen view replaces it as the proxy for similar, unmeasured views. */
+  /**
+   * Removes a canceled view. Its measurement may have stood in for similar views that were skipped, so the next
+   * immutable view is measured in its place.
+   */
   cancel(held: Held): void {
     this.remove(held);
     held.isCancelled = true;
@@ -102,8 +113,8 @@ export class ViewMeter {
   }
 
   /**
-   * Starts a measurement. A thousand watches may start at once, so an older, similar view acts as a proxy for views not
-   * yet measured.
+   * Starts a measurement pass and selects the views to measure. A thousand watches may each open a view at once, so new
+   * views that are similar to an already measured one are added only a few per pass.
    */
   begin(): void {
     this.#round += 1;
@@ -120,13 +131,17 @@ export class ViewMeter {
     }
   }
 
-  /** Cheap to repeat until the next `begin`. */
+  /**
+   * Estimates the memory pinned by all views. Per-view results are cached, so repeated calls are cheap until the next
+   * `begin`.
+   */
   usage(): Usage {
     const store = this.#store();
     const usage: Usage = { cached: 0, readers: 0, draining: 0, history: 0 };
     const live = store.trees;
     const frozen = this.#distinctFrozen();
-    // A page is live between two writes, so the views that share it are adjacent. It is charged to the newest of them.
+    // Count shared memory once, against the newest view that references it. Comparing with the next view is enough: a
+    // page is in the store for one continuous period, so only consecutive views can share it.
     for (const [place, held] of frozen.entries()) {
       const newer = frozen[place + 1];
       const basis = newer ? `${newer.id}` : `round ${this.#round}`;
@@ -152,7 +167,10 @@ export class ViewMeter {
     return usage;
   }
 
-  /** Deduplicates by root, since readers of the same revision share a tree even when their views are not adjacent. */
+  /**
+   * Returns one measured, immutable view per tree root. Reads of the same revision share a tree, even if other views
+   * were created between them.
+   */
   #distinctFrozen(): Held[] {
     const byRoot = new Map<unknown, Held>();
     for (const held of this.held) {
@@ -191,8 +209,8 @@ function treesOfAll(views: readonly (Held | undefined)[]): Tree[] {
 }
 
 /**
- * History bytes pinned only by the view. A store behind the view was discarded to load a snapshot, so all of them
- * count.
+ * Size of the history that the store has evicted but the view still pins. If the store's revision is below the view's,
+ * the store was discarded to load a snapshot, so the view's whole history counts.
  */
 function forgottenBytes(held: HistoryState | undefined, store: Store): number {
   if (held?.bytesUpTo === undefined) return 0;

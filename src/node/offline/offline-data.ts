@@ -87,7 +87,7 @@ export function withStorage<Result>(
 }
 
 function openUnused(dir: string, nodeId: string): Promise<OpenedStorage> {
-  const onFailure = (): void => undefined; // the failing call also rejects
+  const onFailure = (): void => undefined; // ignored: the failing storage call also rejects
   return openStorage({ dir, nodeId, onFailure }).catch((error: unknown) => {
     if (!(error instanceof MokvError) || errnoCodeOf(error.cause) !== 'LEVEL_LOCKED') throw error;
     throw new MokvError('CONFIG', `${dir} is in use by a running node`, {
@@ -109,8 +109,8 @@ function serversOf({ snapshot, entries }: DurableState): readonly Server[] {
 }
 
 /**
- * Until the cluster ID is in the log, only the bootstrapping node has it. It is valid while that node is the only
- * member.
+ * Returns the cluster identity from the hard state, where the bootstrapping node keeps it until it is in the log. It is
+ * valid only while that node is the sole member.
  */
 function clusterOfFounder(
   { hardState }: DurableState,

@@ -25,7 +25,10 @@ export interface Recovery {
 
 export type Recoverable<Data> = Omit<Data, 'store'> & { readonly state: StateView };
 
-/** Replaces the store with its state, so that `planRecovery` can free the keys as it copies them. */
+/**
+ * Returns `data` with a view of the state in place of the `Store`, so that `planRecovery` can free the keys as it
+ * copies them.
+ */
 export function recoverable<Data extends DiskContents>({
   store,
   ...rest

@@ -21,8 +21,8 @@ import { withStorage } from './offline-data.ts';
 import { leaveAuditRecord, type Recovery } from './recover-data.ts';
 
 /**
- * The first log position of a restored cluster. A configuration at index 1 would look like a fresh bootstrap, and the
- * node would advise discarding its data if another cluster claimed it.
+ * The first log position of a restored cluster. The index is 2 because a configuration at index 1 marks a freshly
+ * bootstrapped node, whose operator is advised to discard its data if another cluster lists it as a member.
  */
 const start = { index: 2, term: 1 } as const;
 
@@ -59,7 +59,8 @@ export async function planRestore(
   return {
     cluster,
     snapshot: { ...start, configuration, configurationIndex: start.index, cluster },
-    // The original cluster kept running after the backup, so its clients may have seen later revisions.
+    // Jump to unused revisions: the original cluster kept running after the backup, so its clients may have seen later
+    // ones.
     state: { ...raiseRevisions(backup, Date.now()), cluster, subjects },
   };
 }

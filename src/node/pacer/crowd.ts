@@ -2,11 +2,11 @@ import { setImmediate } from 'node:timers';
 
 const limits = {
   /**
-   * Time budget for serving connections per event loop tick. Also how long they then pause while new connections are
-   * accepted.
+   * Time budget for serving connections in each event loop tick. While new connections are arriving, serving then
+   * pauses for up to the same time so that they can be accepted.
    */
   sliceMs: 10,
-  /** Upper bound on the number of steps that fit in one slice. */
+  /** Maximum number of queued callbacks (steps) to run in one event loop tick. */
   stepsMax: 256,
 } as const;
 
@@ -17,8 +17,9 @@ const limits = {
 export class Crowd {
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
-  /** When the first step of this tick ran, and when the last queued step ran. */
+  /** When the first step of the current event loop tick ran. */
   #firstStepMs: number | undefined;
+  /** When the most recent queued step finished. */
   #lastStepMs = Number.NEGATIVE_INFINITY;
   #hasAccepted = false;
   #isScheduled = false;
@@ -39,8 +40,9 @@ export class Crowd {
   }
 
   /**
-   * Records an accepted connection. Node accepts one per tick, and peers wait behind clients in the kernel's accept
-   * queue, so while connections are arriving, half of the time goes to ticks that run no steps.
+   * Records an accepted connection. While connections are arriving, queued work is paused half of the time to keep
+   * event loop ticks short. Node accepts only one connection per tick, so long ticks would leave cluster peers waiting
+   * behind clients in the kernel's accept queue.
    */
   noteAccepted(): void {
     this.#schedule();
@@ -64,7 +66,8 @@ export class Crowd {
     this.#hasAccepted = false;
     this.#isScheduled = false;
     if (this.#waiting.length === 0) return;
-    // One immediate per step: Node drains microtasks between immediates, so promise work counts against the slice too.
+    // Schedule each step with its own `setImmediate`. Node drains microtasks between them, so a step's promise
+    // callbacks also count against the time budget.
     const steps = rests ? 0 : Math.min(this.#waiting.length, limits.stepsMax);
     for (let step = 0; step < steps; step += 1) setImmediate(this.#stepInTime);
     this.#schedule();

@@ -2,15 +2,18 @@ import { setImmediate, promises as timers } from 'node:timers';
 import { Crowd } from './crowd.ts';
 
 export const pacing = {
-  /** How long a slice of work may block the event loop. The last step may overrun. */
+  /** How long a task may block the event loop before yielding (one time slice). Its last step may overrun. */
   sliceMs: 2,
   /** Requests, commands and values above this size count as large. */
   smallBytesMax: 16 * 1024,
-  /** Maximum bytes that bulk work writes or applies at a time: a few milliseconds of work on each node. */
+  /**
+   * Maximum bytes that a bulk operation, such as an import, writes or applies at a time. This takes a few milliseconds
+   * on each node.
+   */
   bulkBytesMax: 256 * 1024,
   /**
-   * Maximum keys that bulk work writes per log entry. With 1,024, an import in `npm run bench:steady` takes up to 25%
-   * less time, but the other client's p99 latency doubles.
+   * Maximum keys that a bulk operation writes per log entry. With 1,024, an import in `npm run bench:steady` takes up
+   * to 25% less time, but a concurrent client's p99 latency doubles.
    */
   bulkKeysMax: 256,
 } as const;
@@ -19,23 +22,26 @@ const limits = {
   /** Foreground traffic counts as active for this long after a small call. */
   activeMs: 200,
   /**
-   * Share of the node's capacity attributed to each small call within `activeMs`. 5,000 calls per second is full
-   * demand.
+   * Fraction of full load that each small call in the last `activeMs` represents. 5,000 calls per second count as full
+   * load.
    */
   demandPerCall: 1 / 1000,
-  /** Pause length at full demand, as a multiple of the preceding work time. */
+  /** Under full load, a long-running task pauses for this multiple of the time it just spent working. */
   pausePerWork: 2,
   pauseMsMax: 50,
-  /** Do not pause after less work than this: the task may be nearly done, and timers have millisecond resolution. */
+  /**
+   * Minimum work time before a task pauses. A task that has run for less may be nearly done, and timers have only
+   * millisecond resolution.
+   */
   workMsMin: 4,
   /** Number of steps between clock checks. */
   stepsPerLook: 64,
 } as const;
 
 /**
- * Determines how long work yields after each slice. `call` work yields for one event loop tick. `bulk` work also pauses
- * in proportion to foreground traffic. `background` work always pauses, because all nodes run it at about the same time
- * and a follower cannot see the requests waiting on it.
+ * Determines how long a task yields after each time slice. `call` tasks yield for one event loop tick. `bulk` tasks
+ * also pause in proportion to foreground traffic. `background` tasks always pause, because all nodes run them at about
+ * the same time, and a follower cannot tell whether requests on the leader are waiting for it.
  */
 export type Priority = 'call' | 'bulk' | 'background';
 
@@ -44,7 +50,7 @@ export class Pacer {
   /** Monotonic milliseconds. */
   readonly now: () => number;
   readonly crowd = new Crowd();
-  /** Callers that ran a heavy step in this event loop tick or have one queued. */
+  /** The `heavyStep` queue of each caller that ran a step in this event loop tick or has one pending. */
   readonly #callers = new Map<string, HeavySteps>();
   #lastCallMs = Number.NEGATIVE_INFINITY;
   /** Decaying count of small calls, approximating the number in the `activeMs` before the latest call. */
@@ -55,8 +61,8 @@ export class Pacer {
   }
 
   /**
-   * Records `count` calls or pipelined operations of `bytes` each. Large calls are ignored, since work does not yield
-   * to them. Lists must not be recorded, or they would yield to themselves.
+   * Records `count` calls or pipelined operations of `bytes` each as foreground traffic, which long-running tasks yield
+   * to. Large calls are ignored. Do not record list requests, or they would slow themselves down.
    */
   noteCall(bytes: number, count = 1): void {
     if (bytes > pacing.smallBytesMax) return;
@@ -74,8 +80,8 @@ export class Pacer {
   }
 
   /**
-   * How long to pause after `workMs` of work. Under load, yielding for one tick is not enough: other calls also need
-   * this machine's CPUs, and the peers that are still applying the bulk writes.
+   * How long to pause after `workMs` of work. Under load, yielding for one event loop tick is not enough: other calls
+   * also need CPU time on this machine, and they depend on peers that are still applying the bulk writes.
    */
   pauseMs(priority: Priority, workMs: number): number {
     if (priority === 'call') return 0;
@@ -88,7 +94,9 @@ export class Pacer {
     return new Slices(this, priority);
   }
 
-  /** Runs a generator to completion in `call`-priority slices and resolves to its return value. */
+  /**
+   * Runs a generator to completion, yielding to the event loop after each time slice, and resolves to its return value.
+   */
   async run<Result>(steps: Iterator<void, Result>): Promise<Result> {
     const slices = this.slices('call');
     let step = steps.next();
@@ -116,7 +124,7 @@ export class Slices {
   readonly #priority: Priority;
   #steps = 0;
   #endMs: number;
-  /** The value of `busyMs` at the start of the slice. */
+  /** The value of `busyMs` at the start of the current time slice. */
   #busySinceMs = busyMs();
   /** Work time accumulated since the last pause. */
   #workMs = 0;
@@ -127,7 +135,7 @@ export class Slices {
     this.#endMs = pacer.now() + pacing.sliceMs;
   }
 
-  /** Counts a step and returns whether the slice is used up. Pass a higher count for an expensive step. */
+  /** Counts a step and returns whether the time slice is used up. Pass a higher count for an expensive step. */
   isOver(steps = 1): boolean {
     this.#steps += steps;
     if (this.#steps < limits.stepsPerLook) return false;
@@ -135,7 +143,7 @@ export class Slices {
     return this.#pacer.now() >= this.#endMs;
   }
 
-  /** Ends the slice and resolves when the next one starts. Work that has become urgent can override `priority`. */
+  /** Ends the time slice and resolves when the next one starts. Work that has become urgent can override `priority`. */
   async next(priority: Priority = this.#priority): Promise<void> {
     const workMs = this.#workMs + busyMs() - this.#busySinceMs;
     const isDue = workMs >= limits.workMsMin;
@@ -152,7 +160,7 @@ function busyMs(): number {
   return performance.eventLoopUtilization().active;
 }
 
-/** Runs one caller's heavy steps sequentially, for at most one slice per event loop tick. */
+/** Runs one caller's expensive steps sequentially, for at most one time slice per event loop tick. */
 class HeavySteps {
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
@@ -177,7 +185,7 @@ class HeavySteps {
     this.#isTaking = true;
     while (this.#waiting.length > 0 && this.#hasTime()) {
       this.#waiting.shift()?.();
-      // Wait for the microtask queue to drain, so that the step's promise continuations count against the slice.
+      // Wait for the microtask queue to drain, so that the step's promise continuations count against the time slice.
       await new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve)));
     }
     this.#isTaking = false;

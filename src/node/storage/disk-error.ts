@@ -32,9 +32,9 @@ export function corrupt(path: string, problem: string, cause?: unknown): MokvErr
 }
 
 /**
- * A node would start from an old copy of the directory, but without the votes and entries it has since acknowledged, so
- * the cluster could lose writes. Starting empty is safe because the other members can tell that the node has lost its
- * state.
+ * The hint warns against restoring an old copy of the directory: the node would lack the votes and entries it has
+ * acknowledged since, so the cluster could lose writes. Starting empty is safe because the other members can detect
+ * that the node has lost its state.
  */
 const startEmptyHint =
   'move the data directory away and start empty (never from an old copy); for a cluster member, use ' +

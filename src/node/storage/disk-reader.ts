@@ -7,7 +7,10 @@ import { type ReadHandle, readFully } from './directory.ts';
 const limits = {
   /** Direct I/O must be aligned to the disk's block size, which is at most this large. */
   blockBytes: 4096,
-  /** Fits one snapshot chunk at any alignment. A log write waits for at most one read of this size. */
+  /**
+   * Size of each read: enough for one snapshot chunk at any alignment. A Raft log write waits for at most one read of
+   * this size.
+   */
   readBytes: 260 * 1024,
   bytesPerSecond: 8 * 1024 * 1024,
   /** Pause for at least this multiple of each read's duration, so that a slow disk stays available for log writes. */

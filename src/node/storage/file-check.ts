@@ -40,7 +40,8 @@ export class FileCheck {
     try {
       const problem =
         (await this.#checkDirectory()) ?? (await this.#checkLog()) ?? (await this.#checkFiles());
-      // Recheck the directory: if it changed during this check, the problem shows up in a file first.
+      // Recheck the directory to report the root cause: if it was moved or unmounted during this check, the first
+      // symptom is a problem with one of its files.
       if (problem !== undefined) return lost((await this.#checkDirectory()) ?? problem);
       await (await open(this.#files.paths.highWater, 'r+')).close();
       return undefined;

@@ -10,7 +10,7 @@ import { markOf } from './log-store.ts';
 import type { OpenFiles } from './needed-files.ts';
 import { writeNodeFile } from './node-file.ts';
 
-/** The generation of a log to which nothing has been written. */
+/** The write sequence number (`Head.generation`) of a newly created log. */
 export const firstGeneration = 1;
 
 /**

@@ -7,7 +7,10 @@ export interface Frame {
   readonly generation: number;
   /** The commit index at the time of the write, or 0 if unknown. */
   readonly commitIndex: number;
-  /** Whether the write also updates the head record. If so, it takes effect only once that record is in LevelDB. */
+  /**
+   * Whether the write also updates the log's metadata record (`Head`) in LevelDB. If so, this frame takes effect only
+   * once that record is written.
+   */
   readonly awaitsHead: boolean;
   readonly firstIndex: number;
   /** The records of one or more consecutive entries. */

@@ -127,7 +127,7 @@ export class HighWaterMark {
 
 const limits = { markIntervalMs: 50, syncIntervalMs: 1000 } as const;
 
-/** A slot fills a page, so that writing one to the disk does not touch the other. */
+/** Each of the file's two slots fills a 4 KiB page, so that writing one to disk does not touch the other. */
 const slotBytes = 4096;
 const fileBytes = 2 * slotBytes;
 const magic = 0x4d4b4857;

@@ -105,7 +105,8 @@ function entryTypeOf(byte: number): EntryType | undefined {
 }
 
 /**
- * Empty fields share one array. Two are empty in almost every entry, and an empty view costs as much as a small entry.
+ * Returns a subarray, or a shared empty array for an empty field. Almost every entry has two empty fields, and even an
+ * empty subarray uses as much memory as a small entry.
  */
 function viewOf(bytes: Buffer, start: number, end: number): Uint8Array {
   return start === end ? noBytes : bytes.subarray(start, end);
@@ -115,7 +116,9 @@ function damaged(problem: string): DecodedRecord {
   return { type: 'damaged', problem };
 }
 
-/** The head record's key. It sorts before all entries, so iteration returns it first. */
+/**
+ * The LevelDB key of the log's metadata record (`Head`). It sorts before all entries, so iteration returns it first.
+ */
 export const headKey = Buffer.from([0]);
 
 export function entryKey(index: number): Buffer {
@@ -135,7 +138,8 @@ const entryPrefix = 1;
 const entryKeyBytes = 9;
 
 /**
- * The LevelDB record that holds the hard state and the log's bounds as of this write. Later frames may extend the log.
+ * The log's metadata record in LevelDB: the hard state and the log's bounds when the record was written. Later appends
+ * to segment files may extend the log without updating it.
  */
 export interface Head {
   /** Sequence number of writes to this directory. Starts at 1 and never decreases. */

@@ -18,7 +18,10 @@ const limits = {
    * 100,000 entries, and an acknowledgment should not wait for all of them.
    */
   compactedPerChangeMax: 256,
-  /** Large enough for most frames. Only the part that has been used becomes resident. */
+  /**
+   * Size of the reusable buffer for encoding writes. Most frames fit, and only the part that has been used becomes
+   * resident.
+   */
   frameMemoryBytes: 4 * 1024 * 1024,
 } as const;
 
@@ -44,7 +47,8 @@ export class LogStore {
   readonly #highWaterMark: HighWaterMark;
   readonly #log: StoredLog;
   /**
-   * Reused for every frame. Allocating costs more than copying, and the memory would linger until garbage collection.
+   * Encoding buffer, reused for every frame. Allocating a buffer costs more than copying the data, and its memory would
+   * linger until garbage collection.
    */
   readonly #frameMemory = Buffer.allocUnsafeSlow(limits.frameMemoryBytes);
   #generation: number;
@@ -164,7 +168,8 @@ export class LogStore {
   }
 
   /**
-   * Deletes only from LevelDB. Entries in segments stay on disk and are superseded by the head record and later frames.
+   * Deletes a range of entries from LevelDB. Entries in segment files stay on disk, but the log bounds in `Head` and
+   * later frames supersede them.
    */
   #remove(batch: Operation[], { from, to }: IndexRange): void {
     for (let index = from; index <= Math.min(to, this.#lastInDatabase); index += 1) {

@@ -12,7 +12,9 @@ import { type SnapshotDirectory, verifySnapshot } from './snapshot-directory.ts'
 import { findJournalDamage, verifyTable } from './verify-tables.ts';
 
 const limits = {
-  /** A slice of this size takes about a millisecond to verify. */
+  /**
+   * Verification yields to the event loop after this many frames or `bytesPerSlice` bytes: about a millisecond of work.
+   */
   framesPerSlice: 512,
   bytesPerSlice: 1024 * 1024,
 } as const;

@@ -22,7 +22,7 @@ export async function refuseForeignData(dataDir: string, nodeId: string): Promis
   } catch (error) {
     throw diskError(path, error);
   }
-  // Otherwise the node would start empty next to the mökv data, which would look like data loss.
+  // Fail instead of starting empty next to Go mökv's data, which would look like data loss.
   throw new MokvError('CONFIG', `${dataDir} contains mökv data, which mokv cannot open`, {
     hint: 'use a different --data-dir, then join the running cluster or import its keys (docs/from-mokv.md)',
   });

@@ -148,7 +148,10 @@ async function openSnapshots(opening: Opening, head: Head): Promise<SnapshotDire
   return snapshots;
 }
 
-/** The log is written before the mark, so it may be newer than the mark but never older. */
+/**
+ * Checks the log against the high-water mark. The log is written first, so it may be newer than the mark but never
+ * older.
+ */
 function checkMark({ log, highWater }: Paths, head: Head, mark: Mark): void {
   if (head.generation < mark.generation) {
     const problem = `acknowledged writes were lost: the log ends at index ${head.last.index} (write ${head.generation}), but ${highWater} records index ${mark.lastIndex} (write ${mark.generation})`;

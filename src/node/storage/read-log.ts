@@ -9,7 +9,9 @@ import type { Segment } from './segments.ts';
 import { StoredLog } from './stored-log.ts';
 
 export interface FoundLog {
-  /** Reflects the last write, even if that write only appended a frame. */
+  /**
+   * The log's metadata as of the last write, even if that write only appended to a segment and did not update LevelDB.
+   */
   readonly head: Head;
   readonly log: StoredLog;
   readonly entries: Entry[];
@@ -67,8 +69,8 @@ export class LogReader {
   }
 
   /**
-   * Call after the last LevelDB row. The log ends at the position in the head record, unless frames were appended
-   * later.
+   * Adds the entries from the segment files. Call after the last LevelDB row. The log ends at `head.last`, unless
+   * frames were appended after `head` was written.
    */
   takeSegments({ records, appended }: FoundSegments): void {
     const { head, log } = this.found;
@@ -81,7 +83,7 @@ export class LogReader {
     this.#found = { ...this.found, head: { ...head, generation, commitIndex, last: log.last } };
   }
 
-  /** Checks that the end of the log matches the head record. */
+  /** Checks that the log ends at the position recorded in its metadata (`Head`). */
   finish(): FoundLog {
     const { head, log } = this.found;
     const { last } = log;

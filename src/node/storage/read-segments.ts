@@ -14,9 +14,12 @@ import { emptySegment, type Segment, segmentNumberOf, segmentPath } from './segm
 export interface FoundSegments {
   /** Oldest first. */
   readonly segments: readonly Segment[];
-  /** The latest record for each index after the base. Records past the end of the log belong to truncated entries. */
+  /**
+   * The most recently written record for each uncompacted log index. Records past the end of the log belong to
+   * truncated entries.
+   */
   readonly records: ReadonlyMap<number, Buffer>;
-  /** The last frame that was written after the head, if there is one. */
+  /** The last frame appended since the log's metadata record (`Head`) was written, if any. */
   readonly appended: FoundFrame | undefined;
 }
 
@@ -69,7 +72,7 @@ function finishedFrames(
   return lacksHead ? frames.slice(0, -1) : frames;
 }
 
-/** Frames written after the head record must be plain appends with consecutive generations. */
+/** Frames written after the log's metadata record (`Head`) must be plain appends with consecutive sequence numbers. */
 function checkAppended(path: string, frame: FoundFrame, expected: number): void {
   if (frame.generation === expected && !frame.awaitsHead) return;
   throw corrupt(path, `write ${expected} is missing, but the log continues after it`);

@@ -42,9 +42,9 @@ function pathOf(dir: string, clusterId: string, ending: string): string {
 }
 
 /**
- * Copies the data of a stopped node into a directory inside the data directory. The copy can be
- * used as a data directory itself. A finished copy of this name is kept.
- * @returns its path
+ * Copies a stopped node's data into a subdirectory of its data directory. The copy is itself a usable data directory.
+ * If a complete copy with this name already exists, it is left unchanged.
+ * @returns the path of the copy
  */
 export async function copyAside(dir: string, name: string): Promise<string> {
   const final = join(dir, `aside-${name}`);

@@ -130,7 +130,10 @@ export class SnapshotDirectory {
 }
 
 const limits = {
-  /** The older snapshot is a fallback if the newest is corrupt and the log still goes back far enough. */
+  /**
+   * Number of snapshots kept on disk. The older one is a fallback if the newest is corrupt and the log still goes back
+   * far enough.
+   */
   snapshotsKept: 2,
 } as const;
 

@@ -80,10 +80,16 @@ const snapshotVersion = 1;
 const checksumBytes = 4;
 
 const limits = {
-  /** Enough for thousands of servers. Prevents a corrupt length from allocating gigabytes of memory. */
+  /**
+   * Maximum metadata size, enough for thousands of servers. Prevents a corrupt length from allocating gigabytes of
+   * memory.
+   */
   metaBytesMax: 1024 * 1024,
   chunkBytes: 256 * 1024,
-  /** Sync incrementally, because a log fsync has to wait for all data already queued on the disk. */
+  /**
+   * The snapshot is synced after this many bytes, because a Raft log fsync has to wait for all data already queued on
+   * the disk.
+   */
   unsyncedBytesMax: 1024 * 1024,
 } as const;
 
@@ -142,8 +148,8 @@ export class SnapshotFile {
   }
 
   /**
-   * Yields the payload in chunks of 256 KiB. Before the last chunk it checks the checksum of the
-   * whole payload, and throws CORRUPT if that is wrong.
+   * Yields the payload in 256 KiB chunks. Verifies the payload checksum before the last chunk, and throws CORRUPT on a
+   * mismatch.
    */
   async *payload(): AsyncGenerator<Uint8Array, void, undefined> {
     const { payloadBytes, payloadChecksum } = this.#trailer;

@@ -8,8 +8,8 @@ export interface IndexRange {
 }
 
 /**
- * Tracks the entries that will be on disk once the in-flight write completes. Keeps only each entry's term and chain
- * value (12 bytes).
+ * Tracks the entries that will be on disk once the in-flight write completes. Keeps only each entry's term and running
+ * checksum (12 bytes).
  */
 export class StoredLog {
   #base: Position;
@@ -28,7 +28,9 @@ export class StoredLog {
     return this.positionOf(this.#base.index + this.#terms.length);
   }
 
-  /** Returns the position of the base or of an entry. */
+  /**
+   * Returns the term and running checksum at `index`, which must be in the log or immediately before its first entry.
+   */
   positionOf(index: number): Position {
     const offset = index - this.#base.index - 1;
     if (offset === -1) return this.#base;
@@ -66,7 +68,7 @@ export class StoredLog {
     return range;
   }
 
-  /** Advances the base toward `to`, by at most `entriesMax` entries. */
+  /** Drops entries from the start of the log through index `to`, but no more than `entriesMax` of them. */
   compact(to: number, entriesMax: number): IndexRange {
     const from = this.#base.index + 1;
     const end = Math.min(to, this.last.index, this.#base.index + entriesMax);

@@ -1,7 +1,10 @@
 import { type FileHandle, open, rm } from 'node:fs/promises';
 
 const limits = {
-  /** Freeing this much delays a log fsync by a few milliseconds. Freeing 160 MiB at once delays it by 100 ms. */
+  /**
+   * Disk space freed per step. Each step delays a Raft log fsync by a few milliseconds, whereas freeing 160 MiB at once
+   * delays it by 100 ms.
+   */
   pieceBytes: 8 * 1024 * 1024,
 } as const;
 

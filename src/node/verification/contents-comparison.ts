@@ -26,11 +26,14 @@ import { judge, type Standings } from './standings.ts';
 
 const limits = {
   pollMs: 250,
-  /** Hashing is skipped for this long after startup (at most one period), while the node is busy with other work. */
+  /**
+   * Hashing is skipped for this long after startup, while the node is busy with other work. Capped at the check
+   * interval.
+   */
   startMs: 60_000,
   /**
-   * How long to wait for slower nodes' reports before raising an alarm for a mismatch with no majority. At most one
-   * period.
+   * If hashes differ and none has a majority, how long to wait for slower nodes' reports before raising an alarm.
+   * Capped at the check interval.
    */
   patienceMs: 60_000,
 } as const;
@@ -77,7 +80,7 @@ export class ContentsComparison {
   #isOutvoted = false;
   #timer: Interval | undefined;
   #notBeforeMs = Number.POSITIVE_INFINITY;
-  /** Periods are measured on the store clock. */
+  /** The check period that the last applied entry falls in: the store clock divided by `everyMs`. */
   #appliedPeriod = 0;
   #hashedPeriod = 0;
   /** The state waiting to be hashed. */
@@ -129,7 +132,8 @@ export class ContentsComparison {
 
   #poll(pool: ComparisonPool): void {
     const { everyMs, replica } = this.#options;
-    // After half a period with no entries, all nodes are at the same index, so hash without waiting for an entry.
+    // The store is normally hashed at the first log entry of each check period. If half the period passes without one,
+    // the cluster is idle and all nodes are at the same index, so hash now.
     const periods = replica.timeMs / everyMs;
     const period = Math.floor(periods);
     if (period !== this.#hashedPeriod && periods % 1 >= 0.5 && replica.hasStore)

@@ -15,12 +15,14 @@ const limits = {
 /** Hashes of a node's in-memory state at one log index. */
 export interface ContentsReport {
   readonly index: number;
-  /** Derived from the log's running hash. Differs from the other nodes' if this node started from a mökv snapshot. */
+  /**
+   * Derived from the log's running hash. Differs from the other nodes' if this node started from a Go mökv snapshot.
+   */
   readonly lineage: string;
   /** The hash of the keys and values. */
   readonly values: string;
   /**
-   * The hash of revisions, versions, TTLs, leases, authors, retention and users, none of which exist in a mökv
+   * The hash of revisions, versions, TTLs, leases, authors, retention and users, none of which exist in a Go mökv
    * snapshot.
    */
   readonly metadata: string;

@@ -12,8 +12,8 @@ const limits = {
   /** Pause for at least this multiple of each pass's duration, regardless of file size. */
   pausePerPass: 9,
   /**
-   * Repair is retried because a segment may hold entries newer than the first snapshot, or another snapshot may be in
-   * progress.
+   * Maximum repair attempts. An attempt can fail if a corrupt segment holds entries newer than the snapshot taken to
+   * replace it, or if another snapshot is in progress.
    */
   repairAttempts: 3,
   repairPauseMs: 1000,
@@ -158,7 +158,7 @@ export class FileScrub {
 /** Describes the corruption, or rethrows the error if it is unrelated to the file's contents. */
 function problemOf({ path }: NeededFile, error: unknown): string {
   const isOwn = error instanceof MokvError;
-  // CONFIG: node.json names another node, or a format that does not exist.
+  // A CONFIG error also indicates corruption here: node.json now contains a different node name or an unknown format.
   if (isOwn && (error.code === 'CORRUPT' || error.code === 'CONFIG')) return error.message;
   const code = errnoCodeOf(isOwn ? error.cause : error) ?? '';
   if (!lossCodes.includes(code)) throw error;

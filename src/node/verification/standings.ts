@@ -6,7 +6,8 @@ export type Standing =
   /** The node has diverged from a majority of the voters. */
   | { readonly type: 'outvoted' }
   /**
-   * The node differs from this one, and neither has a majority. `sinceMs` is the monotonic time this was first seen.
+   * The node's hash differs from this node's, and neither hash has a majority. `sinceMs` is the monotonic time at which
+   * the mismatch was first seen.
    */
   | { readonly type: 'disputed'; readonly sinceMs: number };
 

@@ -19,8 +19,9 @@ import {
 const { Command: CommandMessage, DeleteCommand, SetCommand } = mokv.v1;
 
 /**
- * The first byte of a log entry's data. 0 and 1 are mökv's formats: an api.SetRequest or api.DeleteRequest follows,
- * which has the same bytes as our SetCommand or DeleteCommand. 2 is followed by a Round (log.proto), which only mokv reads.
+ * Entry formats, stored in the first byte of a log entry's data. 0 and 1 are Go mökv's formats: an api.SetRequest or
+ * api.DeleteRequest follows, which has the same bytes as our SetCommand or DeleteCommand. 2 is followed by a Round
+ * message (log.proto), which only mokv reads.
  */
 const formats = { set: 0, delete: 1, batch: 2 } as const;
 
@@ -28,7 +29,7 @@ const formats = { set: 0, delete: 1, batch: 2 } as const;
 const batchTags = { timeMs: 0x08, command: 0x12, elapsedMs: 0x18, aheadMs: 0x20 } as const;
 const batchFields = { timeMs: 1, command: 2, elapsedMs: 3, aheadMs: 4 } as const;
 
-/** An entry holds either a batch of commands or a single command. mökv nodes can read only the latter. */
+/** An entry holds either a batch of commands or a single command. Go mökv nodes can read only the latter. */
 export type CommandFormat = 'batch' | 'single';
 
 /** The commands of one log entry. */
@@ -36,12 +37,12 @@ export interface LoggedBatch extends BatchTimes {
   readonly commands: readonly LoggedCommand[];
 }
 
-/** Whether a log entry holds a batch, which mökv nodes cannot read. */
+/** Whether a log entry holds a batch, which Go mökv nodes cannot read. */
 export function isBatch(data: Uint8Array): boolean {
   return data[0] === formats.batch;
 }
 
-/** Whether mökv nodes can apply the command. They support only plain sets and deletes without a request key. */
+/** Whether Go mökv nodes can apply the command. They support only plain sets and deletes without a request key. */
 export function fitsSingle(command: Command): boolean {
   if (command.request !== undefined) return false;
   switch (command.type) {
@@ -106,7 +107,7 @@ export function encodeBatch(
   return data;
 }
 
-/** Encodes the command byte for byte as mökv does. */
+/** Encodes the command byte for byte as Go mökv does. */
 export function encodeSingle(command: Command): Uint8Array {
   invariant(fitsSingle(command), 'the mökv format supports only plain sets and deletes');
   const { set, delete: deletion } = messageOfCommand(command);
@@ -116,8 +117,8 @@ export function encodeSingle(command: Command): Uint8Array {
 }
 
 /**
- * Accepts arbitrary bytes. An undecodable entry yields one rejection, as does each invalid command. No mokv version
- * writes either.
+ * Decodes a log entry without throwing. An undecodable entry or an invalid command is returned as a rejection, although
+ * no mokv version writes either.
  */
 export function decodeCommands(data: Uint8Array): LoggedBatch {
   const entry = Buffer.from(data.buffer, data.byteOffset, data.byteLength);

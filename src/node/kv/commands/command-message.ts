@@ -137,7 +137,9 @@ function messageOfWrite(write: Write): WriteMessage {
   }
 }
 
-/** These commands cannot have a request key, because snapshots cannot encode their outcomes. */
+/**
+ * These commands cannot be deduplicated with a request key, because snapshots could not encode their cached outcomes.
+ */
 const neverRemembered = new Set<Command['type']>([
   'setLimits',
   'setRetention',

@@ -108,7 +108,7 @@ function requestBytes({ client, sequence, firstOpen }: RequestKey): number {
   return lengthDelimitedBytes(client.length) + numbers + 1 + 8;
 }
 
-/** Reads the plain sets of one entry. */
+/** Decodes the plain set commands (sets with no options) in one log entry. */
 export class PlainSetReader {
   readonly #fields: FieldReader;
   /** Consecutive commands often have the same client and user, so the previous command's strings are reused. */

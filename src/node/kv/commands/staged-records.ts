@@ -45,7 +45,7 @@ export function readStagedRecords(records: Uint8Array, take?: (record: KeyRecord
   if (!splitter.isBetweenRecords) throw new RangeError('truncated record');
 }
 
-/** Throws a RangeError. */
+/** Throws a RangeError if the key is empty, or if the key or value exceeds its size limit. */
 export function checkSizes({
   keyBytes,
   valueBytes,

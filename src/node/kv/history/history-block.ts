@@ -5,7 +5,7 @@ import { type EventPart, Events, type Removal } from './events.ts';
 
 const limits = {
   pageBytes: 64 * 1024,
-  /** Maximum page size. Items that do not fit are kept as strings. */
+  /** Maximum size of the off-heap buffer (`Page`) for a block's items. Items that do not fit are kept as strings. */
   pageBytesMax: 1024 * 1024,
   /** Maximum block size. Kept small because a block stays in memory until its last revision is evicted. */
   bytesMax: 512 * 1024,
@@ -23,9 +23,11 @@ export class HistoryBlock {
   #page: Page;
   /** Two slots per event: the new and previous item, or a bulk removal and `absent`. */
   readonly #slots: (Slot | Removal)[] = [];
-  /** Per revision: the end index of its slots, its event count, and its contribution to the history size. */
+  /** For each revision, the index in `#slots` at which its events end. */
   readonly #ends: number[] = [];
+  /** The number of events in each revision. */
   readonly #lengths: number[] = [];
+  /** Each revision's contribution to the history size, in bytes. */
   readonly #sizes: number[] = [];
   readonly #stamps: (Stamp | undefined)[] = [];
   #bytes = 0;
@@ -33,7 +35,7 @@ export class HistoryBlock {
   constructor(revision: number, events: Events, bytes: number) {
     this.#first = revision;
     const needed = Math.min(pageBytesOfAll(events), limits.pageBytesMax);
-    // Large items are stored outside the page, so a block that starts with only those allocates no page space.
+    // Large items have their own buffers, so allocate an empty page if the first revision has only large items.
     this.#page = new Page(needed === 0 ? 0 : Math.max(needed, limits.pageBytes));
     this.#push(events, bytes);
   }

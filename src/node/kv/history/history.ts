@@ -40,7 +40,9 @@ export function noHistory(revision: number): HistoryState {
 
 /** These limits affect replicated state, so changing them requires a new cluster version. */
 const limits = {
-  /** Applies up to the default history size, and scales proportionally above it. */
+  /**
+   * Maximum number of revisions in the history. Scales up proportionally if the history size limit exceeds the default.
+   */
   revisionsMax: 100_000,
   /** Approximate overhead per event, excluding keys and values. */
   eventBytes: 200,
@@ -60,7 +62,7 @@ export class RecentChanges implements History {
   /** Limit on the total size of all events. */
   #bytesMax: number;
   #compaction: number;
-  /** Other nodes may not have the changes up to this revision. */
+  /** Changes up to this revision may be missing from other nodes' histories. */
   #unsharedRevision = 0;
 
   constructor(

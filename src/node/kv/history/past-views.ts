@@ -51,7 +51,7 @@ export class PastViews {
       yield;
     }
     view.isComplete = true;
-    // Reinsert the view, since it may have been evicted while this generator was paused.
+    // Put the view back in the cache, since it may have been evicted while this generator was paused.
     this.#keep(view);
     return view.items;
   }

@@ -11,9 +11,10 @@ interface BoundedStore {
 }
 
 /**
- * Runs a command. If the store is then above its ceiling, drops just enough retained versions of deleted keys to offset
- * the command's growth. A ceiling that is too low, e.g. from a misconfigured member, therefore erases nothing by
- * itself. This runs in the state machine because a purge proposed by the leader would lag behind pipelined deletes.
+ * Runs a command. If the store then exceeds its memory ceiling, drops retained versions of deleted keys. It drops only
+ * enough to offset this command's growth, so a ceiling that is too low, e.g. from a misconfigured member, erases
+ * nothing by itself. This runs in the state machine because a purge proposed by the leader would lag behind pipelined
+ * deletes.
  */
 export function withinCeiling<Outcome>(store: BoundedStore, command: () => Outcome): Outcome {
   const { retention } = store;
@@ -21,7 +22,8 @@ export function withinCeiling<Outcome>(store: BoundedStore, command: () => Outco
   if (ceiling === undefined || retention.rules.length === 0) return command();
   const before = { bytes: store.bytes, footprint: store.footprint };
   const outcome = command();
-  // Skipped after a restore, which replaces `store.retention` and is admitted as a whole.
+  // Drop nothing if the command finished a restore (which replaces `store.retention`): the restored data has already
+  // passed the quota check as a whole.
   while (retention === store.retention && retention.hasDeleted) {
     const { bytes, footprint } = store;
     const isAbove = isLarger(footprint, ceiling) && bytes >= ceiling.storeBytes;

@@ -72,7 +72,8 @@ export function* keptRevisionAt(
   if (first === 0 && timeMs < present.retention.restoredMs) return undefined;
   const since = present.retention.sinceOf(range);
   if (since === undefined && !isOneKey(range)) return undefined;
-  // At the span's last revision, `sinceMs` may have been recorded after the clock was set back.
+  // Whether retention already covered the range at `timeMs`. The revision check is strict because coverage that starts
+  // at revision `last` may have been timestamped after the clock was set back.
   const hasBegun = since !== undefined && since.sinceRevision < last && since.sinceMs <= timeMs;
   let found = Math.max(first, hasBegun ? since.sinceRevision : 0);
   for (const [revision, stamp] of changesOf(present, range)) {

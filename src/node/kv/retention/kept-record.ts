@@ -25,7 +25,10 @@ export interface RuleSetting {
   readonly deletedMs: number;
 }
 
-/** The point from which retention is complete: a key with no retained version either did not exist or was leased. */
+/**
+ * The revision and time from which a retention rule has recorded every change. From then on, a key with no retained
+ * version either did not exist or had a lease.
+ */
 export interface Since {
   readonly sinceRevision: number;
   readonly sinceMs: number;
@@ -39,11 +42,16 @@ const ends = ['replaced', 'deleted', 'expired'] as const;
 /** A key's value during revisions [`item.modRevision`, `endRevision`). */
 export interface KeptVersion {
   readonly key: ByteString;
-  /** Version 0 marks a gap: a placeholder for discarded versions. */
+  /**
+   * The retained item. If `item.version` is 0, this record is only a placeholder for discarded versions (a gap marker).
+   */
   readonly item: Item;
   readonly end: (typeof ends)[number];
   readonly endRevision: number;
-  /** For a replaced value, holds only the time, because the next version records the author. */
+  /**
+   * Author metadata of the write that deleted or replaced this version. For a replacement it holds only the time,
+   * because the next version records the author.
+   */
   readonly endStamp: Stamp | undefined;
   /** When this version and all earlier ones expire, or 0 if the key has a later version. */
   readonly dropAtMs: number;

@@ -68,7 +68,7 @@ export class KeptVersions {
     this.#tree.write(place, pack(place, stored));
   }
 
-  /** Keeps a key's newest `left` versions and replaces the older ones with a single gap marker. */
+  /** Keeps a key's newest `left` versions and replaces the older ones with a single placeholder (gap marker). */
   trim(key: ByteString, left: number): void {
     const versions = this.#tree.entries(...placesOf(rangeOfKey(key)));
     const excess = versions.length - left;
@@ -81,7 +81,7 @@ export class KeptVersions {
     this.put({ ...versionIn(last), item: { ...noItem, modRevision, stamp: onlyTimeOf(stamp) } });
   }
 
-  /** Drops all versions in the range in O(log n), without leaving gap markers. */
+  /** Drops all versions in the range in O(log n), without leaving placeholders for them. */
   drop(range: KeyRange): void {
     this.#tree.removeRange(...placesOf(range));
   }
@@ -94,7 +94,7 @@ export class KeptVersions {
     return version;
   }
 
-  /** O(1). */
+  /** Returns a copy-on-write clone in O(1). */
   clone(): KeptVersions {
     return new KeptVersions(this.#tree.clone());
   }

@@ -1,7 +1,10 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 
-/** Keeps the record small regardless of lock churn. These limits affect replicated state. */
+/**
+ * Size limit for `LeasedSpans`, which would otherwise grow with every released lock. These values affect replicated
+ * state.
+ */
 const limits = { bytesMax: 64 * 1024, spanBytes: 32 } as const;
 
 /** The lifetime of a key that had a lease when it was deleted. */
@@ -11,7 +14,10 @@ export interface LeasedSpan {
   readonly deleteRevision: number;
 }
 
-/** Leased keys retain no versions. This record lets a revert distinguish them from keys that did not exist. */
+/**
+ * The lifetimes of deleted keys that had a lease. Leased keys have no retained versions, so a revert needs this record
+ * to distinguish them from keys that did not exist.
+ */
 export interface LeasedSpans {
   /** Sorted by deletion revision. */
   readonly spans: readonly LeasedSpan[];

@@ -10,7 +10,7 @@ import { type LeasedSpan, type LeasedSpans, withSpans } from './leased-spans.ts'
 
 /** These limits affect replicated state, so changing them requires a new cluster version. */
 const limits = {
-  /** Limited because every write is matched against every rule. */
+  /** Maximum number of retention rules. Kept low because every write is matched against every rule. */
   rulesMax: 64,
   defaultDeletedMs: 30 * 24 * 3600 * 1000,
 } as const;
@@ -23,8 +23,8 @@ const limits = {
 export class Retention {
   readonly kept: KeptVersions;
   /**
-   * Time of the last restore. Restored keys keep their original timestamps but may have had other values before the
-   * restore.
+   * Time of the last restore. Earlier times cannot be resolved from retained versions: restored keys keep their
+   * original timestamps, but this cluster may have held other values then.
    */
   readonly restoredMs: number;
   /** Sorted by prefix, so a rule precedes the rules nested in it. Clones share the array. */
@@ -49,12 +49,12 @@ export class Retention {
     return this.#rules;
   }
 
-  /** Undefined until the first change in cluster version 10. */
+  /** The lifetimes of deleted keys that had a lease. Undefined until the first write at cluster version 10 or later. */
   get leased(): LeasedSpans | undefined {
     return this.#leased;
   }
 
-  /** The number of `records`. */
+  /** The number of rules plus retained versions. */
   get size(): number {
     return this.#rules.length + this.kept.size;
   }
@@ -73,7 +73,10 @@ export class Retention {
     return parts;
   }
 
-  /** The point from which the range's set of keys is known. Undefined unless a single rule covers the whole range. */
+  /**
+   * Returns the revision and time from which retention has recorded every key in the range. Undefined unless a single
+   * rule covers the whole range.
+   */
   sinceOf(range: KeyRange): Since | undefined {
     const rules = this.#rulesIn(range);
     const [first] = rules;
@@ -115,7 +118,10 @@ export class Retention {
     return undefined;
   }
 
-  /** Purging a single key leaves a gap marker, so its prefix can still be read at times before and after the gap. */
+  /**
+   * Drops the retained versions in the range. A single key's versions are replaced with a placeholder, so past reads of
+   * its prefix still work for times outside the purged period.
+   */
   purge(range: KeyRange, now: Since): void {
     if (isOneKey(range)) this.kept.trim(range.start, 0);
     else if (this.kept.bytesIn(range) > 0) {
@@ -143,8 +149,8 @@ export class Retention {
   }
 
   /**
-   * Restarts every rule at `now`, since changes between the backup and the restore are unknown. The rules in `beside`
-   * are merged with the backup's.
+   * Returns the retention state after a restore. Each rule's coverage restarts at `now`, since changes between the
+   * backup and the restore are unknown. The rules in `beside` are merged with the backup's.
    */
   restoredAt(now: Since, beside: readonly Rule[] = []): Retention {
     const restored = new Retention([], this.kept.clone(), now.sinceMs);
@@ -170,7 +176,7 @@ export class Retention {
     else this.kept.put(loaded);
   }
 
-  /** O(1). */
+  /** Returns a copy-on-write clone in O(1). */
   clone(): Retention {
     return new Retention(this.#rules, this.kept.clone(), this.restoredMs, this.#leased);
   }

@@ -19,7 +19,10 @@ export class UndoReader {
   readonly #items: () => Items;
   /** The earliest event read so far for each key. */
   readonly #earliest = new Map<ByteString, PackedEvent>();
-  /** One current item per mod revision. Lets most events skip the key lookup. */
+  /**
+   * Caches one of the store's items per mod revision, so that most events can find their new item without a tree
+   * lookup.
+   */
   readonly #ofRevision = new Map<number, PackedItem>();
   /** All events, newest first, and their revisions. */
   readonly #events: PackedEvent[] = [];
@@ -64,7 +67,8 @@ export class UndoReader {
     const revisionAfter = this.#revisions.at(-1) ?? revision;
     this.#events.push(event);
     this.#revisions.push(revision);
-    // Revisions in a batch share one stamp string. Copy it so that it does not pin the whole record in memory.
+    // Reuse the previous author metadata string if it is equal, as is common within a batch. Otherwise copy it, so that
+    // it does not pin the whole record in memory.
     if (eventStamp && eventStamp !== this.#lastStamp) this.#lastStamp = copyOf(eventStamp) as Stamp;
     this.#stamps.push(eventStamp && this.#lastStamp);
     this.#bytes += eventHeapBytes + packed.length;
@@ -127,7 +131,10 @@ interface EventContext {
   readonly compactedRevision: number;
 }
 
-/** Items older than the history are treated as absent, because `UndoChecker` does not track them. */
+/**
+ * Whether an event agrees with the key's state after it. Items last modified before the history starts are treated as
+ * absent, because `UndoChecker` does not track them.
+ */
 function isConsistent(
   { item: before, eventRevision: revision }: ItemRecord,
   { leftRevision, revisionAfter, compactedRevision }: EventContext,

@@ -27,7 +27,7 @@ export class ItemsReader {
     return this.#discarded + this.#items.size + this.#slots.length;
   }
 
-  /** Excludes the leaf being built. */
+  /** Memory used by the items read so far, excluding the leaf being built. */
   get footprint(): StoreFootprint {
     return this.#items.footprint;
   }

@@ -35,13 +35,13 @@ import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
 const { SnapshotRecord } = mokv.v1;
 
 /**
- * Builds a store from snapshot chunks. Reads both the mokv format and the mökv format, which is unordered and has no
+ * Builds a store from snapshot chunks. Reads both the mokv format and Go mökv's format, which is unordered and has no
  * header or revisions. Throws CORRUPT. The caller must first check that the data is complete and intact, because a
- * truncated mökv snapshot can still be valid.
+ * truncated Go mökv snapshot can still be valid.
  *
  * `verify` mode runs the same checks but discards the data after each chunk, keeping only the sessions, the lease IDs
- * and the keys in the history (all keys for mökv). No check may depend on anything else, or a follower could accept a
- * snapshot that it cannot load.
+ * and the keys in the history (all keys for Go mökv). No check may depend on anything else, or a follower could accept
+ * a snapshot that it cannot load.
  */
 export class SnapshotReader {
   readonly #appliedIndex: number;
@@ -178,7 +178,8 @@ export class SnapshotReader {
     } else if (record.key.length > 0) {
       this.#addMigrated(byteStringOf(record.key), bufferOf(record.value));
     }
-    // Empty keys are skipped: when mökv restores a mokv snapshot, it stores our non-key records under the key "".
+    // Empty keys are skipped: when Go mökv restores one of our snapshots, it stores the non-key records under the key
+    // "".
   }
 
   #acceptOwn(record: mokv.v1.SnapshotRecord, header: Header): void {
@@ -267,7 +268,7 @@ export class SnapshotReader {
     }
   }
 
-  /** Keys from mökv are validated against the first cluster version, which mökv clusters use. */
+  /** Adds a key from a Go mökv snapshot. It must be valid in the first cluster version, which Go mökv clusters use. */
   #addMigrated(key: ByteString, value: Buffer): void {
     this.#refuse(flawOf(key.length, value.length) ?? unknownItem({ key, value }));
     const { items, size } = this.#keys;
@@ -313,8 +314,8 @@ interface Client extends ClientSession {
 const noBytes = Buffer.alloc(0);
 
 /**
- * mökv has no revisions and writes keys in arbitrary order. Giving every key the same revision makes the order
- * irrelevant.
+ * Metadata for keys from a Go mökv snapshot, which has no revisions and lists keys in arbitrary order. Giving every key
+ * the same revision makes the order irrelevant.
  */
 const itemOfMigration = {
   createRevision: 1,

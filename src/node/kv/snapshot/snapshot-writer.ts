@@ -22,7 +22,7 @@ const { SnapshotRecord } = mokv.v1;
 const limits = {
   /** A chunk exceeds this size only if a single record or leaf does. */
   chunkBytes: 256 * 1024,
-  /** Keeps a chunk of small records below about a millisecond of work. */
+  /** Maximum records per chunk, so that encoding a chunk of small records takes at most about a millisecond. */
   chunkRecords: 1024,
   /** A client with more cached responses than this is split across records. */
   requestsPerRecord: 64,
@@ -73,8 +73,8 @@ export function alternatingBuffers(): Allocate {
 }
 
 /**
- * Like `encodeSnapshot`, but empties the state's trees while encoding, which frees pages that writes have since
- * replaced.
+ * Like `encodeSnapshot`, but empties the state's trees while encoding, so that data overwritten since the state was
+ * captured is freed early.
  */
 export function* drainSnapshot(
   state: StateView,
@@ -139,7 +139,7 @@ export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefin
   yield* chunks.last();
 }
 
-/** Most leaves are copied without decoding their items. */
+/** Encodes the items as snapshot chunks. Most tree leaves are copied without decoding their items. */
 function* itemChunks(
   chunks: Chunks,
   items: Items,

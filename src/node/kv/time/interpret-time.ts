@@ -2,26 +2,33 @@ import { allRevisions, type RevisionSpan } from '../history/history.ts';
 import { type Epoch, type Timeline, timelineLimits } from './timeline.ts';
 
 // Maps a time to the revisions it may refer to (docs/internals/decisions.md, "Three clocks"). Only reads use these
-// rules, so they can change without a cluster version. Only the leader resolves times, because its clock may have
+// rules, so they can change without a new cluster version. Only the leader resolves times, because its clock may have
 // jumped since the last batch.
 //
-// If the clock offset decreases between two epochs, one of the clocks was wrong. Both are compared with a reference:
-// the next epoch that lasted a day, or the current one. An epoch that is ahead of the reference is distrusted.
-// Otherwise both are, unless one is much closer to the reference. A forward jump alone does not discredit earlier
-// timestamps, or every restart or suspend would make the whole past ambiguous.
+// An epoch is a period with no clock jump, and its offset is the sum of all jumps before it. If the offset decreases
+// between two epochs, the clock was wrong in one of them. To decide which, both are compared with a reference: the next
+// epoch that lasted a day, or else the current one. An epoch whose clock was ahead of the reference is distrusted.
+// Otherwise both are distrusted, unless one is much closer to the reference. A forward jump alone does not invalidate
+// earlier timestamps, or every restart or suspend would make all past times ambiguous.
 
 const limits = {
   /** A time up to this far ahead of the leader's clock is treated as now. */
   futureMs: 60_000,
-  /** A clock that ran this long without a correction is a reference for earlier ones. */
+  /**
+   * A clock that ran this long without a jump is assumed to be correct, and serves as the reference for earlier
+   * timestamps.
+   */
   referenceMs: 24 * 3600_000,
-  /** When two clocks disagree, one is trusted if it is this many times closer to the reference. */
+  /** When the clocks of two periods disagree, one is trusted if it is this many times closer to the reference clock. */
   closerFactor: 10,
-  /** Downtime masks part of a backward jump, so the true clock error can be this multiple of the measured error. */
+  /**
+   * Safety factor for the measured clock error. If the clock is set back while the cluster is down, the downtime
+   * cancels out part of the jump, so the true error is larger than measured.
+   */
   errorFactor: 2,
 } as const;
 
-/** One possible meaning of a time: the last revision of the span with a timestamp up to `timeMs`. */
+/** One revision that a requested time may refer to: the last revision in `span` written at or before `timeMs`. */
 export interface Interpretation {
   readonly span: RevisionSpan;
   readonly timeMs: number;
@@ -32,7 +39,10 @@ export interface Interpretation {
 interface Period extends Epoch {
   readonly index: number;
   readonly endMs: number;
-  /** The sum of all jumps so far. With correct clocks it is the downtime, and so never decreases. */
+  /**
+   * The sum of all clock jumps up to this period. With correct clocks, the only jumps are due to cluster downtime, so
+   * the sum never decreases.
+   */
   readonly offsetMs: number;
 }
 
@@ -44,8 +54,9 @@ interface RatedPeriod extends Period {
 }
 
 /**
- * Returns the earliest and latest points that `timeMs` could refer to, plus every point at which a leader's clock read
- * that time. An undefined entry is a point before the timeline starts. A future time has no interpretations.
+ * Returns the points in the store's history that `timeMs` may refer to: the earliest and latest after correcting for
+ * clock errors, plus every point at which a leader's clock read that time. An undefined entry is a point before the
+ * timeline starts. A future time has no interpretations.
  */
 export function interpretTime(timeline: Timeline, timeMs: number): (Interpretation | undefined)[] {
   const periods = ratePeriods(periodsOf(timeline));
@@ -92,13 +103,16 @@ function ratePeriods(periods: readonly Period[]): RatedPeriod[] {
   });
 }
 
-/** How far the later clock is behind the earlier one; 0 if both can be correct. */
+/** How far the clock was set back between two periods, in milliseconds. 0 if it could have been correct in both. */
 function setbackBetween(one: Period, other: Period): number {
   const ms = (one.offsetMs - other.offsetMs) * Math.sign(other.index - one.index);
   return ms > timelineLimits.jumpMsMin ? ms : 0;
 }
 
-/** A bound on how far a period's clock was ahead. Its true offset lies between those of its trusted neighbors. */
+/**
+ * Returns a lower or upper bound on how far the clock was ahead during a period. The period's true offset lies between
+ * the offsets of the nearest trusted periods before and after it.
+ */
 function errorOf(
   periods: readonly RatedPeriod[],
   { index, offsetMs, errorMs }: RatedPeriod,
@@ -119,9 +133,11 @@ function interpretAsShown(
   timeMs: number,
 ): Interpretation | undefined {
   const { index, startMs, endMs, isAhead, errorMs } = period;
-  // A time copied from the history has second precision and refers to the end of that second.
+  // A time copied from history output has second precision and is treated as the end of that second, so it can be up to
+  // 999 ms past the end of the period.
   if (timeMs < startMs || timeMs > endMs + (errorMs > 0 ? 999 : 0)) return undefined;
-  // Jumps before cluster version 10 were not recorded, so the first epoch's clock may have skipped this time.
+  // Clock jumps were not recorded before cluster version 10. If the clock was ahead in the first period, it may have
+  // jumped over `timeMs`, so require a change between `correctedMs` and `timeMs` as evidence that it did not.
   const correctedMs = index === 0 && isAhead ? periods[1]?.startMs : undefined;
   const ifChangedSinceMs = correctedMs && correctedMs <= timeMs ? correctedMs : undefined;
   return { span: spanOf(periods, period), timeMs, ifChangedSinceMs };
@@ -137,7 +153,7 @@ function interpretAsSkipped(periods: readonly RatedPeriod[], timeMs: number): In
   return periods.slice(Math.max(first, 0), after.index).flatMap((period) => {
     const shownMs = timeMs + period.offsetMs - after.offsetMs;
     if (shownMs < period.startMs || shownMs > period.endMs) return [];
-    // The first epoch starts before the first write.
+    // The first period extends back to before the first write, so it matches only if something was written by then.
     const ifChangedSinceMs = period.index === 0 ? 0 : undefined;
     return { span: spanOf(periods, period), timeMs: shownMs, ifChangedSinceMs };
   });

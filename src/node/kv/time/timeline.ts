@@ -1,5 +1,5 @@
 export interface BatchTimes {
-  /** The store clock when the leader proposed the batch, in Unix milliseconds. 0 for mökv entries. */
+  /** The store clock when the leader proposed the batch, in Unix milliseconds. 0 for entries in Go mökv's format. */
   readonly timeMs: number;
   /** Monotonic time since the leader's previous batch. */
   readonly elapsedMs?: number;
@@ -13,20 +13,20 @@ export interface Epoch {
   readonly revision: number;
   /** Unix milliseconds. */
   readonly startMs: number;
-  /** Negative if the clock was set back. */
+  /** The size of the clock jump that started this epoch. Negative if the clock was set back. */
   readonly jumpMs: number;
   /** Whether a single leader observed the jump. If not, `jumpMs` includes the downtime between two leaders. */
   readonly isObserved: boolean;
 }
 
 /**
- * The clock used for author timestamps, and its jumps (docs/internals/decisions.md, "Three clocks"). Jumps are stored
- * separately because retained versions outlive the history that would reveal them.
+ * The wall clock used for author timestamps, and a record of its jumps (docs/internals/decisions.md, "Three clocks").
+ * The jumps cannot be derived from the history, because retained versions still need them after it is compacted.
  */
 export interface Timeline {
   /** The timestamp of the last batch, Unix milliseconds. It never decreases within an epoch. */
   readonly wallMs: number;
-  /** No other entry, such as a new leader's no-op, has followed the last batch. */
+  /** Whether the last applied entry was a command batch, rather than e.g. a new leader's no-op. */
   readonly isContinuous: boolean;
   /** Oldest first. Never empty. */
   readonly epochs: readonly Epoch[];
@@ -34,7 +34,7 @@ export interface Timeline {
 
 /** These limits affect replicated state, so changing them requires a new cluster version. */
 export const timelineLimits = {
-  /** Smaller differences are treated as normal clock skew between leaders. */
+  /** The threshold for recording a clock jump. Smaller differences are treated as normal skew between leaders. */
   jumpMsMin: 1000,
   epochsMax: 256,
 } as const;
@@ -54,7 +54,10 @@ export function restoredTimeline(revision: number, wallMs: number): Timeline {
   };
 }
 
-/** `store` has the revision and the store clock before the batch. */
+/**
+ * Advances the timeline by one batch, starting a new epoch if the wall clock jumped. `store` is the state before the
+ * batch.
+ */
 export function advanceTimeline(
   timeline: Timeline,
   store: { readonly revision: number; readonly timeMs: number },
@@ -62,9 +65,10 @@ export function advanceTimeline(
 ): Timeline {
   const { wallMs: lastMs, epochs } = timeline;
   const wallMs = timeMs - aheadMs;
-  // mökv entries have no timestamp.
+  // Entries in Go mökv's format have no timestamp.
   if (wallMs <= 0 || !Number.isSafeInteger(wallMs + elapsedMs)) return timeline;
-  // While the store clock is ahead it advances by monotonic time, which, unlike `elapsedMs`, includes failovers.
+  // The real time since the last batch. `elapsedMs` omits time spent in a failover. While the store clock is ahead of
+  // the wall clock, it advances by monotonic time, including failovers, so its advance is used if larger.
   const passedMs = Math.max(elapsedMs, aheadMs > 0 ? timeMs - Math.max(store.timeMs, lastMs) : 0);
   const jumpMs = wallMs - lastMs - passedMs;
   if (lastMs === 0 || Math.abs(jumpMs) <= timelineLimits.jumpMsMin) {
@@ -79,7 +83,10 @@ export function advanceTimeline(
   return { wallMs, isContinuous: true, epochs: trim([...epochs, epoch]) };
 }
 
-/** Over the limit, merges the two oldest epochs if their timestamps are in order, and otherwise drops the oldest. */
+/**
+ * Enforces `epochsMax`: merges the two oldest epochs if the clock jumped forward between them, and otherwise drops the
+ * oldest.
+ */
 function trim(epochs: Epoch[]): Epoch[] {
   if (epochs.length > timelineLimits.epochsMax) {
     epochs.splice((epochs[1] as Epoch).jumpMs > 0 ? 1 : 0, 1);

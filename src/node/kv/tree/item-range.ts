@@ -13,7 +13,7 @@ interface Tree {
   readonly restoredRevision: number;
 }
 
-/** Maps a position in a range to the item's rank in the tree. */
+/** Maps a position in a range to the item's rank: its index among all of the tree's keys. */
 type RankAt = (position: number) => number;
 
 const noLeaf = emptyLeaf(Symbol());
@@ -69,8 +69,8 @@ export class ItemRange implements Iterable<ItemEntry> {
 }
 
 /**
- * Reads a range's items in place, so a response can copy bytes straight from the page. Allocating a string and an
- * object per item would dominate the cost of a list.
+ * Reads a range's items in place, so that a response can copy bytes straight from the tree's buffers. Allocating a
+ * string and an object per item would dominate the cost of a list request.
  */
 export class ItemCursor extends KeyRecord {
   position = 0;

@@ -107,7 +107,7 @@ export function firstExpiring(node: TreeNode): PackedItem | undefined {
   return itemAt(node, place);
 }
 
-/** A write descending to its leaf, with the results needed to update the ancestors. */
+/** The state of a write as it descends to its leaf, including the results needed to update the ancestor nodes. */
 interface Write {
   readonly key: ByteString;
   readonly packed: PackedItem | undefined;

@@ -46,9 +46,7 @@ import {
 } from './tree-node.ts';
 
 const limits = {
-  /**
-   * Chunk size for `drain`. A trade-off: each split copies a page, but a chunk stays in memory until it is fully read.
-   */
+  /** Chunk size for `drain`. Smaller chunks free memory sooner, but splitting off each chunk copies a leaf's buffer. */
   drainedBytes: 1024 * 1024,
 } as const;
 
@@ -104,7 +102,7 @@ export class Items implements ItemsView {
     return footprintOfSummary(this.#root);
   }
 
-  /** Whether pages may hold restored items, whose revisions are filled in on read. */
+  /** Whether the tree may hold items from a restore, whose revisions are filled in on read. */
   get isRestored(): boolean {
     return this.#restoredRevision !== 0;
   }
@@ -142,7 +140,8 @@ export class Items implements ItemsView {
   /** Sets a key's item, given the result of `lookUp`, and returns the packed item. */
   put(key: ByteString, item: Item, before: Stored | undefined): PackedItem {
     const packed = pack(key, item);
-    // Owning the leaf implies owning all its ancestors, so they can be updated in place too.
+    // If this tree owns the leaf (no clone shares it), it also owns the leaf's ancestors, so all can be updated in
+    // place.
     const isInPlace =
       before?.leaf.owner === this.#owner &&
       before.item.expiresAtMs === item.expiresAtMs &&
@@ -175,7 +174,7 @@ export class Items implements ItemsView {
     return this.#packedIn({});
   }
 
-  /** Removes all items in order, one chunk at a time. Draining a clone releases its pages incrementally. */
+  /** Removes and yields all items in order, one chunk at a time. Draining a clone releases its memory incrementally. */
   *drain(pieceBytes: number = limits.drainedBytes): Generator<Items, void, undefined> {
     while (this.#root.size > 0) {
       const end = keyAfter(this.#root, pieceBytes);
@@ -241,13 +240,13 @@ export class Items implements ItemsView {
   }
 
   /**
-   * Removes these keys, which must exist and be in order, and returns them. This takes one state machine step even for
-   * a large lease, because lazy removal would complicate every read of the tree.
+   * Removes and returns these keys, which must exist and be sorted. Removal is synchronous even for a lease with many
+   * keys, because lazy removal would complicate every read of the tree.
    */
   removeKeys(keys: readonly ByteString[]): Items {
     const root = owned(this.#root, this.#owner);
     const removed = new Items(undefined, this.#restoredRevision);
-    // A leaf at a time, because the items of a large lease might not fit on the heap.
+    // Move one leaf's worth of keys at a time, because all the items of a large lease might not fit on the heap.
     for (let at = 0; at < keys.length; at += widthInOrder) {
       const taken: PackedItem[] = [];
       const summary = pick(root, keys.slice(at, at + widthInOrder), taken);

@@ -24,7 +24,7 @@ export class KeyRecord {
   expiresAtMs = 0;
   leaseId = 0;
   #numbersStart = 0;
-  /** Equals `end` if there is no lease alias. */
+  /** Offset of the lease alias field. Equals `end` if there is no alias. */
   #aliasStart = 0;
 
   get bytes(): Buffer {

@@ -3,11 +3,14 @@ import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
 import { bytesOfSlots, noPage, type Owner, Page, pageBytesOf, type Slot } from './page.ts';
 
 const limits = {
-  /** Page capacity for a growing leaf, as a multiple of its item bytes. A lower factor means more copying. */
+  /**
+   * Capacity of a growing leaf's page (item buffer), as a multiple of its items' size. A lower factor means more
+   * copying.
+   */
   growth: 1.2,
   /**
-   * A page is reallocated when its capacity exceeds this multiple of its item bytes. The footprint depends on this
-   * value.
+   * A page is reallocated when its capacity exceeds this multiple of its items' size. The memory estimate in
+   * footprint.ts depends on this value.
    */
   wasteMax: 1.28,
   /** Capacity factor after shrinking a page. Leaves slack for the leaf to grow or shrink again. */
@@ -19,10 +22,16 @@ export const pageWasteMax = limits.wasteMax;
 /** A leaf's items, sorted by key. Only the owner may call the mutating functions. */
 export interface LeafItems {
   readonly owner: Owner;
-  /** Shared with copies of the leaf. May also contain replaced or removed items. */
+  /**
+   * The buffer that holds the items. It is shared with copies of the leaf, and may also contain replaced or removed
+   * items.
+   */
   page: Page;
   slots: Slot[];
-  /** One hash character per key. A lookup usually reads one item, whereas a binary search would read six. */
+  /**
+   * A one-character hash of each key. By scanning these, a lookup usually reads only one item, whereas a binary search
+   * would read six.
+   */
   fingerprints: string;
 }
 

@@ -290,7 +290,7 @@ export function shapeOf(packed: PackedItem): ItemShape {
   };
 }
 
-/** Skips the key, the value, the stamp, the revisions and the version. */
+/** Skips the key, value, author metadata, revisions and version. */
 function skipRevisions(packed: PackedItem): void {
   skipContent(packed);
   const stampBytes = takeStampLength(packed);

@@ -5,8 +5,8 @@ import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-it
 
 const limits = {
   /**
-   * Bits in a slot for the length, up to `stringBytesMax`. The offset uses 20 more, so a slot fits in a V8 small
-   * integer.
+   * Number of bits in a `Slot` that hold the item's length (at most `stringBytesMax`). The offset uses another 20, so a
+   * slot fits in a V8 small integer.
    */
   lengthBits: 11,
 } as const;
@@ -20,7 +20,7 @@ export type Slot = number | PackedItem;
 export type Owner = symbol;
 
 const record = new KeyRecord();
-/** Grows to twice the size of the largest leaf page. */
+/** Scratch buffer for copying items between pages. Grows to twice the size of the largest leaf page. */
 let scratch = Buffer.alloc(0);
 
 /**
@@ -58,7 +58,7 @@ export class Page {
     return Page.of(this.#bytes.subarray(0, this.#used), this.#owner);
   }
 
-  /** The result does not keep the page in memory. */
+  /** Returns the item in a slot. The result does not keep the page in memory. */
   at(slot: Slot): PackedItem {
     if (typeof slot !== 'number') return slot;
     const start = startOf(slot);
@@ -100,7 +100,8 @@ export class Page {
 
   /** Copies items from another page and returns their new slots. */
   addFrom(source: Page, slots: readonly Slot[]): Slot[] {
-    // The items are gathered in the scratch buffer, because a copy within one buffer is much cheaper than one between two.
+    // Gather the items in the scratch buffer, because copying within a buffer is much cheaper than copying between
+    // buffers.
     if (scratch.length < 2 * source.capacity) scratch = Buffer.allocUnsafeSlow(2 * source.capacity);
     const buffer = scratch;
     buffer.set(source.#bytes);
@@ -147,7 +148,7 @@ export class Page {
   }
 }
 
-/** Shared by branches and empty leaves. */
+/** An empty page, shared by all branch nodes and empty leaves. */
 export const noPage = new Page(0);
 
 /** The page space an item needs. */

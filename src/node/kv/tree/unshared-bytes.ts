@@ -4,16 +4,20 @@ import { itemAt, placeOfItem } from './leaf-items.ts';
 import { keyOf } from './packed-item.ts';
 import { isLeaf, type TreeNode } from './tree-node.ts';
 
-/** In bytes. */
+/** Estimated memory overheads in bytes. */
 const costs = {
-  /** Overhead per leaf and per slot. */
+  /** Overhead per tree leaf. */
   leaf: 300,
+  /** Overhead per item in a leaf. */
   slot: 9,
   /** Overhead per page or large item. */
   buffer: 420,
 } as const;
 
-/** Multiples of the golden ratio spread evenly modulo 1, so samples do not line up with equally sized leaves. */
+/**
+ * Used to spread sample offsets. Multiples of the golden ratio are evenly distributed modulo 1, so samples do not keep
+ * hitting the same position in equally sized leaves.
+ */
 const goldenRatio = (Math.sqrt(5) - 1) / 2;
 
 export interface Tree {
@@ -75,8 +79,8 @@ function bytesOfPage({ page }: TreeNode): number {
 }
 
 /**
- * Whether another tree shares the byte at `offset` in a leaf. Offsets cover the large items, then the page, then the
- * node.
+ * Whether another tree shares the sampled byte at `offset` in a leaf. For sampling, a leaf's memory is ordered as
+ * follows: its large items, its page, then the node object.
  */
 function isShared(leaf: TreeNode, offset: number, roots: readonly TreeNode[]): boolean {
   const isInOther = (key: ByteString, test: (other: TreeNode) => boolean): boolean =>

@@ -6,16 +6,20 @@ import { ClientMemory, type WatchLimits } from './client-memory.ts';
 import { MemoryQueue, type Probe, type Reservation, type Share } from './memory-queue.ts';
 
 export const sizes = {
-  /** Messages up to this size are smaller than the per-call overhead, so they are not counted and never wait. */
+  /** Messages up to this size need no memory reservation, because they are smaller than the fixed per-call overhead. */
   freeBytes: 1024,
-  /** Only etcd API responses and responses to followers can exceed this size. */
+  /**
+   * Responses above this size use the `hugeResponses` queue. Only etcd API responses and responses to followers can be
+   * that large.
+   */
   largeBytesMax: 4 * 1024 * 1024,
   /** Approximate overhead of a unary call, excluding its request and response. */
   unaryCallBytes: 4096,
 } as const;
 
-/** Sizes are fractions of the pool's floor for calls. The floors of all queues sum to 1. */
+/** A memory queue's limits, as fractions of the memory that the pool guarantees to calls. */
 interface QueueSize {
+  /** The queue's guaranteed minimum. The minimums of all queues sum to 1. */
   readonly floor: number;
   /** The most a queue may use. More data in flight would only add latency. */
   readonly ceiling: number;
@@ -30,22 +34,25 @@ const usual = { floor: 1 / 7, ceiling: 4 / 7, copies: 1 } as const;
  * response memory. Small messages have their own queues so that large ones do not block them.
  */
 const queueSizes = {
-  // A request is copied on its way to the log, or to the leader.
+  // Requests count three times their size, because they are copied on their way to the log or to the leader.
   smallRequests: { ...usual, copies: 3 },
   requests: { ...usual, copies: 3 },
   smallResponses: usual,
   responses: usual,
   hugeResponses: usual,
   /**
-   * Memory that cannot wait: per-call overhead, and data received ahead of its reservation. When full, calls are
-   * rejected.
+   * Accounts for memory that is already allocated: per-call overhead, and data received before its reservation was
+   * granted. When this queue is full, calls are rejected instead of waiting.
    */
   backlog: { floor: 2 / 7, ceiling: Number.POSITIVE_INFINITY, copies: 1 },
 } as const satisfies Record<string, QueueSize>;
 
 type QueueName = keyof typeof queueSizes;
 
-/** A queue with a guaranteed floor. It can also borrow pool memory that other queues neither use nor reserve. */
+/**
+ * A memory queue with a guaranteed minimum capacity. It can also borrow pool memory that other queues neither use nor
+ * reserve.
+ */
 class CallQueue extends MemoryQueue {
   /** Number of calls rejected because the queue was full. */
   rejections = 0;
@@ -87,7 +94,10 @@ class CallQueue extends MemoryQueue {
 interface User {
   readonly name: string;
   connections: number;
-  /** Short calls are accounted as a separate user, so that this user's buffered data cannot crowd them out. */
+  /**
+   * Memory used by this user's short-lived calls. It has its own per-user allowance, so that the user's buffered data
+   * cannot cause those calls to be rejected.
+   */
   readonly calls: Reservation;
   growing?: Share;
 }
@@ -117,7 +127,10 @@ export class CallMemory {
     this.clients = new ClientMemory(pool, limits);
   }
 
-  /** Bytes each connection may send without a reservation. Earlier connections temporarily keep a larger share. */
+  /**
+   * Bytes that each client connection may send before memory is reserved for them. The allowance shrinks as clients
+   * connect, but existing connections temporarily keep their larger one.
+   */
   readonly unaskedBytesMax = (): number => this.pool.floors.calls / 16 / this.#connections;
 
   connect(name: string, probe?: Probe): ConnectionMemory {
@@ -134,7 +147,9 @@ export class CallMemory {
     if (user.connections === 0) this.#users.delete(user.name);
   }
 
-  /** Creates an empty backlog reservation, accounted as a separate user. */
+  /**
+   * Creates an empty reservation in the `backlog` queue, with its own allowance as if it belonged to a separate user.
+   */
   openBacklog(): Reservation {
     return this.queues.backlog.share({}).take(0);
   }
@@ -145,7 +160,7 @@ export class ConnectionMemory {
   readonly node: CallMemory;
   readonly user: User;
   readonly probe: Probe | undefined;
-  /** Created lazily, since most connections never need a share. */
+  /** This connection's usage of each queue. Created lazily, since most connections never reserve memory. */
   readonly #shares: Partial<Record<QueueName, Share>> = {};
 
   constructor(node: CallMemory, user: User, probe: Probe | undefined) {
@@ -169,14 +184,18 @@ export class ConnectionMemory {
   }
 
   /**
-   * Responses of unknown size can be pending for a long time, so all of a user's connections use one share for them.
+   * Returns the `Share` in which responses of unknown size reserve memory. They can hold it for a long time, so all of
+   * a user's connections count as one connection for these responses.
    */
   forGrowingResponse(): Share {
     this.user.growing ??= this.node.queues.responses.share(this.user);
     return this.user.growing;
   }
 
-  /** Accounts for a short call until `removeCall`. Every user is allowed at least one. @throws RESOURCE_EXHAUSTED */
+  /**
+   * Accounts for a short-lived call's memory until `removeCall`. Every user is allowed at least one call.
+   * @throws RESOURCE_EXHAUSTED
+   */
   addCall(bytes: number): void {
     const { calls } = this.user;
     if (calls.bytes === 0) calls.resize(bytes);
@@ -187,7 +206,10 @@ export class ConnectionMemory {
     this.user.calls.resize(this.user.calls.bytes - bytes);
   }
 
-  /** Adds data that arrived before memory was granted to `reservation`, or to a new one. @throws RESOURCE_EXHAUSTED */
+  /**
+   * Accounts for data that arrived before memory was granted for it, by growing `reservation` (a new one by default).
+   * @throws RESOURCE_EXHAUSTED
+   */
   addBacklog(
     bytes: number,
     reservation: Reservation = this.#share('backlog').take(0),
@@ -217,8 +239,8 @@ export class ConnectionMemory {
   }
 
   /**
-   * Waits for the reservation to be granted, counting `heldBytes` as backlog meanwhile. Rejects with
-   * RESOURCE_EXHAUSTED.
+   * Waits for the reservation to be granted. Meanwhile, the memory that the call already holds (`heldBytes`) is charged
+   * to the `backlog` queue. Rejects with RESOURCE_EXHAUSTED.
    */
   #turnOf(reservation: Reservation, heldBytes: number): Promise<void> | undefined {
     try {

@@ -4,8 +4,8 @@ import { clientOvershoot, type MemoryPool } from '../../memory/pool.ts';
 import { UserSemaphore } from './user-semaphore.ts';
 
 /**
- * Each kind is admitted up to this multiple of the client memory limit. Watches are rejected first, so they can never
- * starve lease keep-alives or lock an operator out.
+ * Admission thresholds, as multiples of the client memory limit. Watches are rejected first, so they can never starve
+ * lease keep-alives or prevent an operator from connecting.
  */
 const levels = { watch: 1, keepAlive: (1 + clientOvershoot) / 2, connection: clientOvershoot };
 
@@ -27,8 +27,8 @@ export interface Evictable {
 }
 
 /**
- * Admission control and accounting for connections, long-lived streams and watches. They share one limit, because
- * separate limits low enough for a small node would reject workloads that use many of only one kind.
+ * Admission control and accounting for connections, long-lived streams and watches. They share one memory limit,
+ * because on a low-memory node, separate limits would be too small for workloads that mostly use one of the three.
  */
 export class ClientMemory {
   /** The unauthenticated connections. Undefined until the node serves clients. */
@@ -41,7 +41,10 @@ export class ClientMemory {
   readonly limits: WatchLimits;
   readonly #pool: MemoryPool;
   readonly #watchSlots: UserSemaphore;
-  /** The lowest client memory usage since the last watch was admitted, capped at the limit at that time. */
+  /**
+   * Client memory usage when the last watch was admitted, capped at the limit at that time. Lowered whenever usage
+   * falls below it. See `#limitFor`.
+   */
   #admittedBytes = 0;
 
   constructor(pool: MemoryPool, limits: WatchLimits) {
@@ -95,14 +98,15 @@ export class ClientMemory {
     };
   }
 
-  /** Unlike connections, streams and watches are objects on V8's heap. */
+  /** V8 heap memory used by clients. Only streams and watches count, because connection state is off-heap. */
   get #heapBytes(): number {
     return this.streams * clientCosts.streamBytes + this.watches * clientCosts.watchBytes;
   }
 
   /**
-   * Store growth can push the limit below what open watches use. Keep-alives and connections keep their margin above
-   * that usage.
+   * The client memory usage at which `kind` is rejected. Store growth can push the pool's limit below what open watches
+   * already use. The thresholds for keep-alives and connections are then based on that usage, so that they are still
+   * admitted.
    */
   #limitFor(kind: keyof typeof levels): number {
     const bytes = this.#pool.limitOf('clients');
@@ -115,7 +119,10 @@ export class ClientMemory {
     this.#admittedBytes = Math.min(this.#admittedBytes, bytes);
   }
 
-  /** Evictable connections do not count, and one is closed if the memory is full. */
+  /**
+   * Throws RESOURCE_EXHAUSTED if there is no memory for another stream or watch. Unauthenticated connections are not
+   * counted; instead, one of them is closed if memory is full.
+   */
   #checkRoom(kind: LastingKind): void {
     const pool = this.#pool;
     const { size = 0, closing = 0 } = this.evictable ?? {};

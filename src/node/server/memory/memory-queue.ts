@@ -3,7 +3,9 @@ import { StallDetector, type Transfer } from './stall-detector.ts';
 const limits = {
   /** A user may hold up to this multiple of the remaining free memory, i.e. 7/8 of an otherwise empty queue. */
   userPerFree: 7,
-  /** Stalled clients may together hold this share of a queue, provided that other clients make progress. */
+  /**
+   * Stalled clients may together hold this fraction of a queue's capacity, provided that other clients make progress.
+   */
   stalledShareMax: 1 / 4,
 } as const;
 
@@ -13,7 +15,7 @@ export type Probe = () => boolean;
 /** One user's usage of a queue, across all connections. */
 interface User {
   heldBytes: number;
-  /** The user's shares that have pending reservations, in round-robin order. */
+  /** The user's connections that have pending reservations, in round-robin order. */
   readonly waiting: Set<Share>;
 }
 
@@ -30,7 +32,7 @@ export abstract class MemoryQueue {
   readonly detector = new StallDetector<Reservation>((stalled) => this.#cancelBlocking(stalled));
   readonly #users = new WeakMap<object, User>();
   readonly #waitingUsers = new Set<User>();
-  /** Bytes held by shares that have previously stalled. */
+  /** Bytes held by connections whose last transfer was canceled because it stalled. */
   #suspectBytes = 0;
   #isGrantDue = false;
   #hasGrantedSincePoll = false;
@@ -38,7 +40,7 @@ export abstract class MemoryQueue {
   /** The queue's current capacity in bytes. Must be positive. */
   abstract get capacity(): number;
 
-  /** Creates a share for a connection. `owner` identifies the user. */
+  /** Creates a `Share`, which tracks one connection's usage of this queue. `owner` identifies the user. */
   share(owner: object, probe: Probe = () => true): Share {
     const user = this.#users.get(owner) ?? { heldBytes: 0, waiting: new Set() };
     this.#users.set(owner, user);
@@ -51,7 +53,10 @@ export abstract class MemoryQueue {
     return isFirst && this.#fitsConnection(share) && this.fitsUser(share, bytes);
   }
 
-  /** A user's only reservation may exceed the free memory, so that no request is too large to ever be granted. */
+  /**
+   * Whether `bytes` fit within the per-user limit. A user that holds no memory may reserve more than is free, so that
+   * even the largest request is eventually granted.
+   */
   fitsUser({ user: { heldBytes } }: Share, bytes: number): boolean {
     const freeBytes = this.capacity - this.heldBytes;
     if (heldBytes === 0) return freeBytes > 0;
@@ -103,7 +108,10 @@ export abstract class MemoryQueue {
     return isSuspect && this.#suspectBytes >= limits.stalledShareMax * this.capacity;
   }
 
-  /** Deferred, because a call that releases the reservation for a response is about to count the response itself. */
+  /**
+   * Grants pending reservations on the next event loop tick. Granting immediately could overcommit memory, because a
+   * call releases its reservation for a response just before it accounts for the response itself.
+   */
   #grantSoon(): void {
     if (this.#isGrantDue || this.waiting === 0) return;
     this.#isGrantDue = true;
@@ -137,14 +145,14 @@ export abstract class MemoryQueue {
       this.detector.unwatch(reservation)?.giveUp();
       this.setSuspect(reservation.share, true);
     }
-    // The capacity also grows when other parts of the node free memory.
+    // Retry pending reservations on every poll, because the capacity grows when other parts of the node free memory.
     this.#grantSoon();
   }
 
   /**
-   * Whether a responsive client is waiting for this share's memory. Other users count only if the queue or the
-   * allowance for stalled clients is full. Unresponsive waiters are ignored: they often belong to the same paused
-   * process, which would gain nothing from a cancellation.
+   * Whether a responsive client is waiting for the memory that this connection holds. Other users' clients count only
+   * if the queue or the allowance for stalled clients is full. Unresponsive clients are ignored: they often belong to
+   * the same paused process, which would gain nothing from a cancellation.
    */
   #isAwaited(share: Share): boolean {
     const isFull = this.heldBytes >= this.capacity || this.#exceedsStalledShare(share);
@@ -161,7 +169,10 @@ export class Share {
   readonly user: User;
   readonly probe: Probe;
   readonly waiting = new Set<Reservation>();
-  /** Set if the last transfer was canceled as stalled. A hung client may have hundreds more pending. */
+  /**
+   * Set if this connection's last transfer was canceled because it stalled. Its memory is then capped, because a hung
+   * client may have hundreds more transfers pending.
+   */
   isSuspect = false;
   heldBytes = 0;
 

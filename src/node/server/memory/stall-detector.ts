@@ -16,15 +16,16 @@ export interface Transfer {
 
 /** Memory that is held for a transfer. */
 interface Holder {
-  /** Transfers with the same share use the same connection and may block each other. */
+  /** Identifies the connection. Transfers on the same connection may block each other. */
   readonly share: object;
 }
 
-/** Times are measured on the detector's clock. */
+/** The progress of a monitored transfer. Times use the detector's clock, which advances only on each poll. */
 interface Watched {
   readonly transfer: Transfer;
-  /** Bytes transferred as of the last poll, and as of the last time progress was recorded. */
+  /** Bytes transferred as of the last poll. */
   movedBytes: number;
+  /** Bytes transferred as of the last time progress was recorded. */
   progressBytes: number;
   movedAtMs: number;
   connectionProgressAtMs: number;

@@ -33,7 +33,10 @@ export class UserSemaphore {
     this.#options = options;
   }
 
-  /** @throws RESOURCE_EXHAUSTED */
+  /**
+   * Acquires a slot until the result is disposed.
+   * @throws RESOURCE_EXHAUSTED if the per-user or total limit is reached
+   */
   take(user: string): Disposable {
     const {
       what,
@@ -67,8 +70,8 @@ export class UserSemaphore {
   }
 
   /**
-   * Like `take`, but queues at the per-user limit for as long as slots keep being released. Many clients may share one
-   * user and call simultaneously.
+   * Like `take`, but waits for a slot if the user is at its limit, because many clients may share one user and call
+   * simultaneously. Rejects if the user releases no slot for `standstillMs`.
    */
   async takeInTurn(user: string): Promise<Disposable> {
     if ((this.#taken.get(user) ?? 0) < this.#options.perUserMax) return this.take(user);

@@ -21,7 +21,7 @@ export function watchedEvent(event: KeyEvent, revision: number): WatchedEvent {
 /** Consecutive events for one range. All watches on the range share the batch and its encodings. */
 export class EventBatch {
   readonly events: WatchedEvent[];
-  /** Whether this batch only continues the previous batch's last revision. */
+  /** Whether this batch holds only further events from the previous batch's last revision. */
   readonly isRest: boolean;
   #bytes: number = limits.batchBytes;
   #isPartial = false;

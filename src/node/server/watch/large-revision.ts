@@ -7,8 +7,9 @@ interface Recipient {
 }
 
 /**
- * A large revision, which each watch reads at its own pace. If it did not fit in the history, only those watches keep
- * its deleted keys (possibly the whole store) in memory, and together they count as one slow reader.
+ * A revision too large to batch up front, which each watch reads at its own pace. If it did not fit in the history,
+ * only those watches keep its deleted keys (possibly the whole store) in memory. That memory is counted once against
+ * the pinned memory limit.
  */
 export class LargeRevision {
   readonly change: RevisionChange;

@@ -16,14 +16,20 @@ const limits = {
   lookMs: 500,
   /** Maximum bytes queued per watch. Later events are replayed from the history. */
   queuedBytesMax: 4 * 1024 * 1024,
-  /** Above either limit, a revision's events are produced lazily instead of while the store applies it. */
+  /**
+   * If a revision has more events than this, or exceeds the byte limit below, its watch events are produced lazily
+   * instead of while the store applies it.
+   */
   eventsAtOnceMax: 2048,
   bytesAtOnceMax: 4 * 1024 * 1024,
-  /** 5% of the default history's revision limit. */
+  /**
+   * A replay that is this many revisions behind gets a higher priority, to stay ahead of compaction. This is 5% of the
+   * revisions that the history keeps by default.
+   */
   farBehindRevisions: 5000,
   /**
-   * Fraction of the history by which an idle watch may lag before it needs a progress update. The rest allows for
-   * failover.
+   * An idle watch needs a progress notification once the client's last known revision is behind by this fraction of the
+   * history. The remaining history gives the client time to resume after a failover.
    */
   quietShareMax: 0.25,
 } as const;
@@ -43,7 +49,7 @@ export class WatchHub {
   /** Replays have a separate queue so that they do not delay live events. */
   readonly #live: Line;
   readonly #replays: Line;
-  /** The last revision delivered to the groups. */
+  /** The last revision whose events were dispatched to watches. */
   #revision = 0;
   #following: Disposable | undefined;
 
@@ -119,7 +125,10 @@ export class WatchHub {
     return node.status().raft.isRemoved ? removedNode(node.id) : undefined;
   }
 
-  /** A replay runs at bulk priority, unless it is so far behind that it risks being compacted. */
+  /**
+   * Returns the scheduling priority for a replay that has reached `revision`. Replays normally yield to other traffic,
+   * unless they are so far behind that their events may soon be compacted.
+   */
   priorityAt(revision: number): Priority {
     return this.#node.revision - revision >= limits.farBehindRevisions ? 'call' : 'bulk';
   }
@@ -208,7 +217,7 @@ export class WatchHub {
 class Group {
   readonly range: KeyRange;
   readonly members = new Set<Watch>();
-  /** The batch most recently offered to the members. */
+  /** The batch most recently offered to this group's watches. */
   #batch: EventBatch | undefined;
 
   constructor(range: KeyRange) {
@@ -222,7 +231,10 @@ class Group {
     for (const watch of this.members) watch.offer(batch);
   }
 
-  /** A single matching event is queued normally, so a single-key watch does not pin the whole revision. */
+  /**
+   * Delivers a large revision to the group. If only one event is in range, it is queued like any other, so that a
+   * single-key watch does not pin the whole revision in memory.
+   */
   addLarge(large: LargeRevision): void {
     const { change } = large;
     const { start, end } = this.range;

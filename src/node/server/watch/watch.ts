@@ -7,7 +7,7 @@ import type { LargeRevision } from './large-revision.ts';
 import { Replay } from './replay.ts';
 
 const limits = {
-  /** Limit on what a watch sends each time it is scheduled, counted as events plus KiB. */
+  /** Maximum work a watch does each time it is scheduled. Each event sent and each KiB sent counts as one step. */
   turnStepsMax: 1024,
 } as const;
 
@@ -33,7 +33,7 @@ export interface WatchEncoder {
   end(reason: unknown): void;
 }
 
-/** The hub's interface to a watch. */
+/** The hub operations that a watch depends on. */
 export interface WatchHost {
   readonly node: LocalNode;
   behind(): MokvError | undefined;
@@ -46,7 +46,10 @@ export interface WatchHost {
   forget(watch: Watch): void;
 }
 
-/** A linked list, because the queue is usually empty and per-watch arrays cause CPU cache misses with many watches. */
+/**
+ * An entry in a watch's send queue. The queue is a linked list because it is usually empty, and an array per watch
+ * causes CPU cache misses when there are many watches.
+ */
 interface Queued {
   readonly changes: EventBatch | Replay;
   readonly kept: Disposable | undefined;
@@ -54,10 +57,10 @@ interface Queued {
 }
 
 /**
- * One watch's send queue. It holds the group's shared batches, plus replays for everything else: past revisions, large
- * revisions and changes installed by a snapshot. When the queue is full, the watch leaves its group. It rejoins once
- * the client has drained the queue, and replays what it missed. It rejoins before replaying so that the replay has a
- * fixed end; otherwise it might never catch up with a busy store.
+ * One watch's send queue. It holds batches shared with its group (all watches on the same range), plus replays for
+ * everything else: past revisions, large revisions and changes installed by a snapshot. When the queue is full, the
+ * watch leaves its group. It rejoins once the client has drained the queue, and replays what it missed. It rejoins
+ * before replaying so that the replay has a fixed end; otherwise it might never catch up with a busy store.
  */
 export class Watch implements Disposable {
   readonly range: KeyRange;
@@ -69,10 +72,10 @@ export class Watch implements Disposable {
   readonly #encoder: WatchEncoder;
   #first: Queued | undefined;
   #last: Queued | undefined;
-  /** Excludes the last queued batch, which may still grow. */
+  /** Size of the queued batches, excluding the last one, which may still grow. */
   #queuedBytes = 0;
   #placeInGroup: Disposable | undefined;
-  /** The first revision not queued. Meaningful only while the watch is out of its group. */
+  /** The first revision that was not queued. Meaningful only while the watch is unsubscribed from live events. */
   #missedRevision: number;
   /** Whether the watch is scheduled to send, or is waiting for the encoder to have capacity. */
   #isScheduled = false;
@@ -104,7 +107,7 @@ export class Watch implements Disposable {
     return next instanceof Replay ? next.revision : undefined;
   }
 
-  /** Called when the group starts a new batch. */
+  /** Queues a new batch of live events, which all watches on this range share. */
   offer(batch: EventBatch): void {
     if (batch.isRest || this.#staysFor(batch.revision)) this.#push(batch);
   }
@@ -116,7 +119,7 @@ export class Watch implements Disposable {
       this.#push(Replay.ofRevision(change, this.range), large.keepFor(this));
   }
 
-  /** Queues a replay from `revision` to the current revision, for changes not delivered through the group. */
+  /** Queues a replay from `revision` to the current revision, for changes that were not delivered as live events. */
   missed(revision: number): void {
     const { node } = this.#host;
     const first = Math.max(revision, this.firstRevision);
@@ -149,8 +152,9 @@ export class Watch implements Disposable {
   }
 
   /**
-   * Terminates a stalled watch whose pending events have been compacted, so that it pins nothing beyond the history.
-   * Staleness is not reported during a replay, which is identical on every node.
+   * Periodic check. Terminates the watch if its client has stalled and its pending events have been compacted, so that
+   * it does not keep them in memory. A stale node (`behind`) is not reported during a replay, because past events are
+   * the same on every node.
    */
   look(behind: MokvError | undefined): void {
     const { node } = this.#host;
@@ -191,7 +195,9 @@ export class Watch implements Disposable {
     this.#placeInGroup = undefined;
   }
 
-  /** Leaves the group if the queue has no room for this revision. */
+  /**
+   * Returns whether the queue has room for this revision. If not, unsubscribes from live events until the queue drains.
+   */
   #staysFor(revision: number): boolean {
     const last = this.#last?.changes;
     if (!last || this.#queuedBytes + last.bytes <= this.#host.queuedBytesMax()) return true;
@@ -216,7 +222,10 @@ export class Watch implements Disposable {
     if (this.#isScheduled) this.#host.schedule(this);
   }
 
-  /** An unsealed batch is left to grow until the next round, so the whole group gets fewer, larger batches. */
+  /**
+   * Returns the next batch to send without yielding, if any. A batch that is still collecting events waits until the
+   * watch is next scheduled, so all watches on the range get fewer, larger batches.
+   */
   #nextInTurn(steps: number): EventBatch | undefined {
     const next = this.#first?.changes;
     if (!(next instanceof EventBatch)) return undefined;
