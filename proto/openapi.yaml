@@ -4,7 +4,7 @@ info:
   title: mokv
   version: "1"
   description: >-
-    The keys of mokv over HTTP/1.1 and HTTP/2, on the RPC port of any node. Generated clients should use the operations
+    mokv's key-value API over HTTP/1.1 and HTTP/2, on any node's RPC port. Generated clients should use the operations
     tagged `keys`: each has one response type, and takes the key in the query, where libraries do not normalize it.
 servers:
   - url: https://127.0.0.1:8400
@@ -17,7 +17,7 @@ paths:
       - name: key
         in: path
         required: true
-        description: The key or the prefix, as percent-encoded UTF-8. A slash may be written as it is.
+        description: The key or prefix, as percent-encoded UTF-8. Slashes do not need to be encoded.
         schema: { type: string }
     get:
       operationId: read
@@ -28,7 +28,7 @@ paths:
         - $ref: "#/components/parameters/StaleParameter"
         - name: prefix
           in: query
-          description: Lists or watches all keys that begin with the key.
+          description: Treats `key` as a prefix, and lists or watches all matching keys.
           schema: { type: boolean }
         - $ref: "#/components/parameters/LimitParameter"
         - $ref: "#/components/parameters/PageParameter"
@@ -44,16 +44,16 @@ paths:
         - $ref: "#/components/parameters/IfNoneMatchParameter"
       responses:
         "200":
-          description: The value. With `prefix` a page, and with `watch` a stream.
+          description: The key's value, a page of keys (with `prefix`), or an event stream (with `watch`).
           headers: &readHeaders
             ETag: &etag
-              description: The revision of the last change of the key, in quotes.
+              description: The revision at which the key was last modified, in quotes.
               schema: { type: string }
             Mokv-Revision: &revision
-              description: The revision of the store. A watch after it misses nothing.
+              description: The store revision. Pass it as `after` to watch for all later changes.
               schema: { type: integer, format: int64 }
             Mokv-TTL-Ms:
-              description: The milliseconds until the key expires, if it does.
+              description: The remaining TTL in milliseconds. Omitted if the key does not expire.
               schema: { type: integer, format: int64 }
           content:
             application/octet-stream: &value
@@ -74,7 +74,7 @@ paths:
         default: { $ref: "#/components/responses/FailureResponse" }
     head:
       operationId: inspect
-      summary: Answers like GET, without the body
+      summary: Returns the same headers as GET, without the body
       parameters: *readParameters
       responses: &headResponses
         "200":
@@ -86,7 +86,7 @@ paths:
           headers: &storeHeaders
             Mokv-Revision: *revision
         default:
-          description: As for GET.
+          description: The same status codes as GET.
     put:
       operationId: write
       summary: Sets a key
@@ -117,7 +117,7 @@ paths:
             application/json:
               schema: { $ref: "#/components/schemas/Failure" }
         "415":
-          description: The request has a Content-Encoding.
+          description: The request has a Content-Encoding, which is not supported.
           content: *failure
         "422": { $ref: "#/components/responses/ReusedIdResponse" }
         "504": { $ref: "#/components/responses/OutcomeUnknownResponse" }
@@ -203,7 +203,7 @@ paths:
       parameters:
         - name: prefix
           in: query
-          description: Without it, all keys are listed.
+          description: If omitted, all keys are listed.
           schema: { type: string }
         - $ref: "#/components/parameters/LimitParameter"
         - $ref: "#/components/parameters/PageParameter"
@@ -212,7 +212,7 @@ paths:
         - $ref: "#/components/parameters/StaleParameter"
       responses:
         "200":
-          description: One page.
+          description: One page of keys.
           headers: *storeHeaders
           content:
             application/json: *pageJson
@@ -222,13 +222,13 @@ paths:
     get:
       operationId: watchKeys
       tags: [keys]
-      summary: Streams the changes of a key or a prefix
-      description: Most generated clients wait for the end of a response, so they need `once`.
+      summary: Streams changes to a key or prefix
+      description: Most generated clients buffer the whole response, so they must set `once` to end the stream.
       parameters:
         - $ref: "#/components/parameters/KeyParameter"
         - name: prefix
           in: query
-          description: Watches all keys that begin with the key.
+          description: Treats `key` as a prefix, and watches all matching keys.
           schema: { type: boolean }
         - $ref: "#/components/parameters/AfterParameter"
         - $ref: "#/components/parameters/OnceParameter"
@@ -254,37 +254,37 @@ components:
     StaleParameter:
       name: stale
       in: query
-      description: Reads what this node has, even without a leader.
+      description: Reads the node's local state, which may be stale. Works without a leader.
       schema: { type: boolean }
     LimitParameter:
       name: limit
       in: query
-      description: The most keys on a page of a list. Without it, 1,000.
+      description: The maximum number of keys per page. Defaults to 1,000.
       schema: { type: integer, minimum: 1 }
     PageParameter:
       name: page
       in: query
-      description: The `next` of the page before.
+      description: The pagination token from the previous page's `next` field.
       schema: { type: string }
     KeysOnlyParameter:
       name: keys_only
       in: query
-      description: Leaves the values out of a list or a watch.
+      description: Omits values from list and watch results.
       schema: { type: boolean }
     AfterParameter:
       name: after
       in: query
-      description: Begins a watch after this revision, or after the event with this id.
+      description: Starts the watch after this revision or event ID.
       schema: { type: string }
     OnceParameter:
       name: once
       in: query
-      description: Ends a watch after the first revision that has changes for it.
+      description: Closes the watch after the first revision with matching changes.
       schema: { type: boolean }
     LastEventIdParameter:
       name: Last-Event-ID
       in: header
-      description: Takes the place of `after`.
+      description: Resumes the watch after this event ID. Overrides `after`.
       schema: { type: string }
     IfMatchParameter:
       name: If-Match
@@ -309,12 +309,12 @@ components:
     NoteParameter:
       name: note
       in: query
-      description: Why the change is made, for its history. At most 256 bytes.
+      description: The reason for the change, recorded in the key's history. At most 256 bytes.
       schema: { type: string }
     IdempotencyKeyParameter:
       name: Idempotency-Key
       in: header
-      description: A unique key of up to 64 bytes. The write is applied once, however often it is sent.
+      description: A unique key of up to 64 bytes. A retried write is applied only once.
       schema: { type: string }
     KeyParameter:
       name: key
@@ -323,31 +323,31 @@ components:
       schema: { type: string }
   responses:
     NotModifiedResponse:
-      description: If-None-Match names the present value.
+      description: The key's current ETag matches If-None-Match.
       headers: *readHeaders
     NotFoundResponse:
       description: The key does not exist.
       headers: *storeHeaders
       content: *failure
     CompactedResponse:
-      description: The node no longer remembers the revision.
+      description: The revision has been compacted.
       headers: *storeHeaders
       content: *failure
     ConditionFailedResponse:
-      description: A condition does not hold. Nothing was written.
+      description: A precondition failed. Nothing was written.
       headers: *storeHeaders
       content: *failure
     FailureResponse:
       description: >-
-        400: the request is wrong. 401: it has no valid credential. 403: the user may not do this.
-        429: a limit is reached. 503: the node cannot serve it now. Nothing was written in these cases.
-        500: mokv has a bug.
+        400: invalid request. 401: missing or invalid credentials. 403: permission denied.
+        429: limit exceeded. 503: temporarily unavailable. Nothing was written in these cases.
+        500: internal error (a bug in mokv).
       content: *failure
     ReusedIdResponse:
       description: The Idempotency-Key was used for another write, or before a restore.
       content: *failure
     OutcomeUnknownResponse:
-      description: The write may have been applied. Repeat it only with the same Idempotency-Key.
+      description: The write may have been applied. Retry it only with the same Idempotency-Key.
       content: *failure
   schemas:
     Item:
@@ -355,27 +355,44 @@ components:
       required: [key, rev]
       properties:
         key: { type: string }
-        key_b64: { type: string, description: The bytes of a key that is not UTF-8. }
+        key_b64:
+          {
+            type: string,
+            description: The Base64-encoded key. Set only if the key is not valid UTF-8.,
+          }
         value: { type: string }
-        value_b64: { type: string, description: In place of a value that is not UTF-8. }
+        value_b64:
+          {
+            type: string,
+            description: The Base64-encoded value. Replaces `value` if it is not valid UTF-8.,
+          }
         rev: { type: integer, format: int64, description: The revision of the last change. }
         create_rev: { type: integer, format: int64 }
         version: { type: integer, format: int64 }
         expires_at_ms: { type: integer, format: int64 }
         ttl_ms: { type: integer, format: int64 }
         lease_id: { type: string }
-        user: { type: string, description: Who made the last change. }
+        user: { type: string, description: The user who made the last change. }
         time_ms: { type: integer, format: int64 }
         note: { type: string }
     Page:
       type: object
       required: [rev, items, next]
       properties:
-        rev: { type: integer, format: int64, description: The same on all pages of a list. }
+        rev:
+          {
+            type: integer,
+            format: int64,
+            description: The store revision that was read. All pages share it.,
+          }
         items:
           type: array
           items: { $ref: "#/components/schemas/Item" }
-        next: { type: [string, "null"], description: Null on the last page. }
+        next:
+          {
+            type: [string, "null"],
+            description: The token for the next page. Null on the last page.,
+          }
     Change:
       allOf:
         - $ref: "#/components/schemas/Item"
@@ -388,7 +405,7 @@ components:
       type: object
       required: [id]
       properties:
-        id: { type: string, description: The watch has sent every change up to this event id. }
+        id: { type: string, description: The watch has sent every change up to this event ID. }
     Failure:
       type: object
       required: [error]

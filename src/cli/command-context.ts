@@ -17,7 +17,7 @@ export type OutputStream = Writable & {
   readonly isTTY?: boolean;
   readonly columns?: number;
   readonly rows?: number;
-  /** Writes escaped lines with their styles. Set only in an interactive session. */
+  /** Prints styled lines whose control characters are already escaped. Set only in an interactive session. */
   readonly show?: ((lines: readonly Line[]) => Promise<void>) | undefined;
 };
 
@@ -50,9 +50,9 @@ export interface CommandContext {
 }
 
 export interface CurrentFolder {
-  /** Ends in `/`, or is empty at the root. */
+  /** The folder's key prefix. Ends in `/`, or is empty at the root. */
   readonly prefix: string;
-  /** Undefined before the first `cd`, and if the previous folder is unknown. */
+  /** The folder before the last `cd`. Undefined if there has been no `cd` or that folder is unknown. */
   readonly previous: string | undefined;
   /** True for interactive input, false in a script. */
   readonly isTyped: boolean;
@@ -62,8 +62,8 @@ export interface CurrentFolder {
 }
 
 /**
- * The context and parsed flags for a command that doesn't connect to a cluster. `Own` is `typeof flags`, or the options
- * that a shared function needs.
+ * The context and parsed flags for a command that doesn't connect to a cluster. `Own` describes the command-specific
+ * options, as either a flag list (`typeof flags`) or an options type.
  */
 export interface LocalRun<Own = unknown> extends CommandContext {
   readonly options: OwnOptions<Own> & OutputOptions;
@@ -108,7 +108,7 @@ export interface CommandEntry {
   readonly summary: string;
   /** The help section. Undefined for internal commands, which are hidden from the help. */
   readonly group?: 'Keys' | 'Cluster' | 'Node' | 'Command line';
-  /** The default is 'client'. */
+  /** Selects the set of exit codes that the command uses. Defaults to 'client'. */
   readonly kind?: CommandKind;
   /** True if the command is read-only regardless of its flags, or a list of its read-only subcommands. */
   readonly readOnly?: true | readonly string[];

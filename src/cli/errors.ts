@@ -7,7 +7,10 @@ export const unreachableCodes: readonly ErrorCode[] = [
   'DEADLINE_EXCEEDED',
 ];
 
-/** Resolves with a MokvError instead of rejecting. Other errors still reject, as do codes missing from `codes`. */
+/**
+ * Catches a MokvError from `work` and returns it as a value. If `codes` is given, catches only those codes. All other
+ * errors are rethrown.
+ */
 export function orFailure<Result>(
   work: Promise<Result>,
   codes?: readonly ErrorCode[],

@@ -1,6 +1,9 @@
 import type { ErrorCode } from '../shared/errors.ts';
 
-/** `--help` shows only the text before the colon. Codes 69 and above are used only by `serve`. */
+/**
+ * The description of each exit code. `--help` shows only the text before the colon. Codes 69 and above are used only by
+ * `mokv serve`.
+ */
 export const exitCodeMeanings = {
   0: 'success',
   1: 'error: a server failure or an internal error',

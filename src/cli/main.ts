@@ -13,7 +13,8 @@ if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 1
   // Hide deprecation warnings from users; developers still see them in tests. TLS emits DEP0123 for every endpoint that
   // is an IP address.
   process.noDeprecation = true;
-  // Commands finish with process.exit. If the event loop drains first, exit with Node's code for an unsettled await.
+  // Commands finish by calling process.exit. If the event loop drains first, a promise never settled, so exit with 13,
+  // as Node.js does for an unsettled top-level await.
   process.exitCode = 13;
   // The build replaces this import with an entry point from bundle/.
   void import('./start.ts').then(({ start }) => start());

@@ -34,8 +34,8 @@ export async function reportError(
 }
 
 /**
- * Replaces the generic NO_LEADER hint with one for `mokv dev`. Keeps a command's own hint, which may point to unsaved
- * text.
+ * Replaces the generic NO_LEADER hint with one for `mokv dev`. Keeps a command-specific hint, which may tell the user
+ * where to find unsaved edits.
  */
 function withDevHint(error: unknown): unknown {
   const noLeader = errorChain(error).findLast(({ code }) => code === 'NO_LEADER');

@@ -58,7 +58,8 @@ function processContext(interruption: AbortController): CommandContext {
 
 function endOnFailedOutput(context: CommandContext, interruption: AbortController): void {
   const { stdout, stderr } = context;
-  // Treat a closed terminal as SIGHUP, which may arrive later, so that a node running a REPL shuts down gracefully.
+  // Treat EIO (a closed terminal) as SIGHUP without waiting for the real signal, so that a node running with a REPL
+  // shuts down gracefully.
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO') interruption.abort('SIGHUP');
     else if (error.code !== 'EPIPE') throw fileErrorOf(error, 'write', 'to stdout');
@@ -71,10 +72,13 @@ function endOnFailedOutput(context: CommandContext, interruption: AbortControlle
   });
 }
 
-/** Handles a reader closing the pipe, as in `mokv list | head`. Exits with 0 unless writes may still be pending. */
+/**
+ * Handles a closed stdout pipe, as in `mokv list | head`. Exits with 0, unless the command may still have operations to
+ * run.
+ */
 function endOnClosedPipe({ argv }: CommandContext): void {
   const { name } = splitCommandLine(argv);
-  // The REPL handles this itself, depending on whether commands remain.
+  // The REPL handles a closed pipe itself, because its exit code depends on whether it has commands left to run.
   if (name === 'repl' || ((name === 'serve' || name === 'dev') && argv.includes('--repl'))) return;
   if (name !== 'batch') process.exit(0);
   throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, and the batch may not be complete', {

@@ -30,7 +30,10 @@ export function flagLength(flag: string): 1 | 2 | undefined {
   return leadingFlags.has(flag) ? 2 : undefined;
 }
 
-/** mökv's flags that take a value. mökv has no subcommands and always runs a node. */
+/**
+ * Matches the Go mökv flags that take a value. Go mökv has no subcommands and always runs a node, so these flags imply
+ * `serve`.
+ */
 const nodeFlag =
   /^--(config-file|data-dir|node-name|bind-addr|(rpc|metrics)-port|start-join-addrs|log-level|(acl|server-tls|peer-tls)-\w+-file)$/;
 
@@ -68,7 +71,10 @@ export function endOfFlags(words: readonly string[]): number {
   return words.includes('--') ? words.indexOf('--') : words.length;
 }
 
-/** Returns an error message if -h or -e is used with another tool's syntax, which commander would accept. */
+/**
+ * Returns an error message for `-h HOST` or `-e URL`. Both are other tools' syntax, which commander would silently
+ * accept.
+ */
 export function foreignUseOf(argv: readonly string[]): string | undefined {
   if (namesHost(argv)) return '-h shows help; use -e to specify a server';
   const flags = argv.slice(0, endOfFlags(argv));

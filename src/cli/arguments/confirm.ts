@@ -51,7 +51,7 @@ async function productionPrompt(run: LocalRun, name: string): Promise<string> {
   return paint.red(`This is a production cluster. Type ${name} to continue: `);
 }
 
-/** Returns the trimmed answer. */
+/** Prompts the user and returns the trimmed input. */
 async function ask(context: CommandContext, prompt: string): Promise<string> {
   if (context.ask !== undefined) return (await context.ask(prompt)).trim();
   const { stdin, stderr, signal } = context;

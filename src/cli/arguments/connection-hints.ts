@@ -36,7 +36,7 @@ export function noClusterHint(
   const variables = (['endpoints', 'cacert', 'cert', 'key'] as const).map(
     (name) => `${variableNames[name]}=${shellWord(dev[name])}`,
   );
-  // Only suggest the dev cluster. Falling back to it silently would lose writes, because it is temporary.
+  // Suggest the dev cluster, but never fall back to it automatically: it is temporary, so writes to it would be lost.
   return `${fix ?? error.hint}; to use the running 'mokv dev' instead: export ${variables.join(' ')}`;
 }
 
@@ -46,7 +46,7 @@ function isRefused(error: MokvError, { endpoints }: ResolvedConnection): boolean
   return endpoints.value.some((one) => refused.includes(formatHostPort(parseEndpoint(one))));
 }
 
-/** Where the path of a missing CA, certificate or key came from. */
+/** Returns the source (such as a flag, variable or context) of the path to a missing CA, certificate or key file. */
 function missingFileSource(error: MokvError, { security }: ResolvedConnection): string | undefined {
   if (security.type === 'insecure' || !isMissingFile(error)) return undefined;
   const own = security.type === 'token' ? [] : [security.cert, security.key];

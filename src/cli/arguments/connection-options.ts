@@ -72,7 +72,7 @@ export function withTransferClient<Result>(
   return withOpenClient(run, (client) => use(client, call));
 }
 
-/** Like withClient, but with a client whose reads do not count as load. */
+/** Like withClient, but the client's reads are excluded from the server's load statistics. */
 export function withMonitoringClient<Result>(
   run: Run,
   use: (client: KvClient) => Promise<Result>,
@@ -95,10 +95,12 @@ async function withOpenClient<Result>(
       // Don't route reads to the REPL's in-process node when flags target another cluster.
       home: (options.context ?? options.endpoints ?? options.addr) ? undefined : clients?.home,
       trace: options.verbose ? traceAloud : clients?.trace,
-      // Disable pipelining when tracing: a pipeline is a single attempt, so later commands would not be traced.
+      // Disable pipelining when tracing. The trace logs each RPC, and pipelined commands share one streaming RPC, so
+      // only the first would be logged.
       pipeline: clients?.trace === undefined,
       monitoring,
-      // Applies --timeout to a lock's internal calls. Skipped in the REPL, whose clients outlive this command.
+      // Let --timeout extend the client's default timeout, which applies to the calls that a lock makes internally.
+      // Skipped in the REPL, where later commands reuse the client.
       timeoutMs: !clients && options.timeout > callTimeoutMs ? options.timeout : undefined,
     });
   let client: KvClient | undefined;
@@ -151,7 +153,7 @@ function targetName({ environment, options }: Run, monitoring: boolean): string 
   return JSON.stringify([values, options.addr, options.verbose, options.pin, monitoring]);
 }
 
-/** Flag names that replace the client library's option names in its hints. */
+/** Maps client library option names to CLI flags, so that the library's error hints mention the flags. */
 const flagNames = {
   timeout: '--timeout',
   certificates: '--cacert, --cert and --key',

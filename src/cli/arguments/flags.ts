@@ -1,10 +1,16 @@
 import { Argument, InvalidArgumentError, Option } from 'commander';
 import { millisecondsOf } from '../../shared/text/quantity.ts';
 
-/** Throws InvalidArgumentError, whose message commander puts after the name of the flag or argument. */
+/**
+ * Parses a flag or argument value. Throws InvalidArgumentError, which commander prefixes with the flag or argument
+ * name.
+ */
 type Parser<Value = unknown> = (text: string) => Value;
 
-/** A commander option whose type records everything that determines its value, for `OptionsOf`. */
+/**
+ * A commander option with its usage string and value type as type parameters, so that `OptionsOf` can infer the parsed
+ * options.
+ */
 export interface Flag<Usage extends string, Value> extends Option {
   flags: Usage;
   default(value: Value, description?: string): this & { defaultValue: Value };
@@ -16,8 +22,9 @@ export interface Flag<Usage extends string, Value> extends Option {
 }
 
 /**
- * The parsed values of a flag or a list of flags. A flag that may be omitted is `| undefined`, not optional, so that
- * a command without the flag cannot call a function that reads it. Use `Partial` where that is intended.
+ * The parsed values of a flag or a list of flags. A flag that the user may omit is typed `T | undefined` instead of as
+ * an optional property, so that reading a flag that the command does not declare is a compile error. Use `Partial` to
+ * opt out.
  */
 export type OptionsOf<Flags> = {
   readonly [One in Each<Flags> as NameOf<One['flags']>]: ValueOf<One> | OmittedValue<One>;

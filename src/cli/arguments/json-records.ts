@@ -50,7 +50,7 @@ class RecordSplitter {
   #number = 1;
   #record: OpenRecord | undefined;
   #list: { readonly number: number; readonly around: OpenRecord | undefined } | undefined;
-  /** An incomplete string literal that continues in the next piece. */
+  /** An incomplete string literal that continues in the next chunk of input. */
   #rest = '';
 
   /** Consumes a line, or one piece of a long line. */

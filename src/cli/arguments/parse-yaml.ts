@@ -35,8 +35,8 @@ export interface YamlContent {
 export class YamlScalar {
   readonly value: string | Uint8Array;
   /**
-   * `blank` is a missing value, as in `a:`. `swallowed` is an empty value whose YAML syntax may have been intended as
-   * literal text, as in `a: >`.
+   * The scalar's source form. `blank` is a missing value, as in `a:`. `swallowed` means that YAML parsed the text as
+   * syntax and left the value empty, as in `a: >`, where the user may have meant a literal ">".
    */
   readonly style: 'plain' | 'string' | 'null' | 'blank' | 'swallowed';
 
@@ -46,7 +46,8 @@ export class YamlScalar {
   }
 }
 
-// The library uses linear scans to find duplicate keys and resolve aliases, so NodeReader does both with maps.
+// The yaml package finds duplicate keys and resolves aliases with slow linear scans, so NodeReader does both itself
+// using maps.
 const options = { schema: 'failsafe', stringKeys: true, uniqueKeys: false } as const;
 
 /**
@@ -291,7 +292,10 @@ const assignment = /^(export\s+)?[\w.-]+\s*=/;
 /** Matches legitimate keys that contain =, such as `env=prod/replicas`, `cn=admin,dc=org` or Base64. */
 const nameWithEquals = /^[\w.-]+=(=?|[^\s"':/,]*[/,][^\s"']*)$/;
 
-/** Matches `GREETING=Note` or `title=Read this`, but not `env=prod` or `cn=Ann Lee,dc=org`. */
+/**
+ * Whether a YAML key looks like a variable assignment. True for `GREETING=Note` and `title=Read this`; false for
+ * plausible keys such as `env=prod` and `cn=Ann Lee,dc=org`.
+ */
 function looksLikeVariable(source: string): boolean {
   return /^[A-Z_\d]+=|\s/.test(source) && source.indexOf('=') === source.lastIndexOf('=');
 }

@@ -20,7 +20,10 @@ export function parsePast(text: string): Past {
   return /^\d+$/.test(text) ? parseWholeNumber(text) : parseTime(text, 'a revision or a time');
 }
 
-/** Parses the start of a period. A revision is returned as is; an absolute time becomes the millisecond before it. */
+/**
+ * Parses the start of a period, given as a revision or a time. Subtracts 1 ms from an absolute time, so that the period
+ * includes changes made at exactly that time.
+ */
 export function parsePastStart(text: string): Past {
   if (/^\d+$/.test(text)) return parseWholeNumber(text);
   const time = parseExactTime(text, 'a revision or a time');

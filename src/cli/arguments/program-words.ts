@@ -3,8 +3,8 @@ import type { LocalRun } from '../command-context.ts';
 import { printNote } from '../output/output.ts';
 
 /**
- * Warns if mokv consumed a flag meant for the program. The `--` before a program is optional, but without it mokv
- * parses the -v in `grep -v` as its own flag.
+ * Warns if mokv consumed a flag meant for the child process. The `--` before the child's command line is optional, but
+ * without it mokv parses the -v in `grep -v` as its own flag.
  */
 export async function noteTakenFlags(run: LocalRun, words: readonly string[]): Promise<void> {
   const [program] = words;

@@ -38,7 +38,7 @@ function takeValue(rest: string[]): string {
   return isFlag(rest[0] ?? '') ? '' : (rest.shift() ?? '');
 }
 
-/** Negative numbers are not flags, except for -0. */
+/** Whether a word is a flag. Negative numbers are not flags, except for -0, which is short for --null. */
 function isFlag(word: string): boolean {
   return word === '-0' || /^-(?!\d+(\.\d+)?$)./.test(word);
 }

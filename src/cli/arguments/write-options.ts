@@ -14,7 +14,7 @@ export const requestIdFlag = flag(
   parseRequestId,
 );
 
-/** `withClient` puts the note into the options of every call. */
+/** The --note flag. `withClient` attaches its value to every call. */
 export const noteFlag = flag(
   '-m, --note <text>',
   "reason for the change, shown by 'mokv history'",
@@ -39,7 +39,7 @@ export function isAtRevision(key: string, revision: number): Compare {
   return { key, relation: 'equal', target: { type: 'modRevision', number: revision } };
 }
 
-/** Returns "OK rev 48213", or "OK" for a mökv server, which has no revisions. */
+/** Returns "OK rev 48213", or "OK" for a Go mökv server, which has no revisions. */
 export function doneText(revision: number): string {
   return revision === 0 ? 'OK' : `OK rev ${revision}`;
 }

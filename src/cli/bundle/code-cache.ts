@@ -14,7 +14,10 @@ import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
 const limits = {
-  /** Delay between a cache miss and saving. A long-running process can't wait until exit, because it may be killed. */
+  /**
+   * Delay between a cache miss and saving the cache. Saving only at exit is not enough, because a long-running process
+   * may be killed.
+   */
   saveAfterMs: 200,
   checksumBytes: 4,
   /** Length of the header in V8's cached data, which identifies the V8 version and flags. */
@@ -75,7 +78,7 @@ export class CodeCache {
         renameSync(unfinished, file);
       }
     } catch {
-      // The disk is full, or the home directory is read-only.
+      // Saving is best-effort (the disk may be full or read-only). Just remove the temporary file.
       try {
         rmSync(unfinished);
       } catch {

@@ -1,6 +1,6 @@
-// Replaces ../start.ts in the single executable, which embeds the chunks from dist/ as assets
-// (scripts/package/executable.ts). Chunks are never extracted, so mokv works on a read-only file system, and a node
-// keeps running when an upgrade replaces the executable.
+// Entry point of the single executable, used instead of ../start.ts. The bundled code from dist/ is embedded as assets
+// (scripts/package/executable.ts) and never extracted, so mokv works on a read-only file system, and a node keeps
+// running when an upgrade replaces the executable.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -11,7 +11,8 @@ import { startChunks } from './load-chunks.ts';
 const addon = 'classic-level.node';
 
 export function start(): Promise<never> {
-  // A node that can't wait for its threads re-executes itself just to exit (src/cli/nodes/serve/leave-threads.ts).
+  // `process.exit` hangs if a thread is stuck in file I/O. To exit anyway, a node re-executes this binary with the exit
+  // code in argv[0] (src/cli/nodes/serve/leave-threads.ts).
   const [, exitCode] = /^mokv-exit-(\d+)$/.exec(process.argv0) ?? [];
   if (exitCode !== undefined) process.exit(Number(exitCode));
   // classic-level.cjs calls this in place of searching node_modules.

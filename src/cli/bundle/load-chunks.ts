@@ -40,8 +40,9 @@ export function startChunks({ directory, read, loadPackage }: Chunks): Promise<n
     const filename = join(directory, name);
     const code = Buffer.concat([wrapper.start, read(name), wrapper.end]);
     const script = cache?.compile(code, filename) ?? new Script(code.toString(), { filename });
-    // Give each exports object its own prototype. Exports are getters with the same minified names in every chunk, and
-    // V8 inlines them only if no other object with that prototype has used those names.
+    // Give each exports object its own prototype, so that V8 can inline its getters. Every chunk defines its exports as
+    // getters with the same minified names, and V8 does not inline a getter if another object with the same prototype
+    // has already used its name.
     const module = { exports: Object.create({}) };
     // Register the module before running it, to support circular requires.
     modules.set(name, module);

@@ -1,4 +1,4 @@
-// Replaces ../start.ts in dist/mokv.js.
+// Entry point of the npm package (dist/mokv.js). The build uses this file instead of ../start.ts.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

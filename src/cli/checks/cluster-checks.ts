@@ -30,7 +30,10 @@ export interface Check {
   readonly value: number;
 }
 
-/** If `state` is omitted, the check passes unless it has findings. */
+/**
+ * A check's measured result. `state` defaults to 'ok', and is overridden if the health assessment found a related
+ * problem.
+ */
 type Measurement = Pick<Check, 'text' | 'value'> & { readonly state?: CheckState };
 
 type Input = Assessment & Thresholds;
@@ -64,7 +67,10 @@ const measurements: Record<string, (input: Input) => Measurement | undefined> = 
 
 export const checkNames = Object.keys(measurements);
 
-/** Maps an assessment to the fixed set of checks exposed to monitoring. Findings override a check's state and text. */
+/**
+ * Converts a cluster health assessment to the fixed set of monitoring checks. If the assessment has warnings or
+ * critical problems for a check, they replace the check's measured state and text.
+ */
 export function clusterChecks(assessment: Assessment, thresholds: Thresholds): Check[] {
   return Object.entries(measurements).flatMap(([name, measure]): Check[] => {
     const measured = measure({ ...thresholds, ...assessment });
@@ -132,7 +138,7 @@ function measureCertificates(input: Input): Measurement {
   return { text, value: Math.floor(leftMs / 86_400_000) };
 }
 
-/** Counts only nodes that respond. Unlike `doctor`, treats a drained node as a warning. */
+/** Checks the readiness of the nodes that responded. Unlike `mokv doctor`, treats a drained node as a warning. */
 function measureReadiness(input: Input): Measurement {
   const { nodes } = input;
   const unready = [...nodes].flatMap(([id, node]) =>

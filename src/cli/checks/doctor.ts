@@ -48,7 +48,7 @@ async function examine(run: Run): Promise<void> {
   throw new MokvError('UNHEALTHY', `${count(findings.length, 'finding')}: ${problems[0]?.what}`);
 }
 
-/** Collects the observations that Status doesn't provide. Members that don't respond in time are skipped. */
+/** Collects the diagnostic data that the Status RPC doesn't provide. Members that don't respond in time are skipped. */
 async function inspect(
   { cluster, access }: KvClient,
   view: ClusterView,
@@ -64,7 +64,8 @@ async function inspect(
     callEach(withData, ({ at }) => cluster.hash({ index: status.appliedIndex }, { ...call(), at })),
     callEach(targets, ({ at }) => access.whoAmI({ ...call(), at })).then(answersOf),
   ]);
-  // Check for admin permission first, or every run by an observer would log and audit a denied call.
+  // Check for the admin permission first. Otherwise, every run by a user with only `observe` would record a denied call
+  // in the log and the audit log.
   const mayList = identities.some(
     ({ answer }) =>
       answer.takesTokens && answer.rules.some((rule) => /, admin(, allow)?$/.test(rule)),

@@ -49,7 +49,8 @@ export class GrpcJsDriver implements Driver, Disposable {
     const endpoints = connection.endpoints.value.map(parseEndpoint);
     const security = await readSecurity(connection);
     const target = `mokv:///${endpoints.map(formatHostPort).join(',')}`;
-    // The resolver does not work through a proxy, and mokv's own client ignores the proxy variables too.
+    // Disable HTTP proxies: the mokv:/// resolver does not work through one, and mokv's own client also ignores proxy
+    // environment variables.
     const options: ChannelOptions = { 'grpc.enable_http_proxy': 0 };
     const client =
       security === 'insecure'
@@ -115,7 +116,7 @@ function channelCredentials(
   const checks = endpoints.map((endpoint) => tlsOptions(endpoint, security).checkServerIdentity);
   const tls = credentials.createFromSecureContext(security.secureContext(), {
     rejectUnauthorized: true,
-    // grpc-js does not report which server it dialed, so the certificate may match any endpoint.
+    // grpc-js does not report which server it dialed, so accept a certificate that matches any of the endpoints.
     checkServerIdentity: (name, certificate) => {
       const errors = checks.map((check) => check?.(name, certificate));
       return errors.includes(undefined) ? undefined : errors[0];

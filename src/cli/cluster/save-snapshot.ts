@@ -53,7 +53,7 @@ async function saveWithProgress<Result>(
   let started: { readonly origin: SnapshotOrigin; readonly progress: Progress } | undefined;
   const onRecords = (origin: SnapshotOrigin, records: number): void => {
     const task = { label: 'saving', unit: 'keys', total: origin.keys } as const;
-    // A new origin means that the save has restarted, so reset the progress bar.
+    // A new snapshot header (`origin`) means that the download has restarted, so reset the progress bar.
     if (started?.origin !== origin) {
       started?.progress.end();
       started = { origin, progress: createProgress(run, task) };

@@ -15,7 +15,7 @@ export function usageFields({ memory, clients }: Usage): Record<keyof Usage, str
   };
 }
 
-/** Lists the largest consumers that fit the line. */
+/** Formats memory pool usage, listing as many of the largest consumers as fit on one line. */
 function poolText({ poolBytes, consumers }: mokv.v1.IMemoryUsage): string {
   const all = (consumers ?? []).map(({ name, usedBytes }) => ({ name, bytes: usedBytes ?? 0 }));
   const total = all.reduce((sum, { bytes }) => sum + bytes, 0);

@@ -101,7 +101,7 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
       await Promise.race([filling, showing]);
     } finally {
       ending.abort();
-      // Wait for the screen to close, since an external editor may still be using the terminal.
+      // Wait for the dashboard to close, since an editor that it launched may still be using the terminal.
       if (mode === 'screen') await Promise.allSettled([showing]);
       await filling;
     }

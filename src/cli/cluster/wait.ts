@@ -77,7 +77,8 @@ async function wait(run: Run<typeof flags>): Promise<void> {
     text: `${options.timeout / 1000}s of waiting for --${condition}${given}`,
   };
   await resolveConnection(run.environment, options);
-  // Resolve the connection on every attempt, because `mokv dev` only announces its cluster once it is ready.
+  // Resolve the connection settings on every attempt, because `mokv dev` registers its endpoints only once its cluster
+  // is ready.
   await repeat(waiting, ['CONFIG'], async () =>
     checkDefaultFiles((await resolveConnection(run.environment, options)).security),
   );
@@ -167,8 +168,8 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
 async function checkNodes(client: KvClient, wanted: number, call: CallLimits): Promise<void> {
   const assessment = assess(await gatherView(client, call));
   const { status, members, problems } = assessment;
-  // A member that timed out may be busy replaying its log, so retry with a longer timeout. The margin allows for timers
-  // firing 1 ms early.
+  // Don't trust an attempt that reached its deadline: a member that did not respond may still be replaying its log, so
+  // the caller must retry with a longer timeout. The 2 ms margin allows for timers that fire 1 ms early.
   const isCutShort = Date.now() + 2 >= call.deadline;
   const alive = members.filter(
     (one) => isVoter(one) && countsAs('healthy', one.state) && one.gossip === 'alive',

@@ -29,7 +29,10 @@ import { joiningNodeFlags, type Seed } from './joining-node.ts';
 /** Default timeouts for reaching a member and then a leader, overridden by --timeout. Catching up has no timeout. */
 const limits = {
   waitMs: 10_000,
-  /** Longer for a script that passes an address, since it may have just started that member in the background. */
+  /**
+   * Replaces `waitMs` when a script passes a member's address. It is longer because the script may have just started
+   * that member in the background.
+   */
   scriptWaitMs: 60_000,
   pollMs: 100,
 } as const;

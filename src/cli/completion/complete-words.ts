@@ -22,7 +22,7 @@ export async function completeWords(
 
 /** The parser state after the words that precede the cursor. */
 interface Position {
-  /** Undefined after an unknown command. */
+  /** The command being completed, or undefined if the user typed an unknown command. */
   readonly command: Command | undefined;
   /** The number of positional arguments seen so far. */
   readonly argumentCount: number;

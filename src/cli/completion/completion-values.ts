@@ -11,7 +11,10 @@ import { type CommandContext, shownCommands, withOptions } from '../command-cont
 const limits = {
   /** Timeout for fetching completions from the cluster. */
   clusterMs: 300,
-  /** Longer in the REPL, which applies its own timeout and reuses the connection for the next attempt. */
+  /**
+   * The fetch timeout in the REPL. It can be longer because the REPL limits how long the user waits, and reuses the
+   * connection for the next completion.
+   */
   clusterInShellMs: 2000,
   keysMax: 50,
 } as const;
@@ -163,7 +166,7 @@ async function completePaths(
   call: CallLimits,
 ): Promise<string[]> {
   if (typed === '..' || typed === '~') return [`${typed}/`];
-  // A lone dot may be the start of a name such as `.env`.
+  // Treat a lone dot as the start of a name such as `.env`, not as the current folder.
   const { base, rest } = typed === '.' ? { base: folder, rest: typed } : splitPath(folder, typed);
   const start = typed.slice(0, typed.length - rest.length);
   const names = await namesUnder(client, base + rest, call);

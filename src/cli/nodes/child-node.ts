@@ -25,8 +25,8 @@ interface NodeExit {
 }
 
 /**
- * A node in a child process with its own session. Nothing that happens at the terminal can delay it: not a blocked
- * write, not Ctrl-C in a pager, not Ctrl-Z. It shuts down gracefully when this process exits, for whatever reason.
+ * Runs a node in a detached child process, so that a blocked terminal write, Ctrl-C in a pager or Ctrl-Z cannot stall
+ * it. The node shuts down gracefully whenever this process exits.
  *
  * Node.js writes to terminals synchronously, so sharing an event loop could stall heartbeats. A worker thread would
  * still be suspended by Ctrl-Z.
@@ -73,8 +73,8 @@ export class ChildNode {
   }
 
   /**
-   * Shuts the node down gracefully over IPC. If the user has already signaled the node, a second signal would force an
-   * exit.
+   * Requests a graceful shutdown. Uses IPC instead of a signal because the node may already have received one from the
+   * user, and a second signal forces an immediate exit.
    */
   stop(): Promise<NodeExit> {
     if (this.#child.connected) this.#child.send('stop', () => undefined);
@@ -96,7 +96,7 @@ export class ChildNode {
       ],
       (error): [string, boolean] => [`could not be started: ${messageOf(error)}`, false],
     );
-    // A crash of the runtime, such as a full heap, is reported only on stderr.
+    // Runtime crashes, such as running out of heap, are reported only on stderr, so extract the message from there.
     const crash = /^(?:FATAL ERROR|mokv): (.*)/m.exec(await output)?.[1];
     const reason =
       this.#failure ?? (crash === undefined ? undefined : new MokvError('INTERNAL', crash));

@@ -9,7 +9,10 @@ import { environmentFor } from '../repl/shell-environment.ts';
 import { ChildNode, type NodeFlags } from './child-node.ts';
 import type { StartedNode } from './serve/node-report.ts';
 
-/** The REPL or dashboard, resolving with its exit code. `context` connects to the node and aborts if the node exits. */
+/**
+ * Runs the REPL or dashboard and resolves with its exit code. `context` is configured to connect to the node, and its
+ * signal aborts if the node exits.
+ */
 type Foreground = (context: CommandContext, node: StartedNode, child: ChildNode) => Promise<number>;
 
 /** Runs a node with the REPL or the dashboard in the foreground. When one of the two exits, so does the other. */

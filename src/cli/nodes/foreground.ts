@@ -7,7 +7,7 @@ import { showsProgress } from '../output/progress.ts';
 import { runShell } from '../repl/run-shell.ts';
 import { run } from '../run.ts';
 
-/** Called before any node starts. */
+/** Throws unless stdin and stdout are terminals, which --top requires. Call this before starting any node. */
 export function requireTerminal({ stdin, stdout }: CommandContext, command: 'dev' | 'serve'): void {
   if (stdin.isTTY && stdout.isTTY) return;
   throw new MokvError('USAGE', '--top needs a terminal on stdin and stdout', {

@@ -48,7 +48,7 @@ async function printNodeInfo(run: Run<typeof flags>, id?: string): Promise<void>
 
 type NodeInfo = mokv.v1.NodeInfoResponse;
 
-/** Facts about a node, then its configuration, then its log. `now` is in Unix milliseconds. */
+/** Formats a node's process details, configuration and recent log lines. `now` is in Unix milliseconds. */
 function infoLines(info: NodeInfo, now: number): string[] {
   const { nodeId, nodeVersion, pid, rssBytes, heapBytes } = info;
   const facts = fieldLines({

@@ -103,8 +103,8 @@ async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
   );
   for (const { what } of causesOf(assessment)) await printNote(run, what);
   if (atLeader instanceof MokvError) throw atLeader;
-  // Use the more pessimistic result. The leader's check is retried across an election, but it misses state that only a
-  // member knows, such as a log replay in progress.
+  // Use the more pessimistic of the leader's result and this client's own assessment. The call to the leader is retried
+  // if an election is in progress, but the leader cannot see a member's local state, such as a log replay.
   const assessed = okToStop(assessment.members.filter(isVoter), ids);
   const isWorse =
     assessment.status.role === 'leader' && atLeader.ok && assessed.healthy < atLeader.healthy;

@@ -14,7 +14,7 @@ const limits = { probeMs: 2000 } as const;
 
 export function serveWithRepl(run: LocalRun, flags: NodeFlags): Promise<void> {
   return runEmbeddedNode(run, flags, async (outer, node) => {
-    // Without credentials the REPL still opens, because `.use` can select some.
+    // Open the REPL even without valid credentials, because the user can switch contexts with `.use`.
     const context = (await withCredentials(outer, node)) ?? outer;
     return openRepl(context, run.options, welcome(node), node.address);
   });
@@ -41,8 +41,9 @@ function welcome({ name, address, logFile }: StartedNode): readonly string[] {
 }
 
 /**
- * If the node rejects the default or current context's credentials, falls back to its root certificate, or returns
- * undefined if it has none. Credentials from environment variables are never replaced.
+ * Returns a command context with credentials for the node. If the node rejects the default credentials or the saved
+ * context's, falls back to the root user's certificate, or returns undefined if there is none. Credentials from
+ * environment variables are never replaced.
  */
 async function withCredentials(
   context: CommandContext,

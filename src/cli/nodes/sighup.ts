@@ -11,8 +11,8 @@ export function reloadsOnSighup(argv: readonly string[]): boolean {
 }
 
 /**
- * Runs one reload at a time on SIGHUP. Signals that arrive before `follow` or during a reload are coalesced into one
- * more.
+ * Reloads on SIGHUP, one reload at a time. Signals that arrive during a reload, or before the reload callback is
+ * registered, are coalesced into a single pending reload.
  */
 export class SighupHandler {
   #isDue = false;

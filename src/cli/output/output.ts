@@ -76,7 +76,8 @@ export async function printWarning(run: LocalRun, warning: string, hint?: string
 }
 
 /**
- * Formats an error or note for stderr. Substitutes `program` in the hint, so that it works when mokv is not on PATH.
+ * Formats an error or note for stderr. Replaces "mokv" in the hint with `program`, so that the suggested command works
+ * when mokv is not on PATH.
  */
 export function messageLines(message: string, hint?: string, program = 'mokv'): string {
   const runnable = hint?.replaceAll(/(?<='|: )mokv(?= [a-z-])/g, () => shellWord(program));

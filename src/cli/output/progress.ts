@@ -12,7 +12,7 @@ interface ProgressScreen {
 }
 
 export interface ProgressTask {
-  /** For example "exporting". */
+  /** The activity shown on the progress line, such as "exporting". */
   readonly label: string;
   readonly unit: 'bytes' | 'keys' | 'requests';
   /** Undefined if the total is unknown. */

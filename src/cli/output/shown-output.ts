@@ -41,7 +41,10 @@ export function showValue({ show, columns }: ShellScreen, bytes: Uint8Array): Pr
   );
 }
 
-/** Prints rows in aligned columns. Values are collapsed to one line and truncated to the window; keys never are. */
+/**
+ * Prints rows in aligned columns. Values are collapsed to one line and truncated to the terminal width. Keys are never
+ * truncated.
+ */
 export class AlignedRows {
   readonly #screen: ShellScreen;
   readonly #widths: number[] = [];

@@ -12,7 +12,10 @@ export interface ValueOutputOptions extends OutputOptions {
   readonly hex?: boolean | undefined;
 }
 
-/** Returns the interactive screen, or undefined if stdout is not one or the user requested a specific format. */
+/**
+ * Returns the screen to pretty-print values on, or undefined if the session is not interactive or the user requested a
+ * specific format.
+ */
 export function screenOf(
   { show, columns = 80 }: OutputStream,
   { output, base64, hex, color }: ValueOutputOptions,

@@ -88,7 +88,10 @@ export async function setAt(
   return { changed: has.digest !== digest || has.refusal !== '', digest, warnings: first.warnings };
 }
 
-/** Reports invalid policy files as a difference even if the active rules match, because the node could not restart. */
+/**
+ * Returns a diff line if the node rejected its ACL files. This counts as a difference even if the active rules match,
+ * because the node would fail to restart with those files.
+ */
 export function refusalLines({ refusal }: NodePolicy['has']): string[] {
   return refusal === '' ? [] : [`! ${refusal}`];
 }

@@ -70,7 +70,7 @@ interface Step extends PolicyChange {
   readonly lines: readonly string[];
 }
 
-/** Rejects unless every node accepts its new policy. */
+/** Plans the change for each node. Rejects if any node fails to validate its new policy. */
 async function planOf(
   run: Run<typeof syncFlags>,
   client: KvClient,
@@ -80,7 +80,7 @@ async function planOf(
   const source = await sourceOf(run, nodes, run.options.from);
   const steps = nodes.map((node) => stepOf(node, source));
   const outcomes = await callEach(steps, (step) => {
-    // With a digest, the node also checks that it could write the file.
+    // Passing a digest makes the node also check that its policy file is writable.
     const expectedDigest = differs(step) ? step.has.digest : '';
     const request = { ...step.wanted, expectedDigest, validateOnly: true };
     return client.access.setPolicy(request, { ...call, at: step.at });

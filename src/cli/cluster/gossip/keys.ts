@@ -105,7 +105,8 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
       return { operation, answers, skipped: null };
     }
     const { members, outsiders } = membership;
-    // A removed node that is still in the pool has the old key, so it can decrypt the message with the new one.
+    // Warn about removed nodes that are still in the gossip pool. They have the old key, so they can decrypt the
+    // message that distributes the new key.
     if (operation === 'install' && outsiders.length > 0) {
       const warning = `the key was also sent to ${outsiders.join(', ')} (in the gossip pool, but not in the cluster)`;
       await writeLines(run.stderr, [`warning: ${warning}`]);
@@ -161,8 +162,8 @@ const consequences = {
 
 async function warnOfSkipped(run: Run, { operation, answers, skipped }: Outcome): Promise<void> {
   if (skipped === null) return;
-  // Recommend a source node only if a majority responded. A minority may have missed a rotation, and copying its key
-  // file would restore a retired key.
+  // Suggest a node to copy the key file from only if a majority responded. A minority may have missed a rotation, and
+  // copying its key file would restore a retired key.
   const trusted = answers.length > skipped.length ? answers.find(({ ok }) => ok) : undefined;
   for (const { name, status } of skipped) {
     const why = status === 'absent' ? 'not in the gossip pool' : `gossip status: ${status}`;

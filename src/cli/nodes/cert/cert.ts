@@ -133,7 +133,7 @@ function issueFlags(base: string) {
   return [nameFlag, daysFlag(), forceFlag, profilesFlag];
 }
 
-/** A client certificate has no hosts. */
+/** Options for issuing a certificate. --host is optional because client certificates have no hostnames. */
 type IssueOptions = OptionsOf<typeof dirFlag | ReturnType<typeof issueFlags>> &
   Partial<OptionsOf<typeof hostFlag>>;
 
@@ -161,7 +161,8 @@ async function makeAuthorityFiles(run: LocalRun<typeof caFlags>): Promise<void> 
 async function issuePeerFiles(run: LocalRun<typeof peerFlags>, nodeId: string): Promise<void> {
   const { host = [], hostsFrom } = run.options;
   const copied = hostsFrom === undefined ? [] : await hostsOf(resolve(hostsFrom));
-  // Drop the shared server name, or clients would accept this peer certificate as a server certificate.
+  // Omit the hostname that all server certificates share, or clients would accept this peer certificate as a server
+  // certificate.
   const hosts = [...host, ...copied.filter((name) => name !== anyServerName)];
   await issueFiles(run, `${nodeId}-peer`, { type: 'peer', nodeId, hosts });
 }

@@ -72,7 +72,7 @@ async function takeStep(run: Run<typeof flags>, step: Step): Promise<void> {
   if (rotation === undefined && !run.options.force) await refuseWithoutKey(directory);
   const now = new Date();
   if (step === 'drop' && rotation) await refuseOldCertificates(directory, rotation, now);
-  // Steps are idempotent, so repeating one (to finish an interrupted run) needs no check.
+  // Don't check the nodes when repeating a step to finish an interrupted run, because steps are idempotent.
   const mustAsk = rotation !== undefined && rotation.step !== step && !run.options.force;
   const nodes = mustAsk ? await askNodes(run, rotation).catch(explainSilence) : [];
   refuseLaggards(nodes, directory, '; --force continues anyway, which locks them out');
@@ -86,7 +86,10 @@ async function takeStep(run: Run<typeof flags>, step: Step): Promise<void> {
   await printResult(run, { lines, record: { step, made, nodes } });
 }
 
-/** Node and user directories also contain a ca.pem. Requiring the key avoids creating a new CA there by mistake. */
+/**
+ * Throws if the directory has no CA key. Node and user directories also contain a ca.pem, so this check prevents
+ * creating a new CA in one of them by mistake.
+ */
 async function refuseWithoutKey(directory: string): Promise<void> {
   const { key } = authorityPaths(directory);
   if (await isPresent(key)) return;

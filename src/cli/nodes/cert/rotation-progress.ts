@@ -8,7 +8,10 @@ import { callEach, everyNode } from '../../cluster/call-nodes.ts';
 
 const limits = {
   pauseMs: 250,
-  /** Minimum time left to start another poll. With less, timeouts would replace the previous poll's useful results. */
+  /**
+   * Don't start another poll with less than this much time left. Its calls could time out, and the errors would replace
+   * the previous poll's useful results.
+   */
   roundMs: 2000,
 } as const;
 

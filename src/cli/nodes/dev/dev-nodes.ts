@@ -49,7 +49,7 @@ export class DevNodes {
     await Promise.all([...this.#processes.values()].map(stopOrKill));
   }
 
-  /** Returns before the processes have exited. */
+  /** Kills all node processes without waiting for them to exit. */
   killAll(): void {
     for (const child of this.#processes.values()) void child.kill();
   }

@@ -65,7 +65,7 @@ function clusterFileOf(directory: string): string {
   return join(directory, 'cluster.json');
 }
 
-/** Undefined when the directory holds no cluster. */
+/** Reads the nodes of the existing cluster in the directory, or returns undefined if there is none. */
 async function nodesIn(request: DevClusterRequest): Promise<readonly DevNode[] | undefined> {
   const path = clusterFileOf(request.directory);
   if (!(await isPresent(path))) return undefined;

@@ -9,7 +9,7 @@ import { asMokvError } from '../../report-error.ts';
 import { rootFilesOf } from './next-steps.ts';
 import type { NodeReport } from './node-report.ts';
 
-/** The child's side of child-node.ts. */
+/** IPC for a node that runs as a child process (`serve --attached`). See child-node.ts for the parent's side. */
 
 const limits = { pollMs: 100, logLines: 50, failureMs: 1000 } as const;
 
@@ -23,7 +23,7 @@ export function stopRequested(): AbortSignal {
   return controller.signal;
 }
 
-/** `path` is the value of `--attached`. */
+/** Returns the log file passed to `--attached`, or mokv.log in the data directory if the flag has no value. */
 export function logFileOf({ config }: LoadedConfig, path: string | true): string {
   return path === true ? join(config.dataDir, 'mokv.log') : path;
 }
@@ -56,14 +56,17 @@ export async function reportStart({ loaded, logFile, node, logger }: Started): P
   }
 }
 
-/** The parent prints the error, once it has restored the terminal. */
+/** Sends the error to the parent process, which prints it after restoring the terminal. */
 export async function reportFailure(error: unknown): Promise<void> {
   const { code, message, hint } = asMokvError(error);
-  // A failed node must exit even if its parent is suspended and the channel is full.
+  // Use a timeout, because a failed node must exit even if its parent is suspended and the IPC channel is full.
   await within(limits.failureMs, send({ type: 'failed', code, message, hint }));
 }
 
-/** The first warning with a reason is the cause, and later ones describe its consequences. */
+/**
+ * Returns the first `reason` among the recently logged warnings. The first is the root cause; later warnings describe
+ * its consequences.
+ */
 function firstWarning(logger: NodeLogger): string | undefined {
   return logger
     .lines(limits.logLines)
@@ -71,7 +74,7 @@ function firstWarning(logger: NodeLogger): string | undefined {
     .find(({ level, reason }) => level === 'warn' && reason !== undefined)?.reason;
 }
 
-/** A report that cannot be sent is dropped, because the parent is gone. */
+/** Sends a report to the parent process. Send errors are ignored, because they mean that the parent has exited. */
 function send(report: NodeReport): Promise<void> {
   return new Promise((resolve) => {
     if (process.send === undefined) resolve();

@@ -10,14 +10,17 @@ const limits = {
 
 let isStorageOpen = false;
 
-/** While storage is open, LevelDB may have I/O in flight that `getActiveResourcesInfo` does not report. */
+/**
+ * Records whether storage is open. While it is, LevelDB may have I/O in flight that `getActiveResourcesInfo` does not
+ * report.
+ */
 export function noteStorage(state: 'open' | 'closed'): void {
   isStorageOpen = state === 'open';
 }
 
 /**
- * Ensures that the process can exit: `process.exit` joins the thread pool, and a thread stuck on a disk may never
- * return.
+ * Installs an exit handler that keeps the process from hanging: `process.exit` waits for the thread pool, and a thread
+ * blocked on disk I/O may never return.
  */
 export function leaveThreadsAtExit(): void {
   process.once('exit', (exitCode) => {
@@ -29,9 +32,9 @@ export function leaveThreadsAtExit(): void {
 }
 
 /**
- * Replaces the process with one that only exits with this code. Without `process.execve`, a child process kills it
- * instead. Node.js has no `_exit`, and a signal is a last resort: it changes the exit code, and a container's PID 1
- * cannot kill itself.
+ * Exits without waiting for threads. Node.js has no `_exit`, so this uses `process.execve` to become a process that
+ * exits immediately with `exitCode`. If execve is unavailable, a child process sends SIGKILL instead. That is a last
+ * resort, because it changes the exit code and does not work on a container's PID 1.
  */
 function leaveThreads(exitCode: number): void {
   const env = variablesOfChild({ NODE_OPTIONS: '' });

@@ -61,7 +61,10 @@ function settingsOf(loaded: LoadedConfig): Setting[] {
   return [endpoints, ['cacert', root.cacert], ['cert', root.cert], ['key', root.key]];
 }
 
-/** Spells out every flag, because the person reading the log may have different defaults. */
+/**
+ * Builds a `mokv status` command with explicit connection flags, because the person reading the log may have different
+ * defaults.
+ */
 function statusCommand(loaded: LoadedConfig): string {
   const flags = settingsOf(loaded).map(([name, value]) =>
     name === 'insecure' ? '--insecure' : `--${name} ${shellWord(value)}`,

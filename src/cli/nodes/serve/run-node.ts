@@ -156,7 +156,7 @@ function logMade(log: Logger, paths: readonly string[]): void {
   log.info(facts, 'first start: certificates, ACL files and gossip key made');
 }
 
-/** Returns a function that gives the line for `systemctl status`. */
+/** Returns a function that formats the status line shown by `systemctl status`. */
 function statusOf(
   node: RunningNode,
   { advertised, founders }: NodeConfig,
@@ -174,7 +174,10 @@ function statusOf(
   };
 }
 
-/** The parent owns the terminal, so audit records for stdout or stderr go to the default file. */
+/**
+ * Redirects audit records from stdout or stderr to the default audit file, because the parent process owns the
+ * terminal.
+ */
 function withoutStreams(config: NodeConfig): NodeConfig {
   const { audit, dataDir } = config;
   if (audit.file !== 'stdout' && audit.file !== 'stderr') return config;

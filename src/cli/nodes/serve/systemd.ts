@@ -14,9 +14,10 @@ const limits = {
 } as const;
 
 /**
- * A shell loop that passes each input line to systemd-notify and prints any errors. Node.js has no Unix datagram
- * sockets, and spawning a process blocks the event loop for 11 ms with a 1 GB heap, while a write to this shell takes
- * 0.1 ms. The shell ignores signals sent to the whole service and exits when its stdin closes.
+ * A long-running shell loop that passes each input line to systemd-notify and prints any errors. Node.js cannot notify
+ * systemd directly, because it has no Unix datagram sockets. Spawning systemd-notify for each message would block the
+ * event loop for 11 ms with a 1 GB heap, whereas a write to this shell takes 0.1 ms. The shell ignores signals sent to
+ * the whole service and exits when its stdin closes.
  */
 const script = `trap '' HUP INT TERM
 while IFS= read -r message; do
@@ -31,7 +32,10 @@ export class SystemdNotifier {
   #following: NodeJS.Timeout | undefined;
   #status = '';
 
-  /** Returns undefined unless systemd has started this process. Call it while the heap is small. */
+  /**
+   * Creates the notifier, or returns undefined if not running under systemd. Call it early in startup, because it
+   * spawns a shell, and spawning blocks the event loop for longer as the heap grows.
+   */
   static open(log: Logger): SystemdNotifier | undefined {
     const socket = takeVariable('NOTIFY_SOCKET');
     if (socket === undefined) return undefined;
