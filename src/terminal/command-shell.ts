@@ -6,7 +6,10 @@ export interface CommandShell {
   readonly commands: readonly string[];
   /** History shared with `mokv repl`, newest entry first. */
   readonly history: { readonly entries: readonly string[]; add(line: string): Promise<void> };
-  /** Runs one line at a time. @returns the exit code of the first command that fails. */
+  /**
+   * Runs a command line. Only one line may run at a time.
+   * @returns the exit code of the first command that fails.
+   */
   run(line: string, terminal: LineTerminal): Promise<number>;
   complete(line: string): Promise<LineCompletion>;
   /** Returns the argument hint to show after the line. */
@@ -25,13 +28,15 @@ export interface LineTerminal {
   readonly signal: AbortSignal;
   /** In read-only mode, a hint on how to enable writes. Undefined if writes are allowed. */
   readonly readOnlyHint: string | undefined;
-  /** The line was generated with full keys, so the current folder does not apply. */
+  /**
+   * Whether the command was generated with absolute key names, which must not be resolved against the current folder.
+   */
   readonly hasFullKeys?: boolean;
   /** Called for each line of stdout and stderr. Lines may be wider than `columns` and contain control characters. */
   readonly onLine: (line: Line) => void;
-  /** Called with the message of a failed command, which `onLine` also receives. */
+  /** Called with a failed command's error message. The message is also passed to `onLine`. */
   readonly onError?: (message: string) => void;
-  /** Called for each RPC attempt, with the server that the picker chose. */
+  /** Called for each RPC attempt, with the server that the load balancer picked. */
   readonly onAttempt?: (attempt: AttemptTrace) => void;
   readonly ask?: (question: string) => Promise<string>;
   /** Hands the real terminal over to a command that opens an editor. */

@@ -20,5 +20,8 @@ export type DashboardHost =
       control(verb: NodeVerb, name: string | undefined): Promise<string>;
     };
 
-/** The nodes of `dev --top` are never permanently lost, so the fix for a lost quorum is to start them. */
+/**
+ * The hint shown when a `mokv dev --top` cluster loses quorum. Dev nodes can always be restarted, so disaster recovery
+ * is never needed.
+ */
 export const devQuorumHint = 'to start stopped nodes, press U in a pane or type start';

@@ -4,7 +4,7 @@ import type { Line, Span, Tone } from './styled-text.ts';
 import { widthOf } from './terminal-text.ts';
 
 const limits = {
-  /** Longer lines are hard to read even on a wide terminal. */
+  /** Preferred maximum line width in terminal cells. Longer lines are hard to read even on a wide terminal. */
   lineCells: 80,
   indentCells: 40,
 } as const;
@@ -65,8 +65,8 @@ export function jsonSpans(json: string): Line {
 }
 
 /**
- * Finds the end of a line, which holds a field name, its value and a comma. If the value is too long, the line ends
- * after its opening bracket.
+ * Returns the token index at which an output line ends. A line holds a field name, its value and a comma, but breaks
+ * after the opening bracket if the value is too long.
  */
 function lineEnd(tokens: readonly string[], start: number, cells: number): number {
   const value = tokens[start + 1] === ':' ? start + 2 : start;
@@ -86,7 +86,8 @@ function closerWithin(tokens: readonly string[], start: number, cells: number): 
     left -= text.length > left ? text.length : widthOf(text);
     left -= Number(at > start && hasBlankBefore(tokens, at));
     depth += Number(opens(text)) - Number(closes(text));
-    // Reserve a comma's width for the last element too, so that it wraps like its siblings.
+    // A nested value needs one more cell for its trailing comma. Reserve that cell even for the last element, so that
+    // it wraps like its siblings.
     if (closes(text) && depth === 0) return left >= Number(start > 0) ? at : undefined;
   }
   return undefined;

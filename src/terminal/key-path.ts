@@ -8,9 +8,12 @@ interface SplitPath {
 }
 
 /**
- * A path may start with `~/` for the root, any number of `../`, or `./`. A leading `/`, common in etcd keys, denotes a
- * full key regardless of the current folder. If it meant the root, `/registry/a` would refer to different keys before
- * and after `cd`. `ls` and `tree` follow the same rule, since they are used to preview deletes.
+ * Splits a path into the folder it starts from and the remainder. A path may start with `~/` (the root), `./`, or any
+ * number of `../`.
+ *
+ * A leading `/`, common in etcd keys, is part of the key and makes the path absolute. If it meant the root instead,
+ * `/registry/a` would refer to different keys before and after `cd`. `ls` and `tree` follow the same rule, since they
+ * are used to preview deletes.
  */
 export function splitPath(folder: string, path: string): SplitPath {
   if (path.startsWith('/')) return { base: '', rest: path };

@@ -1,7 +1,7 @@
 import { joinLines, splitTyped } from './shell-words.ts';
 
 const limits = {
-  /** Longer text would push the prompt off the screen. */
+  /** Maximum length of a multiline paste to show inline. Longer text would push the prompt off the screen. */
   shownChars: 400,
 } as const;
 

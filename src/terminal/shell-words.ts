@@ -94,7 +94,7 @@ interface Piece extends Pick<SplitText, 'open'> {
   readonly end: number;
 }
 
-/** Reads a quoted part, an escape or a run of other characters. */
+/** Reads the next part of a word: a quoted string, a backslash escape, or a run of ordinary characters. */
 function readPiece(text: string, at: number): Piece {
   const character = text.charAt(at);
   if (character === '"') return readDoubleQuoted(text, at);

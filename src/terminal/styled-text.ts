@@ -11,7 +11,7 @@ export interface Span {
 
 export type Line = readonly Span[];
 
-/** Field names match the props of Ink's `Text`. */
+/** A text style. The field names match the props of Ink's `Text` component. */
 export interface Style {
   readonly color?: 'red' | 'green' | 'magenta' | 'cyan';
   readonly bold?: boolean;
@@ -20,7 +20,9 @@ export interface Style {
   readonly inverse?: boolean;
 }
 
-/** Avoids yellow and blue, which are not readable on both light and dark backgrounds. */
+/**
+ * The style for each tone. Yellow and blue are avoided, because neither is readable on both light and dark backgrounds.
+ */
 export const styles = {
   normal: {},
   dim: { dimColor: true },
@@ -33,8 +35,9 @@ export const styles = {
   name: { color: 'cyan' },
   string: { color: 'green' },
   literal: { color: 'magenta' },
-  // `match` is a search match. `current` is the selected match or the text cursor.
+  // A search match.
   match: { color: 'magenta', bold: true, underline: true },
+  /** The selected search match, or the text cursor. */
   current: { color: 'magenta', bold: true, inverse: true },
 } as const satisfies Record<string, Style>;
 

@@ -70,13 +70,13 @@ export function padTo(
 
 /** Wraps escaped text at `width` cells, breaking after a nearby space where possible. */
 export function wrapLine(text: string, width: number): readonly string[] {
-  // Wrapping needs two cells to fit a double-width character.
+  // Truncate instead of wrapping if the width is too small for a double-width character.
   if (width < 2) return [clip(text, width, 'ascii')];
   const lines: string[] = [];
   let rest = text;
   for (;;) {
-    // Limit the input, because the segmenter is slow on long text. Only stacked combining marks exceed 32 code units
-    // per cell.
+    // Examine only the start of the text, because grapheme segmentation is slow on long strings. 32 code units per cell
+    // is enough for anything but stacked combining marks.
     const near = rest.slice(0, 32 * width);
     const head = headOf(near, width) || near.slice(0, 1);
     if (head.length === rest.length) return [...lines, rest];

@@ -102,7 +102,10 @@ export interface PaneStatus {
   readonly failure: string | undefined;
 }
 
-/** `hasData` is false while the loaded data is still for a different folder or key than the pane shows. */
+/**
+ * Returns a pane's data age and error. Pass `hasData` as false if the loaded data belongs to a previously shown folder
+ * or key.
+ */
 export function paneStatus(
   state: DashboardState,
   part: Part,
@@ -126,7 +129,10 @@ function behindText(state: DashboardState, part: Part): string | undefined {
   return read < revision ? `node is behind: rev ${read}, last seen ${revision}` : undefined;
 }
 
-/** The dashboard uses `brief`, because a connection error lists addresses, which it shows in a pane instead. */
+/**
+ * Whether the header includes the connection error. The dashboard uses `brief` and shows the error, with its list of
+ * addresses, in a pane instead.
+ */
 type Detail = 'brief' | 'withReason';
 
 /** Returns the header segments shared by the dashboard and plain-text output. */
@@ -148,8 +154,8 @@ export function stateSegments(state: DashboardState, detail: Detail): readonly S
 }
 
 /**
- * Returns the live cluster segments. Omits the leader and quorum while no node is reachable, and uses the highest term
- * seen so that a lagging node cannot lower it.
+ * Returns the header segments for the live cluster state. Omits the leader and quorum while no node is reachable. Shows
+ * the highest term seen, so that a lagging node cannot make the term go backward.
  */
 function presentSegments(state: DashboardState, cluster: ClusterState): readonly Segment[] {
   const outage = outageOf(state);
@@ -228,7 +234,7 @@ export function segment(text: string, tone: Tone, hideOrder: number): Segment {
   return { text, tone, hideOrder };
 }
 
-/** Keeps the most important segments, and fills the rest of the line with others that fit. */
+/** Fits the header into `width`: keeps the most important segments, then adds any others that fit. */
 export function fitSegments(
   all: readonly Segment[],
   width: number,

@@ -8,7 +8,7 @@ import type { Pipe } from './pipe.ts';
 
 type Streams = Pick<CommandContext, 'stdout' | 'stderr'>;
 
-/** Record terminators: newline, and NUL with -0. */
+/** Bytes that terminate an output record: newline, or NUL with the -0 flag. */
 const recordEnds: readonly (number | undefined)[] = [0x0a, 0];
 
 /** Routes REPL command output to the program after a `|`, the `.output` file, or the screen. */
@@ -120,7 +120,8 @@ class SeparatedOutput {
       if (this.#isMixed) await this.endLine();
       await writeRaw(stderr, chunk);
     });
-    // Reuse the combined signal: a script shares one signal, which tracks every signal derived from it.
+    // Cache the combined abort signal. All commands in a script share one parent signal, which would otherwise
+    // accumulate a derived signal per command.
     if (this.#joined?.[0] !== signal) {
       this.#joined = [signal, AbortSignal.any([signal, this.#failed.signal])];
     }

@@ -98,7 +98,10 @@ async function namesAfter(
   return below.length > 0 ? below.flatMap((path) => path.slice(-1)) : undefined;
 }
 
-/** Returns the supported command names from other tools. They are offered only when no mokv command matches. */
+/**
+ * Returns completions for the supported commands of other tools, such as redis-cli and etcdctl. They are offered only
+ * when no mokv command matches.
+ */
 function foreignNamesAfter(words: readonly string[]): readonly string[] {
   const start = words.map((word) => `${word.toLowerCase()} `).join('');
   const names = [...foreignCommands].flatMap(([name, { usage }]) =>

@@ -77,7 +77,10 @@ export function dotCommandArguments(name: string): string | undefined {
   return command?.usage.slice(`.${name}`.length).trim();
 }
 
-/** Recognizes the forms of a dot command: `.mode json`, `:set mode json`, `clear`, `quit` and `exit`. */
+/**
+ * Normalizes a dot command (`.mode json`) or one of its aliases (`:set mode json`, `clear`, `quit`, `exit`). Returns
+ * undefined for other commands.
+ */
 export function asDotCommand(words: readonly string[]): readonly string[] | undefined {
   const [typed = '', ...rest] = words;
   const first = typed.toLowerCase();

@@ -39,14 +39,18 @@ function foreignHint(words: readonly string[]): string | undefined {
   }
 }
 
-/** The arguments that may follow these words: "<key> [value]", "add|list", or nothing. */
+/**
+ * Returns the usage of the remaining arguments or subcommands, e.g. "<key> [value]" or "add|list". Empty if there are
+ * none.
+ */
 async function argumentsAfter(context: CommandContext, words: readonly string[]): Promise<string> {
   if (findCommand(context, words[0] ?? '') === undefined) return '';
   const { command, argumentCount, pending, given } = await positionAfter(context, words);
   if (command === undefined) return '';
   if (pending?.required) return /<.*>/.exec(pending.flags)?.[0] ?? '';
   if (command.commands.length > 0) return command.commands.map((one) => one.name()).join('|');
-  // The value of `--prefix [prefix]` replaces a positional argument.
+  // A flag with an optional value, such as `--prefix [prefix]`, replaces a positional argument, so omit that argument
+  // from the hint.
   const instead = command.options.filter((one) => one.optional && one.attributeName() in given);
   const missing = command.registeredArguments.slice(argumentCount + instead.length);
   return missing.map(usageOf).join(' ');

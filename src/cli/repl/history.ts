@@ -9,7 +9,7 @@ import type { Environment } from '../environment.ts';
 
 const limits = {
   entriesMax: 1000,
-  /** Longer entries are kept in memory only. */
+  /** Maximum length of an entry in the history file. Longer entries are kept in memory only. */
   savedEntryChars: 10_000,
   fileBytesMax: 64 * 1024 * 1024,
 } as const;
@@ -24,7 +24,10 @@ export class History {
     this.#entries = entries;
   }
 
-  /** Without a path, nothing is saved. Rejects with FILE_PERMISSION, CONFIG or DISK. */
+  /**
+   * Loads the history file, or creates an in-memory history if `path` is undefined. Rejects with a FILE_PERMISSION,
+   * CONFIG or DISK error.
+   */
   static async open(path: string | undefined): Promise<History> {
     if (path === undefined) return new History(undefined, []);
     await makePrivateDirectory(dirname(path));
@@ -32,7 +35,7 @@ export class History {
     return new History(path, entries.reverse().slice(0, limits.entriesMax));
   }
 
-  /** The newest entry comes first. */
+  /** History entries, newest first. */
   get entries(): readonly string[] {
     return this.#entries;
   }
@@ -95,7 +98,10 @@ function mayBeSaved(entry: string): boolean {
   });
 }
 
-/** No mokv command accepts a password on the command line, but users of other tools type one out of habit. */
+/**
+ * Whether a command appears to contain a password. No mokv command accepts a password as an argument, but users of
+ * other tools may type one out of habit.
+ */
 function hasPassword(words: readonly string[]): boolean {
   const flag = /^(--secret|-a|--user|--(new-user-)?pass(word)?|--?token)(=|$)/;
   const ofUser = /(^| )user (passwd \S+ [^-]|add [^-]\S*(:| [^-]))/;
@@ -104,7 +110,10 @@ function hasPassword(words: readonly string[]): boolean {
   );
 }
 
-/** Also matches when flags appear between the words or the first word is misspelled. */
+/**
+ * Whether a command contains a gossip encryption key (`gossip keys install|use|remove`). The match is loose, so that it
+ * still works with flags between the words or a misspelled `gossip`.
+ */
 function hasGossipKey(words: readonly string[]): boolean {
   const after = words.slice(words.indexOf('keys') + 1);
   return words.includes('keys') && after.some((word) => /^(install|use|remove)$/.test(word));

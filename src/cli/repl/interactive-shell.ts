@@ -30,7 +30,7 @@ interface InteractiveShellOptions {
   readonly screen: TerminalOutput;
   readonly paint: ChalkInstance;
   readonly input: Keyboard;
-  /** The terminal, for the line editor. */
+  /** The terminal stream that the line editor writes to. */
   readonly output: OutputStream;
   /** Aborting this signal exits the REPL. */
   readonly signal: AbortSignal;
@@ -46,7 +46,7 @@ export class InteractiveShell {
   readonly #pasted = new PastedText();
   readonly #over = Promise.withResolvers<void>();
   readonly #lines: string[] = [];
-  /** Previous lines of an entry whose quote is still open. */
+  /** The lines entered so far of a multiline command with an unterminated quote. */
   #unfinished = '';
   /** Cancels the running commands. Undefined when idle. */
   #running: AbortController | undefined;

@@ -115,10 +115,13 @@ async function runTogether(session: Session, commands: Commands): Promise<number
   return ended.find(({ exit }) => exit !== 0)?.exit ?? 0;
 }
 
-/** The key of a `set KEY VALUE` or `get KEY`; undefined for any other command. */
+/**
+ * Returns the key of a plain `set KEY VALUE` or `get KEY`, which a script may run concurrently with commands on other
+ * keys. Returns undefined if the command must run sequentially.
+ */
 function keyOf(session: Session, words: readonly string[]): string | undefined {
   const { timing, readonly } = session.settings;
-  // Different relative paths can resolve to the same key.
+  // Run sequentially when keys are relative, because two different paths can resolve to the same key.
   if (session.hasPaths) return undefined;
   if (session.isInTransaction || timing === 'on' || readonly === 'on') return undefined;
   const [first = '', key, ...rest] = words;
@@ -128,7 +131,7 @@ function keyOf(session: Session, words: readonly string[]): string | undefined {
   return isSimple && isOne ? key : undefined;
 }
 
-/** Runs commands in sequence until one fails, and returns its exit code. `signal` stops them. */
+/** Runs commands in sequence until one fails or `signal` is aborted, and returns the exit code. */
 async function runInSequence(
   session: Session,
   commands: Commands,

@@ -15,9 +15,11 @@ interface LineEditorEvents {
   hint(line: string): Promise<string>;
 }
 
-/** Members that are missing from Node's type definitions but exist in all supported versions. */
+/**
+ * Extends REPLServer with members that exist in all supported Node versions but are missing from the type definitions.
+ */
 type Server = REPLServer & {
-  /** The newest entry comes first. */
+  /** History entries, newest first. */
   history: string[];
   /** How many rows the cursor is below the start of the prompt. */
   prevRows: number;
@@ -109,7 +111,7 @@ export class LineEditor {
   async #complete(line: string, done: Completed): Promise<void> {
     const { candidates, typed } = await this.#events.complete(line);
     done(null, [[...candidates], typed]);
-    // The hint must wait until the editor has inserted the candidate.
+    // Defer the argument hint until the line editor has inserted the completion.
     setImmediate(() => void this.#showHint());
   }
 

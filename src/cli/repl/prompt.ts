@@ -94,8 +94,8 @@ export class ServerLinkMonitor {
   #isPolling = false;
   #failure: MokvError | undefined;
   /**
-   * The connection that was denied. Polling stops for these credentials, because each denial creates an audit record
-   * and a cluster event.
+   * The connection whose status request was denied, if any. It is not polled again, because each denial creates an
+   * audit record and a cluster event.
    */
   #denied: Session['connection'] | undefined;
 

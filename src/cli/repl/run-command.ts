@@ -63,8 +63,8 @@ async function runOwn(session: Session, words: readonly string[]): Promise<numbe
       hint: `run 'mokv ${name}' from your shell`,
     });
   }
-  // Folder commands also run inside a transaction. They always receive the folder, so that a script can enable relative
-  // paths.
+  // Folder commands such as `cd` run immediately, even inside a transaction. Always pass them the current folder, so
+  // that a script's first `cd` can enable relative paths.
   if (isFolderCommand(entry))
     return runNamed(session, name, { ...context, folder: session.folder, argv: words });
   const isChange = session.transactions.commitsChanges(words) || mayChange(context, words);

@@ -23,7 +23,9 @@ import { Session } from './session.ts';
 import { defaultSettings } from './settings.ts';
 
 const limits = {
-  /** Longer than in the REPL, because completion in the dashboard does not block typing. */
+  /**
+   * Tab completion timeout. It is longer than in the REPL, because completion in the dashboard does not block typing.
+   */
   completionMs: 2000,
   connectMs: 2000,
 } as const;
@@ -115,11 +117,11 @@ class ConsoleShell implements CommandShell {
     }
     await this.#stopConnecting();
     const signal = AbortSignal.any([terminal.signal, this.#closing.signal]);
-    // A line that was waiting when the user quit must not open new connections.
+    // Skip a command that was still queued when the user quit, so that it does not open new connections.
     if (signal.aborted) return exitCodeOfSignal('SIGINT');
     const onLine = (one: Line): void => {
-      // A signal closed the dashboard during `edit`. Write to stderr so that the user still sees where the text was
-      // saved.
+      // If a signal closed the dashboard during `edit`, write to stderr instead, so that the user still sees where the
+      // edited text was saved.
       if (this.#editing === undefined || !this.#outer.signal.aborted) terminal.onLine(one);
       else this.#outer.stderr.write(`${escapeLine(textOf(one))}\n`);
     };
@@ -177,7 +179,7 @@ class ConsoleShell implements CommandShell {
 }
 
 /**
- * Connects early so that the picker discovers the nodes before the first command.
+ * Connects early so that the client's load balancer discovers the nodes before the first command.
  * @returns a function that cancels the call.
  */
 function connectAhead(context: CommandContext): () => Promise<unknown> {

@@ -54,7 +54,7 @@ export async function runScript(chunks: ScriptText, script: ScriptRun): Promise<
   return exit;
 }
 
-/** One entry, or several single-command entries that run concurrently. */
+/** A unit of script execution: one script entry, or a batch of single-command entries that run concurrently. */
 type Step = readonly [ScriptEntry, ...ScriptEntry[]];
 
 async function* stepsOf(chunks: ScriptText, script: ScriptRun): AsyncGenerator<Step, void, void> {
@@ -101,7 +101,7 @@ interface ScriptEntry {
   readonly line: number;
 }
 
-/** Yields the entries completed by each chunk. */
+/** Parses a script incrementally. For each input chunk, yields the entries (logical lines) that are now complete. */
 async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEntry[], void, void> {
   let pending: string[] = [];
   let open: SplitText['open'];

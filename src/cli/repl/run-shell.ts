@@ -29,7 +29,7 @@ export async function runShell(context: CommandContext, shell: ShellRun): Promis
     return runInteractive(context, home);
   }
   const lines = untilAborted(stdin, context.signal);
-  // A command that read stdin would consume the commands after it.
+  // The script is read from stdin, so don't let its commands read stdin: they would consume the rest of the script.
   const taken = noInput(
     'cannot read a value from stdin: the script is being read from it',
     "use 'set KEY VALUE' or 'set KEY @file'",

@@ -38,7 +38,7 @@ interface SessionOptions {
   readonly home?: HostPort | undefined;
   readonly terminal?: OwnTerminal;
   readonly trace?: ClientPool['trace'];
-  /** Whether a user types the commands. */
+  /** Whether commands are entered interactively rather than read from a script. */
   readonly isInteractive: boolean;
   /** Overrides the default hint (`.readonly off`) on how to enable writes. */
   readonly readOnlyHint?: () => string | undefined;
@@ -58,7 +58,10 @@ export class Session {
   signal: AbortSignal;
   /** Time spent in prompts, pagers and editors, which is excluded from command timings. */
   awayMs = 0;
-  /** Whether the current line was generated with full keys, so the current folder must not apply to it. */
+  /**
+   * Whether the current command was generated with absolute key names, which must not be resolved against the current
+   * folder.
+   */
   hasFullKeys = false;
   readonly #clients: ClientPool;
   #environment: Environment;
@@ -110,8 +113,8 @@ export class Session {
   }
 
   /**
-   * Marks the folder as unknown if a `cd` failed or was skipped. Not needed on a terminal, where the prompt shows the
-   * folder.
+   * Records commands that failed or were skipped. If they include a `cd`, marks the current folder as unknown. This is
+   * unnecessary on a terminal, where the prompt shows the folder.
    */
   noteNotRun(commands: readonly (readonly string[])[]): void {
     if (this.options.terminal !== undefined || !commands.some(isCd)) return;
@@ -119,7 +122,10 @@ export class Session {
     this.#isFolderUnknown = true;
   }
 
-  /** Whether keys are paths. In a script without `cd`, `./a` and `~/a` are literal keys. */
+  /**
+   * Whether key arguments are resolved as paths relative to the current folder. In a script that has not run `cd`,
+   * `./a` and `~/a` are literal keys.
+   */
   get hasPaths(): boolean {
     return !this.hasFullKeys && (this.#isTyped || this.#hasRunCd);
   }
@@ -128,7 +134,7 @@ export class Session {
     return this.options.terminal !== undefined && this.#scriptDepth === 0;
   }
 
-  /** All commands, including those that this session does not offer. */
+  /** All commands, including those that are unavailable in this session. */
   get commands(): readonly CommandEntry[] {
     return withFolderCommands(this.options.context.commands, this.#isTyped);
   }
@@ -147,7 +153,8 @@ export class Session {
     const { mode, consistency, 'complete keys': completeKeys } = this.settings;
     const environment = {
       ...this.#environment,
-      // Commands in hints must start with plain `mokv`, the only program name that the REPL accepts.
+      // Clear the program name so that error hints suggest commands starting with `mokv`, the only program name that
+      // the REPL accepts.
       program: undefined,
       ...(mode === 'auto' ? {} : { output: mode }),
       ...(consistency === 'linearizable' ? {} : { consistency }),

@@ -45,7 +45,10 @@ export async function shellEnvironment(
   return isChanged ? withDevSettings(withFlags, connection) : withFlags;
 }
 
-/** A `mokv dev` cluster is the default only while no connection variable is set, so its settings must become variables too. */
+/**
+ * Copies the connection settings of an auto-detected `mokv dev` cluster into the environment. They would otherwise be
+ * lost, because setting any connection variable disables auto-detection.
+ */
 export function withDevSettings(
   environment: Environment,
   { endpoints, security }: ResolvedConnection,
@@ -61,8 +64,8 @@ export function withDevSettings(
 }
 
 /**
- * Returns the context name to display. Outside production it is hidden if a flag or variable overrides the endpoints,
- * which may belong to another cluster.
+ * Returns the context name to display. A non-production context is hidden if a flag or environment variable overrides
+ * its endpoints, since they may then point to another cluster.
  */
 export function shownContext({
   context,

@@ -8,7 +8,10 @@ import { type CommandContext, findCommand, mayChange } from '../command-context.
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { translate } from '../other-tools/translate.ts';
 
-/** Scripts rely on unquoted values such as `&&` and keys such as `user|7`, so their rules are more lenient. */
+/**
+ * Where a command came from. Scripts are checked less strictly, because they may rely on unquoted values such as `&&`
+ * and keys such as `user|7`.
+ */
 type Source = 'typed' | 'script';
 
 /**
@@ -43,8 +46,8 @@ function nativeCommands(words: readonly string[]): readonly (readonly string[])[
     const translation = translate(words);
     return translation?.operations ?? [translation?.words ?? words];
   } catch (error) {
-    // If translation fails, check the raw words: a shell operator is the likely cause, and reporting it is clearer than
-    // a wrong argument count.
+    // If another tool's command cannot be translated, check its original words. A stray shell operator is the likely
+    // cause, and makes a clearer error than a wrong argument count.
     if (error instanceof MokvError) return [words];
     throw error;
   }
@@ -63,7 +66,8 @@ async function findSyntax(
     return [...names, ...values].find(isSyntax) ?? embedded ?? joining;
   }
   if (!isWrite) return names.slice(1, -1).find((name) => /^[&|<>]+$/.test(name));
-  // A lone `|` is the key itself, since no complete command precedes it.
+  // If `|` is the only name, as in `delete |`, it is a key. It cannot be a pipe, because the command before it would be
+  // incomplete.
   if (names.join() === '|') return undefined;
   // Also check values, which can hide an operator, as in `delete a -m why&& get b`.
   const checked = isVariadic && names.length > 1 ? [...names, ...values] : names;
@@ -87,9 +91,9 @@ function findJoiningWord(names: readonly string[]): string | undefined {
 }
 
 interface ClassifiedArguments {
-  /** Keys, users, files and the like, and any word that the command does not expect. */
+  /** Arguments that name something, such as a key, user or file, plus any unexpected arguments. */
   readonly names: readonly string[];
-  /** Free text. */
+  /** Arguments that contain arbitrary text, such as a key's value. */
   readonly values: readonly string[];
   readonly isVariadic: boolean;
 }

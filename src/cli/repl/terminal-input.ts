@@ -51,7 +51,7 @@ export class TerminalInput extends Readable {
     this.#isHeld = true;
   }
 
-  /** Forwards buffered keystrokes until `hold` is called again. */
+  /** Stops buffering and replays the buffered keystrokes. Replay pauses if `hold` is called again. */
   release(): void {
     this.#isHeld = false;
     const waiting = this.#waiting.splice(0);

@@ -24,7 +24,7 @@ export const transactionMarks: readonly string[] = ['multi', 'exec', 'discard'];
 /** Queues the operations between `multi` and `exec`, and applies them atomically at one revision. */
 export class Transactions {
   readonly #isInteractive: boolean;
-  /** Undefined outside of a transaction. */
+  /** The queued operations, or undefined if no transaction is open. */
   #operations: KeyOperation[] | undefined;
   #hasFailure = false;
 
@@ -36,7 +36,7 @@ export class Transactions {
     return this.#operations !== undefined;
   }
 
-  /** Whether the words are the `exec` of a transaction that changes keys. */
+  /** Whether the command is an `exec` that would commit at least one write. */
   commitsChanges(words: readonly string[]): boolean {
     return markOf(words) === 'exec' && (this.#operations ?? []).some(({ type }) => type !== 'get');
   }
@@ -135,7 +135,10 @@ async function operationsOf(
   return [{ type: 'set', key: checkKey(key), value, ttlMs, keepTtl: flags.has('--keep-ttl') }];
 }
 
-/** Rejects `-` (read from stdin) as a value, because all REPL commands share one stdin. */
+/**
+ * Whether the operands are a key and an inline value. `-` (read from stdin) is not supported, because all REPL commands
+ * share one stdin.
+ */
 function hasValue(operands: readonly string[], isLiteral: boolean): boolean {
   return operands.length === 2 && (operands[1] !== '-' || isLiteral);
 }

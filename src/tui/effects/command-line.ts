@@ -29,7 +29,7 @@ export class CommandLine {
   readonly #carryOut: (actions: readonly KeyAction[]) => void;
   readonly #enqueue = serialQueue();
   #running: AbortController | undefined;
-  /** Cancels the command that previews a change's impact. */
+  /** Cancels the read-only command that previews a change's impact in the confirmation dialog. */
   #costing: AbortController | undefined;
   /** Receives the next line while the running command is prompting. */
   #answer: ((line: string) => void) | undefined;
@@ -87,7 +87,8 @@ export class CommandLine {
   async make({ command, retry, made }: Change, draft: Prompt | undefined): Promise<void> {
     const { store, shell } = this.#options;
     if (this.#refuses()) return;
-    // The leading space keeps the value out of the history file.
+    // Add the command to the in-memory history so that the user can retry it. The leading space keeps it, and the value
+    // in it, out of the history file.
     if (retry !== undefined) await shell.history.add(` ${retry}`);
     const errors: string[] = [];
     const exitCode = await this.#inTurn(() => this.#runInShell(command, true, errors));
@@ -164,14 +165,15 @@ export class CommandLine {
       ? 'the console has an open transaction: run exec or discard'
       : refusalOfChanges(store.getState());
     if (refusal === undefined) return false;
-    // An open prompt would hide a notice, so show the error in the prompt and keep its text.
+    // An open prompt hides footer notices, so show the error in the prompt instead, preserving the user's input.
     const { prompt } = store.getState().ui;
     store.dispatch(prompt ? refusedText(prompt, refusal) : noticed('warning', refusal));
     return true;
   }
 
   #inTurn(run: () => Promise<number>): Promise<number> {
-    // Cancel any impact preview. Its dialog has closed, and without a leader it would block the queue.
+    // Cancel the preview command of a confirmation dialog that has since closed. If the cluster has no leader, the
+    // preview would hang and block the command queue.
     this.#costing?.abort('SIGINT');
     return this.#enqueue(run);
   }

@@ -23,7 +23,7 @@ export async function reportFailure(
       ? await afterFailure(options, draft.purpose, reason)
       : draft?.purpose;
   const { prompt, dialog } = store.getState().ui;
-  // If the response was slow, the user may already be typing something else.
+  // Don't reopen the draft if the user opened another prompt or dialog while waiting for the response.
   if (
     draft === undefined ||
     purpose === undefined ||

@@ -100,7 +100,7 @@ async function editInLine({ store, source }: ScreenOptions, key: string): Promis
   const { value, revision } = await source.readValue(key);
   if (!isUtf8(value) || value.length > limits.lineBytesMax)
     throw new MokvError('USAGE', 'cannot edit this value inline: press e to open the editor');
-  // If the response was slow, the user may already be typing something else.
+  // Don't replace a prompt that the user opened while the value was loading.
   if (store.getState().ui.prompt !== undefined) return;
   const text = Buffer.from(value).toString();
   store.dispatch({ type: 'promptOpened', purpose: { type: 'value', key, revision }, text });

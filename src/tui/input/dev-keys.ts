@@ -11,7 +11,10 @@ export function devKeyActions(state: DashboardState, key: string): KeyAction[] |
   return key === 'K' ? [controlAction(state, 'kill', selectedNode(state)?.id)] : undefined;
 }
 
-/** Without a name, `start` applies to all stopped nodes and the other verbs apply to the leader. */
+/**
+ * Creates the action that kills, stops, starts or restarts a dev node. Without a node name, `start` applies to all
+ * stopped nodes and the other verbs apply to the leader.
+ */
 export function controlAction(
   state: DashboardState,
   verb: NodeVerb,

@@ -13,7 +13,7 @@ export type Effect =
   | { readonly type: 'copyValue'; readonly key: string }
   | { readonly type: 'editInLine' | 'checkNewName'; readonly key: string }
   | { readonly type: 'propose'; readonly change: Change }
-  /** `draft` is the text that was typed for the change. */
+  /** Applies a confirmed change. `draft` is the user's input, which is reopened if the change fails. */
   | { readonly type: 'make'; readonly change: Change; readonly draft: Prompt | undefined }
   | { readonly type: 'runLine'; readonly line: string }
   | { readonly type: 'controlNode'; readonly verb: NodeVerb; readonly name: string | undefined }

@@ -45,8 +45,8 @@ function dialogActions(state: DashboardState, dialog: Dialog, key: KeyPress): re
 }
 
 /**
- * Only the right arrow selects Confirm, so stray text meant for the console cannot confirm a change, even if it
- * includes Tab and Enter.
+ * Handles a key press in the confirmation dialog. Only the right arrow selects Confirm, so stray text meant for the
+ * console cannot confirm a change, even if it includes Tab and Enter.
  */
 function confirmActions(
   state: DashboardState,
@@ -56,7 +56,8 @@ function confirmActions(
   if (key === 'enter') return answerActions(state, dialog);
   const { setup } = state;
   const { typed } = dialog;
-  // Require an explicit choice. Otherwise the next line of a slow paste would dismiss the dialog and be silently lost.
+  // If text arrives while there is unsaved input, require an explicit Confirm or Cancel. The text may be the next line
+  // of a slow paste, which would otherwise dismiss the dialog and be silently lost.
   if (!setup.isProduction && isCharacter(key) && state.ui.prompt !== undefined)
     return [{ type: 'answerChosen', choice: 'required' }];
   if (!setup.isProduction || (!isCharacter(key) && key !== 'backspace'))

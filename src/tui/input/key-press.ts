@@ -69,7 +69,7 @@ export function parseKeys(text: string): {
   return { presses: tokens.flatMap((one) => keyPressOf(one) ?? mouseEventOf(one) ?? []), rest };
 }
 
-/** Whether text begins with the introducer of a mouse report. */
+/** Whether the text starts with a mouse report's escape sequence, in SGR or legacy format. */
 export function isMouseReport(text: string): boolean {
   return text.startsWith('\x1b[<') || text.startsWith('\x1b[M');
 }
@@ -84,7 +84,8 @@ const mouseButtons: ReadonlyMap<number, MouseEvent['type']> = new Map([
 function mouseEventOf(text: string): MouseEvent | undefined {
   if (!isMouseReport(text)) return undefined;
   const fields = text.slice(3);
-  // A raw byte above 127 does not survive decoding as UTF-8.
+  // Legacy mouse reports encode each field as one raw byte. Accept only ASCII, because UTF-8 decoding corrupts bytes
+  // above 127.
   const raw = /^[ -\x7f]{3}$/.test(fields) ? [...fields].map((one) => one.charCodeAt(0) - 32) : [];
   const numbers = text[2] === 'M' ? raw : /^(\d+);(\d+);(\d+)M$/.exec(fields)?.slice(1).map(Number);
   const [button = -1, column = 0, row = 0] = numbers ?? [];

@@ -29,7 +29,9 @@ export class Keyboard {
   #pastes = new PasteFilter();
   #rest = '';
   #waiting: NodeJS.Timeout | undefined;
-  /** The start of a sequence that has timed out. The rest of a mouse report may still follow. */
+  /**
+   * An incomplete escape sequence that timed out. Kept in case it starts a mouse report whose remainder arrives late.
+   */
   #expired = '';
   #isOn = false;
   #mouse: 'on' | 'off' = 'off';

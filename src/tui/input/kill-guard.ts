@@ -3,7 +3,10 @@ import type { KeyAction } from './key-action.ts';
 import type { KeyPress } from './key-press.ts';
 
 const limits = {
-  /** If a letter follows `K` within this time, the `K` is treated as the start of a word. */
+  /**
+   * How long to delay the `K` (kill node) shortcut. If a letter follows within this time, the `K` is treated as the
+   * start of a word and ignored.
+   */
   holdMs: 400,
 } as const;
 
@@ -18,7 +21,10 @@ export class KillGuard {
     this.#carryOut = carryOut;
   }
 
-  /** Runs a key's actions. A kill is delayed, or dropped if the key is part of a word. */
+  /**
+   * Runs a key press's actions. The kill-node action is delayed briefly, and dropped if the `K` turns out to be part of
+   * a word.
+   */
   run(key: KeyPress, actions: readonly KeyAction[], continuesWord: boolean): void {
     if (this.#pending !== undefined && /^\p{L}$/u.test(key)) {
       clearTimeout(this.#pending);

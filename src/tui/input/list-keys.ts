@@ -30,7 +30,7 @@ export function listActions(state: DashboardState, key: KeyPress): readonly KeyA
   return [noticed('warning', 'this key is not valid UTF-8: use the etcd API to access it')];
 }
 
-/** Shortcuts that send the selected key name to the cluster, and so need its exact bytes. */
+/** Shortcuts that send the selected key's name to the cluster. They are unavailable if the name is not valid UTF-8. */
 const namingKeys = new Set(['enter', 'right', 'ctrl-d', 'delete', ...'wyeiCRTdu']);
 
 const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([

@@ -15,7 +15,10 @@ import { scrolledAction } from './scrolling.ts';
 
 const limits = { wheelLines: 3 } as const;
 
-/** The mouse only navigates. It has no effects and cannot answer a dialog, so it can never change data. */
+/**
+ * Maps a mouse event to navigation actions. The mouse cannot trigger side effects or confirm a dialog, so it can never
+ * change data.
+ */
 export function mouseActions(state: DashboardState, event: MouseEvent): readonly UiAction[] {
   const { dialog, prompt } = state.ui;
   const isDrafting = prompt && !['command', 'filter', 'find'].includes(prompt.purpose.type);

@@ -95,8 +95,8 @@ function insertActions(prompt: Prompt, inserted: string): readonly KeyAction[] {
 }
 
 /**
- * Handles Enter in a prompt. A prompt for a change stays open until the change is confirmed, so that its text is not
- * lost.
+ * Handles Enter in a prompt. If the input needs confirmation, the prompt stays open behind the dialog so that its text
+ * is not lost.
  */
 function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyAction[] {
   const { purpose, text } = prompt;

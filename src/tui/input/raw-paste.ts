@@ -3,7 +3,7 @@ import { isCharacter, type KeyPress, type MouseEvent } from './key-press.ts';
 
 /** A key's position within a batch of keys returned by a single terminal read. */
 export interface Burst {
-  /** Shared by all keys in the batch. */
+  /** Identifies the batch of key presses from one terminal read. */
   readonly id: object;
   /** Whether the key is followed by text only, with no arrows or other special keys. */
   readonly isBeforeText: boolean;
@@ -14,7 +14,7 @@ const whitespace: ReadonlyMap<KeyPress, string> = new Map([
   ['tab', '\t'],
 ]);
 
-/** Returns the `Burst` for each index of `presses`. */
+/** Returns a function that describes a key press's position in `presses`, a batch from one terminal read. */
 export function burstsOf(presses: readonly (KeyPress | MouseEvent)[]): (index: number) => Burst {
   const lastCharacter = presses.findLastIndex((one) => typeof one === 'string' && isCharacter(one));
   const lastSpecial = presses.findLastIndex(

@@ -13,7 +13,10 @@ export function screenCommandNames({ setup }: DashboardState): readonly string[]
   return [...views, 'clear', 'quit', ...(setup.host === 'dev' ? nodeVerbs : [])];
 }
 
-/** Returns undefined if the REPL should run the line. That includes `watch` with any flag other than --prefix. */
+/**
+ * Maps a dashboard command to its actions. Returns undefined if the REPL should run the line instead, as for `watch`
+ * with any flag other than --prefix.
+ */
 export function screenCommandActions(
   state: DashboardState,
   line: string,

@@ -6,7 +6,7 @@ import { selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 
-/** Finds the target of a shortcut: the open detail pane, or else the selected row. */
+/** Returns the node that a shortcut applies to: the node in the open detail pane, or else the selected row. */
 
 export function selectedNode(state: DashboardState): NodeRow | undefined {
   const { detail, view } = state.ui;

@@ -3,7 +3,7 @@ import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 
 const limits = {
-  /** Buffered keys are released after this time, so that an unresponsive server cannot block input. */
+  /** Maximum time to buffer keystrokes, so that an unresponsive server cannot block input. */
   holdMs: 1500,
 } as const;
 
@@ -19,7 +19,7 @@ export class TypeAhead {
 
   constructor(store: DashboardStore) {
     this.#store = store;
-    // Defer the release until the remaining actions of the current step have been dispatched.
+    // Replay buffered keystrokes in a microtask, so that the current batch of actions is fully dispatched first.
     store.subscribe(() => this.#held.length > 0 && queueMicrotask(() => this.#release()));
   }
 
@@ -28,7 +28,7 @@ export class TypeAhead {
     this.#release();
   }
 
-  /** Buffers keys until `step` settles or opens a prompt or dialog. */
+  /** Buffers keystrokes until `step` settles or opens a prompt or dialog. */
   async during(step: Promise<void>): Promise<void> {
     this.#steps += 1;
     try {

@@ -7,15 +7,16 @@ import { screenCommandNames } from './screen-commands.ts';
 const limits = { pauseMs: 1000, textLetters: 3 } as const;
 
 /**
- * These commands are recognized from their first two letters. Others are recognized at the following space or Enter.
+ * Common commands, which are detected after their first two letters. Other commands are detected only when followed by
+ * a space or Enter.
  */
 const common =
   'get set delete list edit events exists ls put rm watch status help history lease member version';
 const beginnings = new Set(`${common} ${common.toUpperCase()}`.match(/\b\w\w/g));
 
 /**
- * Shortcuts that may directly precede a command. Any other prefix is part of the word, so `undelete` does not match
- * `delete`.
+ * Shortcut keys that a user may press just before typing a command, and that are skipped when matching it. Other
+ * leading characters count as part of the word, so `undelete` does not match `delete`.
  */
 const leadingKeys = /^[jkW\d]$/;
 
@@ -29,8 +30,8 @@ interface Word {
 export class TypedWords {
   readonly #commands: readonly string[];
   /**
-   * Candidate words typed since the last pause: the text without its leading shortcuts, and also with the last shortcut
-   * if that could start a word.
+   * Possible interpretations of the text typed since the last pause. There can be several, because a leading `k` or `W`
+   * may be either a shortcut or a command's first letter.
    */
   #words: readonly Word[] = [];
   /** Whether the input contains a character that is not a shortcut. */

@@ -40,8 +40,8 @@ const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
 /** Handles shortcuts that make changes. If writes are disabled, they fail before prompting for input. */
 export function writeActions(state: DashboardState, key: string): readonly KeyAction[] {
   const actionOf = actionByKey.get(key);
-  // Leave `u` unbound outside the key detail pane, because `TypedWords` relies on the few unbound letters to detect
-  // typed text.
+  // Leave `u` (revert) unbound outside the key detail pane. `TypedWords` uses unbound letters to distinguish typed text
+  // from shortcuts, and few letters are unbound.
   if (actionOf === undefined || (key === 'u' && state.ui.detail?.type !== 'key')) return [];
   const refusal = refusalOfChanges(state);
   return [refusal === undefined ? actionOf(state) : noticed('warning', refusal)];
@@ -70,7 +70,8 @@ function deleteAction(state: DashboardState): KeyAction {
 }
 
 /**
- * Builds the deletion for the selected item. A lock is broken by revoking its lease, the only way to notify its holder.
+ * Builds the command that deletes the selected item. For a lock, it revokes the lease, which is the only way to notify
+ * the lock's holder.
  */
 function deletionOf(state: DashboardState): Change | undefined {
   const { view, detail } = state.ui;

@@ -21,7 +21,10 @@ export function eventOf(event: mokv.v1.ClusterEvent): EventRow {
   return { id, timeMs, seenBy: [nodeId], type, text, cause: cause || undefined, fields };
 }
 
-/** Piped output uses the event's wire text, which is stable across versions. */
+/**
+ * Returns the event table's columns. Piped output uses the event text as sent by the server, which is stable across
+ * versions.
+ */
 export function eventColumns(isTerminal: boolean): readonly Column<EventRow>[] {
   const stableText = ({ text, cause }: EventRow): string => withDetails(text, [cause]);
   return [

@@ -15,7 +15,10 @@ const limits = {
   fromHit: 60,
 } as const;
 
-/** Both characters delimit folders, but a ":" folder with a single key is listed as that key. */
+/**
+ * Both "/" and ":" separate key names into folders. ":" is a soft delimiter: it creates a folder only if several keys
+ * share the prefix.
+ */
 export const delimiters = { delimiter: '/', softDelimiter: ':' } as const;
 
 /** The query for the keys pane. */
@@ -29,14 +32,15 @@ export interface KeysQuery {
    */
   readonly search: string;
   readonly anchor: KeysAnchor;
-  /** Number of visible rows; a page has twice as many. */
+  /** Number of visible rows. Twice as many entries are fetched per page. */
   readonly rows: number;
   /** Hidden values are not requested from the server. */
   readonly values: 'hidden' | 'shown';
 }
 
 /**
- * The page's position: its start for `first` and `from`, its end for `before` and `last`, and its middle for `around`.
+ * Selects which page of keys to fetch. The page starts at the anchor for `first` and `from`, ends at it for `before`
+ * and `last`, and is centered on it for `around`.
  */
 export type KeysAnchor =
   | { readonly type: 'first' }
@@ -49,8 +53,9 @@ export interface KeysPage {
   /** The query that produced this page. */
   readonly query: KeysQuery;
   readonly entries: readonly KeyEntry[];
-  /** Whether there are keys after the last entry, and before the first. */
+  /** Whether there are more keys after this page. */
   readonly more: boolean;
+  /** Whether there are more keys before this page. */
   readonly earlier: boolean;
   /** Number of keys under the prefix, or of search matches. Undefined until counted. */
   readonly total: number | undefined;
@@ -165,8 +170,8 @@ export function foldersOf(name: string): readonly string[] {
 }
 
 /**
- * Whether an entry represents `name`: it has that name, is a folder containing it, or is the key listed in place of
- * that folder.
+ * Whether a list entry represents `name`. True for an exact match, for a folder that contains `name`, and for a key
+ * that is listed in place of the single-key folder `name`.
  */
 export function standsFor(entry: KeyEntry, name: string): boolean {
   const own = nameOf(entry);
@@ -200,7 +205,7 @@ function contentOf(entry: KeyEntry, sought: string): string | undefined {
   if (at < 0) return head.length < sizeBytes ? `(after ${formatBytes(head.length)})` : undefined;
 
   const to = at + limits.fromHit;
-  // Truncation may leave an unpaired surrogate.
+  // Collapse whitespace, and replace any unpaired surrogate left by slicing.
   const part = text.slice(at, to).replace(/[\s\p{Cs}]+/gu, ' ');
   return `${at > 0 ? '..' : ''}${part}${to < text.length ? '..' : ''}`;
 }

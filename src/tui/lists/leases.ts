@@ -9,8 +9,9 @@ export interface Leases {
   readonly leases: readonly LeaseRow[];
   /** Sorted by name, with each lock's holder before its waiters. */
   readonly locks: readonly LockRow[];
-  /** Whether the lease list and the lock list may be incomplete because there are too many leases. */
+  /** Whether the lease list is truncated. */
   readonly hasMoreLeases: boolean;
+  /** Whether locks may be missing because there are too many leases to scan. */
   readonly hasMoreLocks: boolean;
 }
 

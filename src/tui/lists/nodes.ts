@@ -25,7 +25,7 @@ export interface NodeRow {
   readonly addr: string | undefined;
   /** Undefined if the node is not in the Raft configuration. */
   readonly raft: 'leader' | 'voter' | 'non-voter' | undefined;
-  /** The node is only in the gossip pool, or only in the Raft configuration. */
+  /** Set if the node appears only in the gossip pool or only in the Raft configuration. */
   readonly ghost: 'gossip-only' | 'raft-only' | undefined;
   /**
    * "alive", "suspect", "failed", "leaving" or "left". Undefined if the node is not in the gossip pool or the pool
@@ -95,7 +95,8 @@ export function nodeRowOf(
     ghost: ghostOf(member, view),
     gossip: gossip ?? undefined,
     role: roleOf(status?.role),
-    // The leader tracks only the match index, which is a safe estimate of the applied index only for a healthy member.
+    // If the node did not report its applied index, fall back to the leader's match index for it. That estimate is only
+    // reliable for a healthy member.
     appliedIndex:
       member.applied_index ?? (state === 'healthy' ? member.match_index : null) ?? undefined,
     lag: lagOf(member, view, status),
@@ -133,8 +134,8 @@ function lagOf(
 ): number | undefined {
   if (raft === null) return undefined;
   if (own === undefined) return lag ?? undefined;
-  // The leader and the node responded at different times, so subtracting their indexes would count the writes in
-  // between as lag.
+  // Add the replication lag reported by the leader to the node's own apply lag. The two nodes were polled at different
+  // times, so comparing their indexes directly would count the writes in between as lag.
   const { commitIndex } = lag === null ? status : own;
   return (lag ?? 0) + Math.max(commitIndex - own.appliedIndex, 0);
 }
@@ -178,7 +179,7 @@ export function nodeColumns({
   ];
 }
 
-/** Returns the columns for the nodes pane. Values that may be stale are hidden for lost nodes. */
+/** Returns the columns for the nodes pane. Values that may be stale are hidden for unreachable nodes. */
 export function paneColumns({
   cluster,
   nowMs,
@@ -196,9 +197,10 @@ export function paneColumns({
     { ...always, name: '', text: mark },
     { ...always, name: 'NODE', text: ({ id }) => id },
     unlessLost({ ...always, name: 'ROLE', text: paneRoleText }),
-    // A lost node's gossip state is reported by other nodes, so hide it only when all nodes are lost.
+    // Other nodes still report an unreachable node's gossip state, so hide it only when all nodes are unreachable.
     { ...(cluster?.nodes.every(isLost) ? unlessLost(gossipColumn) : gossipColumn), hideOrder: 12 },
-    // Hide CONTACT before RTT, because REMARK already reports a long loss of contact.
+    // In a narrow pane, hide the CONTACT column before RTT, because the last column already reports a long loss of
+    // contact.
     ...factColumns(nowMs)
       .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
       .map((column) => (column.wideOnly ? column : unlessLost(column))),
@@ -275,7 +277,7 @@ function conditionTone({ condition, raft }: NodeRow): Tone {
   return condition.type === 'lost' ? 'bad' : 'warning';
 }
 
-/** The symbol before the role. */
+/** Returns the marker shown before a node's role: "!" for a problem, or a star for the leader. */
 function markOf(row: NodeRow, star: string): string {
   if (row.problem !== undefined) return '!';
   return row.raft === 'leader' ? star : ' ';

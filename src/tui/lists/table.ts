@@ -83,8 +83,8 @@ interface TableOptions<Row> {
 }
 
 /**
- * Hides columns until the rest fits. The header and each row, joined by `cellGap`, are at most
- * `width` wide.
+ * Lays out a table, hiding columns until it fits. The header and each row, joined by `cellGap`, are at most `width`
+ * cells wide.
  */
 export function fitTable<Row>(columns: readonly Column<Row>[], placed: TableOptions<Row>): Table {
   const { rows, width, charset, wide } = placed;
@@ -126,7 +126,10 @@ function fitted<Row>(
   });
 }
 
-/** Truncates around a match, using half of the remaining width for the end of the name, where names often differ. */
+/**
+ * Truncates a name, keeping both the search match and the name's end visible, since names often differ only at the end.
+ * The end gets half of the width left after the match.
+ */
 function clipKeepingEnd(text: string, match: Stretch, width: number, charset: Charset): string {
   const ellipses = 2;
   const kept = Math.floor((width - widthOf(text.slice(match.start, match.end)) - ellipses) / 2);

@@ -8,13 +8,13 @@ import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
 
 const limits = {
-  /** Maximum gap between the steps of one operation, such as a restart. */
+  /** Maximum time between events that are grouped as one operation, such as the stop and start of a restart. */
   stepMs: 10_000,
   /** Time allowed for nodes to discover each other after startup, and for gossip to detect a failure. */
   settleMs: 30_000,
-  /** A repeated event starts a new entry after a gap longer than this. */
+  /** Maximum time between repeats of an event for them to be collapsed into one timeline entry. */
   repeatMs: 20 * 60_000,
-  /** A shorter loss of leader contact is treated as a reconnect and not reported. */
+  /** Losing contact with the leader for less than this counts as a reconnect and is not reported. */
   blinkMs: 1000,
 } as const;
 
@@ -58,7 +58,7 @@ export function buildTimeline(events: readonly EventRow[]): readonly TimelineEnt
 
 type Report = EventRow & (ClusterEvent | { readonly code: 'unknown' });
 
-/** An entry that later events may still rewrite. Its events are oldest first. */
+/** A timeline entry under construction, which later events may still update. Its events are ordered oldest first. */
 interface Line {
   readonly id: string;
   timeMs: number;
@@ -76,16 +76,16 @@ interface Line {
 /** State accumulated while replaying the events. */
 interface Timeline {
   readonly lines: Set<Line>;
-  /** The last line about each topic, such as "start n1". */
+  /** The latest timeline entry for each topic, such as "start n1". */
   readonly latest: Map<string, Line>;
-  /** The entry that reports each absent node as down, keyed by node. */
+  /** Maps each node that is down to the timeline entry that reported it. */
   readonly absent: Map<string, Line>;
   /**
    * The latest configuration's log index. Index 1 is the bootstrap configuration, which is shown as part of startup.
    */
   index: number;
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
-  /** The entry for an ongoing leader loss. Set until a leader is found. */
+  /** The timeline entry for an ongoing loss of the leader. Cleared once a leader is known again. */
   search?: Line | undefined;
   /** Reports with unreliable timing, from nodes that may have been paused and then processed stale heartbeats. */
   readonly doubtful: Set<Report>;
@@ -136,7 +136,8 @@ function leaderLost(timeline: Timeline, event: Report, term: number): Line {
   const [node = ''] = event.seenBy;
   const removal = removalOf(timeline, node);
   if (removal !== undefined && event.seenBy.length === 1) return removal;
-  // A former leader has resumed and discovered its successor.
+  // A step-down after the new leader's election means that the former leader is back and has just learned of its
+  // successor.
   const isLate = term === leader?.term && node !== leader.id;
   if (event.type === 'step-down' && isLate) return appeared(timeline, event, node);
   const line = searchFor(timeline, event);
@@ -148,8 +149,8 @@ function leaderLost(timeline: Timeline, event: Report, term: number): Line {
 }
 
 /**
- * Finds or starts the entry for a leader loss. If this node still received heartbeats long after others lost the
- * leader, it is a separate incident.
+ * Finds or creates the timeline entry for a loss of the leader. Starts a separate entry if the reporting node still
+ * received heartbeats long after other nodes lost contact.
  */
 function searchFor(timeline: Timeline, event: Report): Line {
   const { search } = timeline;
@@ -172,7 +173,8 @@ function leaderFound(timeline: Timeline, event: Report, id: string, term: number
     if (ms < limits.blinkMs) return absorb(timeline, leader.line, search);
     return rewrite(search, `${search.text} for ${spanText(ms)}`, 'warning');
   }
-  // Only the winner's event has a cause and an accurate time. Other nodes may learn the result much later.
+  // Show the election time only if the new leader reported the event, which is the case when `cause` is set. Other
+  // nodes may learn the result much later.
   const since = event.cause === undefined ? '' : formatTimeOfDay(event.timeMs);
   const leads = since ? `${id} elected at ${since}` : `${id} is the leader`;
   const handover = search && handedOver(timeline, event, search, id);
@@ -210,7 +212,8 @@ function elected(
 ): Line {
   const before = timeline.leader?.id;
   const stepDown = search.events.find(({ type }) => type === 'step-down');
-  // Ignore heartbeats received after the leader stepped down, since they are stale.
+  // Measure the outage from the last heartbeat that any node received. Ignore stale heartbeats received after the
+  // leader stepped down.
   const losses = search.events.filter(
     (one) =>
       one.type === 'leader' &&
@@ -218,7 +221,8 @@ function elected(
       heardAtMs(one) <= (stepDown ?? one).timeMs,
   );
   const ms = event.timeMs - Math.max(...losses.map(heardAtMs));
-  // Older nodes report only when they detected the loss, which may be up to an election timeout late.
+  // Nodes running older versions omit `silent_ms` and report only when they detected the leader's loss, up to an
+  // election timeout late. The outage duration is then a lower bound.
   const isExact = losses.every((one) => 'silent_ms' in one);
   const isKnown =
     event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.blinkMs);
@@ -253,7 +257,10 @@ function heardAtMs(event: Report): number {
   return event.timeMs - (event.code === 'leader-lost' ? (event.silent_ms ?? 0) : 0);
 }
 
-/** Omits the cause (a higher term) for a deposed leader, because the successor's election makes it obvious. */
+/**
+ * Formats a step-down event. If the leader stepped down because it saw a higher term, omits that cause, which is
+ * obvious from the successor's election.
+ */
 function stepDownText(event: Report): string {
   return formatEvent(event.code === 'deposed' ? { ...event, cause: undefined } : event);
 }
@@ -298,8 +305,8 @@ function gone(timeline: Timeline, event: Report, node: string): Line {
 }
 
 /**
- * Returns the node's removal entry, if any. Later leader loss or shutdown on that node is expected and is merged into
- * the entry.
+ * Returns the timeline entry for a node's removal, if any. A removed node is expected to lose the leader and shut down,
+ * so those events are merged into this entry.
  */
 function removalOf(timeline: Timeline, node: string): Line | undefined {
   const line = timeline.latest.get(`member ${node}`);
@@ -313,7 +320,7 @@ function appeared(timeline: Timeline, event: Report, node: string): Line {
   return (
     recent(timeline, event, topic) ??
     recent(timeline, event, `start ${node}`, limits.settleMs) ??
-    // A starting node reports every other node as newly joined.
+    // A starting node reports every other node as newly joined, so merge those events into its startup entry.
     recent(timeline, event, `start ${event.seenBy[0]}`, limits.settleMs) ??
     begin(timeline, event, { text: formatEvent(event), topic })
   );
@@ -321,7 +328,7 @@ function appeared(timeline: Timeline, event: Report, node: string): Line {
 
 function configured(timeline: Timeline, event: Extract<Report, { code: `member${string}` }>): Line {
   const { code, seenBy, index } = event;
-  // A node that is catching up reports old configuration changes as it replays them.
+  // A node that is catching up reports old configuration changes as it replays them. Merge them into its startup entry.
   const start = timeline.latest.get(`start ${seenBy[0]}`);
   const isPast =
     index < timeline.index || index === 1 || (index === timeline.index && seenBy.length === 1);
@@ -347,7 +354,8 @@ function administered(
   event: Extract<Report, { code: 'admin' }>,
 ): Line | undefined {
   const { outcome, actor, origin, object, seenBy } = event;
-  // The client retries on the leader, which records the call again.
+  // A call rejected with NOT_LEADER needs no entry of its own: the client retries on the leader, which records the call
+  // again.
   if (outcome === 'NOT_LEADER') return timeline.leader?.line;
   if (outcome !== 'OK') return undefined;
   const method = methodName(event);
@@ -381,7 +389,7 @@ function memberChanged(
   if (method !== 'AddMember') return line;
   if (list !== undefined && list !== line) absorb(timeline, line, list);
   const start = recent(timeline, event, `start ${node}`, limits.settleMs);
-  // Nodes that start together with their leader are part of the cluster's bootstrap.
+  // If the node started together with the leader, show its join as part of cluster startup.
   if (start !== undefined && start === timeline.latest.get(`start ${timeline.leader?.id}`))
     return absorb(timeline, start, line);
   const [first] = line.events;

@@ -26,10 +26,11 @@ export interface ChangeRow {
   readonly revision: number;
   readonly key: string;
   readonly type: 'created' | 'changed' | 'deleted' | 'expired';
-  /** Not sent by older nodes. */
+  /** Author metadata. Nodes running older versions do not send it. */
   readonly author?: Author | undefined;
-  /** Undefined if the key had no value at that point. */
+  /** The value before the change, or undefined if there was none. */
   readonly before: ValuePreview | undefined;
+  /** The value after the change, or undefined if there is none. */
   readonly after: ValuePreview | undefined;
 }
 
@@ -46,7 +47,10 @@ export function changeId({ revision, key }: ChangeRow): string {
   return `${revision} ${key}`;
 }
 
-/** `timeOf` estimates the time of a change that has no author. */
+/**
+ * Returns the columns for the Changes view. `timeOf` estimates a change's time from its revision when there is no
+ * author metadata.
+ */
 export function changeColumns(
   timeOf: (revision: number) => number | undefined,
   nowMs: number,

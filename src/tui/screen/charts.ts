@@ -8,7 +8,7 @@ const limits = {
 /** One value per second or cell, oldest first. Undefined marks missing data. */
 export type Series = readonly (number | undefined)[];
 
-/** Combines neighbors, so that at most `cells` values remain. */
+/** Downsamples a series to at most `cells` values by merging adjacent values. */
 export function downsample(counts: Series, cells: number, keep: 'mean' | 'peak'): Series {
   const each = Math.ceil(counts.length / cells);
   return Array.from({ length: Math.ceil(counts.length / each) }, (_, cell) => {
@@ -22,7 +22,7 @@ export function downsample(counts: Series, cells: number, keep: 'mean' | 'peak')
 
 const bars = { unicode: '▁▂▃▄▅▆▇█', ascii: '.:-=+*%#' } as const;
 
-/** Draws one cell for each value. */
+/** Draws a one-line chart with one character per value. */
 export function sparkline(values: Series, charset: Charset): string {
   return barChart(values, { width: values.length, height: 1 }, charset).lines.join('');
 }

@@ -40,7 +40,7 @@ export function detailPaneProps(state: DashboardState, detail: Detail): TextPane
   };
 }
 
-/** Only the loaded prefix of a long value is searched, so the message states that limit. */
+/** Returns the "no match" message. For a truncated value, it also reports how much of the value was searched. */
 function noMatchText(state: DashboardState, detail: Detail): string {
   if (detail.type === 'node') return 'no match';
   const { value } = listedEntry(state, detail.key) ?? state.keyDetail.latest?.value.item ?? {};
@@ -80,7 +80,10 @@ function statusOf(state: DashboardState, detail: Detail): PaneStatus {
   return paneStatus(state, listedEntry(state, detail.key) ? 'keys' : 'keyDetail');
 }
 
-/** During an outage, falls back to the key's list entry if its details are missing or older. */
+/**
+ * Returns the key's entry from the key list, as a fallback during an outage when the key's details are missing or older
+ * than the list.
+ */
 function listedEntry(
   state: DashboardState,
   key: string,

@@ -14,7 +14,7 @@ interface DialogProps {
   readonly dialog: OpenDialog | undefined;
   readonly size: { readonly columns: number; readonly rows: number };
   readonly setup: Setup;
-  /** Whether canceling returns to the user's draft. */
+  /** Whether there is unsaved input to return to if the dialog is canceled. */
   readonly hasDraft: boolean;
 }
 

@@ -66,8 +66,8 @@ export function headerProps(state: DashboardState): HeaderProps {
 }
 
 /**
- * Also shows keys/s when it far exceeds ops/s: a transaction counts as one operation, and an import on the leader
- * counts as none.
+ * Formats the operation rate. Adds keys written per second if that rate is more than twice as high, since ops/s counts
+ * a whole transaction once and excludes imports that run on the leader.
  */
 function loadText({ all, keysWritten }: LoadSummary): string {
   const operations = `${formatRate(all.perSecond)} ops/s`;
@@ -86,7 +86,7 @@ export function Tabs(props: TabsProps): ReactNode {
   return <Row line={[...tabSpans(props), ...plain(' ')]} width={props.columns - 3} />;
 }
 
-/** The view whose tab covers this column, counted from the start of the tabs. */
+/** Returns the view whose tab is at `column`, relative to the start of the tab bar. */
 export function tabAt(props: TabsProps, column: number): View | undefined {
   const spans = tabSpans(props);
   return views.find((_, at) => column < textOf(spans.slice(0, at + 1)).length);

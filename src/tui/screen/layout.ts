@@ -34,8 +34,8 @@ export function bandsOf(state: DashboardState): Bands {
 }
 
 /**
- * The console grows with its content up to about 40% of the space, or further when it has focus and the last output is
- * long.
+ * Returns the console's height. It grows with its content up to about 40% of the available rows, or more if it has
+ * focus and the last command's output is long.
  */
 function consoleHeight(state: DashboardState, room: number): number {
   const {
@@ -62,7 +62,7 @@ export function inside({ width, height }: Area): Area {
   return { width: width - 4, height: height - 2 };
 }
 
-/** Divides an area for two panes. The right one is wider, because it holds values and sentences. */
+/** Splits an area into left and right panes. The right pane is wider, because it shows values and event messages. */
 export function split({ width, height }: Area): readonly [Area, Area] {
   const left = Math.round(width * 0.45);
   return [
@@ -88,7 +88,7 @@ export function clampScroll(scroll: number, lines: number, height: number): numb
   return Math.max(Math.min(scroll, lines - height), 0);
 }
 
-/** Scrolls a line to the middle of a pane, unless it is on the first page. */
+/** Returns the scroll offset that centers a line in the pane, or 0 if the line is visible without scrolling. */
 export function scrollTo(line: number, height: number): number {
   return line < height ? 0 : line - Math.floor(height / 2);
 }

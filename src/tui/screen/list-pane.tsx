@@ -35,7 +35,8 @@ export function LastEvent({
   readonly last: TimelineEntry | undefined;
   readonly width: number;
 }): ReactNode {
-  // Skip a plain election, because the leader's row already shows its time.
+  // Skip an entry that only reports an election, because the leader's row in the nodes pane already shows the election
+  // time.
   if (last === undefined || last.electionTime === 'alone') return undefined;
   const line = [
     ...plain(last.electionTime ? '' : ` ${formatTimeOfDay(last.timeMs)}`, 'dim'),

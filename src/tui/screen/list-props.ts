@@ -92,7 +92,8 @@ function hasHeader(view: ListView, { ids }: List, rows: number): boolean {
 }
 
 function partOf(state: DashboardState, view: ListView): Part {
-  // Events cannot be fetched until the nodes are known, so use the cluster's status until then.
+  // Events cannot be fetched until the nodes are known. Until then, the events pane shows the cluster poll's loading or
+  // error state.
   if (view === 'nodes' || view === 'raft' || (view === 'events' && !state.cluster.latest))
     return 'cluster';
   return view === 'locks' ? 'leases' : view;

@@ -27,15 +27,18 @@ const limits = { seconds: 900, labelCells: 8, numbersCells: 48 } as const;
 
 interface LoadPaneProps extends Pick<FrameProps, 'area' | 'hasFocus' | 'staleMs'> {
   readonly summary: LoadSummary | undefined;
-  /** Only the full pane has the table of operation kinds. */
+  /** The table of statistics per operation kind. Undefined in the compact pane. */
   readonly kinds: List | undefined;
-  /** A node, or "all nodes". */
+  /** The name of the node whose load is shown, or "all nodes". */
   readonly scope: string;
   /** The error to show when there is no summary. */
   readonly failure: string | undefined;
 }
 
-/** The compact strip shows one second per cell. The full pane may combine several seconds per cell. */
+/**
+ * Builds the load pane's props. The compact pane (`strip`) charts one second per column, and the full pane may combine
+ * several seconds per column.
+ */
 export function loadPaneProps(
   state: DashboardState,
   area: Area,
@@ -95,7 +98,7 @@ export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPanePr
 
 function kindColumns(charset: Charset, width: number): readonly Column<KindSummary>[] {
   const cells = Math.max(width - limits.numbersCells, 1);
-  // Hide the timings for watches, whose duration is not a latency.
+  // Omit latencies for watches, which are long-lived streams.
   const timeColumn = (name: string, hideOrder: number, field: 'p50Us' | 'p99Us' | 'maxUs') =>
     numberColumn<KindSummary>(
       name,

@@ -54,8 +54,8 @@ export function paneAt(
 }
 
 /**
- * Returns the compact load and events panes. If either is the main view, the keys pane takes its slot. A pinned watch
- * replaces the load pane.
+ * Returns the row of compact panes, normally load and events. If either is already the main view, the keys pane
+ * replaces it. A pinned watch replaces the load pane.
  */
 function stripPanes(state: DashboardState, area: Area): readonly SizedPane[] {
   const [left, right] = split(area);
@@ -84,7 +84,7 @@ function listPanes(state: DashboardState, view: ListView, area: Area): readonly 
   const { lists, size } = state.ui;
   const [narrow, wide] = split(area);
   const { nodes, strip } = bandsOf(state);
-  // The nodes have their own pane at the top, so keep showing the keys here in the nodes view.
+  // In the Nodes view, show keys in the main area if the nodes are already visible in the top pane.
   const list = view === 'nodes' && nodes > 0 ? 'keys' : view;
   const hasWatch = isWatching(state) && strip === 0;
   if (!hasWatch && (area.width < 72 || (list !== 'keys' && list !== 'raft')))

@@ -10,7 +10,10 @@ const limits = {
   previewBytes: 256,
   /** Minimum interval between publishing rows to the UI, regardless of the change rate. */
   publishMs: 100,
-  /** A frozen dashboard ignores updates, so rows are republished on every progress message. */
+  /**
+   * Interval between watch progress messages. Each one republishes the rows, so that the dashboard catches up on
+   * updates that it ignored while frozen.
+   */
   progressMs: 1000,
 } as const;
 
@@ -25,7 +28,10 @@ export class ChangeWatch {
   #forgottenUntil: number | undefined;
   #publishing: NodeJS.Timeout | undefined;
   #failures = 0;
-  /** Rows are not published while the watch is disconnected, because that would clear the pane's error. */
+  /**
+   * Whether the watch is connected. Rows are not published while it is disconnected, because that would clear the
+   * pane's error.
+   */
   #isInTouch = true;
 
   constructor(context: SourceContext, query: WatchQuery) {
@@ -115,7 +121,8 @@ export class ChangeWatch {
     if (!this.#isInTouch) return;
     const rows = this.#rows.slice(-limits.rowsMax).reverse();
     const changes = { rows, total: this.#total, forgottenUntil: this.#forgottenUntil };
-    // A node without a leader still replays its history, but only up to when it lost contact, so mark the rows stale.
+    // Mark the rows as stale during an outage. A node without a leader still serves its history, but only up to its
+    // last contact with the leader.
     const state = this.#context.stateOf();
     const staleSinceMs = outageOf(state) && state.cluster.latest?.value.leaderContactAtMs;
     this.#context.updates.add({ type: 'changes', value: changes, staleSinceMs }, 'soon');

@@ -12,9 +12,12 @@ const limits = {
   firstMs: 3000,
   nodeMs: 1000,
   poolMs: 2000,
-  /** The first response includes connection setup, so poll again soon to measure the round-trip time. */
+  /**
+   * Delay before a node's second poll. It is short because the first poll includes connection setup and cannot measure
+   * the round-trip time.
+   */
   secondPollMs: 50,
-  /** Includes nodes that are only in the gossip pool. */
+  /** Maximum number of nodes to poll, including nodes that are only in the gossip pool. */
   nodesMax: 64,
 } as const;
 
@@ -124,7 +127,10 @@ export class ClusterPoll {
     this.#nodes.delete(id);
   }
 
-  /** Scales the timeout with the cluster's election timeout, since a longer one implies distant nodes. */
+  /**
+   * Returns a request deadline, scaled by the cluster's election timeout, because a long election timeout implies high
+   * network latency.
+   */
   #deadline(ms: number): number {
     return Date.now() + (this.#first === undefined ? ms : scaled(ms, this.#first.value));
   }

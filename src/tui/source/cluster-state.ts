@@ -28,7 +28,7 @@ export interface PollResults {
   readonly leader?: Answer<Status> | undefined;
   readonly nodes: ReadonlyMap<string, NodeAnswers>;
   readonly pool: Answer<mokv.v1.MembersResponse> | undefined;
-  /** No node responded to the last poll, so `first` and `leader` are stale. */
+  /** True if no node responded to the last poll, in which case `first` and `leader` are stale. */
   readonly isStale?: boolean;
   readonly events?: readonly EventRow[] | undefined;
   readonly load?: Parts['load'] | undefined;
@@ -54,8 +54,8 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
     keys: status.keys,
     quorum: {
       voters: quorum.voters,
-      // A leader steps down when it loses quorum, so assume a quorum is healthy even if this client cannot reach the
-      // leader.
+      // If there is a leader that this client cannot reach, assume that at least a quorum is healthy. Otherwise the
+      // leader would have stepped down.
       healthy: isKnown ? quorum.healthy : Math.max(quorum.healthy, quorum.needed),
       needed: quorum.needed,
       canLose: isKnown ? quorum.failureTolerance : Math.max(quorum.failureTolerance, 0),
@@ -78,7 +78,7 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
   };
 }
 
-/** Sorts n2 before n10. */
+/** Compares node names in natural order, so that n2 sorts before n10. */
 function byName(left: ReportedMember, right: ReportedMember): number {
   return left.id.localeCompare(right.id, 'en', { numeric: true });
 }
@@ -118,7 +118,7 @@ function conditionOf(member: ReportedMember, view: Assessment, results: PollResu
   if (trouble !== undefined) return { type: 'trouble', remark: trouble };
   if (hasFailed) return { type: 'trouble', remark: 'unreachable from here' };
   if (raft !== 'leader') return { type: 'well', remark: distanceOf(member, view, results) ?? '' };
-  // Use the winner's own event, because other nodes may learn of the election much later.
+  // Take the election time from the leader's own event, because other nodes may learn of the election much later.
   const won = results.events?.find(
     ({ fields, seenBy }) =>
       fields?.leader === id && fields.term === `${view.status.term}` && seenBy.includes(id),
@@ -150,8 +150,8 @@ function troubleOf(
 }
 
 /**
- * Reports a node as remote only if this client's round trip is also slow, because every node looks remote from a
- * distant node.
+ * Returns a "high RTT" note if a node is far from both the reporting node and this client. Both are checked, because
+ * every node looks slow if the reporting node is itself the distant one.
  */
 function distanceOf(
   { id, rtt_ms }: ReportedMember,

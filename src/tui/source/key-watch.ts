@@ -18,12 +18,13 @@ const limits = {
   replayBytesMax: 2 * 1024 * 1024,
   eventBytes: 256,
   /**
-   * Maximum number of versions to read individually when replay is not possible. Each read makes the server undo all
-   * later changes.
+   * Maximum number of older versions to read one by one when the history cannot be replayed. These reads are expensive,
+   * because the server reconstructs each version by undoing all later changes.
    */
   stepsMax: 10,
-  /** Maximum bytes kept of the current value and of each older version. */
+  /** Maximum bytes kept of the current value. */
   valueBytes: 64 * 1024,
+  /** Maximum bytes kept of each older version. */
   versionBytes: 4 * 1024,
 } as const;
 
@@ -37,11 +38,14 @@ export class KeyWatch {
   #failures = 0;
   /** Whether the watch has delivered the key's initial state. */
   #isWatched = false;
-  /** Set by a stale read and cleared when the outage ends. */
+  /** When the data from a stale read was last up to date. Cleared when the outage ends. */
   #staleSinceMs: number | undefined;
   /** The store revision of the stale read that `#item` is from. */
   #staleRevision: number | undefined;
-  /** While the watch is disconnected, only stale reads publish the key, because publishing clears the pane's error. */
+  /**
+   * Whether the watch is connected. While it is disconnected, only stale reads update the pane, because any update
+   * clears the pane's error.
+   */
   #isInTouch = true;
 
   constructor(context: SourceContext, key: string) {
@@ -76,7 +80,7 @@ export class KeyWatch {
     } catch (error) {
       if (signal.aborted) return 0;
       this.#failures += 1;
-      // The watch fell behind compaction. The next watch starts from the current revision.
+      // The watch's revision has been compacted. Retry with a new watch from the current revision.
       if (isCompacted(error)) return this.#context.intervalMs();
       return afterFailure(this.#context, 'keyDetail', { error, failures: this.#failures }, signal);
     }
@@ -129,7 +133,8 @@ export class KeyWatch {
         this.#publish('now');
         return;
       case 'created':
-        // The key may have been deleted between watches. If it still exists, the initial items restore it.
+        // Clear the item, since the key may have been deleted while no watch was open. If the key still exists, the new
+        // watch sends it as its initial state.
         this.#item = undefined;
         return;
       case 'progress':

@@ -20,15 +20,16 @@ import {
 import type { Urgency } from './update-buffer.ts';
 
 const limits = {
-  /** Refresh interval for pages with leased keys, whose TTLs are extended without a watch event. */
+  /** Refresh interval while the pane shows leased keys, because keep-alives extend their TTLs without a watch event. */
   leasedMs: 2000,
   /** Refresh interval for an unchanged page, to pick up permission changes. */
   idleMs: 60_000,
   /** Maximum number of keys and folders whose last change time is tracked. */
   changedMax: 2000,
   /**
-   * If the watch delivers this many revisions within `ms`, it is closed for `ms` and then catches up in one batch. At
-   * 100 writes per second, waking for each write costs 3% of a core, and batching halves that.
+   * Throttles bursts of writes. After `revisions` revisions within `ms` milliseconds, the watch is closed for `ms` and
+   * then catches up in one batch. At 100 writes per second, handling each write separately costs 3% of a CPU core, and
+   * batching halves that.
    */
   flood: { revisions: 20, ms: 800 },
   /** If a page takes longer than this to load, the pane marks its data as stale. */
@@ -53,12 +54,15 @@ export class KeysPane {
   readonly #changed: Map<string, number>;
   #query: KeysQuery;
   #matches: Matcher;
-  /** The names on the page; undefined while it is being read. */
+  /** The key and folder names in the loaded page. Undefined while the page is loading. */
   #shown: ReadonlySet<string> | undefined;
   #total: number | undefined;
   #isCounted = false;
   #isOutdated = false;
-  /** A key changed inside a listed folder, so the page needs new highlights but no reload. */
+  /**
+   * Whether a key changed inside a listed folder, which requires highlighting the folder's row but not reloading the
+   * page.
+   */
   #isLit = false;
   readonly #waiting = new Polling();
   /** Aborted when the user requests another page or a refresh. */
@@ -145,7 +149,8 @@ export class KeysPane {
         onInTouch: () => this.#setInTouch(true),
       };
       this.#isInTouch = true;
-      // A watch does not signal when it has caught up, so get the current revision cheaply by counting one key.
+      // When resuming the watch, fetch the current revision to detect when it has caught up, which the watch itself
+      // does not signal. A single-key count is a cheap way to get the revision.
       const present =
         last && (await client.count({ start: last.key, end: `${last.key}\0` }, { signal }));
       this.#closedAt = await this.#takeChanges(client.watch(range, options), present?.revision);
@@ -158,7 +163,10 @@ export class KeysPane {
     return intervalMs();
   }
 
-  /** Consumes watch messages. Returns early during a burst, but only after catching up to `missedUntil`. */
+  /**
+   * Consumes watch messages. Returns early to throttle a burst of writes, but only after catching up to revision
+   * `missedUntil`.
+   */
   async #takeChanges(
     messages: AsyncIterable<WatchMessage>,
     missedUntil = 0,
@@ -206,7 +214,7 @@ export class KeysPane {
     return polling.pause(restMs(startedMs, updates.gapMs('keys')), signal);
   }
 
-  /** Keeps the folder highlights up to date until the page needs reloading. */
+  /** Waits until the page of keys needs reloading. Meanwhile, highlights folders whose keys change. */
   async #keep(page: Page, signal: AbortSignal): Promise<void> {
     const isLeased = page.entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
     const endMs = performance.now() + (isLeased ? limits.leasedMs : limits.idleMs);

@@ -15,7 +15,10 @@ const limits = {
   previewBytes: 256,
 } as const;
 
-/** Requests the leases and finds the locks among their keys. @returns how many milliseconds to wait. */
+/**
+ * Fetches the leases and finds the locks among their keys.
+ * @returns the delay in milliseconds before the next poll.
+ */
 export function pollLeases(context: SourceContext, signal: AbortSignal): Promise<number> {
   const { client, updates } = context;
   return poll(context, 'leases', signal, async () => {
@@ -81,7 +84,8 @@ function lockNameOf(key: string, leaseId: number): string | undefined {
 }
 
 /**
- * Reads a lock's queue, in which the oldest key holds the lock. Uses the keys because the user may not see every lease.
+ * Reads a lock's queue, in which the oldest key holds the lock. The queue is built from keys rather than leases,
+ * because the user may not have permission to see every lease.
  */
 async function queueOf(
   client: SourceClient,

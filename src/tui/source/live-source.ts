@@ -20,7 +20,9 @@ import { UpdateBuffer } from './update-buffer.ts';
 
 const limits = { roleMs: 1000 } as const;
 
-/** A group of loops that start and stop together. `name` identifies their target, such as an address or a key. */
+/**
+ * A group of polling loops that start and stop together. `name` identifies their target, such as an address or a key.
+ */
 interface Task {
   readonly name: string;
   readonly controller: AbortController;
@@ -109,7 +111,7 @@ export class LiveSource {
     return { value: item.value, revision: item.modRevision };
   }
 
-  /** Also returns false if the request fails. */
+  /** Whether the key exists. Returns false if the request fails. */
   async exists(key: string): Promise<boolean> {
     const consistency = consistencyOf(this.#store.getState());
     const range = { start: key, end: `${key}\0` };
@@ -132,7 +134,9 @@ export class LiveSource {
     this.#applySubscriptions();
   }
 
-  /** Restarts the loops of a node whose address has changed. */
+  /**
+   * Keeps each node's status poll and streams in sync with `addresses`, restarting them if a node's address changes.
+   */
   #followNodes(addresses: Addresses): void {
     for (const [id, { name, controller }] of this.#nodes) {
       if (addresses.get(id) === name) continue;
@@ -152,7 +156,7 @@ export class LiveSource {
     }
   }
 
-  /** Starts and stops loops when the subscriptions change. */
+  /** Starts and stops polling loops when the subscriptions change. */
   #applySubscriptions(): void {
     const context = this.#context;
     const wanted = this.#subscriptionsOf(this.#store.getState());
@@ -177,7 +181,7 @@ export class LiveSource {
     });
   }
 
-  /** Starts, stops or restarts a pane's loops when its subscription changes. */
+  /** Starts, stops or restarts a pane's polling loops when its subscription changes. */
   #show<Pane extends keyof Subscriptions>(
     pane: Pane,
     wanted: Subscriptions[Pane],
@@ -201,8 +205,8 @@ export class LiveSource {
 }
 
 /**
- * Returns the identity of a subscription. The keys pane handles its own paging, so it restarts only for a new prefix or
- * when switching between name and value search.
+ * Returns a subscription's ID. A pane's polling restarts when the ID changes. The keys pane handles its own paging, so
+ * its ID depends only on the prefix and on whether it searches names or values.
  */
 function nameOf(wanted: NonNullable<Subscriptions[keyof Subscriptions]>): string {
   return typeof wanted === 'object' && 'anchor' in wanted

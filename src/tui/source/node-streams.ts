@@ -55,7 +55,10 @@ export class NodeStreams {
     }
   }
 
-  /** Cursors reset when a node restarts, so events are deduplicated by time first and cursor second. */
+  /**
+   * Streams the node's events. They are deduplicated by time first and cursor second, because cursors reset when the
+   * node restarts.
+   */
   async followEvents(signal: AbortSignal): Promise<number> {
     const { client, updates } = this.#context;
     try {
@@ -75,8 +78,8 @@ export class NodeStreams {
   }
 
   /**
-   * Reports only permission errors. An unreachable node is already shown in the node list, and other nodes keep feeding
-   * the pane.
+   * Handles a stream failure. Only permission errors are shown: an unreachable node is already flagged in the node
+   * list, and the other nodes still supply data.
    */
   async #failed(part: 'load' | 'events', error: unknown, signal: AbortSignal): Promise<number> {
     if (signal.aborted) return 0;

@@ -31,12 +31,12 @@ import type { Urgency } from './update-buffer.ts';
 
 const limits = {
   /**
-   * Folders are listed first only up to this many entries. Larger levels stay in name order, because finding their
-   * folders needs a full scan.
+   * Maximum number of entries in a listing that sorts folders before keys. Larger listings stay in name order, because
+   * finding all their folders requires a full scan.
    */
   foldersFirstMax: 2000,
   previewBytes: 4096,
-  /** A search scans all keys, which can be slow on a busy server. */
+  /** A long timeout, because a search scans all keys and can be slow on a busy server. */
   timeoutMs: 60_000,
 } as const;
 
@@ -132,7 +132,8 @@ async function byName(read: Read, { anchor, rows }: KeysQuery): Promise<Page> {
     type === 'last' || type === 'before' ? undefined : read({ start: key }, { limit }),
   ]);
   const entries = [...(before?.entries.toReversed() ?? []), ...(after?.entries ?? [])];
-  // If the anchor is now inside a folder, both reads return that folder, so merge the two entries.
+  // If the anchor key is inside a folder, the backward and forward reads each count part of that folder. Merge the two
+  // entries.
   const [left, right] = [before?.entries[0], after?.entries[0]];
   if (left?.type === 'group' && right?.type === 'group' && left.prefix === right.prefix)
     entries.splice(entries.indexOf(left), 2, { ...left, keys: left.keys + right.keys });
@@ -157,7 +158,10 @@ function foldersFirst(level: readonly KeyEntry[], { anchor, rows }: KeysQuery): 
   return { entries: all.slice(from, to), earlier: from > 0, more: to < all.length };
 }
 
-/** Returns the index of `name`, of the entry that represents it, or of its insertion point. */
+/**
+ * Returns the index of `name` in the list. Falls back to the entry shown in its place, such as its folder, and then to
+ * its insertion point.
+ */
 function placeOf(all: readonly KeyEntry[], name: string): number {
   const isFolder = foldersOf(name).includes(name);
   const places = [
@@ -170,7 +174,10 @@ function placeOf(all: readonly KeyEntry[], name: string): number {
   return places.find((at) => at >= 0) ?? all.length;
 }
 
-/** Rereads the page's keys with their values. Non-UTF-8 names cannot be used as range bounds. */
+/**
+ * Rereads the page's keys with their values. If the first or last key is not valid UTF-8, that end of the range is left
+ * unbounded.
+ */
 async function withValues(read: Read, page: Page): Promise<Page> {
   const keys = page.entries.filter(({ type }) => type === 'key').map(nameOf);
   if (keys.length === 0) return page;

@@ -34,14 +34,14 @@ export type SourceClient = Pick<
   readonly access: Pick<AccessClient, 'whoAmI'>;
 };
 
-/** Milliseconds to wait after a failure; the time doubles up to `maxMs`. */
+/** Retry delays in milliseconds, with exponential backoff from `initialMs` to `maxMs`. */
 export const retryLimits = {
   initialMs: 500,
   maxMs: 5000,
   pollMsMin: 1000,
   /**
-   * Retry a denied call after this long even if the user's rules are unchanged, because a new access model can also
-   * grant permission.
+   * Retry a denied call after this long even if the user's access rules are unchanged, because a change to the access
+   * model can also grant permission.
    */
   sameRulesMs: 15 * 60_000,
 } as const;
@@ -108,9 +108,9 @@ export async function untilRulesChange(
 }
 
 /**
- * Returns the cooldown after a request that began at `startedMs` (from `performance.now`). It scales with the request's
- * duration, so that a large scan uses about 10% of the server's time. It is capped, because the request may have been
- * delayed by an outage.
+ * Returns how long to wait before repeating a request that began at `startedMs` (from `performance.now`). The wait is
+ * nine times the request's duration, so that repeated large scans use about 10% of the server's time. It is capped,
+ * because an outage may have slowed the request.
  */
 export function restMs(startedMs: number, leastMs: number): number {
   return Math.max(leastMs, Math.min(9 * (performance.now() - startedMs), retryLimits.maxMs));

@@ -4,18 +4,24 @@ import type { LoadBucket, Part } from '../state/model.ts';
 import type { DashboardStore } from '../state/store.ts';
 
 const limits = {
-  /** Each flush renders a frame, so non-urgent updates are flushed once per second. */
+  /** Flush interval for non-urgent updates. They are batched because each flush renders a frame. */
   secondMs: 1000,
-  /** Urgent updates are batched for `gatherMs` and flushed at least `gapMs` apart. */
+  /** How long an urgent update waits, so that others can be batched with it. */
   gatherMs: 10,
+  /** Minimum interval between urgent flushes. */
   gapMs: 200,
-  /** A slot counts as busy after more than this many urgent flushes without a pause. */
+  /** An update type is throttled after more than this many consecutive urgent flushes. */
   streakMax: 4,
+  /** The count of consecutive urgent flushes resets after this long without an urgent update. */
   pauseMs: 1500,
-  /** Under a second, so that a busy slot's flush also delivers the other updates before their timer fires. */
+  /**
+   * Minimum flush interval for a throttled update type. It is just under the regular one-second interval, so that the
+   * same flush also delivers the non-urgent updates.
+   */
   busyGapMs: 900,
-  /** These match the store's limits, so buffering more would be wasted. */
+  /** Maximum number of buffered events. The dashboard's store retains no more than this. */
   eventsMax: 1000,
+  /** Maximum number of buffered one-second load buckets per node, matching the store's limit. */
   bucketsMax: 900,
 } as const;
 
@@ -27,11 +33,14 @@ export type Urgency = 'now' | 'soon' | 'later';
  */
 export class UpdateBuffer {
   readonly #store: DashboardStore;
-  /** The latest update for each slot, in arrival order. */
+  /** The latest pending update of each type (see `slotOf`), in arrival order. */
   readonly #latest = new Map<string, Update>();
   readonly #load = new Map<string, LoadBucket[]>();
   #events: EventRow[] = [];
-  /** For each slot, the number of consecutive flushes with an urgent update, and the last such update's time. */
+  /**
+   * For each update type, the number of consecutive urgent flushes and the time of the last urgent update. Used for
+   * throttling.
+   */
   readonly #streaks = new Map<string, { readonly length: number; readonly atMs: number }>();
   #flushedMs = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -64,7 +73,10 @@ export class UpdateBuffer {
     if (when === 'now') this.#flush();
   }
 
-  /** Returns the minimum interval between urgent flushes of a slot. Polling its data faster has no benefit. */
+  /**
+   * Returns the minimum interval between urgent flushes for an update type. Polling for that data more often has no
+   * benefit.
+   */
   gapMs(slot: string): number {
     return this.#streakOf(slot) > limits.streakMax ? limits.busyGapMs : limits.gapMs;
   }
@@ -121,7 +133,10 @@ export class UpdateBuffer {
   }
 }
 
-/** A pane's data and errors share a slot, so that the most recent wins. */
+/**
+ * Returns the key under which an update is buffered. A pane's data and errors share a key, so that the most recent
+ * update wins.
+ */
 function slotOf(update: Exclude<Update, { type: 'load' | 'events' }>): string {
   switch (update.type) {
     case 'failure':

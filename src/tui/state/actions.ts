@@ -17,11 +17,11 @@ import type {
 
 /** All state changes. `received` comes from the data source, and the rest come from the UI. */
 export type Action =
-  /** Updates since the last tick. Also advances the clock. */
+  /** Delivers a batch of updates from the data source and advances the dashboard's clock. */
   | { readonly type: 'received'; readonly nowMs: number; readonly updates: readonly Update[] }
   | UiAction;
 
-/** A pure function for each action. */
+/** Maps each action type to its reducer, a pure function. */
 export type Reducers = {
   readonly [Type in Action['type']]: (
     state: DashboardState,
@@ -40,7 +40,7 @@ export interface Freshness {
   readonly staleSinceMs?: number | undefined;
   /** The store revision at which the data was read. */
   readonly revision?: number | undefined;
-  /** The data is cached, and was up to date when it was read. */
+  /** True for cached data that was up to date when it was fetched, as opposed to the result of a stale read. */
   readonly wasCurrent?: boolean | undefined;
 }
 
@@ -54,7 +54,7 @@ export type Update =
 export type UiAction =
   | { readonly type: 'resized'; readonly columns: number; readonly rows: number }
   | { readonly type: 'viewChosen'; readonly view: View }
-  /** For Tab and Shift-Tab. */
+  /** Switches to the next (Tab) or previous (Shift-Tab) view. */
   | { readonly type: 'viewStepped'; readonly by: 1 | -1 }
   /** Moves the selection in `view`, or in the current view by default. `page` is the number of rows per page. */
   | {
@@ -88,14 +88,14 @@ export type UiAction =
   | { readonly type: 'prefixLeft' }
   /** Navigates to a key and selects it. */
   | { readonly type: 'keyShown'; readonly key: string }
-  /** Pins a watch that shows new changes alongside every view. */
+  /** Starts a watch whose changes stay visible in every view. */
   | { readonly type: 'watchPinned'; readonly prefix: string }
   | { readonly type: 'watchEnded' }
   | { readonly type: 'changesShown'; readonly prefix: string; readonly since: Moment }
   | { readonly type: 'detailOpened'; readonly detail: Detail }
   | { readonly type: 'versionSelected'; readonly selected: number; readonly scroll: number }
   | { readonly type: 'formatStepped' }
-  /** `lines` is the pane's total line count, and `page` is its visible line count. */
+  /** Scrolls a text pane that has `lines` lines in total and shows `page` lines at a time. */
   | {
       readonly type: 'scrolled';
       readonly to: Movement;
@@ -115,7 +115,7 @@ export type UiAction =
   | { readonly type: 'answerTyped'; readonly text: string }
   | { readonly type: 'promptOpened'; readonly purpose: Purpose; readonly text: string }
   | { readonly type: 'promptEdited'; readonly text: string; readonly cursor: number }
-  /** Ignored if the input no longer equals `text`. */
+  /** Sets the prompt's hint or completion candidates. Ignored if the input no longer equals `text`. */
   | {
       readonly type: 'promptAdvised';
       readonly text: string;
@@ -126,8 +126,8 @@ export type UiAction =
   /** Closes the prompt, keeping any filter applied. */
   | { readonly type: 'promptAccepted' }
   /**
-   * Moves a command that was typed in a pane to the console. `before` is the UI state before its letters triggered
-   * shortcuts.
+   * Moves a command to the console after the user started typing it while a pane had focus. `before` is the UI state to
+   * restore, undoing any shortcuts that its letters triggered.
    */
   | { readonly type: 'promptClaimed'; readonly text: string; readonly before: DashboardState['ui'] }
   | { readonly type: 'commandStarted'; readonly line: string; readonly folder?: string }
@@ -138,14 +138,14 @@ export type UiAction =
       readonly isQuestion: boolean;
     }
   | { readonly type: 'commandEnded'; readonly route: Line; readonly staysAtEnd: boolean }
-  /** Prints a dashboard message that is too long for a notice to the console. */
+  /** Prints a message to the console. Used for messages that are too long for a footer notice. */
   | { readonly type: 'consoleNoted'; readonly title: Line; readonly lines: readonly Line[] }
   | { readonly type: 'consoleCleared' | 'consoleToggled' }
   | { readonly type: 'quitDisarmed' }
   | { readonly type: 'noticed'; readonly notice: Omit<Notice, 'untilMs'> }
   /**
-   * For Esc: closes the topmost prompt, dialog or detail pane. Further presses clear the filter, the freeze and the
-   * prefix.
+   * Handles Esc by closing the topmost dialog, prompt or detail pane. Further presses clear the filter, leave the
+   * folder, unzoom the pane and resume live updates.
    */
   | { readonly type: 'dismissed' };
 

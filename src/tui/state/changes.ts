@@ -11,12 +11,15 @@ export interface Change {
   /** A read-only command that previews the change's impact. */
   readonly cost?: string | undefined;
   /**
-   * The command to add to the console history, so that Up recalls a value that failed to save. Works from any folder.
+   * A command to add to the console history, so that the user can press Up to retry a failed save. It works from any
+   * folder.
    */
   readonly retry?: string;
   /** The key to select after the change succeeds. */
   readonly made?: string | undefined;
-  /** Enter alone confirms opening an editor, because nothing changes until the user saves. */
+  /**
+   * Whether the command opens an editor. If so, Confirm is preselected, because nothing changes until the user saves.
+   */
   readonly opensEditor?: boolean;
 }
 
@@ -58,8 +61,8 @@ export function deleteKey(key: string, revision: number | undefined): Change {
 }
 
 /**
- * `last` is the latest revision that the user has seen. The revert plan includes values, so -q suppresses it when
- * values are hidden.
+ * Reverts a key to revision `to`. `last` is the latest revision that the user has seen. While values are hidden, passes
+ * -q so that `revert` does not print them.
  */
 export function revertKey(key: string, to: number, last: number, showsValues: boolean): Change {
   const start = `revert -y${showsValues ? '' : ' -q'} --to ${to} --if-rev ${last}`;

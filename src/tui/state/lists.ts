@@ -132,7 +132,10 @@ export function folderList(state: DashboardState, prefix: string): List {
   );
 }
 
-/** Strips hidden values locally. The next fetch omits them anyway, but during an outage there is no next fetch. */
+/**
+ * Strips values from loaded entries when the user hides values. The next fetch would omit them, but it may not succeed
+ * during an outage.
+ */
 function withoutHiddenValues(
   state: DashboardState,
   entries: readonly KeyEntry[],
@@ -146,7 +149,7 @@ function keyColumnsAt(state: DashboardState, prefix: string): readonly Column<Ke
   return keyColumns({ ...keysQuery(state), prefix }, state.nowMs, pane, state.setup.charset);
 }
 
-/** Names alone are not unique: there can be a key "a/" and a group "a/". */
+/** Returns a unique row ID. It includes the entry type, because a key and a folder can both be named "a/". */
 export function entryId(entry: KeyEntry): string {
   return `${entry.type} ${nameOf(entry)}`;
 }
@@ -177,8 +180,8 @@ export function shownEntries(state: DashboardState): readonly KeyEntry[] {
 }
 
 /**
- * If the selected row no longer exists, falls back to the first row, or to the last row after a jump to the end of the
- * keys.
+ * Returns the selected row's index. If that row no longer exists, falls back to the first row, or to the last row if
+ * the user jumped to the end of the key list.
  */
 function selectedIndexOf({ ui }: DashboardState, view: ListView, ids: readonly string[]): number {
   const { selectedId } = ui.lists[view];

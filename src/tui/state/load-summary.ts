@@ -11,7 +11,7 @@ import type { DashboardState } from './state.ts';
 const limits = {
   /** Window for averaging rates and latencies, because per-second values are too noisy. */
   rateSeconds: 5,
-  /** The summary does not wait for a node whose data is this far behind. */
+  /** The load summary stops waiting for a node whose statistics lag this many seconds behind the other nodes. */
   lateSeconds: 3,
 } as const;
 
@@ -19,7 +19,7 @@ const limits = {
 export interface LoadSummary {
   /** The last bucket's time, in Unix seconds. */
   readonly endSecond: number;
-  /** Every kind that occurs, and always `set` and `get`. */
+  /** Statistics for each operation kind seen in the window. `set` and `get` are always included. */
   readonly kinds: readonly KindSummary[];
   /** All operations except watches. */
   readonly all: Rates;
@@ -31,7 +31,7 @@ export interface LoadSummary {
   readonly reads: Throughput;
   /** The number of operations in each second, oldest first; undefined without data. */
   readonly counts: readonly (number | undefined)[];
-  /** The largest p99 of each second, oldest first; undefined without data. */
+  /** The highest p99 latency in each second, in microseconds, oldest first. Undefined for seconds without data. */
   readonly p99sUs: readonly (number | undefined)[];
   /** The maximum event loop delay. */
   readonly loopDelayUs: number;
@@ -48,19 +48,23 @@ export interface KindSummary extends Rates, Throughput {
 }
 
 /**
- * Averages over the last 5 seconds; `maxUs` and `errorShare` are over the whole window. Quantiles
- * cannot be combined exactly: `p50Us` is their weighted mean, `p99Us` the largest.
+ * Request statistics over the last 5 seconds, except for `maxUs` and `errorShare`, which cover the whole window.
+ * Percentiles cannot be merged exactly, so `p50Us` is the weighted mean of the reported medians and `p99Us` is the
+ * highest reported p99.
  */
 export interface Rates {
   readonly perSecond: number;
   readonly p50Us: number;
   readonly p99Us: number;
   readonly maxUs: number;
-  /** From 0 to 1. */
+  /** The fraction of requests that failed, from 0 to 1. */
   readonly errorShare: number;
 }
 
-/** Excludes watches: they stay open until the client cancels, so their duration is not a latency. */
+/**
+ * The operation kinds that have a meaningful latency. Watches are excluded, because they stay open until the client
+ * cancels.
+ */
 const answeredKinds = operationKinds.filter((kind) => kind !== 'watch');
 const writeKinds: readonly OperationKind[] = ['set', 'delete', 'txn'];
 
@@ -182,7 +186,7 @@ export function formatRate(perSecond: number): string {
   return perSecond > 0 && perSecond < 1 ? '<1' : formatCount(perSecond);
 }
 
-/** Zero means that nothing was measured. */
+/** Formats a latency in microseconds. Zero means no data and is shown as "-". */
 export function formatLatency(us: number): string {
   return us === 0 ? '-' : formatMicros(us);
 }

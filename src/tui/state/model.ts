@@ -70,7 +70,7 @@ export interface ClusterState {
   readonly atMs: number;
   /** Empty while the cluster has no ID. */
   readonly clusterId: string;
-  /** The node that the client reached last. */
+  /** The node that most recently responded to the client's cluster status poll. */
   readonly connectedId: string;
   /** Undefined when no leader is known. */
   readonly leaderId: string | undefined;
@@ -86,7 +86,7 @@ export interface ClusterState {
   readonly alarms: readonly string[];
   readonly findings: readonly Finding[];
   readonly nodes: readonly NodeRow[];
-  /** The followers as the leader reports them; empty without a leader. */
+  /** Follower replication progress, as reported by the leader. Empty if there is no leader. */
   readonly peers: readonly PeerRow[];
   /** When the connected node, the leader and the gossip pool last responded. */
   readonly heard: {
@@ -115,7 +115,7 @@ export interface LoadBucket {
   readonly revision: number;
   /** Omits operation kinds with no requests in this second. */
   readonly operations: readonly OperationLoad[];
-  /** Keys that the node set or deleted as the leader; older nodes do not report it. */
+  /** Number of keys that the node set or deleted as the leader. Older versions do not report it. */
   readonly keysWritten?: number | undefined;
   readonly loopDelayUs: number;
 }

@@ -3,8 +3,8 @@ import { pastTimeOf } from '../../shared/time/past-time.ts';
 import type { DashboardState } from './state.ts';
 
 /**
- * Converts between times and revisions, because older nodes record changes without timestamps. The mapping comes from
- * the revision that nodes report for each second of the last 15 minutes.
+ * A point in the change history, given as a time or a revision. Older versions record changes without timestamps, so
+ * times are mapped to revisions using the per-second statistics that nodes keep for 15 minutes.
  */
 
 export type Moment =

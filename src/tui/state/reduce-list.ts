@@ -74,7 +74,10 @@ function moved(
   return view === 'keys' ? withAnchorFor(next, { index, to, page }) : next;
 }
 
-/** After a click, moving toward the middle of the pane moves the cursor, and moving away from it scrolls the list. */
+/**
+ * Returns the cursor's screen row after moving `by` rows. The cursor is normally centered, but a click can place it
+ * elsewhere. From there it moves only toward the middle, and the list scrolls in the other direction.
+ */
 function towardMiddle(row: number | undefined, by: number, page: number): number | undefined {
   if (row === undefined) return undefined;
   const middle = Math.floor(page / 2);
@@ -126,7 +129,10 @@ function withAnchorFor(
   return anchor === undefined ? state : withUi(state, { keys: { ...state.ui.keys, anchor } });
 }
 
-/** Returns the name at `index` or, if it is not UTF-8, a nearby valid name that still advances the page. */
+/**
+ * Picks the key from which to fetch the next page: the name at `index` or, if that is not valid UTF-8 and cannot be
+ * sent to the server, a nearby valid name.
+ */
 function anchorNear(names: readonly string[], index: number): string {
   const candidates = [
     ...names.slice(Math.min(index, 1), index + 1).reverse(),

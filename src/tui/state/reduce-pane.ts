@@ -16,7 +16,10 @@ import {
   withUi,
 } from './state.ts';
 
-/** The Changes view's default start, just within the 15 minutes for which nodes can map times to revisions. */
+/**
+ * By default, the Changes view starts 14 minutes ago, because times can be mapped to revisions only for the last 15
+ * minutes.
+ */
 const recently: Moment = { type: 'ago', ms: 14 * 60_000 };
 
 /** The possible poll intervals in milliseconds. */

@@ -60,8 +60,8 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
 }
 
 /**
- * Wraps a value as a resource. For cached data, `sameAtMs` is when the displayed copy was last up to date, which the
- * cache does not track.
+ * Wraps a loaded value with the time at which it was last up to date. For a cached value, pass the displayed copy's
+ * timestamp as `sameAtMs`, since it may be more recent than the cache's.
  */
 function loaded<Value>(
   value: Value,
@@ -101,8 +101,8 @@ function withRevision(state: DashboardState, { revision = 0 }: Freshness): Dashb
 }
 
 /**
- * Refreshes the timestamps of watched data, which is up to date even without updates, so that its age counts from the
- * start of an outage.
+ * Marks watched data as up to date at `atMs`, since a healthy watch with no events means that nothing changed. If an
+ * outage follows, the data's age then counts from the outage rather than from the last change.
  */
 function withWatchesCurrentAt(atMs: number, state: DashboardState): DashboardState {
   if (outageOf(state) !== undefined || state.ui.position.type === 'frozen') return state;
@@ -115,7 +115,10 @@ function withWatchesCurrentAt(atMs: number, state: DashboardState): DashboardSta
   return { ...state, ...Object.fromEntries(confirmed) };
 }
 
-/** While frozen, a list accepts its first response and ignores later updates. */
+/**
+ * Whether to ignore an update to a list because the dashboard is frozen. A list that has no data yet still accepts its
+ * first response.
+ */
 function isHeld(state: DashboardState, part: Part): boolean {
   const isList = ['raft', 'changes', 'leases', 'sessions'].includes(part);
   return isList && state.ui.position.type === 'frozen' && state[part].latest !== undefined;
@@ -126,7 +129,7 @@ function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): 
   const sameAtMs = shownPage(state) && state.keys.latest?.atMs;
   const next = { ...state, keys: loaded(page, state.nowMs, freshness, sameAtMs) };
   if (page.entries.length === 0 && (page.earlier || page.more)) {
-    // All keys on this side of the anchor are gone.
+    // All keys on this page were deleted, but others remain. Jump to the last or first page.
     const anchor = { type: page.earlier ? 'last' : 'first' } as const;
     return withUi(next, { keys: { ...state.ui.keys, anchor } });
   }
@@ -146,7 +149,10 @@ function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): 
   return heir ? withList(next, 'keys', { selectedId: entryId(heir) }) : next;
 }
 
-/** Whether a jump landed in a single-key ":" folder, which its parent lists as that key instead of as a folder. */
+/**
+ * Whether navigating to a key opened a ":"-delimited folder that contains only that key. The parent folder lists the
+ * key directly and has no row for this folder.
+ */
 function isUnlistedFolder({ query: { anchor, prefix }, total }: KeysPage): boolean {
   return anchor.type === 'around' && total === 1 && prefix.endsWith(delimiters.softDelimiter);
 }
@@ -176,7 +182,9 @@ function withBuckets(
   return new Map([...all].filter(([, series]) => series.some(isKept)));
 }
 
-/** While frozen, the keys pane accepts a page only for a new query. */
+/**
+ * Whether to apply a fetched page of keys. While the dashboard is frozen, only the result of a new query is applied.
+ */
 function acceptsPage({ ui, keys }: DashboardState, { query }: KeysPage): boolean {
   if (ui.position.type === 'live') return true;
   const shown = keys.latest?.value.query;
@@ -237,8 +245,8 @@ function isSame(first: EventRow, second: EventRow): boolean {
 }
 
 /**
- * Whether this join follows the same reporter's failure report for the node. If so, it is a recovery and must not be
- * merged with an earlier join.
+ * Whether a member-join event comes from a node that earlier reported the same member as failed. If so, the member has
+ * recovered, and the event must not be merged with an earlier join.
  */
 function followsFailure(
   { type, fields, seenBy: [node = ''] }: EventRow,

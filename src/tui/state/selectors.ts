@@ -25,7 +25,7 @@ export function shownAtMs({ ui, nowMs }: DashboardState): number {
   return ui.position.type === 'live' ? nowMs : ui.position.frozenAtMs;
 }
 
-/** The newest event comes first. */
+/** Returns the events to display, newest first. */
 export function shownEvents(state: DashboardState): readonly EventRow[] {
   const events = state.events.latest?.value ?? [];
   const { position } = state.ui;
@@ -71,7 +71,10 @@ export function refusalOfChanges({ ui }: DashboardState): string | undefined {
   return undefined;
 }
 
-/** Returns why console commands cannot write, or undefined if they can. They require `W` only in production. */
+/**
+ * Returns why console commands cannot write, or undefined if they can. In production, the user must first enable writes
+ * by pressing `W`.
+ */
 export function refusalOfCommands({ ui, setup }: DashboardState): string | undefined {
   if (ui.writes === 'forbidden') return forbidden;
   return ui.writes === 'off' && setup.isProduction
@@ -79,7 +82,10 @@ export function refusalOfCommands({ ui, setup }: DashboardState): string | undef
     : undefined;
 }
 
-/** Ctrl-C cancels the innermost activity, and quits only if there is nothing to cancel. */
+/**
+ * Returns the action that Ctrl-C would perform. It cancels the innermost activity, and quits only if there is nothing
+ * to cancel.
+ */
 export function interruptVerb({
   ui: { dialog, prompt, console, watch },
 }: DashboardState): 'cancel' | 'stop' | 'clear' | 'unwatch' | 'quit' {
@@ -117,7 +123,7 @@ export function soughtValue({ ui }: DashboardState): string {
   return ui.view === 'keys' && search.in === 'values' ? search.text : '';
 }
 
-/** How far the wheel has scrolled this pane; undefined if it has not. */
+/** Returns a pane's mouse wheel scroll offset, or undefined if it has not been scrolled. */
 export function peekedScroll({ ui: { peek } }: DashboardState, id: string): number | undefined {
   return peek?.id === id ? peek.scroll : undefined;
 }

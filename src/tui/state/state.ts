@@ -15,7 +15,10 @@ export interface DashboardState extends Resources {
   readonly nowMs: number;
   readonly setup: Setup;
   readonly connection: ConnectionState;
-  /** The highest term, index and revision seen so far. A node that returns during an outage may report lower values. */
+  /**
+   * The highest term, commit index and revision seen so far. Tracked separately, because a lagging node that comes back
+   * during an outage may report lower values.
+   */
   readonly newest: Pick<ClusterState, 'clusterId' | 'term' | 'commitIndex' | 'revision'>;
 
   /** Cluster states from the last 15 minutes, oldest first, at most about one per second. */
@@ -42,7 +45,7 @@ type ConnectionState =
 export interface Disconnection {
   readonly reason: string;
   readonly cause?: unknown;
-  /** The time of the next attempt. */
+  /** The time of the next reconnection attempt. */
   readonly retryAtMs: number;
 }
 
@@ -99,7 +102,10 @@ interface UiState {
   readonly notice: Notice | undefined;
 }
 
-/** `frozenAtMs` is the displayed time. `[` and `]` step it through the recorded states. */
+/**
+ * Whether the dashboard shows live data or is frozen at `frozenAtMs`. The `[` and `]` keys step through the recorded
+ * states.
+ */
 type Position =
   | { readonly type: 'live' }
   | { readonly type: 'frozen'; readonly frozenAtMs: number };
@@ -143,7 +149,7 @@ export interface TextSearch {
   readonly text: string;
   /** The current match's index, modulo the match count. */
   readonly index: number;
-  /** The pane shows the current match until the user scrolls. */
+  /** Whether the pane keeps the current match in view. Cleared when the user scrolls. */
   readonly isFollowed: boolean;
 }
 
@@ -161,8 +167,8 @@ export interface Confirmation {
   /** The confirmation text, which must match the cluster name in production. */
   readonly typed: string;
   /**
-   * Starts as `none` if there is a draft, so that Enter cannot discard it. Enter then sets `required`, which prompts
-   * for an explicit choice.
+   * The selected button. If there is unsaved input, it starts as `none` so that Enter cannot discard the input.
+   * Pressing Enter then changes it to `required`, which asks the user to select a button.
    */
   readonly choice: 'none' | 'required' | 'cancel' | 'confirm';
 }
@@ -181,12 +187,15 @@ export interface Prompt {
 }
 
 export type Purpose =
-  /** `filter` is for a list and `find` for a detail. `before` is the previous text, which Esc restores. */
+  /**
+   * `filter` filters a list, and `find` searches a detail pane. `before` is the previous search text, which Esc
+   * restores.
+   */
   | { readonly type: 'filter' | 'find'; readonly before: string }
   | { readonly type: 'command' }
-  /** `since` prompts for the Changes view's start time. */
+  /** Prompts for the Changes view's start time (`since`) or for a new key's name (`newKey`). */
   | { readonly type: 'since' | 'newKey' }
-  /** `revision` is undefined for a new key. `notes` explain why the last save failed. */
+  /** Prompts for a key's value. `revision` is undefined for a new key, and `notes` explain why the last save failed. */
   | {
       readonly type: 'value';
       readonly key: string;
@@ -197,7 +206,7 @@ export type Purpose =
 
 export interface ConsoleState {
   readonly rows: readonly ConsoleRow[];
-  /** While `asking`, the next input line answers the command's prompt. */
+  /** The console command's state. `asking` means that the command is waiting for the user to answer a prompt. */
   readonly activity: 'idle' | 'running' | 'asking';
   /** The scroll offset in rows. Undefined until the user scrolls. */
   readonly scroll: number | undefined;
@@ -218,7 +227,7 @@ export interface Notice {
   readonly text: string;
   readonly severity: 'info' | 'warning';
   readonly untilMs: number;
-  /** Ctrl-C quits while this notice is shown. */
+  /** Whether this is the quit warning, during which a second Ctrl-C quits. */
   readonly armsQuit?: boolean;
 }
 

@@ -16,7 +16,7 @@ const limits = {
 
 export interface TextOptions {
   readonly store: DashboardStore;
-  /** Resolves when more can be written. */
+  /** Writes text, and resolves once the stream is ready for more. */
   readonly print: (text: string) => Promise<void>;
   readonly signal: AbortSignal;
   readonly format: 'plain' | 'json';

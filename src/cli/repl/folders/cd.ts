@@ -68,7 +68,7 @@ function checkedFolder(run: Run<typeof cdFlags>, target: Target): Promise<string
       'PERMISSION_DENIED',
       'UNIMPLEMENTED',
     ]);
-    // A user may be allowed to write keys but not to list them.
+    // Enter the folder even if it cannot be checked: a user may have permission to write keys but not to list them.
     if (found instanceof MokvError) {
       await printNote(run, `cannot check that ${quoted(target.prefix)} exists: ${found.message}`);
       return target.prefix;

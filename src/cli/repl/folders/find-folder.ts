@@ -24,7 +24,10 @@ export interface Target {
   readonly prefix: string;
 }
 
-/** Resolves a path as every other command does. `toPrefix` adds the trailing separator. */
+/**
+ * Resolves the argument of `cd`, `ls` or `tree` to a key prefix, using the same path rules as other commands.
+ * `toPrefix` adds the trailing separator.
+ */
 export function targetOf(place: Place, path: string, toPrefix: (name: string) => string): Target {
   checkPath(place, 'folder', checkText('the folder', path));
   return { path, prefix: toPrefix(resolvePath(place.folder?.prefix ?? '', path)) };

@@ -24,7 +24,9 @@ const folderCommands: readonly CommandEntry[] = [
 
 export const folderCommandNames: readonly string[] = folderCommands.map(({ name }) => name);
 
-/** Adds the folder commands, which come first to override an alias. In a script, `ls` remains the alias of `list`. */
+/**
+ * Prepends the folder commands, so that `ls` takes precedence over the `ls` alias of `list`. Scripts keep the alias.
+ */
 export function withFolderCommands(
   commands: readonly CommandEntry[],
   isTyped: boolean,

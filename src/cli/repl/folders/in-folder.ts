@@ -22,7 +22,10 @@ import { checkFolderIsKnown, checkPath } from './check-path.ts';
 
 type Kind = 'key' | 'prefix' | 'pattern' | 'tree';
 
-/** The placeholder of an argument or a flag, such as `<key>`, decides whether its value is a path. */
+/**
+ * Maps argument and flag placeholders, such as `<key>`, to the kind of path they accept. Values with any other
+ * placeholder are not paths.
+ */
 const kinds: Readonly<Record<string, Kind>> = {
   key: 'key',
   keys: 'key',
@@ -71,8 +74,8 @@ function withPaths(
 }
 
 /**
- * Rejects commands that read keys from their input while in a folder. Prefixing the keys and writing outside the folder
- * would both be surprising.
+ * Rejects commands that read key names from their input, such as `import`, unless the current folder is the root. It
+ * would be ambiguous whether those names are relative to the folder.
  */
 function rejectFullKeyInput(run: LocalRun, { name, options }: Input): void {
   const isImport = name === 'import' && options.prefix === undefined;
@@ -107,7 +110,8 @@ interface Input {
 }
 
 /**
- * Returns each argument's placeholder. With -r, every argument is a key tree, including the file argument of `diff`.
+ * Returns each argument's placeholder name. With --recursive, every argument names a subtree of keys, even the `diff`
+ * argument that is normally a file.
  */
 function placeholdersOf(command: Declaration, { recursive }: Options): string[] {
   return (command.arguments ?? []).map((one) => (recursive ? 'tree' : one.name()));
@@ -207,7 +211,7 @@ class Paths {
     return this.folder;
   }
 
-  /** A line such as `key "config/a"`, unless the user typed full keys at the root. */
+  /** Describes the resolved paths for display, e.g. `key "config/a"`. Empty if the user typed full keys at the root. */
   summary(): readonly string[] {
     return this.#resolved.length === 0 ? [] : [this.#resolved.join(', ')];
   }

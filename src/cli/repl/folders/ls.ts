@@ -97,7 +97,10 @@ async function ls(typed: Run<typeof flags>, path: string | undefined): Promise<v
   });
 }
 
-/** Selects what `delete -r` would cover, or else the names that match a pattern. */
+/**
+ * Resolves a path to the keys to list. If the folder exists, this is the same range that `delete -r` would delete.
+ * Otherwise the path is tried as a pattern.
+ */
 async function selectionAt(
   run: Run<typeof flags>,
   client: KvClient,
@@ -149,7 +152,7 @@ function nameOf(entry: ListedEntry): string {
   return entry.type === 'group' ? entry.prefix : entry.key;
 }
 
-/** Fills the columns from top to bottom, as ls does. */
+/** Lays out the entries in columns, filled top to bottom like Unix `ls`. */
 function inColumns(entries: readonly ListedEntry[], columns: number): Line[] {
   const cells = entries.map((entry) => {
     const name = escapeLine(quoteWord(nameOf(entry)));

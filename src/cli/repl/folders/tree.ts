@@ -14,7 +14,10 @@ import { findFolder, folderArgument, folderNotFound, targetOf } from './find-fol
 
 const limits = {
   entries: 200,
-  /** Maximum fraction of the entries for one folder, so that a large folder does not crowd out its siblings. */
+  /**
+   * Maximum fraction of the entry limit that one folder may use, so that a large folder does not crowd out its
+   * siblings.
+   */
   folderShare: 1 / 4,
   concurrentReads: 8,
 } as const;
