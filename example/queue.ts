@@ -11,7 +11,10 @@ for (const name of ['a.png', 'b.png', 'c.png', 'd.png']) {
   await jobs.set(`${Date.now()}-${name}`, { resize: name });
 }
 
-/** Processes jobs until none remain. If the worker crashes, its lease expires after 10 s, releasing its claims. */
+/**
+ * Processes jobs until none remain. If the worker crashes, its lease expires after 10 s and other workers can pick up
+ * the jobs it had claimed.
+ */
 async function work(client: KvClient, done: string[]): Promise<void> {
   const ended = new AbortController();
   const { id: leaseId } = await client.grantLease(10_000);

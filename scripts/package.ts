@@ -34,7 +34,7 @@ const sums = files.map((file) => {
 writeFileSync('release/SHA256SUMS', sums.join(''));
 for (const file of files) process.stdout.write(`release/${file}\n`);
 
-/** Returns the names of the archives. */
+/** Builds the release archives for one architecture and returns their file names. */
 async function pack(architecture: Architecture): Promise<string[]> {
   const name = `mokv_${version}_linux_${architecture}`;
   const tree = join('release', name);

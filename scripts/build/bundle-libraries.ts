@@ -9,7 +9,10 @@ export const libraries = {
   'grpc-js': 'src/grpc-js/index.ts',
 } as const;
 
-/** The context parser is half the size of the client, so it is loaded only if a contexts file exists. */
+/**
+ * The parser for the contexts file (saved cluster connections) is half the size of the client library, so it gets its
+ * own bundle, which is loaded only if that file exists.
+ */
 const contexts = { name: 'client-contexts', source: 'src/client/contexts/parse-contexts.ts' };
 
 /**
@@ -43,7 +46,7 @@ async function bundleLibrary(
     exports: 'named',
     comments: false,
     codeSplitting: false,
-    // Jest does not support import() in CommonJS.
+    // Compile import() to require(), because Jest does not support import() in CommonJS.
     dynamicImportInCjs: false,
   });
   return output[0];

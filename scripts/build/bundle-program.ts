@@ -39,14 +39,15 @@ export async function bundleProgram(): Promise<OutputChunk[]> {
 
 const input = {
   platform: 'node',
-  // classic-level locates its native addon relative to its own code. The client library is bundled separately.
+  // Do not bundle classic-level, which locates its native addon relative to its own files, or the mokv client library,
+  // which has its own bundle.
   external: ['classic-level', 'mokv'],
   transform,
 } satisfies InputOptions;
 
 /**
- * Emits CommonJS, because V8 can create an ES module's code cache only before the module runs (see
- * src/cli/bundle/code-cache.ts).
+ * Bundles the CLI as CommonJS so that its V8 code cache can be created after it has run. For an ES module, V8 can
+ * create the cache only before the module runs (see src/cli/bundle/code-cache.ts).
  */
 async function bundleCommands(): Promise<RolldownOutput> {
   const plugins = [withoutUnused, builtinsOnDemand, inkWithoutAwait];

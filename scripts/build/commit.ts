@@ -1,7 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
-/** Expanded by `git archive` (see .gitattributes), including in source downloads from Git hosts. */
+/**
+ * `git archive` replaces this placeholder with the commit hash (see .gitattributes), including in source downloads from
+ * Git hosts.
+ */
 const archived = '$Format:%H$';
 
 /** Returns the current commit, suffixed with `-dirty` if there are local changes, or '' if it is unknown. */

@@ -39,7 +39,7 @@ export function joinLicenses(texts: readonly string[]): string {
   return texts.join(`\n${'-'.repeat(80)}\n\n`);
 }
 
-/** The innermost package that a file belongs to. */
+/** Matches the directory of the innermost npm package in a file path. */
 const packageOf = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
 
 /** The packages whose code is bundled into dist/. */

@@ -32,7 +32,7 @@ function withoutUnused(code: string, asked: readonly string[]): string {
     [...code.matchAll(codec)].map(([text, type, , name]) => [`${type}.${name}`, text]),
   );
   const used = new Set(asked);
-  // Iteration includes names added along the way, so transitive dependencies are found too.
+  // Iterating over a Set also visits names added during the loop, so this finds transitive dependencies too.
   for (const name of used) {
     for (const [inner] of codecs.get(name)?.matchAll(codecName) ?? []) used.add(inner);
   }

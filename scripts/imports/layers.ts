@@ -64,7 +64,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/server/watch/': ['shared/**', 'node/{kv,memory,pacer,runtime}/**', 'node/server/*'],
 
-  // The directories below must not depend on Raft or the state machine.
+  // The remaining directories in this table must not depend on Raft or the state machine.
   'node/audit/': [
     'shared/**',
     'node/{observability,runtime,server}/**',

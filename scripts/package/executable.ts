@@ -105,7 +105,7 @@ const addonOfExecutable: Plugin = {
 function nodeFor(architecture: Architecture, scratch: string): string {
   const name = architectures[architecture].node;
   const installed = resolve('node_modules/node/node_modules', name);
-  // A later `npm install` may have removed the installed copy.
+  // Check that the Node package still exists, because an `npm install` after `npm ci` may have removed it.
   if (existsSync(installed) && process.execPath === resolve('node_modules/node/bin/node'))
     return installed;
   const directory = join(scratch, name);

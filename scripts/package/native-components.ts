@@ -13,7 +13,10 @@ export interface NativeComponent {
   readonly licenseText: string;
 }
 
-/** `node` is the directory of the packaged Node.js, whose version matches the one running this script. */
+/**
+ * Lists the native components of the executable. `node` is the directory of the packaged Node.js, whose version matches
+ * the one running this script.
+ */
 export function nativeComponents(node: string): NativeComponent[] {
   const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
   const deps = 'node_modules/classic-level/deps';

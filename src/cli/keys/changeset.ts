@@ -5,7 +5,8 @@ import { orFailure } from '../errors.ts';
 
 /**
  * Returns call options that group a command's revisions into a changeset, so `mokv revert` can undo them together.
- * Falls back to `call` on older servers and on permission errors, which the write itself reports more precisely.
+ * Returns `call` unchanged if the server is too old for changesets or denies permission. The write itself then reports
+ * a more precise permission error.
  */
 export async function inChangeset(
   client: KvClient,

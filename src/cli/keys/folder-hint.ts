@@ -47,8 +47,8 @@ export function showsHints({ options }: LocalRun): boolean {
 }
 
 /**
- * Selects the keys to check for a folder hint in commands where missing keys are routine. To save requests, scripts
- * only check names that end in `/`.
+ * Selects which missing keys to check for an "is a folder" hint, in commands where missing keys are routine. In
+ * non-interactive use, only names that end in `/` are checked, to save requests.
  */
 export function mayBeFolders(run: LocalRun, keys: readonly string[]): readonly string[] {
   return showsHints(run) ? keys.filter((key) => run.stderr.isTTY || key.endsWith('/')) : [];

@@ -15,7 +15,10 @@ export function keyToPaste(place: Place, key: string, placeholder = 'NAME'): str
   return wordToPaste(pathHere(place, key), placeholder);
 }
 
-/** Wraps a suggested command so it runs at the root. Inside a REPL folder, it would only cover that folder. */
+/**
+ * Wraps a suggested command in `cd` commands so that it runs at the root of the keyspace. Otherwise the REPL would
+ * limit it to the current folder.
+ */
 export function lineAtRoot({ folder }: Place, command: string): string {
   return folder?.prefix ? `cd; ${command}; cd -` : command;
 }

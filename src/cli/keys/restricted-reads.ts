@@ -4,7 +4,8 @@ import { rangeText } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { messageLines } from '../output/output.ts';
 
-// Range reads omit keys that the user can't read. These listeners are for commands that assume a complete result.
+// Range reads omit keys that the user has no permission to read. Commands that need a complete result use these
+// listeners to warn or fail when keys may have been omitted.
 
 /** Warns once, even with --quiet, so a partial result is never mistaken for a complete one. */
 export function warnIfRestricted(

@@ -10,8 +10,8 @@ import { keyToPaste } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';
 
 /**
- * Returns a hint if a missing key or folder exists with the leading slash added or removed. This costs up to two
- * requests, so scripts skip it unless they have used `cd`.
+ * Returns a hint if a missing key or folder exists with the leading slash added or removed. The check costs up to two
+ * requests, so it runs only on a terminal or after `cd` in the REPL.
  */
 export async function slashHint(
   context: CommandContext,

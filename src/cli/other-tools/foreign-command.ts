@@ -7,7 +7,9 @@ export interface Translation {
   readonly operations?: readonly (readonly string[])[];
   /** Describes a difference or destructive effect. A command with a caveat is only suggested, never run. */
   readonly caveat?: string;
-  /** Whether the command is equivalent only at the root of the REPL. */
+  /**
+   * True if the command applies to all keys, so the translation is equivalent only when the REPL is in the root folder.
+   */
   readonly isForAllKeys?: boolean;
 }
 

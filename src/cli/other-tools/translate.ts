@@ -26,7 +26,7 @@ export const overviewHint = "see 'mokv help other-tools' for a list of equivalen
 interface Named {
   readonly name: string;
   readonly foreign: ForeignCommand;
-  /** The words after the name. */
+  /** The arguments after the command name. */
   readonly rest: readonly string[];
 }
 
@@ -77,7 +77,10 @@ export function lineOf(words: readonly string[]): string {
   return words.map(shellWord).join(' ');
 }
 
-/** Formats a translation for the REPL, where a transaction doesn't need `repl -c`. */
+/**
+ * Formats a translated command as REPL input. A transaction is written directly, without the `repl -c` wrapper that it
+ * needs in a shell.
+ */
 export function lineInShell({ words, operations }: Translation): string {
   if (operations === undefined) return lineOf(words);
   return ['multi', ...operations.map(lineOf), 'exec'].join('; ');

@@ -13,7 +13,10 @@ import { Watchdog } from './watchdog.ts';
 
 /** Signals that mokv forwards without exiting, since programs use them for actions such as reloading. */
 const relayedSignals = ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'SIGWINCH'] as const;
-/** Gunicorn and Unicorn use these signals to scale workers. On a terminal, they must suspend mokv instead. */
+/**
+ * Forwarded only when there is no terminal, since Gunicorn and Unicorn use these signals to scale workers. On a
+ * terminal, they must suspend mokv as usual.
+ */
 const jobControlSignals = ['SIGTTIN', 'SIGTTOU'] as const;
 
 type Context = Pick<CommandContext, 'signal' | 'stderr'>;
@@ -47,7 +50,7 @@ export class Launcher {
     return launcher;
   }
 
-  /** Starts a hook. Hooks with captured output never share the terminal. */
+  /** Starts a hook command, such as --check or --reload. Hooks with captured output never share the terminal. */
   start(options: ProgramOptions): Program {
     return new Program(options, {
       sharesTerminal: this.#sharesTerminal && options.output === undefined,

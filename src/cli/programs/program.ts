@@ -20,7 +20,10 @@ export interface ProgramOptions extends ChildOptions {
   readonly graceMs?: number;
   /** Caps the grace period if mokv dies, for programs that must exit before a lease expires. */
   readonly orphanedMsMax?: number;
-  /** True if the command has no side effects, so its processes can be stopped in whatever order avoids zombies. */
+  /**
+   * True for a command without side effects, such as a health check. Its child processes can be stopped before their
+   * parents, which avoids zombies when mokv is PID 1.
+   */
   readonly isProbe?: boolean;
 }
 
@@ -47,7 +50,7 @@ export class Program {
   readonly #child: Child;
   /** Undefined if the program could not be started. */
   readonly #tree: ProcessTree | undefined;
-  /** Resolves when an interruption has been forwarded. */
+  /** Resolves when the signal that interrupted mokv has been forwarded to the program. */
   #forwarded: Promise<void> | undefined;
   #stoppedAt: number | undefined;
   #wasSignaled = false;
@@ -115,7 +118,7 @@ export class Program {
           'they may belong to another user or be blocked on disk I/O',
         ),
     });
-    // Close the pipes, since an escaped daemon may be holding them open.
+    // Close the pipes, since a daemon that detached from the program may be holding them open.
     this.#child.process.stdout?.destroy();
     this.#child.process.stderr?.destroy();
   }
@@ -149,9 +152,11 @@ export class Program {
    */
   async #noteCtrlC(): Promise<void> {
     const { witness, sharesTerminal, onCtrlC } = this.#supervision;
-    // Syncing also gives mokv time to handle a signal sent to both mokv and the program.
+    // Wait for the signal witness process to report all signals so far. This also gives mokv time to handle a signal
+    // sent to both mokv and the program.
     await witness.sync();
-    // A Ctrl-C that the program survived long ago must not turn a restart into an exit.
+    // Ignore a Ctrl-C from more than one grace period before `stop` was called. The program handled it and kept
+    // running, so it must not make mokv exit during a later restart.
     const since = Math.max(this.startedAt, (this.#stoppedAt ?? 0) - this.#graceMs);
     if (!sharesTerminal || this.#forwarded || witness.lastSeenAt('SIGINT') < since) return;
     this.#tree?.interrupt('SIGINT', witness.recipients());

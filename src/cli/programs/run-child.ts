@@ -67,7 +67,10 @@ export function startChild(options: ChildOptions, detached = false): Child {
 
 let writableNull: number | undefined;
 
-/** A read-only /dev/null would make every command of a script look like a background job; see `isBackgroundJob`. */
+/**
+ * Returns the child's stdin. If mokv's stdin is /dev/null, it is reopened read-write, because `isBackgroundJob` treats
+ * a read-only /dev/null as the sign of a shell's background job.
+ */
 function sharedStdin(): 'inherit' | number {
   if (!isStdinNull()) return 'inherit';
   writableNull ??= openSync('/dev/null', 'r+');

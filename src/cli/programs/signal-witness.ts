@@ -6,7 +6,10 @@ import { HelperShell } from './helper-shell.ts';
 const limits = {
   /** Time to wait for a signal to reach other processes, since systemd and `timeout` signal mokv first. */
   othersMs: 30,
-  /** A signal that the witness received more than this long before mokv's is considered unrelated. */
+  /**
+   * If the helper process received a signal more than this long before mokv did, the two signals are considered
+   * unrelated.
+   */
   sameSignalMs: 500,
   answerMs: 2000,
 } as const;
@@ -48,7 +51,7 @@ export class SignalWitness {
     });
   }
 
-  /** Resolves when the witness has set its traps, and has reported every signal so far. */
+  /** Resolves when the helper shell has installed its traps and reported every signal it has received so far. */
   async sync(): Promise<void> {
     if (!this.#isRunning) return;
     const answer = new Promise<void>((resolve) => this.#waiting.push(resolve));
@@ -56,7 +59,7 @@ export class SignalWitness {
     await within(limits.answerMs, answer);
   }
 
-  /** Whether the signal that mokv has just received went to other processes too. */
+  /** Whether the signal that mokv just received was also sent to other processes. */
   async hasSeen(signal: NodeJS.Signals): Promise<boolean> {
     const receivedAt = performance.now();
     await delay(limits.othersMs);
@@ -76,7 +79,7 @@ export class SignalWitness {
   /** Returns a predicate for the processes that receive the same broadcast signals as the witness. */
   recipients(): (info: ProcessInfo | undefined) => boolean {
     if (!this.#isInOwnGroup) return () => true;
-    // Without a process table every group is reported as 0.
+    // If the process table is unavailable, all process group IDs default to 0, so every process matches.
     const ownGroup = findProcess(process.pid)?.group ?? 0;
     return (info) => (info?.group ?? 0) === ownGroup;
   }

@@ -1,7 +1,10 @@
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 
 const limits = {
-  /** Signals can be delivered to any thread, so mokv may see Ctrl-C after the child has already exited from it. */
+  /**
+   * How long to keep intercepting Ctrl-C after the child exits. Signals can be delivered to any thread, so mokv may see
+   * the SIGINT after it has already terminated the child.
+   */
   lateSignalMs: 20,
 } as const;
 

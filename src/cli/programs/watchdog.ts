@@ -10,8 +10,9 @@ interface GuardedTree extends TreeRoot {
 }
 
 /**
- * Each input line holds the process trees as JSON, then their PIDs as a fallback if mokv can't be relaunched. Paths are
- * passed as variables so `pkill -9 -f mokv` doesn't match the watchdog.
+ * The watchdog's shell script. Each input line lists the process trees to stop, as JSON and as PIDs. At EOF, the script
+ * passes the last line's trees to `mokv __stop`, and kills the PIDs if that fails. Paths are passed in environment
+ * variables so that `pkill -9 -f mokv` doesn't match the watchdog.
  */
 const script = `trap '' HUP INT QUIT TERM USR1 USR2 ALRM TTIN TTOU
 while read -r json ids; do trees=$json pids=$ids; done

@@ -12,11 +12,11 @@ import { peek } from '../read-keys.ts';
 import { changesOf, type KeyChange } from './change-output.ts';
 
 const limits = {
-  /** Number of revisions scanned by the first backward step. */
+  /** Number of revisions read in the first step of the backward scan for `history --limit`. */
   firstSpan: 256,
-  /** Factor by which the span grows with each step. */
+  /** Factor by which the number of revisions grows with each step of the scan. */
   growth: 8,
-  /** A step that reads more than this many surplus changes is retried with a shorter span. */
+  /** If a step finds this many more changes than --limit needs, it is abandoned and retried with fewer revisions. */
   surplusMax: 500,
 } as const;
 
@@ -31,7 +31,7 @@ interface HistoryQuery {
 /** The part of the history to print. */
 interface HistoryWindow {
   readonly from: number;
-  /** The last revision; later ones would exceed the limit. */
+  /** The last revision to print. Changes written after it would exceed --limit. */
   readonly until: number;
   readonly includes: (change: KeyChange) => boolean;
   /** Number of matching changes to skip at revision `from` to stay within the limit. */

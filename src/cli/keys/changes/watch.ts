@@ -98,7 +98,9 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
   printer.leftOut.end();
 }
 
-/** Warns if an unused prefix looks like a glob pattern, even if the pattern matches no keys yet. */
+/**
+ * Warns if a prefix that matches no keys looks like a glob pattern, whether or not the pattern matches any keys yet.
+ */
 async function checkPrefix(run: Run<typeof flags>, argument = ''): Promise<void> {
   if (argument.includes('*') && isAttended(run)) throw patternAsPrefix(run, 'watch', argument);
   const hint = patternHint(run, 'watch', argument);
@@ -177,8 +179,8 @@ async function handleChange(
 }
 
 /**
- * Builds the --exec environment. Undefined entries unset variables that may have been inherited from an outer `watch
- * --exec`.
+ * Builds the environment for the --exec command. Undefined entries unset variables that may have been inherited from an
+ * outer `watch --exec`.
  */
 function variablesOf(change: KeyChange): Record<string, string | undefined> {
   const value = change.item?.value;

@@ -26,7 +26,7 @@ export type ApplyOptions = OptionsOf<typeof applyFlags>;
 
 type Changes = readonly PlannedChange[];
 
-/** The changes to apply in a single CLI context. */
+/** The changes to apply to one cluster, as selected by a CLI context. */
 interface Step {
   readonly run: Run<ApplyOptions>;
   readonly changes: Changes;
@@ -44,7 +44,7 @@ interface Manner extends Pick<Step, 'question' | 'retryHint'> {
   readonly explain?: () => Promise<void>;
   /** Extra fields for the JSON output. */
   readonly details?: object;
-  /** Changes to apply in another context after the main plan. */
+  /** Changes to apply after the main plan, using a different CLI context (cluster connection). */
   readonly afterwards?: Step;
 }
 
@@ -112,8 +112,8 @@ async function carryOut(steps: readonly CutStep[], total: number): Promise<numbe
 }
 
 /**
- * Probes the cluster's keys-per-transaction limit with a long compare-only transaction. Unlike a status request, this
- * needs only permissions on the keys.
+ * Returns the cluster's limit on keys per transaction. Older clusters have a lower limit, which is detected by sending
+ * a compare-only transaction that just exceeds it. Unlike a status request, this needs only permissions on the keys.
  */
 async function keysMaxOf(run: Run, changes: Changes): Promise<number> {
   if (changes.length <= limits.shortTxnListMax) return limits.txnListMax;

@@ -10,7 +10,9 @@ import { envAssignment, type FileOptions } from './file-format.ts';
 import { Interpolator } from './interpolation.ts';
 import { byVariableName, describeRenamed, variableName, verbatimName } from './variable-names.ts';
 
-/** Starts a comment that records the original key, since `DB_HOST` could come from `db/host` or `db-host`. */
+/**
+ * Prefix of the comment that records a variable's original key, since `DB_HOST` could come from `db/host` or `db-host`.
+ */
 const keyComment = '# key: ';
 
 /** Formats keys as a .env file that a shell can also source. */
@@ -52,7 +54,8 @@ function wordOf(text: string): string {
 
 export function readEnv(text: string, options: FileOptions, content: FileContent): void {
   const interpolator = new Interpolator(options);
-  // A repeated variable overrides the earlier definition and inherits its key, so users can append to an export.
+  // If a variable is defined twice, the later value wins but keeps the key from the earlier `# key:` comment. This lets
+  // users append overrides to an exported file.
   const variables = new Map<string, Variable>();
   const reader = new EnvReader(text, interpolator, options.format === 'compose');
   for (const variable of reader.variables()) {
@@ -76,7 +79,10 @@ interface Variable {
   readonly name: string;
   /** The relative key from the preceding `# key:` comment, if any. */
   readonly key: string | undefined;
-  /** Null if the value is empty but not written as `""`. Undefined if Compose would read it from the environment. */
+  /**
+   * Null for an unquoted empty value (`NAME=`). Undefined for a bare `NAME`, which Docker Compose would read from the
+   * environment.
+   */
   readonly value: string | null | undefined;
 }
 

@@ -79,7 +79,8 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   let isEmpty = true;
   try {
     await withTransferClient(run, async (client, call) => {
-      // Retained versions can only be read by prefix, so use the pattern's literal prefix if it has one.
+      // For a historical read, narrow the range to the literal prefix of the --match pattern, because versions kept by
+      // retention rules can only be read by prefix.
       const range = past ? watchedRange(selection) : selection.range;
       const read = await readAsOf(client, range, past, call);
       await refusePattern(run, client, call, { command: 'export', argument });
@@ -111,7 +112,10 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   await printWarning(run, `${message}; the export is empty`, hint);
 }
 
-/** Appending the `/` automatically would be misleading, because `apply --prefix` doesn't append one. */
+/**
+ * Creates the error for a prefix without a trailing `/`. Appending the slash automatically would be misleading, because
+ * `apply --prefix` doesn't append one.
+ */
 function noFolder(place: Place, prefix: string): MokvError {
   const path = pathHere(place, prefix);
   return new MokvError('USAGE', `prefix ${quoted(prefix)} does not end with /`, {

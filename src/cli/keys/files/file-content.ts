@@ -20,15 +20,21 @@ const losses = {
  */
 export class FileContent {
   readonly values = new Map<string, Uint8Array>();
-  /** Keys with nothing after their `:` or `=`, which is also what a template with an unset variable produces. */
+  /**
+   * Keys with nothing after their `:` or `=`. This may be a mistake, e.g. if the file was rendered from a template with
+   * an unset variable.
+   */
   readonly blank = new Set<string>();
-  /** Keys that are empty because YAML read their value as syntax. */
+  /** Keys that are empty because their unquoted value starts with |, > or #, which YAML parses as syntax. */
   readonly swallowed = new Set<string>();
   /** Keys that the file mentions without giving a value. */
   readonly skipped = new Set<string>();
   /** The key prefix of each list, up to the index: `hosts/`, or `hosts[` in a .properties file. */
   readonly lists = new Set<string>();
-  /** Variable names from a .env file, without the prefix. They may map to keys with a different spelling. */
+  /**
+   * Variable names from a .env file, without the prefix. A name such as `DB_HOST` may refer to the existing key
+   * `db/host`.
+   */
   readonly variables = new Set<string>();
   readonly notes: string[] = [];
   /** True if the file is marked as a partial export. */
@@ -69,7 +75,7 @@ export class FileContent {
     if (note !== undefined) this.noteKey(name, note);
   }
 
-  /** Moves a name's value and its blank or skipped status to another key. */
+  /** Moves the value parsed for `name` to `key`, along with its entries in the `blank` and `skipped` sets. */
   rename(name: string, key: string): void {
     const from = this.#prefix + name;
     const value = this.values.get(from);
@@ -82,7 +88,10 @@ export class FileContent {
     this.lists.add(this.#prefix + start);
   }
 
-  /** Registers a leaf of a nested document and returns its name. Rejects `a/b` together with `a: {b}`. */
+  /**
+   * Registers a leaf of a nested document and returns its slash-joined name. Throws on duplicates, e.g. if the file has
+   * both `a/b: 1` and `a: {b: 2}`.
+   */
   addLeaf(path: readonly (string | number)[]): string {
     const name = path.join('/');
     if (this.#leaves.has(name)) {
@@ -92,7 +101,8 @@ export class FileContent {
     }
     if (name !== '') checkKey(name);
     this.checkCount(this.#leaves.add(name).size);
-    // Slashes in a top-level name such as `db/host` are intended as nesting, unlike in `example.com/tier`.
+    // Warn if a name contains slashes that an export would turn into extra nesting. Top-level paths such as `db/host`
+    // are exempt because nesting is intended, but domain-style names such as `example.com/tier` are not.
     const topLevels = /^[^/.]*\./.test(name) ? 1 : String(path[0]).split('/').length;
     if (yamlPathOf(name).length > topLevels + path.length - 1) this.noteLoss(name, 'nested');
     return name;

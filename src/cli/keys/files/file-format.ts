@@ -40,7 +40,10 @@ function parseDocumentNumbers(text: string): 'all' | number[] {
   throw new InvalidArgumentError('Expected a positive integer, a list such as 1,3, or all.');
 }
 
-/** Documents are often alternatives, such as Spring profiles, so several are merged only on request. */
+/**
+ * Selects the documents of a multi-document file according to --document. They are merged only on request, because they
+ * are often alternatives, such as Spring profiles.
+ */
 export function selectDocuments<Document>(
   all: readonly Document[],
   { document }: FileOptions,
@@ -109,7 +112,8 @@ export function detectFormat(
   text: string,
   notes: string[],
 ): 'export' | 'env' | 'yaml' {
-  // Check for exports first: a single-key export is also plain JSON, and would set the keys `key`, `value` and `rev`.
+  // Check for exports first. An export of one key is also valid JSON, and reading it as a config file would create keys
+  // named `key`, `value` and `rev`.
   if (startOfExport.test(text) || isAnswerOfEtcd(text)) return 'export';
   if (/\.(ya?ml|json|ini|toml|properties)$/i.test(path)) return 'yaml';
   const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];

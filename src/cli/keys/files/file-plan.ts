@@ -88,7 +88,8 @@ async function readStored(
   const inLists = await readLists(run, client, file.lists, call);
   const others = [...file.values.keys()].filter((key) => !inLists.has(key));
   const scalars = await readItems(client, others, call);
-  // Warn about a scalar replacing a list only once, when the scalar key is created.
+  // Look for stored lists that the file replaces with a scalar. Without --replace-lists, check only new scalar keys, so
+  // the warning about leftover list items isn't repeated on every apply.
   const suspects = others.filter((key) => replaceLists || !scalars.has(key));
   const former = new Set(await findFormerLists(client, file.values, suspects, call));
   for (const list of former) file.lists.add(list);
@@ -122,8 +123,8 @@ async function planFile(
 }
 
 /**
- * Plans the deletions. Keys skipped in the file are kept along with their subtrees, except inside lists, where the
- * stored value may belong to a different item.
+ * Plans the deletions. Keys that the file mentions but skips (e.g. null values) are kept, along with their subtrees.
+ * Inside a list they are deleted, because the stored value may belong to a different list item.
  */
 async function planDeletions(
   run: Run,
@@ -153,8 +154,8 @@ function partialFileError(
 }
 
 /**
- * Maps `DB_HOST` to `db/host` if that key exists. Two keys with the same variable name would make the prefix unusable
- * as an environment.
+ * Maps .env variables to existing keys, e.g. `DB_HOST` to `db/host`. Creating a second key for the same variable would
+ * make it impossible to load the prefix as environment variables.
  */
 async function resolveVariables(
   client: KvClient,
@@ -166,7 +167,8 @@ async function resolveVariables(
   if (variables.size === 0) return;
   const meant: { readonly key: string }[] = [];
   for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, keysOnly: true })) {
-    // A file may have both http_proxy and HTTP_PROXY.
+    // Skip keys that the file sets by their exact name. If it has both http_proxy and HTTP_PROXY, the latter must not
+    // be mapped to the key http_proxy.
     if (
       entry.type === 'group' ||
       (values.has(entry.key) && !isVariable(entry.key.slice(prefix.length)))
@@ -181,7 +183,10 @@ function isVariable(name: string): boolean {
   return variableName(name) === name;
 }
 
-/** Warns about implicit side effects of updates. Throws if a value that YAML parsed as syntax would clear a key. */
+/**
+ * Warns if an update clears a value or removes a TTL or lease. Throws if a key would be cleared because YAML parsed its
+ * unquoted value as syntax, e.g. `color: #fff`.
+ */
 async function checkUpdates(
   run: Run,
   { blank, swallowed }: FileContent,

@@ -11,7 +11,9 @@ const limits = {
   requestsMax: 32,
 } as const;
 
-/** Finds the stored lists that the file replaces with these keys, as when `hosts: [a, b]` becomes `hosts: a`. */
+/**
+ * Finds stored lists that the file replaces with one of the scalar `keys`, as when `hosts: [a, b]` becomes `hosts: a`.
+ */
 export async function findFormerLists(
   client: KvClient,
   desired: Values,

@@ -53,7 +53,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   const { prefix = '', ifAbsent, dryRun = false } = run.options;
   const progress = createProgress(run, { label: 'importing', unit: 'keys' });
   const reader = new ExportReader(run.options.format);
-  // Keep the file read error, because the RPC then fails with a less useful one.
+  // Save any error from reading the file, so it can be reported instead of the less useful RPC error that follows.
   let failure: unknown;
   let sent = 0;
   async function* items(): AsyncGenerator<ImportedItem, void, void> {
@@ -88,7 +88,10 @@ function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): un
   return reworded(error, { hint });
 }
 
-/** Imports are streamed, so earlier records have already been sent when a bad record is found. */
+/**
+ * Adds a partial-write warning to a parse error. Imports are streamed, so earlier records have already been sent when a
+ * bad record is found.
+ */
 function withPartialWrite(error: unknown, sent: number): unknown {
   if (!hasCode(error, 'USAGE')) return error;
   return reworded(error, {

@@ -53,13 +53,16 @@ export class Interpolator {
 
   expand(text: string, style: keyof typeof tokenPatterns): string {
     if (!/[\\$]/.test(text)) return text;
-    // Except in Compose mode, `$$` is an escape only if the value uses it before a reference, so a password like `pa$$`
-    // stays intact.
+    // In Compose mode, `$$` is always an escaped `$`. Otherwise it is an escape only if the value contains `$$NAME`,
+    // `$${` or `$$(`, so a password like `pa$$` stays intact.
     this.#isDollarEscaped = this.#options.format === 'compose' || /\$\$[A-Za-z_{(]/.test(text);
     return this.#expandTokens(text.matchAll(tokenPatterns[style]), 0, true);
   }
 
-  /** Consumes tokens up to the brace that closes this level. A branch that is not used is parsed but not evaluated. */
+  /**
+   * Expands tokens up to the brace that closes this nesting level. If `isUsed` is false, as for the default of a
+   * variable that is set, the tokens are parsed but not evaluated.
+   */
   #expandTokens(tokens: Tokens, depth: number, isUsed: boolean): string {
     if (depth > limits.depthMax)
       throw invalid(`variables are nested more than ${limits.depthMax} levels deep`);

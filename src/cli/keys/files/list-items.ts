@@ -3,9 +3,9 @@ import type { Values } from './plan.ts';
 /** Fields that identify a list item, in order of precedence. */
 const identityFields = ['id', 'name', 'key', 'user', 'username', 'email', 'host', 'url'] as const;
 
-/** A list item's values, keyed by the key suffix after the index. */
+/** A list item's values, keyed by the part of the key after the index, e.g. `/port` for `hosts/0/port`. */
 type Fields = Map<string, Uint8Array>;
-/** A list's items, keyed by the key prefix up to and including the index. */
+/** A list's items, keyed by their key prefix, e.g. `hosts/0`. */
 type Items = Map<string, Fields>;
 
 /**
@@ -36,8 +36,9 @@ export function inferLists(keys: Iterable<string>, prefix: string): Set<string> 
 }
 
 /**
- * Returns the stored keys that would end up as fields of a different list item if `desired` were written without
- * deletions. Excludes items past the end of a list and extra fields of items that keep their position.
+ * Returns the stored keys that a list item would wrongly inherit from the item previously at its index, if `desired`
+ * were written without deleting anything. Ignores stored items past the end of the new list, and extra fields of items
+ * that keep their index.
  */
 export function findInheritedKeys(
   lists: ReadonlySet<string>,
@@ -87,7 +88,7 @@ function groupItems(lists: ReadonlySet<string>, values: Values): Map<string, Ite
   return grouped;
 }
 
-/** Empty if the item has no identifying field. */
+/** Returns a list item's identity, based on a field such as `id` or `name`, or '' if it has no such field. */
 function identityOf(fields: Fields): string {
   const name = identityFields
     .flatMap((field) => [`/${field}`, `.${field}`])

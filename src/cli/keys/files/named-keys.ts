@@ -19,8 +19,8 @@ const limits = {
 } as const;
 
 /**
- * Returns the keys to request from a mökv server, which can list values but not keys. `path` is a node's data directory
- * or a file with one key per line.
+ * Returns the keys to request from a Go mökv server, which can list values but not keys. `path` is a node's data
+ * directory or a file with one key per line.
  */
 export async function readKeyNames(context: InputContext, path: string): Promise<string[]> {
   const names = new Set<string>();

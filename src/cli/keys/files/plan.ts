@@ -65,8 +65,8 @@ export function transactionOf(part: readonly PlannedChange[]): Transaction {
 }
 
 /**
- * Splits the changes into parts that each fit in one transaction. With multiple parts, deletions go last so an
- * interrupted move always leaves one complete tree.
+ * Splits the changes into parts that each fit in one transaction. With multiple parts, deletions go last, so an
+ * interrupted rename leaves a complete set of keys at either the source or the destination.
  */
 export function partsOf(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
   const parts = split(plan, keysMax);

@@ -14,7 +14,10 @@ const limits = {
   /** Sample size, in keys or characters, for detecting whether a Consul or etcd export is still Base64-encoded. */
   sampleKeys: 1000,
   sampleChars: 32 * 1024 * 1024,
-  /** An export is considered decoded if its ratio of plain to Base64-looking strings exceeds this. */
+  /**
+   * An export is treated as already Base64-decoded if it has more than this many plain strings per Base64-looking
+   * string.
+   */
   plainPerEncoded: 4,
   fieldNamesMax: 10,
 } as const;
@@ -29,9 +32,9 @@ export class ExportReader {
   readonly #unknownFields = new Set<string>();
   /** True if etcd truncated the export because of a limit. */
   isPartial = false;
-  /** Name of the source store, set once its Base64 has been decoded. */
+  /** The export's source ("Consul" or "etcd"). Set once any of its records has been Base64-decoded. */
   #decoded: string | undefined;
-  /** Ambiguous keys whose value is stored as written, although it looks like Base64. */
+  /** Keys whose value looks like Base64 but was not decoded, because the record may not be from a Consul export. */
   readonly #undecoded = new KeyTally();
   /** Keys whose value was decoded to binary but looks like hand-edited plain text. */
   readonly #words = new KeyTally();
@@ -171,7 +174,10 @@ interface Entry extends Fields {
    * `flags`.
    */
   readonly isAmbiguous: boolean;
-  /** True for an ambiguous line that has extra fields, or whose fields are neither sorted nor in Consul's order. */
+  /**
+   * True if the record is ambiguous and doesn't have Consul's layout: it has extra fields, or its fields are neither
+   * sorted nor in Consul's order.
+   */
   readonly isReshaped: boolean;
 }
 
@@ -263,7 +269,10 @@ const answerOfEtcd = z.strictObject({
   count: history,
 });
 
-/** Distinguishes a plain map from an export record, which has a key or value field even when malformed. */
+/**
+ * Whether the object is a plain key-value map rather than an export record. Even a malformed export record has a `key`
+ * or `value` field.
+ */
 function isMap(fields: object): boolean {
   const names = Object.keys(fields);
   return names.length > 0 && !names.some((name) => /^(key|value|value_b64)$/i.test(name));
@@ -279,7 +288,7 @@ function formatOf(fields: Readonly<Record<string, unknown>>, format: ExportForma
   return /^(\d[\d.e+]*|null)$/.test(String(fields.flags)) ? ofConsul : ofMokv;
 }
 
-/** Consul writes an array. `jq -c '.[]'` turns it into lines, with the fields in one of these orders. */
+/** The possible field orders in a Consul export that was converted from an array to NDJSON with `jq -c '.[]'`. */
 const consulOrders = ['key,flags,value', 'flags,key,value'];
 
 /** Returns the field names, excluding those specific to Consul Enterprise. */
@@ -336,7 +345,9 @@ function arePlain(texts: readonly string[]): boolean {
 }
 
 /**
- * NDJSON is mokv's native format, so require stronger evidence before decoding it: hex digests are also valid Base64.
+ * Whether records that could be from either mokv or Consul should be read as mokv's format, without Base64 decoding.
+ * Decoding NDJSON needs strong evidence, because it is mokv's native format and plain values such as hex digests are
+ * also valid Base64.
  */
 function isOwnFormat(entries: readonly Entry[], texts: readonly string[]): boolean {
   if (!entries.some(({ isAmbiguous }) => isAmbiguous)) return false;
@@ -357,7 +368,10 @@ function isBase64(text: string): boolean {
   return text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
 }
 
-/** Requires padding or a valid UTF-8 result, which rules out most plain words such as `true`. */
+/**
+ * Whether the text is likely to be Base64. It must be padded or decode to valid UTF-8, which rules out most plain words
+ * such as `true`.
+ */
 function looksEncoded(text: string): boolean {
   return isBase64(text) && (text.endsWith('=') || isUtf8(Buffer.from(text, 'base64')));
 }

@@ -8,13 +8,16 @@ import type { FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
 
 const limits = {
-  /** Bounds memory use, since the parser doesn't stream. */
+  /** Maximum file size in characters. It bounds memory use, since the parser doesn't stream. */
   charsMax: 4 * 1024 * 1024,
 } as const;
 
 type Properties = Map<string, string>;
 
-/** Reads Java properties. Names keep their dots, because `log.level` and `log.level.web` often both have a value. */
+/**
+ * Reads a Java .properties file. Dots in names are not converted to folders, because `log.level` and `log.level.web`
+ * often both have a value.
+ */
 export async function readProperties(
   context: InputContext,
   file: string,

@@ -6,7 +6,7 @@ import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 
 const limits = {
-  /** Bounds memory use: the syntax tree needs up to 500 bytes per input character. */
+  /** Maximum file size in characters. It bounds memory use: the syntax tree needs up to 500 bytes per character. */
   charsMax: 1024 * 1024,
 } as const;
 
@@ -19,7 +19,8 @@ export async function readToml(
   content: FileContent,
 ): Promise<void> {
   const text = await decodeDocument(await readChunks(context, file, limits.charsMax), file);
-  // Reject huge arrays before parsing, allowing for half of the commas to be inside strings.
+  // Reject huge arrays before parsing. Estimate the key count as half the number of commas, since some commas may be
+  // inside strings.
   content.checkCount(text.split(',').length / 2);
   try {
     const [root] = parseTOML(text.replaceAll('\r\n', '\n'), { tomlVersion: '1.1' }).body;

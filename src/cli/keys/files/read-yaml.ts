@@ -24,7 +24,7 @@ function fieldsOf(maps: readonly object[]): Map<string, unknown[]> {
   for (const [name, value] of maps.flatMap((map) => Object.entries(map))) {
     const layers = fields.get(name) ?? [];
     fields.set(name, layers);
-    // An empty section does not override an earlier map.
+    // A field with no value (`db:`) does not override a map from an earlier document.
     if (!isBlank(value) || !isYamlMap(layers.at(-1))) layers.push(value);
   }
   return fields;

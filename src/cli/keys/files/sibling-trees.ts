@@ -10,7 +10,10 @@ export const siblingsFlag = flag(
   'allow --prefix app to also affect sibling trees such as app-eu/',
 );
 
-/** Returns the trees that a prefix with no trailing separator might refer to, most likely first. */
+/**
+ * For a prefix with no trailing separator, such as `app`, returns the prefixes that the user may have meant (`app/`,
+ * `app:`, `app.`), most likely first.
+ */
 export function treesOfPrefix(prefix: string): string[] {
   return endsInName(prefix) ? ['/', ':', '.'].map((separator) => prefix + separator) : [];
 }
@@ -19,23 +22,28 @@ interface Reach {
   readonly prefix: string;
   /** The keys that the plan deletes or reverts. */
   readonly affected: readonly string[];
-  /** Keys or folders that indicate the intended tree, such as the keys in the file. */
+  /** Keys or folders that the user clearly means to affect, such as the keys in the applied file. */
   readonly intended: readonly string[];
-  /** True if none of the intended keys exist yet, so there is no evidence that the separator was omitted on purpose. */
+  /**
+   * True if none of the `intended` keys exist yet. In that case, nothing shows that the user omitted the prefix's
+   * trailing separator on purpose.
+   */
   readonly isFirstUse?: boolean;
 }
 
 /** Returns the affected keys that belong to a sibling tree, e.g. `shop-eu/pool` for the prefix `shop`. */
 export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): string[] {
   if (!endsInName(prefix)) return [];
-  // With no intended keys to go by, assume that the prefix `flag` is meant to cover `flag_a` and `flag-b`.
+  // If `intended` is empty, only `/` and `:` count as separators, so the prefix `flag` covers `flag_a` and `flag-b`
+  // without treating them as siblings.
   const folder = intended.length > 0 ? /^(.*?[/:]|[._-])/s : /^.*?[/:]/s;
   const folderOf = (key: string): string | undefined => folder.exec(key.slice(prefix.length))?.[0];
   // A file applied with the prefix `shop` writes keys such as `shoppool` and `shopdb/host`, which aren't siblings.
   const ownFolders = new Set(intended.map(folderOf));
   const tree = treesOfPrefix(prefix).find((one) => intended.some((key) => key.startsWith(one)));
   if (tree === undefined) ownFolders.add(undefined);
-  // `shopping` and `v10` continue the last word of `shop` and `v1`, whereas `shopUrl` begins a new one.
+  // Whether the prefix ends in the middle of a word in the key: true for `shop` in `shopping` and `v1` in `v10`, but
+  // false for `shop` in `shopUrl`.
   const continuesWord = (key: string): boolean =>
     /^(.\p{Ll}|\p{Lu}{2}|\p{N}{2})/u.test(key.slice(prefix.length - 1));
   return affected.filter((key) => {

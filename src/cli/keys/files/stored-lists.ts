@@ -18,8 +18,8 @@ export const replaceListsFlag = flag(
 );
 
 /**
- * Reads the lists' stored keys. Replacing a list requires read access to all of it, or hidden fields would be left
- * behind.
+ * Reads the lists' stored keys. --replace-lists requires read access to the entire list, because keys that the user
+ * can't read would be left behind.
  */
 export async function readLists(
   run: Run<typeof replaceListsFlag>,

@@ -38,7 +38,10 @@ export interface Tree<Options = unknown> {
   readonly name: string;
 }
 
-/** Clears the connection flags for a tree that has its own context, since flags such as -e would override it. */
+/**
+ * Overrides that clear the connection flags when --from-context or --to-context is used. Otherwise flags such as -e
+ * would take precedence over that context.
+ */
 const noAddress = {
   endpoints: undefined,
   addr: undefined,

@@ -41,10 +41,13 @@ export function yamlPathOf(name: string): string[] {
   return [...segments.slice(0, -2), segments.slice(-2).join('/')];
 }
 
-/** Whether YAML parsers read the text as a boolean or number and print it back identically, unlike 010, 1.10 and no. */
+/**
+ * Whether the text can be exported unquoted as a boolean or number. It must round-trip through YAML parsers unchanged,
+ * which `010`, `1.10` and `no` do not.
+ */
 export function isExportedTyped(text: string): boolean {
   if (text === 'true' || text === 'false') return true;
-  // Python and Go print 0.00001 with an exponent.
+  // Exclude numbers as small as 0.00001, which Python and Go would print back with an exponent.
   if (!/^-?(?!0\.0000)\d+(\.\d+)?$/.test(text)) return false;
   return String(Number(text)) === text && Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER;
 }

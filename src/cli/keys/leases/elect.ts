@@ -115,7 +115,7 @@ async function lead(run: Run<typeof flags>, name: string, candidate: Candidate):
       { ttlMs: run.options.ttl, signal, ...contactNotes(run) },
     );
     const { fencingToken } = leadership;
-    // The program owns stdout.
+    // When running a program, report the election on stderr and leave stdout to the program.
     if (words.length > 0) await printNote(run, `elected leader with token ${fencingToken}`);
     else await printLeader(run, { value, fencingToken });
     const variables = { MOKV_ELECTION: name, MOKV_FENCING_TOKEN: `${fencingToken}` };

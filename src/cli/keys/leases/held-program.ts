@@ -18,7 +18,8 @@ export async function runWhileHeld(
 ): Promise<number> {
   const { ttl, grace } = run.options;
   await using launcher = await Launcher.open(run);
-  // If mokv dies, at least two thirds of the lease TTL remain, so the program is killed before the lease expires.
+  // If mokv dies, the watchdog kills the program within a third of the TTL. Keep-alives leave at least two thirds of
+  // the TTL on the lease, so the program is gone before the lease expires.
   const orphanedMsMax = ttl / 3;
   return await launcher.startMain({ words, variables, end: lost, graceMs: grace, orphanedMsMax })
     .exited;

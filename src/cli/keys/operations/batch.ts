@@ -58,7 +58,8 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
     // Ignore errors here: if the cluster is unavailable, each operation reports its own failure.
     const all = await inChangeset(client, limited).catch(() => limited);
     const open: Promise<void>[] = [];
-    // A marker (a set without a value) can take several requests, so later operations on its key must wait.
+    // In-flight `set` operations that have no value, by key. Each can take several requests, so later operations on the
+    // same key must wait for it.
     const markers = new Map<string, Promise<OperationResult>>();
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {

@@ -13,11 +13,15 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
 import { orFailure } from '../../errors.ts';
 
-// A `set` without a value is a marker: it writes an empty key, and `ifEmpty` keeps it from erasing a value.
+// A "marker" is a `set` operation without a value. It writes an empty value, and uses the `ifEmpty` condition to fail
+// instead of erasing an existing value.
 
 type Marker = Extract<AnyOperation, { readonly type: 'set' }> & { readonly ifEmpty: true };
 
-/** Older clusters reject `ifEmpty`, and a request ID that was first used without it counts as reused. */
+/**
+ * Errors that trigger the fallback without `ifEmpty`. Older clusters reject the option, and ALREADY_EXISTS means that
+ * the request ID may have been used by an earlier attempt without it.
+ */
 const unsupportedCodes = ['INVALID_ARGUMENT', 'UNIMPLEMENTED', 'ALREADY_EXISTS'] as const;
 
 export function isMarker(operation: AnyOperation): operation is Marker {
@@ -32,7 +36,7 @@ export function missingValueError(key: string | undefined, isIdUsed = false): Mo
   });
 }
 
-/** Rejects with USAGE if the key has a value. */
+/** Sets the key to an empty value. Rejects with USAGE if that would erase an existing value. */
 export async function setMarker(
   client: KvClient,
   key: string,
@@ -41,7 +45,8 @@ export async function setMarker(
   const { requestId, signal, deadline, condition } = options;
   const value = new Uint8Array(0);
   if (condition?.type === 'revision') {
-    // The condition fails if the key changes after this read.
+    // Checking the value with a separate read is safe, because the revision condition fails the write if the key
+    // changes in between.
     const item = await client.find(key, { signal, deadline });
     if (item?.modRevision === condition.revision && item.value.length > 0)
       throw missingValueError(key);
@@ -74,7 +79,10 @@ async function setWithOlderConditions(
   throw missingValueError(key);
 }
 
-/** Rejects with USAGE, and writes nothing, if a marker in the executed branch would erase a value. */
+/**
+ * Runs a transaction. Rejects with USAGE, and writes nothing, if a `set` without a value in the executed branch would
+ * erase an existing value.
+ */
 export function txnWithMarkers(
   client: KvClient,
   transaction: AnyTransaction,
@@ -102,19 +110,20 @@ async function writeMarkers<Result>(
 ): Promise<Result> {
   const result = await orFailure(send(true), ['CONDITION_FAILED', ...unsupportedCodes]);
   if (!(result instanceof MokvError)) return result;
-  // A `reason` means that an increment in the transaction failed, not a marker.
+  // An error with a `reason` comes from a failed increment in the transaction, not from the `ifEmpty` condition.
   if (result.metadata.reason !== undefined) throw result;
   const hasFailed = result.code === 'CONDITION_FAILED';
-  // A retry writes nothing, and must get the original result.
+  // If the server already has a result for this request ID, this is a retry. Skip the check and resend: the server
+  // returns the original result without writing again.
   if (!hasFailed && requestId && (await client.outcome(requestId, call)).known) return send(false);
-  // The server does not report which key has a value.
+  // Look up which key would lose its value, since the server's error doesn't identify it.
   const key = await findErasedKey(client, transaction, call);
   if (hasFailed || key !== undefined)
     throw missingValueError(key, hasFailed && requestId !== undefined);
   return send(false);
 }
 
-/** Returns the first key whose value a marker would erase if the transaction ran now. */
+/** Returns the first key that a `set` without a value would erase if the transaction ran now. */
 async function findErasedKey(
   client: KvClient,
   { compares, success, failure }: AnyTransaction,
@@ -127,14 +136,20 @@ async function findErasedKey(
   return undefined;
 }
 
-/** For write-only users, falls back to a dry-run delete to check whether the key exists. */
+/**
+ * Whether the key may have a non-empty value. Without read permission, uses a dry-run delete and returns whether the
+ * key exists.
+ */
 async function mayHaveValue(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
   const item = await orFailure(client.find(key, call), ['PERMISSION_DENIED']);
   if (!(item instanceof MokvError)) return Boolean(item?.value.length);
   return (await client.deleteRange(onlyKey(key), { ...call, dryRun: true })).deleted > 0;
 }
 
-/** Omits keys that an earlier operation deletes, because the `set` then creates them. */
+/**
+ * Returns the keys that the branch sets without a value. Omits keys deleted earlier in the branch, which have no value
+ * left to erase.
+ */
 function markerKeys(branch: readonly AnyOperation[]): string[] {
   return branch.flatMap((one, index) =>
     isMarker(one) && !branch.slice(0, index).some((earlier) => deletes(earlier, one.key))

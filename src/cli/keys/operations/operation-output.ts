@@ -49,8 +49,8 @@ export function textOfResult(result: Exclude<OperationResult, { type: 'get' }>):
 }
 
 /**
- * Returns a note if a delete found no key. mökv servers, recognizable by revision 0, don't report whether the key
- * existed.
+ * Returns a note if a delete found no key. Go mökv servers, which always respond with revision 0, don't report whether
+ * the key existed.
  */
 export function absenceNote(
   operation: AnyOperation | undefined,

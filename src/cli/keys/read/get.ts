@@ -69,7 +69,8 @@ async function getSelected(run: Run<typeof flags>, selection: Selection): Promis
   const keysOnly = Boolean(options.meta) && !isJson(options.output);
   const printed = await withReadClient(run, async (client, present) => {
     const past = options.rev ?? options.at;
-    // Retained versions can only be read by prefix, so use the pattern's literal prefix if it has one.
+    // For a historical read, narrow the range to the literal prefix of the --match pattern, because versions kept by
+    // retention rules can only be read by prefix.
     const range = past ? watchedRange(selection) : selection.range;
     const read = await readAsOf(client, range, past, present);
     const request = {
@@ -112,7 +113,8 @@ async function readAsAsked(
 ): Promise<(ItemRead | undefined)[]> {
   const ofAll = await orFailure(readAsOf(client, {}, rev ?? at, read), ['COMPACTED']);
   if (!(ofAll instanceof MokvError)) return readKeys(client, keys, ofAll);
-  // The time predates the store-wide history, so resolve it to a revision separately for each key.
+  // The requested time predates the store-wide history, so resolve it to a revision separately for each key, using that
+  // key's retained versions.
   const items: (ItemRead | undefined)[] = [];
   for (const key of keys) {
     items.push(await client.find(key, await readAsOf(client, onlyKey(key), at, read)));

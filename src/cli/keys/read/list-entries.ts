@@ -15,7 +15,7 @@ export type ListedEntry =
       readonly key: string;
       readonly rawKey?: Uint8Array | undefined;
       readonly value: Uint8Array;
-      /** Undefined for --default values and for mökv servers, which have no revisions. */
+      /** Undefined for --default values and for Go mökv servers, which have no revisions. */
       readonly meta: ItemMeta | undefined;
       readonly ageMs: number | undefined;
     }
@@ -73,7 +73,8 @@ export async function* listEntries(
 }
 
 /**
- * Rejects an --after value that is the lossy text of a non-UTF-8 key, since paging from it would skip or repeat keys.
+ * Rejects an --after value that is a non-UTF-8 key printed with replacement characters. It sorts differently from the
+ * real key, so paging from it would skip or repeat keys.
  */
 async function checkAfter(
   client: KvClient,
@@ -108,7 +109,7 @@ function earlier(key: string | undefined, other: string | undefined): string | u
   return Buffer.from(key).compare(Buffer.from(other)) < 0 ? key : other;
 }
 
-/** Whether the client can filter a list of all keys for this request. */
+/** Whether the request can be served by listing all keys and filtering them on the client. */
 function canFilterLocally({ from, to, delimiter, reverse, meta, revision }: ListRequest): boolean {
   return [from, to, delimiter, revision].every((one) => one === undefined) && !reverse && !meta;
 }

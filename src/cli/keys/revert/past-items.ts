@@ -19,7 +19,10 @@ export async function itemsOf(
   return items;
 }
 
-/** Returns false if the revision has been compacted, leaving only retained versions. */
+/**
+ * Whether the revision is still in the store's full history. After compaction, only versions kept by retention rules
+ * remain.
+ */
 export async function isInHistory(
   { client, call }: Cluster,
   range: KeyRange,

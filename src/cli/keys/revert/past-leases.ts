@@ -7,13 +7,13 @@ import { type Cluster, RevisionLog } from './revision-log.ts';
 
 interface Target {
   readonly revision: number;
-  /** True if the target is a time, and `revision` is only the last known revision before it. */
+  /** True if the user specified a time. `revision` is then the last known revision before that time. */
   readonly isTime: boolean;
 }
 
 /**
- * Marks keys that were leased at the target revision. Retained versions omit leased keys, so these would otherwise
- * appear not to have existed.
+ * Sets `wasLeased` for keys that had a lease at the target revision. Retention rules don't keep versions of leased
+ * keys, so after compaction those keys would appear not to have existed, and the revert would delete them.
  */
 export async function accountForLeases(
   cluster: Cluster,
@@ -40,7 +40,8 @@ export async function accountForLeases(
 /** Returns the keys created before the target and changed or deleted after it. */
 async function keysExistingAt(log: RevisionLog, target: Target): Promise<Set<string>> {
   const created: { readonly key: string; readonly createRevision: number }[] = [];
-  // Leased keys have no timestamps, so for a time target, count every key created before the next known change.
+  // No timestamps are retained for leased keys. If the target is a time, assume that a key existed then if it was
+  // created before the first known change after the target.
   let createdBy = target.isTime ? Number.POSITIVE_INFINITY : target.revision;
   for await (const { revision, changes } of log) {
     createdBy = Math.min(createdBy, revision - 1);

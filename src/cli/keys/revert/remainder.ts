@@ -13,7 +13,7 @@ import { haveOneValue, isPermanent } from './revert-plan.ts';
 import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
 
 // A revert may undo only part of the original command. The "remainder" is the rest: changes to keys that the user
-// didn't select, and the command's other revisions.
+// didn't select, and other revisions written by that command.
 
 interface Revert {
   readonly scope: Scope;
@@ -23,8 +23,8 @@ interface Revert {
 }
 
 /**
- * Returns warnings about changes that stay in place, with the command to undo them. Throws CONDITION_FAILED if the
- * revert would undo half of a tree rename, leaving the keys under neither name.
+ * Returns warnings about changes that the revert does not undo, each with a command that would. Throws CONDITION_FAILED
+ * if the revert would undo half of a `rename -r`, deleting the new keys without restoring the old ones.
  */
 export function checkRemainder(cluster: Cluster, revert: Revert): Promise<Warning[]> {
   const last = revert.reversal.undone.at(-1);
@@ -87,7 +87,10 @@ function restWarning(rest: readonly KeyChange[], isComplete: boolean, command: s
   };
 }
 
-/** --to restores a state rather than undoing a command, so warn only about keys renamed into the scope. */
+/**
+ * Warns if `revert --to` would delete keys that were renamed from outside the selected range, without restoring their
+ * old names. Other outside changes need no warning, because --to restores a state rather than undoing a command.
+ */
 async function renamesSince(
   cluster: Cluster,
   { scope, reversal, plan }: Revert,
@@ -130,13 +133,16 @@ async function readChanges(
     }
     isComplete = log.completeFrom <= from && !log.isRestricted;
   } catch (error) {
-    // A busy store can compact revisions faster than they are read.
+    // On a busy store, compaction can overtake this read. Return the changes read so far as incomplete.
     if (!hasCode(error, 'COMPACTED')) throw error;
   }
   return { changes: selected.flatMap(({ changes }) => changes), isComplete };
 }
 
-/** Returns the first change to each permanent key that hasn't since been restored to its previous value. */
+/**
+ * Returns the first change to each key, omitting keys with a lease or TTL and keys that have since been restored to
+ * their previous value.
+ */
 async function stillInEffect(
   { client, call }: Cluster,
   changes: readonly KeyChange[],
@@ -153,8 +159,8 @@ async function stillInEffect(
 }
 
 /**
- * Returns the deletions in `rest` whose values were renamed to a key in `removed`. An action counts as a rename if it
- * wrote exactly the values it deleted.
+ * Returns the deletions in `rest` that were the source of a rename to a key in `removed`. `action` holds all changes
+ * made by one command, which counts as a rename if it wrote exactly the values it deleted.
  */
 function lostNames(
   action: readonly KeyChange[],
@@ -172,8 +178,8 @@ function lostNames(
 }
 
 /**
- * Also requires a matching last key segment, since equal values can be a coincidence, e.g. when one feature flag
- * replaces another.
+ * Whether a suspected rename moved a whole folder, i.e. a deleted key and a new key share their last path segment.
+ * Equal values alone can be a coincidence, e.g. when one feature flag replaces another.
  */
 function isTreeMove(lost: readonly KeyChange[], newKeys: ReadonlySet<string>): boolean {
   const lastNameOf = (key: string): string => key.replace(/^.*[/:]/s, '');
@@ -185,7 +191,9 @@ function deletedKeys({ changes }: Plan): Set<string> {
   return new Set(changes.filter(({ action }) => action === 'delete').map(({ key }) => key));
 }
 
-/** Returns the narrowest tree containing the keys, since the user may not be able to revert a wider one. */
+/**
+ * Returns the narrowest scope that contains the changed keys, since the user may not be able to revert a wider prefix.
+ */
 function scopeOf(changes: readonly KeyChange[]): Scope {
   const keys = changes.map(({ key }) => key).sort();
   const [first = '', last = ''] = [keys[0], keys.at(-1)];

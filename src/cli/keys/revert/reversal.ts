@@ -20,13 +20,14 @@ export interface Warning {
 export interface Destination {
   readonly revision: number;
   /**
-   * Timestamp of the revision, or of a neighboring one (see `relation`). Changes written by older versions have none.
+   * Timestamp of the revision, or of a neighboring revision (see `relation`). Undefined for changes written by older
+   * mokv releases.
    */
   readonly timeMs: number | undefined;
   readonly relation: 'at' | 'before' | 'after';
 }
 
-/** A revert, as resolved from the history. */
+/** Describes a revert: each key's current and target state, as read from the change history. */
 export interface Reversal {
   readonly steps: readonly StepBack[];
   readonly destination: Destination;

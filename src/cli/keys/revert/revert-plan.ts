@@ -6,7 +6,10 @@ export interface StepBack {
   readonly key: string;
   readonly now: Item | undefined;
   readonly wanted: Item | undefined;
-  /** Whether `wanted` is missing only because retained versions omit leased keys. */
+  /**
+   * True if the key had a lease at the target revision. `wanted` is then undefined although the key existed, because
+   * retention rules don't keep versions of leased keys.
+   */
   readonly wasLeased?: boolean;
   /** True if the value was changed again after the change being undone. */
   readonly hasOtherChanges?: boolean;

@@ -73,7 +73,8 @@ async function revert(run: Run<typeof flags>, argument: string | undefined): Pro
   const { plan, reversal } = prepared;
   await applyPlan(withOptions(run, { ...options, note: options.note ?? reversal.what }), plan, {
     question: `Revert ${count(plan.changes.length, 'key')}?`,
-    // Pin the revision: rerunning the original command would undo the latest change, which may be part of this revert.
+    // Suggest a retry with an explicit revision. Simply rerunning `mokv revert` would undo the latest change, which may
+    // be a partial write by this revert.
     retryHint: `retry with: ${commandFor('revert', scope, reversal.flags)}${options.force ? ' --force' : ''}`,
     explain: () => printExplanation(run, prepared),
     details: detailsOf(prepared),
@@ -144,7 +145,10 @@ async function checkLastRevision(
   });
 }
 
-/** Resolves a prefix with no trailing separator to a tree that exists now or that the revert restores. */
+/**
+ * Finds the prefix that the user probably meant by one with no trailing separator, e.g. `app/` for `app`. It must
+ * contain keys now or after the revert.
+ */
 async function existingTrees(
   { client, call }: Cluster,
   prefix: string,
@@ -169,7 +173,7 @@ function scopeOf(key: string | undefined, options: OptionsOf<typeof flags>): Sco
   }
   if (prefix === undefined && key !== undefined) return { key, range: onlyKey(checkKey(key)) };
   if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev requires a single key');
-  // An unset variable in a script must not revert the entire store.
+  // Reject an empty prefix, so that an unset variable in a script can't revert the entire store.
   if ((prefix === true ? key : prefix) === '') {
     throw new MokvError('USAGE', 'the prefix is empty', { hint: 'example: --prefix cfg/' });
   }

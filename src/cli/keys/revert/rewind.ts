@@ -6,7 +6,10 @@ import { accountForLeases } from './past-leases.ts';
 import { type Destination, type Reversal, type Scope, subjectOf } from './reversal.ts';
 import { type Cluster, RevisionLog } from './revision-log.ts';
 
-/** Resolves `revert --to`. Throws COMPACTED unless every key's state at the target is still available. */
+/**
+ * Computes the key states to restore for `revert --to`. Throws COMPACTED unless every key's state at the target
+ * revision is still available.
+ */
 export async function rewind(cluster: Cluster, scope: Scope, past: Past): Promise<Reversal> {
   const { client, call } = cluster;
   const read = await readAsOf(client, scope.range, past, call);
@@ -33,8 +36,8 @@ export async function rewind(cluster: Cluster, scope: Scope, past: Past): Promis
 }
 
 /**
- * Finds the target revision's timestamp. Falls back to a neighboring revision if the target's changes are hidden or
- * compacted.
+ * Finds the target revision's timestamp. Falls back to a neighboring revision if the target's changes have been
+ * compacted or the user can't read them.
  */
 async function destinationOf(
   cluster: Cluster,

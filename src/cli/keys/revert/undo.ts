@@ -13,7 +13,10 @@ import { haveOneValue, isPermanent, type StepBack } from './revert-plan.ts';
 import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
 
 const limits = {
-  /** Maximum gap between two transactions of one command; equals the default --timeout for bulk commands. */
+  /**
+   * Maximum time between two transactions for them to be attributed to the same command. Equals the default --timeout
+   * for bulk commands.
+   */
   partGapMs: 30_000,
 } as const;
 
@@ -22,14 +25,18 @@ export const undoFlags = [
   flag('--whole', 'also undo the other revisions of the same command').conflicts('to'),
 ];
 
-/** One revision of the command to undo, from which its other revisions are found. */
+/**
+ * A revision written by the command to undo. It is the starting point for finding any other revisions that the command
+ * wrote.
+ */
 interface Anchor {
   readonly anchor: Revision | undefined;
   readonly warnings: readonly Warning[];
 }
 
 /**
- * Resolves the undo of the --undo revision, or of the last change by default. Throws if any part has been compacted.
+ * Computes the key states to restore in order to undo a change: the revision given by --undo, or the last change by
+ * default. Throws if any part of that change has been compacted.
  */
 export async function undo(
   cluster: Cluster,
@@ -69,15 +76,16 @@ async function findAnchor(
   }
   const own = await new RevisionLog(cluster, scope.range, revision).first();
   if (own?.revision === revision) return { anchor: own, warnings: [] };
-  // The revision that a command printed may have changed only keys outside the scope.
+  // The revision changed none of the selected keys, but another revision written by the same command may have. With
+  // --whole, look it up across all keys to find its changeset.
   const other = whole ? await new RevisionLog(cluster, {}, revision).first() : undefined;
   const isPart = other?.revision === revision && other.author?.changeset !== undefined;
   return { anchor: isPart ? other : undefined, warnings: [] };
 }
 
 /**
- * Finds the last change to a permanent key. Locks and heartbeats change constantly and aren't what the user wants to
- * undo.
+ * Finds the last change to a key without a lease or TTL. Locks and heartbeats change constantly and aren't what the
+ * user wants to undo.
  */
 async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anchor> {
   let anchor: Revision | undefined;
@@ -102,8 +110,8 @@ async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anch
 }
 
 /**
- * Guesses whether two revisions belong to one command. Older versions and etcd clients don't write changesets, but send
- * large changes as full-size transactions or a single batch.
+ * Guesses whether two revisions were written by the same command when there is no changeset ID, as with older mokv
+ * releases and etcd clients. Those send a large change as a series of full-size transactions or as a single batch.
  */
 function seemsToContinue(
   { author: earlier, changes }: Revision,
@@ -125,7 +133,10 @@ function seriesWarning(scope: Scope, start: number, last: number): Warning {
   };
 }
 
-/** Warns if the undone command looks like a resumed rename, which rewrites the keys created by the interrupted run. */
+/**
+ * Warns if the command being undone looks like the rerun of an interrupted rename, since the first run is not undone. A
+ * rerun is recognizable because it rewrites the keys that the first run created.
+ */
 function resumedRenameWarning(scope: Scope, undone: readonly Revision[]): Warning[] {
   const changes = undone.flatMap((one) => one.changes);
   const deletions = changes.filter(({ type }) => type === 'delete');
@@ -159,7 +170,8 @@ async function revisionsOf(
   for await (const revision of log)
     if (actionOf(revision) === actionOf(anchor)) parts.push(revision);
   if (log.completeFrom <= from) {
-    // An entire revision of the changeset may be missing from the retained versions.
+    // Verify that history is available from the start of the changeset. After compaction, the versions kept by
+    // retention rules may omit one of its revisions entirely.
     await checkKnown(cluster, scope, from, from - 1);
     return parts;
   }
@@ -197,8 +209,8 @@ async function noChange(
 }
 
 /**
- * Verifies that the revisions are complete by reading the range before and after them. Retained versions may cover only
- * part of a revision.
+ * Throws COMPACTED unless the selected keys can be read both before `first` and at `last`. After compaction, retention
+ * rules may have kept only some of a revision's changes.
  */
 async function checkKnown(
   { client, call }: Cluster,
@@ -207,7 +219,7 @@ async function checkKnown(
   last: number,
 ): Promise<void> {
   try {
-    // Revision 0 reads the current state.
+    // If `first` is 1, this passes revision 0, which just reads the current state.
     for (const revision of new Set([last, first - 1]))
       await client.count(scope.range, { ...call, revision, kept: true });
   } catch (error) {
@@ -232,7 +244,7 @@ async function stepsOf(
   before: number,
 ): Promise<StepBack[]> {
   const all = undone.flatMap(({ changes }) => changes);
-  // An action may write a key more than once.
+  // Group the changes by key, because one command may write a key more than once.
   const byKey = Map.groupBy(all, ({ key, rawKey }) => rawKey ?? key);
   const keys = [...byKey.keys()].filter((key) => typeof key === 'string');
   const present = await readItems(cluster.client, keys, cluster.call);

@@ -15,7 +15,7 @@ import { givesVariables, type RunOptions } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
 import { type Variables, variablesOf } from './variables.ts';
 
-/** Which outputs changed since the last delivery. */
+/** Which outputs changed since the keys were last rendered. */
 export interface Changed {
   variables: boolean;
   files: boolean;
@@ -32,7 +32,7 @@ interface DeliverOptions {
 /** Renders keys to environment variables and files. Either all requested outputs are updated or none are. */
 export class Delivery {
   variables: Variables = {};
-  /** Number of deliveries that changed an output. */
+  /** Number of `deliver` calls that changed the environment variables or files. */
   changeCount = 0;
   readonly pendingReload: PendingReload | undefined;
   readonly #run: Run<RunOptions>;

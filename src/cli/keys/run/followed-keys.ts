@@ -60,8 +60,8 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
 }
 
 /**
- * Reads the prefixes and detects changes to them. Watches only trigger a new read, because separate watches aren't
- * guaranteed to be at the same revision.
+ * Reads the prefixes and watches them for changes. A watch event triggers a new read of all prefixes instead of being
+ * applied directly, because the per-prefix watches may be at different revisions.
  */
 export class FollowedKeys {
   readonly #run: Run<RunOptions>;

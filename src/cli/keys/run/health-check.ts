@@ -8,7 +8,7 @@ import type { Variables } from './variables.ts';
 const limits = { outputCharsMax: 200 } as const;
 
 export interface CheckFailure {
-  /** Stable across repeats of the same failure, for deduplication. */
+  /** A description that is identical each time the same failure occurs, used to suppress duplicate messages. */
   readonly summary: string;
   /** The summary plus the last line of the command's output. */
   readonly message: string;

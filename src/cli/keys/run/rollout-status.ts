@@ -5,7 +5,10 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { revisionCondition } from '../../arguments/write-options.ts';
 import type { Keys } from './followed-keys.ts';
 
-/** The value of NAME/status, as JSON. Instances of different versions share it, so fields may only be added. */
+/**
+ * One instance's attempt to apply a change, stored as JSON in the key NAME/status for `--rolling NAME`. Different mokv
+ * versions share this key, so fields may only be added.
+ */
 export interface Attempt {
   /** The state stays `trying` if the instance dies mid-attempt. */
   readonly state: 'trying' | 'ok' | 'halted';
@@ -18,8 +21,8 @@ export interface Attempt {
   /** Prefixes that differ between `good_revision` and `revision`. */
   readonly changed: readonly string[];
   /**
-   * Per-prefix digest of the keys being rolled out. Revisions would not identify the values, because instances read at
-   * different revisions and may have their own overlays.
+   * Per-prefix digest of the keys being rolled out. A revision would not identify the values, because instances read at
+   * different revisions and may override values with their own additional prefixes.
    */
   readonly digests: Readonly<Record<string, string>>;
 }
@@ -34,8 +37,8 @@ export function digestsOf({ sections = [] }: Keys): Record<string, string> {
 }
 
 /**
- * Compares an instance's keys with those of an attempt. Only shared prefixes count, because an instance may have its
- * own overlay.
+ * Compares an instance's keys with those of a rollout attempt. Only prefixes common to both are compared, because an
+ * instance may read additional prefixes of its own.
  */
 export function relationOf(attempt: Attempt, keys: Keys): 'same' | 'superseded' | 'unrelated' {
   const shared = (keys.sections ?? []).filter(({ prefix }) =>

@@ -38,8 +38,8 @@ export class Rollout {
   readonly #turn: string;
   readonly #instance: string;
   /**
-   * This instance's last failed attempt. Kept locally to avoid a retry when an instance with a different overlay
-   * overwrites the shared status.
+   * This instance's last failed attempt. It is kept in memory so that the failed values aren't retried if an instance
+   * with different prefixes overwrites the shared status key.
    */
   #ownFailure: StoredAttempt | undefined;
 
@@ -64,8 +64,8 @@ export class Rollout {
   }
 
   /**
-   * Applies the latest change and returns the keys now in use. If the change is held back, throws and leaves the
-   * service on `good`.
+   * Applies the latest change and returns the keys now in use. If the change fails or its rollout is halted, throws and
+   * leaves the service running with the last known good keys (`good`).
    */
   async update(good: Keys, read: () => Promise<Keys>, signal: AbortSignal): Promise<Keys> {
     const { client, notes } = this.#parts;
@@ -100,7 +100,9 @@ export class Rollout {
     return new MokvError('UNHEALTHY', message, { hint });
   }
 
-  /** Throws if the keys must be held back. */
+  /**
+   * Decides this instance's next rollout step. Throws if these values have already failed here or on another instance.
+   */
   async #nextStep(keys: Keys, last: StoredAttempt | undefined): Promise<'none' | 'try' | 'resume'> {
     const own = this.#ownFailure;
     const isOwnCurrent =
@@ -146,7 +148,8 @@ export class Rollout {
       const recorded = await recording.catch(() => undefined);
       const isAborted = recorded === undefined || (signal.aborted && !trial.hasDelivered);
       if (!isAborted) throw await this.#fail(recorded, { trial, good, error }, signal);
-      // The values didn't cause this failure, so record 'ok': the failed status write may still have been applied.
+      // The attempt was interrupted, or writing its 'trying' status failed. That write may still have been applied, so
+      // record 'ok' to avoid halting the rollout for values that were never tried.
       const reason = 'the attempt was canceled before it changed anything';
       await this.#recordResult({ ...attempt, state: 'ok', reason }, signal);
       throw error;
@@ -154,7 +157,7 @@ export class Rollout {
     if (recording !== undefined) await this.#recordResult({ ...attempt, state: 'ok' }, signal);
   }
 
-  /** Halts the rollout and rolls back. Returns the error to report while the change is held back. */
+  /** Halts the rollout and rolls back this instance. Returns the error to report while the rollout is halted. */
   async #fail(
     recorded: StoredAttempt,
     { trial, good, error }: { trial: Trial; good: Keys; error: unknown },
@@ -186,8 +189,8 @@ export class Rollout {
   }
 
   /**
-   * Records the result, retrying while the cluster is unreachable. A late write also corrects the status if another
-   * instance marked this one as dead.
+   * Records the attempt's result, retrying while the cluster is unreachable. If another instance has meanwhile marked
+   * this instance as dead, the result overwrites that status.
    */
   async #recordResult(result: Attempt, signal: AbortSignal): Promise<void> {
     const retried = [...unreachableCodes, 'OUTCOME_UNKNOWN', 'CONDITION_FAILED'] as const;

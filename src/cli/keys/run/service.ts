@@ -71,7 +71,7 @@ export class Service {
     }
   }
 
-  /** Resolves when the key is written, or after `deregister`. */
+  /** Registers the service. Resolves when the --register key is written, or when `deregister` is called. */
   async register(): Promise<void> {
     if (!this.#isEnding) await this.#parts.registration?.start(this.#check);
   }
@@ -115,7 +115,10 @@ export class Service {
     this.#markLoaded();
   }
 
-  /** During a rollout trial, restarts don't register the service, and mokv keeps running if the program exits. */
+  /**
+   * Starts trying out new values for --rolling. Until `endTrial`, restarts don't register the service, and mokv keeps
+   * running if the program exits.
+   */
   beginTrial(): void {
     this.#isOnTrial = true;
   }

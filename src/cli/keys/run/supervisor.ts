@@ -38,7 +38,10 @@ export class Supervisor {
   readonly #notes: Notes;
   /** The keys that the service is currently using. */
   #accepted: Keys = { revision: 0, entries: [] };
-  /** With --rolling, the initial keys are cached only after the service has been healthy with them. */
+  /**
+   * Whether the initial keys may be written to the --cache file. With --rolling, the service must first have been
+   * healthy with them.
+   */
   #isProven: boolean;
   #isHeldBack = false;
 
@@ -97,7 +100,7 @@ export class Supervisor {
   }
 
   /**
-   * Reads the initial keys. If they failed on another instance, falls back to the cache, then to the last good
+   * Reads the initial keys. If their rollout failed on another instance, falls back to the cache, then to the last good
    * revision.
    */
   async #readAtStart(): Promise<Keys> {

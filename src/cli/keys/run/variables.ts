@@ -11,9 +11,12 @@ import {
 import { type Entry, refusedKey } from './followed-keys.ts';
 import type { RunOptions } from './run-options.ts';
 
-/** Above these limits, the OS might fail to start the new process after the old one has already been stopped. */
+/**
+ * Environment size limits. Above them, the OS might fail to start the new process after the old one has already been
+ * stopped.
+ */
 const limits = {
-  /** Linux's limit for NAME=VALUE with its NUL. */
+  /** Linux's size limit for one NAME=VALUE string, including the terminating NUL. */
   variableBytesMax: 128 * 1024,
   /** Half of the macOS limit on total argument and environment size, and a quarter of the Linux limit. */
   totalBytesMax: 512 * 1024,

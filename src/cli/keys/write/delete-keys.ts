@@ -58,7 +58,8 @@ export async function deleteKeys(
     },
   );
   const record = { keys, ...(isKnown ? { deleted, rev: revision } : {}) };
-  // On a terminal, printing "OK" would wrongly suggest that the folder was deleted.
+  // If the argument was a folder and nothing was deleted, don't print "OK" on a terminal, where it would suggest that
+  // the folder is gone.
   if (!(suggestion && deleted === 0 && run.stdout.isTTY))
     await printDeleted(run, deleted, { text: doneText(revision), record });
   if (!isKnown) return;
@@ -120,7 +121,8 @@ async function deleteEach(
       else absent.push(key);
     }
   } catch (error) {
-    // mökv servers have no revisions and don't report whether a key existed.
+    // Go mökv servers respond with revision 0 and don't report whether a key existed, so count every processed key as
+    // deleted.
     const done = revision === 0 ? absent.length : deleted;
     throw options.dryRun ? error : withDoneCount(error, done, `${keys.length} keys were deleted`);
   }
@@ -145,7 +147,7 @@ async function deleteKey(
   return { deleted: deleted > 0, revision };
 }
 
-/** Distinguishes a new, empty cluster from a mökv server. Both respond with revision 0. */
+/** Distinguishes a new, empty cluster from a Go mökv server, which has no revisions. Both respond with revision 0. */
 async function hasRevisions(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
   const probe = await orFailure(client.deleteRange(onlyKey(key), { ...call, dryRun: true }));
   return !(probe instanceof MokvError);

@@ -117,8 +117,8 @@ function readBefore(run: Run, key: string): Promise<Before> {
     const item = await client.find(key, call);
     if (item)
       return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
-    // Opening an empty editor for a folder would hide the mistake. Scripts may intend a key ending in `/`, so skip the
-    // check for them.
+    // Reject a folder name instead of opening an empty editor, which would hide the mistake. Skip this check in
+    // scripts, which may really mean a key that ends in `/`.
     const keys = key.endsWith('/') && isAttended(run) ? [key] : [];
     const hint = await folderHint(run, client, call, { keys, command: 'list' });
     if (hint) throw new MokvError('USAGE', 'cannot edit a folder', { hint });

@@ -54,7 +54,10 @@ export async function copyTree(run: Run<MoveOptions>, from: string, to: string):
   await applyPlan(target.run, plan, { question });
 }
 
-/** Writes all new keys before deleting any old ones, so an interruption always leaves one complete tree. */
+/**
+ * Renames all keys under a prefix. It writes all new keys before deleting any old ones, so after an interruption either
+ * the source or the destination is complete.
+ */
 export async function renameTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
   const { dryRun, fromContext, toContext } = run.options;
   const { source, target } = await sidesOf(run, from, to);
@@ -150,7 +153,10 @@ async function planTarget(
   };
 }
 
-/** Numbered folders need not be lists, so mixed items cause only a warning here, unlike in `apply`. */
+/**
+ * Plans the deletions for --prune or --replace-lists. Without those flags, warns if a list item would inherit fields
+ * from the item it overwrites. `apply` treats that as an error, but here lists are only inferred from numbered keys.
+ */
 async function planDeletions(
   { run, prefix }: Side,
   desired: Values,

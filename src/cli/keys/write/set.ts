@@ -86,7 +86,8 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
     isBase64: options.base64 ?? false,
   });
   const isEmptyInput = typed === undefined && value.length === 0;
-  // In the REPL, all commands share stdin, so it may already have been consumed.
+  // Reject empty stdin if the user probably forgot the value. This includes the REPL, where an earlier command may
+  // already have consumed stdin.
   const isUnmeant = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
   if (isEmptyInput && isUnmeant) throw noValue(run, key);
   const setOptions = {

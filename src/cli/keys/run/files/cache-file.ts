@@ -43,7 +43,7 @@ export class CacheFile {
     const content: Content = { source: this.#source, revision, keys };
     const bytes = Buffer.from(`${beginning}${JSON.stringify(content)}}\n`);
     const { path, old } = await readOutput(this.#path);
-    // A link may have been retargeted since startup.
+    // Check again that the target is a cache file, because a symlink may have been retargeted since startup.
     checkCache(old, this.#path);
     await replaceFilled([
       { path, old, bytes, mode: privateMode, isPrivate: true, isChanged: true },

@@ -6,8 +6,8 @@ import type { FileHandle } from 'node:fs/promises';
 const limits = { timeoutMs: 10_000 } as const;
 
 /**
- * Pass the copy to tools by file descriptor, because anyone with write access to the directory could replace its path
- * with a symlink.
+ * The path that cp and ls use for the temporary copy, which they inherit as file descriptor 3. Its real path is unsafe,
+ * because anyone with write access to the directory could replace it with a symlink.
  */
 const copyPath = '/proc/self/fd/3';
 
@@ -22,26 +22,31 @@ export async function copyAttributes(
   mode: number,
 ): Promise<boolean> {
   try {
-    // A daemon may read the file as its owner or through its group. Only root can change the owner.
+    // Preserve the owner and group, since a daemon's read access may depend on either. Only root can change the owner.
     await copy.chown(process.geteuid?.() === 0 ? uid : -1, gid);
   } catch {
     return false;
   }
-  // The group bits are the mask of a POSIX ACL, so without them no ACL has any effect.
+  // The mode's group bits act as the POSIX ACL mask, so an ACL has no effect if they are all zero.
   const ignoresAcl = (mode & 0o070) === 0;
   try {
     if (process.platform !== 'linux') return !(await hasAcl(path, copy));
-    // Node has no API for ACLs or extended attributes. BusyBox rejects these options.
+    // Use GNU cp, because Node has no API for ACLs or extended attributes. BusyBox cp rejects these options, which is
+    // handled below.
     await runTool('cp', ['--attributes-only', '--preserve=mode,xattr', path, copyPath], copy);
     return ignoresAcl || (await hasAcl(path, copy)) === (await hasAcl(copyPath, copy));
   } catch {
-    // The ACL is unknown. That is safe with a mode such as 644, where the group bits (a possible ACL mask) grant no
-    // more than everyone has. This keeps updates atomic on Alpine, but loses ACL entries that deny access.
+    // The ACL could not be read or copied, e.g. on Alpine. Still allow an atomic replacement if the group bits, which
+    // cap what an ACL can grant, don't exceed the "other" bits, as in mode 644. Any ACL entries that deny access are
+    // lost.
     return ((mode >> 3) & ~mode & 0o007) === 0;
   }
 }
 
-/** If the source has no ACL, some versions of cp keep the ACL that the copy inherited from its directory. */
+/**
+ * Whether the file has an ACL. Used to verify a copy: if the source has no ACL, some versions of cp keep the ACL that
+ * the copy inherited from its directory.
+ */
 async function hasAcl(path: string, copy: FileHandle): Promise<boolean> {
   return /^\S{10}\+/.test(await runTool('ls', ['-dlLn', path], copy));
 }

@@ -5,8 +5,9 @@ import { reworded } from '../../../errors.ts';
 import { type OutputFile, writeErrorOf } from './staged-file.ts';
 
 /**
- * Overwrites existing files, which keeps their inodes and so their mounts and attributes. This is not atomic. All files
- * are opened before the first write, and a failure restores the old content as far as possible.
+ * Overwrites existing files in place, which preserves their inodes and therefore their bind mounts and attributes. This
+ * is not atomic. All files are opened before the first write, and a failure restores the old content as far as
+ * possible.
  */
 export async function writeInPlace(files: readonly OutputFile[]): Promise<void> {
   const handles = new Map<OutputFile, FileHandle>();
@@ -52,7 +53,7 @@ async function openForWriting(path: string): Promise<FileHandle> {
   }
 }
 
-/** Revokes access before the new content is written. */
+/** Tightens the file's permissions before the new content is written. */
 async function restrict(handle: FileHandle, stats: Stats, file: OutputFile): Promise<void> {
   const user = process.geteuid?.() ?? stats.uid;
   try {

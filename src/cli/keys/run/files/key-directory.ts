@@ -36,7 +36,7 @@ const versionPrefix = '..mokv-';
 export class KeyDirectory {
   readonly #path: string;
   readonly #mode: number;
-  /** Grants directory access to everyone who can read the files. */
+  /** Mode for directories, which grants access to everyone who can read the files. */
   readonly #folderMode: number;
 
   constructor(path: string, mode = privateMode) {

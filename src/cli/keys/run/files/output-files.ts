@@ -36,7 +36,7 @@ export async function fillFiles(
     if (target === undefined) continue;
     const bytes = Buffer.from(await fill(entries));
     const { path, old } = await readOutput(target);
-    // The check at startup does not cover a link that was retargeted since.
+    // Check again for duplicate outputs, because a symlink may have been retargeted since startup.
     if (files.some((file) => file.path === path)) {
       throw new MokvError('USAGE', `two templates write to ${path}`, {
         hint: 'use a different OUT for each template',
@@ -55,9 +55,9 @@ export async function fillFiles(
   return files;
 }
 
-/** Returns the file that a write to `target` would reach now, and its content if it exists. */
+/** Resolves the symlinks in `target` and returns the real path, along with the file's content if it exists. */
 export async function readOutput(target: string): Promise<Pick<OutputFile, 'path' | 'old'>> {
-  // Reading through the links lets the kernel reject loops and enforce fs.protected_symlinks.
+  // Read via the unresolved path, so the kernel rejects symlink loops and enforces fs.protected_symlinks.
   const old = await readSmallFile(target, { ...limits, isRegular: true }).catch(ignoreMissingFile);
   return { path: await followLinks(target), old };
 }
@@ -78,7 +78,7 @@ export async function replaceFilled(
       if (copy) staged.set(file, copy);
     }
     await validate?.(files.map((file) => staged.get(file)?.path ?? file.path));
-    // These writes come first because they can still fail, for example on a full disk.
+    // Do the in-place writes before the renames, because they can still fail, for example on a full disk.
     await writeInPlace(changed.filter((file) => !staged.get(file)?.canRename));
     for (const [file, { path, canRename }] of staged) if (canRename) await moveInto(file, path);
   } finally {

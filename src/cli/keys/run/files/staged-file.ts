@@ -60,12 +60,15 @@ export async function stageFile(
   }
 }
 
-/** A rename cannot replace a mount point, or another user's file in a sticky directory such as /tmp. */
+/**
+ * Whether the file can be replaced by a rename. That is impossible for a mount point, or for another user's file in a
+ * sticky directory such as /tmp.
+ */
 async function canReplace(path: string, { uid }: Stats): Promise<boolean> {
   const directory = await stat(dirname(path));
   const mayUnlink = [0, uid, directory.uid].includes(process.geteuid?.() ?? 0);
   if (directory.mode & stickyBit && !mayUnlink) return false;
-  // Comparing device numbers would miss a bind mount within one file system.
+  // Detect mount points via mountinfo, because comparing device numbers would miss a bind mount within one file system.
   const mounts = await readFile('/proc/self/mountinfo', 'utf8').catch(() => '');
   const escaped = path.replace(
     /[ \t\n\\]/g,
@@ -74,9 +77,12 @@ async function canReplace(path: string, { uid }: Stats): Promise<boolean> {
   return !mounts.split('\n').some((line) => line.split(' ')[4] === escaped);
 }
 
-/** In a container with a read-only root file system, /dev/shm is often the only writable directory. */
+/**
+ * Stages the file in the temp directory, or else in /dev/shm, which is often the only writable directory in a container
+ * with a read-only root file system.
+ */
 async function stageElsewhere(file: OutputFile): Promise<StagedFile> {
-  // The output's directory no longer protects the content, so only the current user gets access.
+  // Make the copy private to the current user, since the output directory's permissions don't protect it here.
   const privateFile = { ...file, mode: file.mode & 0o700, isPrivate: true };
   for (const directory of [tmpdir(), '/dev/shm']) {
     const copy = await writeCopy(privateFile, directory).catch(() => undefined);
@@ -90,13 +96,13 @@ async function stageElsewhere(file: OutputFile): Promise<StagedFile> {
 }
 
 async function writeCopy(file: OutputFile, directory: string): Promise<StagedFile> {
-  // Permissions are set in several steps. A descriptor opened between them could read the content later, so the file
-  // stays in a private directory until it is complete.
+  // Prepare the file in a private directory. Its permissions are set in several steps, and another user who opened it
+  // between those steps could read the content later.
   const workspace = await mkdtemp(`${directory}/.mokv-`);
   const draft = `${workspace}/draft`;
   const path = `${workspace}.${basename(file.path)}`;
   try {
-    // A umask such as 177 leaves the directory unusable.
+    // Fix the directory's mode if a umask such as 177 removed the owner's write or search permission.
     await access(workspace, constants.W_OK | constants.X_OK).catch(() => chmod(workspace, 0o700));
     const handle = await open(draft, 'wx', privateMode);
     let canRename: boolean;
@@ -114,12 +120,15 @@ async function writeCopy(file: OutputFile, directory: string): Promise<StagedFil
   }
 }
 
-/** Returns whether the copy grants the same access as the output. Otherwise only its owner has access. */
+/**
+ * Gives the staged copy the output file's permissions. If they can't be reproduced, restricts the copy to its owner and
+ * returns false.
+ */
 async function setPermissions(handle: FileHandle, file: OutputFile): Promise<boolean> {
   const { path, mode, old, isPrivate } = file;
   const isEquivalent = !old || isPrivate || (await copyAttributes(path, old.stats, handle, mode));
   const wanted = isEquivalent ? mode : mode & 0o700;
-  // Even a chmod that changes no bit can discard an NFSv4 ACL.
+  // Skip chmod if the mode is already correct, because even a no-op chmod can discard an NFSv4 ACL.
   if (((await handle.stat()).mode & 0o7777) !== wanted) await handle.chmod(wanted);
   return isEquivalent;
 }

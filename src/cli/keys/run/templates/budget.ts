@@ -6,7 +6,10 @@ import { wrapFilters, wrapOperators } from './hooks.ts';
 // results don't depend on machine load.
 
 const limits = {
-  /** A step took 400 to 1,000 ns on a small cloud VM, so a machine three times as fast still gets five seconds. */
+  /**
+   * Maximum steps (tags, loop iterations, lookups) per render. A step took 400 to 1,000 ns on a small cloud VM, so this
+   * allows about five seconds of rendering even on a machine three times as fast.
+   */
   stepsMax: 40_000_000,
   searchedCharsPerStep: 5000,
   parsedCharsPerStep: 100,
@@ -35,7 +38,7 @@ export class Budget {
   }
 }
 
-/** Counts tags, loop iterations and variable lookups. */
+/** A Liquid context that charges tags, loop iterations and variable lookups to the render's step budget. */
 export class MeteredContext extends Context {
   readonly #budget: Budget;
 
@@ -59,7 +62,10 @@ export class MeteredContext extends Context {
   }
 }
 
-/** Counts filters and operators. Those that copy their input are also bounded by Liquid's memory limit. */
+/**
+ * Charges filters and operators to the render's step budget. Filters that copy their input are also bounded by Liquid's
+ * memory limit.
+ */
 export function meterEngine(liquid: Liquid, budget: Budget): void {
   const charge =
     (costOf: (input: unknown) => number) =>
@@ -74,7 +80,7 @@ export function meterEngine(liquid: Liquid, budget: Budget): void {
   wrapFilters(liquid, ['parse_json', 'sum', 'slugify'], charge(costOfScan));
   wrapOperators(liquid, ['contains'], (run, [within, wanted]) => {
     const isFound = run();
-    // A search ends at the first match.
+    // Charge only for the input up to the first match, where `contains` stops searching.
     if (Array.isArray(within)) budget.spend(isFound ? within.indexOf(wanted) + 1 : within.length);
     else if (typeof within === 'string') {
       const searched = isFound ? within.indexOf(`${wanted}`) : within.length;
@@ -89,7 +95,7 @@ function costOfScan(input: unknown): number {
   return Array.isArray(input) ? input.length / limits.itemsPerStep : 0;
 }
 
-/** `size` is linear for strings, because Liquid counts code points. */
+/** Returns the cost of the `size` filter, which takes linear time on strings because Liquid counts code points. */
 function costOfSize(input: unknown): number {
   return typeof input === 'string' ? costOfScan(input) : 0;
 }

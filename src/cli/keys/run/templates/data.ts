@@ -16,7 +16,8 @@ const mapSizes = new WeakMap<object, number>();
 export function createData(entries: readonly Entry[], depth: number, budget: Budget): object {
   const leaves = entries.map((entry) => {
     const path = yamlPathOf(entry.name);
-    // Kubernetes labels normally stay one segment, but must be split for `folder["app.kubernetes.io"]`.
+    // A Kubernetes label such as `app.kubernetes.io/name` is normally one path segment. Split it when building the data
+    // for `folder["app.kubernetes.io"]`.
     return { entry, path: path.length > depth ? path : entry.name.split('/') };
   });
   return createCollection(leaves, depth, budget);
@@ -45,7 +46,7 @@ function createNode(leaves: readonly Leaf[], depth: number, budget: Budget): unk
   const below = leaves.filter(({ path }) => path.length > depth);
   if (entry && below.length === 0) return parseScalar(decodeValue(entry));
   const collection = createCollection(below, depth, budget);
-  // An empty value is only a placeholder for the folder, as in an export.
+  // If a folder also exists as a key with an empty value, ignore that key as a placeholder, as `mokv export` does.
   return entry?.value.length ? new ValueAndFolder(entry.key, collection) : collection;
 }
 
@@ -54,7 +55,10 @@ function parseScalar(text: string): unknown {
   return isExportedTyped(text) ? JSON.parse(text) : text;
 }
 
-/** Liquid unwraps a drop with `valueOf`. A subclass acts as that value, but filters can still recognize it. */
+/**
+ * Base class for values that need special handling in filters. Liquid unwraps a `Drop` with `valueOf`, so an instance
+ * behaves like the plain value, but filters can still detect its class.
+ */
 export abstract class WrappedValue extends Drop {
   abstract override valueOf(): unknown;
 
@@ -77,7 +81,10 @@ const storedFalse = new (class extends WrappedValue {
   }
 })();
 
-/** With the keys `db` and `db/host`, `data.db.host` is unambiguous, but `data.db` is not. */
+/**
+ * A name that is both a key and a folder, such as `db` when `db/host` also exists. Templates can read `data.db.host`,
+ * but using `data.db` as a value is ambiguous and throws.
+ */
 class ValueAndFolder extends WrappedValue {
   readonly #key: string;
   readonly #collection: object;
@@ -102,16 +109,20 @@ class ValueAndFolder extends WrappedValue {
   }
 }
 
-/** Only values from `data` are treated differently; all others keep Liquid's behavior. */
+/**
+ * Adapts Liquid's filters and operators to the maps and booleans in the `data` template variable. All other values keep
+ * Liquid's default behavior.
+ */
 export function adaptEngineToData(liquid: Liquid): void {
   wrapFilters(liquid, ['default'], (run, [value]) => (value === storedFalse ? value : run()));
-  // Liquid would return the value named "size", or 0 if the map has none.
+  // Make the `size` filter count a map's entries. By default, Liquid returns the entry named "size", or 0 if there is
+  // none.
   wrapFilters(liquid, ['size'], (run, [value]) => mapSizes.get(toValue(value)) ?? run());
   // Liquid's `contains` supports only strings and lists, and would always return false for a map.
   wrapOperators(liquid, ['contains'], (run, [map, name]) =>
     mapSizes.has(toValue(map)) ? Object.prototype.propertyIsEnumerable.call(map, `${name}`) : run(),
   );
-  // Unwrap the operands, because comparisons with `blank` don't do it themselves.
+  // Convert `storedFalse` to a plain false, because Liquid doesn't unwrap it when comparing with its `blank` literal.
   wrapOperators(liquid, ['==', '!='], (run, operands) => run(operands.map(unwrapFalse)));
 }
 

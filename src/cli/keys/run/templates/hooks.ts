@@ -9,14 +9,16 @@ import {
 // LiquidJS has no render hooks, so these functions wrap its filters, operators and values. Wrapped expressions are
 // evaluated synchronously.
 
-/** `run` calls the original, by default with the same operands, and returns its result. */
+/**
+ * Intercepts a Liquid filter or operator. `run` calls the original implementation, by default with the same operands.
+ */
 type Wrapper = (
   run: (operands?: readonly unknown[]) => unknown,
   operands: readonly unknown[],
   context: Context,
 ) => unknown;
 
-/** The operands of a filter are its input followed by its arguments. */
+/** Wraps the named filters. The wrapper's operands are the filter's input followed by its arguments. */
 export function wrapFilters(liquid: Liquid, names: readonly string[], wrapper: Wrapper): void {
   for (const name of names) {
     const filter = liquid.filters[name];
@@ -30,7 +32,7 @@ export function wrapFilters(liquid: Liquid, names: readonly string[], wrapper: W
 }
 
 export function wrapOperators(liquid: Liquid, names: readonly string[], wrapper: Wrapper): void {
-  // The default table is shared by all engines.
+  // Copy the operator table before modifying it, because all Liquid instances share the default table.
   const operators = { ...liquid.options.operators };
   for (const [name, operator] of Object.entries(operators)) {
     if (!names.includes(name)) continue;

@@ -4,7 +4,10 @@ import { parseExactJson } from '../../../../shared/formats/json.ts';
 import { WrappedValue } from './data.ts';
 import { wrapFilters, wrapValue } from './hooks.ts';
 
-/** Node 20 has no `JSON.rawJSON`, so exact numbers are serialized as strings with this prefix. */
+/**
+ * Node 20 has no `JSON.rawJSON`, so numbers too precise for a double are serialized as strings with this prefix and
+ * unquoted afterward.
+ */
 const marker = randomUUID();
 const markedNumber = new RegExp(`"${marker}([^"]+)"`, 'g');
 const integer = /^-?\d+$/;
@@ -12,7 +15,10 @@ const arithmetic = 'abs at_least at_most ceil divided_by floor minus modulo plus
   ' ',
 );
 
-/** Adds `parse_json`, and makes the other filters handle its exact numbers. */
+/**
+ * Registers the `parse_json` filter, which preserves numbers too precise for a double, and adapts other filters to
+ * accept those numbers.
+ */
 export function registerJsonFilters(liquid: Liquid): void {
   liquid.registerFilter('parse_json', (text: unknown) => parseValue(`${text}`));
   wrapFilters(liquid, ['json', 'jsonify', 'inspect'], (run) => {
@@ -25,7 +31,10 @@ export function registerJsonFilters(liquid: Liquid): void {
   );
 }
 
-/** `case` unwraps its value once, which would compare an exact number as text. An extra layer prevents that. */
+/**
+ * Makes `{% case %}` compare an `ExactNumber` numerically. The tag unwraps its value once, which would yield the
+ * number's text, so this adds a second wrapper.
+ */
 export function keepExactNumbersInCase(node: Node): void {
   if (!(node instanceof CaseTag)) return;
   wrapValue(node.value, (run) => {
@@ -47,7 +56,10 @@ class Boxed extends Drop {
   }
 }
 
-/** Equal numbers must share one object, because `uniq` and `group_by` compare by identity. */
+/**
+ * Parses JSON, using `ExactNumber` for numbers too precise for a double. Equal numbers must share one instance, because
+ * the `uniq` and `group_by` filters compare by identity.
+ */
 function parseValue(text: string): unknown {
   try {
     return parseExactJson(text, (source) =>
@@ -59,7 +71,7 @@ function parseValue(text: string): unknown {
   }
 }
 
-/** Whether a double preserves the value. It need not preserve the spelling: 1.50 prints as 1.5. */
+/** Whether the number can be parsed as a double without losing precision. Formatting may change: 1.50 prints as 1.5. */
 function fitsDouble(text: string): boolean {
   if (integer.test(text)) return Number.isSafeInteger(Number(text));
   return significantDigits(`${Number(text)}`) === significantDigits(text);
@@ -69,7 +81,10 @@ function significantDigits(text: string): string | undefined {
   return /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0];
 }
 
-/** Prints as it was written and compares as a number, through Liquid's `Comparable` methods. */
+/**
+ * A JSON number too precise for a double. It prints as its source text and compares numerically, through Liquid's
+ * `Comparable` methods.
+ */
 class ExactNumber extends WrappedValue {
   readonly #text: string;
 
@@ -114,7 +129,7 @@ class ExactNumber extends WrappedValue {
   #compare(other: unknown): number {
     const value: unknown = toValue(other);
     if (value === this.#text) return 0;
-    // Liquid has already rounded a number literal, so only text can be compared exactly.
+    // Compare exactly only with integer strings. Liquid has already rounded numeric literals to doubles.
     if (typeof value === 'string' && integer.test(value) && integer.test(this.#text))
       return Number(BigInt(this.#text) - BigInt(value));
     return Number(this.#text) - Number(value);

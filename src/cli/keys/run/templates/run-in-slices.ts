@@ -7,8 +7,9 @@ type Steps = Generator<unknown, unknown, unknown>;
 type Outcome = { readonly value: unknown } | { readonly error: unknown };
 
 /**
- * Runs one of Liquid's generators, which yield further generators and expect their results back. Liquid's own drivers
- * never return to the event loop, so a long render would delay signals and let the registration's lease expire.
+ * Runs a Liquid render generator, periodically yielding to the event loop. The generator yields nested generators and
+ * expects their results back. Liquid's own runners block the event loop, so a long render would delay signal handling
+ * and let the --register lease expire.
  */
 export async function runInSlices(root: Steps): Promise<unknown> {
   const stack = [root];

@@ -11,7 +11,7 @@ import type { RunOptions } from '../run-options.ts';
 /** Paths that refer to stdout. Replacing their target would destroy a log file that stdout is redirected to. */
 const standardOutput = /^\/(dev\/stdout|(dev|proc\/self)\/fd\/1)$/;
 
-/** Reads and parses each IN of `--template IN:OUT`. */
+/** Reads and parses the template file (IN) of each `--template IN:OUT` flag. */
 export async function readTemplates(
   { template = [], once, cache }: RunOptions,
   warn: (message: string, hint?: string) => void,
@@ -44,8 +44,8 @@ export async function readTemplates(
 }
 
 /**
- * Returns an ID shared by all paths to the same file, including bind mounts. Hard links get different IDs, since a
- * rename separates them.
+ * Returns an ID shared by all paths to the same file, including bind mounts. Hard links get different IDs, because
+ * replacing one link by a rename doesn't affect the others.
  */
 async function identityOf(path: string): Promise<string> {
   const stats = await stat(path, { bigint: true }).catch(() => undefined);

@@ -10,14 +10,17 @@ import { runInSlices } from './run-in-slices.ts';
 import { createView } from './view.ts';
 import { type Warn, Warnings } from './warnings.ts';
 
-/** Limit in characters or list items, needed because a key's value can control the size of a range. */
+/**
+ * Liquid's memory limit per render, in characters or list items. It is needed because a key's value can control the
+ * size of a range such as `(1..n)`.
+ */
 const limits = { memoryLimit: 50_000_000 } as const;
 
 export type Template = (entries: readonly Entry[]) => Promise<string>;
 
 /**
- * Parses a Liquid template. Liquid supports defaults, can fail on a missing key, and compiles no code. Parse and render
- * errors are thrown as CONFIG, with the file and line.
+ * Parses a Liquid template. Liquid was chosen because it supports default values, can report a missing key as an error,
+ * and doesn't compile templates to code. Parse and render errors are thrown as CONFIG, with the file and line.
  */
 export function parseTemplate(
   text: string,
@@ -70,7 +73,10 @@ function createEngine(budget: Budget): Liquid {
 
 const strict = new Liquid();
 
-/** With `lenientIf`, `assign` would treat a missing key as an empty one. */
+/**
+ * An `assign` tag that fails on a missing key. With the `lenientIf` option, the built-in tag would treat the key as
+ * empty.
+ */
 class StrictAssignTag extends AssignTag {
   override liquid = strict;
 }

@@ -1,7 +1,9 @@
 import { isExportedTyped, yamlPathOf } from '../../files/yaml-tree.ts';
 import { unwrapFalse } from './data.ts';
 
-/** A result that Liquid computes correctly but that the author is unlikely to intend. */
+/**
+ * A likely mistake in a template: an expression that is valid Liquid but probably doesn't do what its author intended.
+ */
 export interface Trap {
   /**
    * The offending value, used to find its variable. It may be a secret, so only words such as "false" are ever printed.

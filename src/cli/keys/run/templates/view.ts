@@ -3,7 +3,7 @@ import { Drop } from 'liquidjs';
 import { type Entry, refusedKey } from '../followed-keys.ts';
 import type { Budget } from './budget.ts';
 
-/** Creates the typed `data` view for a folder that is `depth` levels below the root. */
+/** Creates the `data` template variable (nested, typed values) for a folder that is `depth` levels below the root. */
 type CreateData = (entries: readonly Entry[], depth: number) => object;
 
 /**
@@ -41,7 +41,10 @@ function sortListItems(entries: readonly Entry[]): Entry[] {
     .map(({ entry }) => entry);
 }
 
-/** Each part is built on first use and then reused, so a lookup in a loop does not scan the keys again. */
+/**
+ * A folder of keys, as exposed to templates. Its properties are computed lazily and cached, so a lookup in a loop does
+ * not rescan the keys.
+ */
 class Folder {
   readonly #entries: readonly Entry[];
   /** Empty for the root; otherwise it ends in a slash. */
@@ -140,7 +143,10 @@ export function createMap(): object {
   return Object.defineProperty({}, 'size', { configurable: true });
 }
 
-/** Each read is charged to the budget, because Liquid reads all of a map's values before looping over it. */
+/**
+ * Creates a lazily computed property. Each read counts toward the render's step limit, because Liquid reads all of a
+ * map's values before looping over it.
+ */
 export function lazyProperty(budget: Budget, compute: () => unknown): PropertyDescriptor {
   const read = memoize(compute);
   const get = (): unknown => {

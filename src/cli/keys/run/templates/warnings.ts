@@ -33,7 +33,9 @@ export class Warnings {
   /** The expression being evaluated. Tracked here because operators and filters have no source position. */
   #current: Value | undefined;
 
-  /** Must run before parsing, which binds the filters. */
+  /**
+   * Must be constructed before the template is parsed, because Liquid looks up filter implementations at parse time.
+   */
   constructor(liquid: Liquid, path: string, warn: Warn) {
     this.#path = path;
     this.#warn = warn;
@@ -71,7 +73,8 @@ export class Warnings {
       .filter(TypeGuards.isPropertyAccessToken)
       .filter((token) => evaluate(token, context) === trap.value)
       .map((token) => token.getText());
-    // In `key.a and key.a != "false"`, the first operand only tests that the key exists.
+    // Don't warn if the variable appears twice: in `key.a and key.a != "false"`, the first use is a deliberate
+    // existence check.
     if (trap.isTruthTest && new Set(sources).size < sources.length) return;
     this.#reported.add(value);
     const [line] = tokens[0]?.getPosition() ?? [];
@@ -113,7 +116,7 @@ const filterChecks: Readonly<Record<string, Check>> = {
       .map((item): unknown =>
         property ? toValueSync(context._getFromScope(item, `${property}`, false)) : item,
       );
-    // A list of names may contain a few that look like numbers.
+    // Warn only if all values are numeric strings, since a list of names may contain a few that look like numbers.
     if (values.some((value) => typeof value !== 'string' || Number.isNaN(Number(value))))
       return undefined;
     return values.map((value, index) => findOrderTrap(value, values[index + 1])).find(Boolean);
