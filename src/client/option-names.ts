@@ -7,5 +7,5 @@ export const optionNames = {
   authority: 'ca',
   serverName: 'serverName',
   plainText: 'tls: false',
-  endpoint: 'the target of connect()',
+  endpoint: 'the first argument of connect()',
 };

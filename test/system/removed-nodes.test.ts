@@ -115,7 +115,7 @@ describe('the leader', () => {
     await n4.end('SIGKILL');
     await untilVoters(n1, ['n1', 'n2', 'n3']);
     const reason =
-      'without n4, 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters remain';
+      'without n4 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters remain';
     // Log output is written asynchronously.
     await until(
       'the reason in a log',

@@ -37,7 +37,7 @@ it('reports that each endpoint is ready', async () => {
 
 it.each([
   [{ ready: false, drained: true }, 'it is drained'],
-  [{ ready: false, leaderId: '' }, 'it has no leader'],
+  [{ ready: false, leaderId: '' }, 'it knows no leader'],
   [{ ready: false, behind: true, lagMs: 9000 }, 'it is behind its leader'],
   [{ ready: false }, 'it is replaying its log'],
   [
@@ -107,7 +107,7 @@ it.each([
   ['', 200, 0, 'ready\t-\t'],
   ['', 503, 8, 'live\t-\tno leader is known'],
   [' --live', 503, 0, 'live\t-\tno leader is known'],
-  ['', 404, 8, 'live\t-\t/readyz returned HTTP 404'],
+  ['', 404, 8, 'live\t-\tit answers 404 for /readyz'],
 ])('probes the metrics port without a certificate%s: %i', async (flag, code, exit, state) => {
   const probes = createServer(({ url }, response) => {
     response.writeHead(url === '/livez' ? 200 : code).end('no leader is known\n');

@@ -136,9 +136,9 @@ async function healthOverHttp(addr: string, timeoutMs: number): Promise<NodeHeal
       });
       const reason = (await text(response)).trim();
       if (response.statusCode === 200) return null;
-      return response.statusCode === 503 ? reason : `${path} returned HTTP ${response.statusCode}`;
+      return response.statusCode === 503 ? reason : `it answers ${response.statusCode} for ${path}`;
     } catch (error) {
-      return signal.aborted ? `no response within ${timeoutMs} ms` : messageOf(error);
+      return signal.aborted ? `no answer within ${timeoutMs} ms` : messageOf(error);
     }
   };
   const problem = await problemAt('/readyz');
@@ -170,7 +170,9 @@ function healthOf({ id, at }: NodeTarget, status: mokv.v1.StatusResponse | MokvE
   }
   const { nodeId, ready, drained, role } = status;
   const reason = ready ? null : ownState(status);
-  const problem = reason && describeState('it', reason);
+  // Scripts may match the released text for a node without a leader.
+  const problem =
+    reason === 'no-leader' ? 'it knows no leader' : reason && describeState('it', reason);
   return { id: nodeId, addr, live: true, ready, drained, role, problem, reason };
 }
 

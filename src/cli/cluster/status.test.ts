@@ -47,7 +47,7 @@ describe('statusScreen', () => {
       store:       20114 keys, 84.0 MiB of 1.0 GiB, revision 4000
       load:        1200 ops/s, memory 100.0 MiB
       certificate: expires in 21 days, on 2026-01-22
-      cluster:     no ID yet
+      cluster:     without an id yet
       server:      n1 at 10.0.0.1:8400, leader
       server:      n2 at 10.0.0.2:8400, voter
       server:      n3 at 10.0.0.3:8400, voter
@@ -77,7 +77,7 @@ describe('statusScreen', () => {
       store:       20114 keys, 0 B of 1.0 GiB, revision 4000
       load:        1200 ops/s, memory 100.0 MiB
       certificate: none
-      cluster:     no ID yet"
+      cluster:     without an id yet"
     `);
   });
 

@@ -67,7 +67,7 @@ export function statusScreen(status: mokv.v1.StatusResponse, assessment: Assessm
     ...usageFields(status),
     certificate: [certificateText(status, now), ...refusals],
     backup: backupTexts(status, now),
-    cluster: status.clusterId || 'no ID yet',
+    cluster: status.clusterId || 'without an id yet',
     server: status.servers.map((server) => serverText(server, assessment)),
     problem: causesOf(assessment).map(({ what }) => `! ${what}`),
   });

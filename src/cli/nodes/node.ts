@@ -49,7 +49,7 @@ export const command: GroupDeclaration = {
       action: checkStop,
     }),
     drain: defineCommand({
-      sentence: 'Move leadership off a node and mark it as not ready.',
+      sentence: 'Keep leadership off a node and mark it as not ready.',
       examples: ['mokv node drain n2', 'mokv -e 10.0.0.2:8400 node drain'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [nodeArgument],

@@ -7,7 +7,7 @@ export const kubectlCommands: ForeignCommands = {
   'cluster-info': renamed('status'),
   'describe node': renamed('node info', '[node]'),
   describe: renamed('get', '<key>', ['--meta']),
-  logs: similar('events', 'nodes log to stderr; only events are stored in the cluster'),
+  logs: similar('events', 'nodes log to stderr; this shows recent cluster events instead'),
   'auth whoami': renamed('acl whoami'),
   'config get-contexts': renamed('context list'),
   'config current-context': renamed('context show'),

@@ -22,7 +22,7 @@ const usual = {
 
 const verdict = {
   id: 'n4',
-  reason: 'without n4, 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters remain',
+  reason: 'without n4 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters remain',
 };
 
 describe('the next dead server to remove', () => {
@@ -52,7 +52,7 @@ describe('the next dead server to remove', () => {
       {
         id: 'n4',
         reason:
-          'without n4, 3 of 5 voters would be up and caught up; a quorum needs 3; 4 voters remain',
+          'without n4 3 of 5 voters would be up and caught up; a quorum needs 3; 4 voters remain',
       },
     ],
     [
@@ -61,7 +61,7 @@ describe('the next dead server to remove', () => {
       {
         id: 'n4',
         reason:
-          'without n4, 3 of 3 voters would be up and caught up; a quorum needs 2; 3 voters remain',
+          'without n4 3 of 3 voters would be up and caught up; a quorum needs 2; 3 voters remain',
       },
     ],
   ])('%s', (_, changes, found) => {

@@ -116,7 +116,7 @@ async function answerTo(
   { scrape, failure, readiness }: Served,
   { method, url }: IncomingMessage,
 ): Promise<Answer> {
-  if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD are allowed');
+  if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD');
   switch (url?.split('?', 1)[0]) {
     case '/metrics':
       return scrape();

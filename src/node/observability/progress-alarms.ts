@@ -36,8 +36,8 @@ export function diagnose(status: RaftStatus): Alarm[] {
 
 /** Describes how far a node is behind its leader. */
 export function lagText({ lagMs }: Currency): string {
-  if (lagMs === undefined) return 'committed entries are not applied yet';
-  return `entries committed ${seconds(lagMs)} ago are not applied yet`;
+  if (lagMs === undefined) return 'it has not applied what the leader has committed';
+  return `it has not applied what was committed ${seconds(lagMs)} ago`;
 }
 
 function diskAlarms({ disk: { writingMs, lastWriteMs, isSlow } }: RaftStatus): Alarm[] {

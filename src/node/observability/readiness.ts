@@ -45,7 +45,7 @@ export class Readiness {
     const { raft, appliedIndex } = this.#node.status();
     if (this.#retired) return notReady('stopping', 'the node is stopping');
     if (this.#node.isOutvoted) {
-      return notReady('diverged', "the node's data has diverged from the majority");
+      return notReady('diverged', 'its contents differ from those of the majority');
     }
     if (!this.#node.hasStore) return notReady('loading-snapshot', 'loading a snapshot');
     if (raft.leader === undefined) {

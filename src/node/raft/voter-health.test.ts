@@ -88,7 +88,7 @@ describe('whether nodes may stop', () => {
       ...verdict,
       voters,
       quorum,
-      reason: `without ${stopping.join(', ')}, ${verdict.healthy} of ${voters} voters would be up and caught up; a quorum needs ${quorum}`,
+      reason: `without ${stopping.join(', ')} ${verdict.healthy} of ${voters} voters would be up and caught up; a quorum needs ${quorum}`,
     });
   });
 });

@@ -115,6 +115,6 @@ export interface StopVerdict {
 /** Whether the cluster keeps committing writes when these members stop. */
 export function okToStop(all: readonly Voter[], stopping: readonly string[]): StopVerdict {
   const { voters, healthy, needed } = quorumOf(all, stopping);
-  const reason = `without ${stopping.join(', ')}, ${healthy} of ${voters} voters would be up and caught up; a quorum needs ${needed}`;
+  const reason = `without ${stopping.join(', ')} ${healthy} of ${voters} voters would be up and caught up; a quorum needs ${needed}`;
   return { ok: healthy >= needed, reason, voters, healthy, quorum: needed };
 }

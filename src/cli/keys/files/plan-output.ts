@@ -104,16 +104,16 @@ const limits = {
 
 /** Shows both values if they are short, and a line diff otherwise. */
 function updateText(before: Buffer, after: Buffer): string {
-  if (before.equals(after)) return '\t(value unchanged)';
+  if (before.equals(after)) return '\t(the same value)';
   const both = `\t${shown(before)} -> ${shown(after)}`;
   if (!isUtf8(before) || !isUtf8(after)) {
-    return `${both}, first difference at offset ${sharedStart(before, after)}`;
+    return `${both}, from offset ${sharedStart(before, after)} on`;
   }
   const [old, next] = [before.toString(), after.toString()];
   if (quoted(old) === jsonText(old) && quoted(next) === jsonText(next)) return both;
   const lines = narrowed(lineDifferences(old, next));
   if (old.endsWith('\n') !== next.endsWith('\n')) {
-    lines.push(`(trailing newline ${next.endsWith('\n') ? 'added' : 'removed'})`);
+    lines.push(`(the last line end is ${next.endsWith('\n') ? 'added' : 'removed'})`);
   }
   return lines.map((line) => `\n\t${escapeBytes(Buffer.from(line))}`).join('');
 }

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { lackOf } from './rotation-progress.ts';
 
 it.each([
-  [{}, 'runs an older mokv that does not report its trusted CAs'],
-  [{ tlsFiles: [{ use: 'peer', authorities: ['x'] }] }, 'does not trust any CA in this directory'],
-  [{ tlsFiles: [{ refusal: 'empty' }] }, 'rejected its TLS files: empty'],
-  [{ tlsFiles: [{}], revocations: { refusal: 'empty' } }, 'rejected its TLS files: empty'],
+  [{}, 'does not tell which CAs it trusts: it runs an older mokv'],
+  [{ tlsFiles: [{ use: 'peer', authorities: ['x'] }] }, 'trusts no CA of this directory'],
+  [{ tlsFiles: [{ refusal: 'empty' }] }, 'refuses its files: empty'],
+  [{ tlsFiles: [{}], revocations: { refusal: 'empty' } }, 'refuses its files: empty'],
   [
     {
       tlsFiles: [

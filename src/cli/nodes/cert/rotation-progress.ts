@@ -52,7 +52,7 @@ async function progressOf(
     const lacks =
       status.nodeId === id
         ? lackOf(status, goal)
-        : `is not at its address (${status.nodeId} responded there)`;
+        : `is not at its address, where ${status.nodeId} answers`;
     if (goal.step !== 'issue') return { lacks, old_connections: [] };
     const { connected } = await cluster.nodeInfo(0, { ...call, at });
     const names = connected.flatMap(({ name, authority }) =>
@@ -65,7 +65,7 @@ async function progressOf(
       ? { id: outcome.id, ...outcome.answer }
       : {
           id: outcome.id,
-          lacks: `is unreachable: ${outcome.failure.message}`,
+          lacks: `does not answer: ${outcome.failure.message}`,
           old_connections: [],
         },
   );
@@ -73,15 +73,15 @@ async function progressOf(
 
 export function lackOf(status: mokv.v1.IStatusResponse, goal: Goal): string | null {
   const { tlsFiles, revocations } = status;
-  if (!tlsFiles?.length) return 'runs an older mokv that does not report its trusted CAs';
+  if (!tlsFiles?.length) return 'does not tell which CAs it trusts: it runs an older mokv';
   const refusal = refusedFiles(status)[0]?.reason ?? revocations?.refusal;
-  if (refusal) return `rejected its TLS files: ${refusal}`;
+  if (refusal) return `refuses its files: ${refusal}`;
   // Ignore client or peer TLS files that use a separate CA, which this directory does not manage.
   const own = goal.step === 'none' ? goal.trusted : [goal.old, goal.new];
   const concerned = tlsFiles.filter(({ authorities }) =>
     authorities?.some((one) => own.includes(one)),
   );
-  if (concerned.length === 0) return 'does not trust any CA in this directory';
+  if (concerned.length === 0) return 'trusts no CA of this directory';
   return concerned.map((files) => lackOfFiles(files, goal)).find((lack) => lack !== null) ?? null;
 }
 
@@ -92,6 +92,6 @@ function lackOfFiles({ use, issuer, authorities }: mokv.v1.ITlsFiles, goal: Goal
   }
   if (!authorities?.includes(goal.new)) return 'does not trust the new CA yet';
   return goal.step === 'issue' && issuer === goal.old
-    ? `still has a ${use} certificate from the old CA`
+    ? `still has a ${use} certificate of the old CA`
     : null;
 }

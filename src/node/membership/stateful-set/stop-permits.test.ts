@@ -24,7 +24,7 @@ it('lets the second stop when the first is back', () => {
   const without = leaderStatus('kv-0', voters, { 'kv-1': { lastContactMs: later } });
   expect(permits.request('kv-2', without, 2 * later)).toEqual({
     ok: false,
-    reason: 'without kv-2, 1 of 3 voters would be up and caught up; a quorum needs 2',
+    reason: 'without kv-2 1 of 3 voters would be up and caught up; a quorum needs 2',
   });
   expect(permits.request('kv-2', healthy, 2 * later).ok).toBe(true);
 });

@@ -159,7 +159,7 @@ class SubjectService {
   ): Promise<mokv.v1.ITokenResponse> {
     if (ttlMs > limits.ttlMsMax)
       throw invalid(
-        'the token TTL must not exceed 100 years; omit it for a token that never expires',
+        'the token TTL must not exceed 100 years; for no expiry, use --ttl never (0 in the API)',
       );
     if (Buffer.byteLength(note) > limits.noteBytesMax)
       throw invalid(`the token note exceeds the limit of ${limits.noteBytesMax} bytes`);

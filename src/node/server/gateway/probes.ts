@@ -34,7 +34,7 @@ const readyChecks: Checks = {
   non_learner: ({ node }) =>
     serverOfMember(node, memberIdOf(node.id))?.suffrage === 'voter'
       ? undefined
-      : 'the node is not a voter',
+      : 'the node has no vote',
 };
 
 const probes: Readonly<

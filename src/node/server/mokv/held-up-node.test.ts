@@ -23,7 +23,7 @@ it('a node that is behind is not ready, and reports the age of stale reads', asy
   expect(server.readiness.state()).toEqual({
     type: 'notReady',
     code: 'behind',
-    reason: 'behind: entries committed 9.0 s ago are not applied yet',
+    reason: 'behind: it has not applied what was committed 9.0 s ago',
   });
   const client = await server.connectAs('root');
   expect((await call(client, kvService.get, stale)).response?.ageMs).toBe(9000);
