@@ -1,9 +1,9 @@
 /** Inline copy of certs/model.conf, so that mokv can run as a single bundled file. A test keeps the two in sync. */
-export const modelText = `# Who may do what: the subject is the CN of a client certificate, the object a key or "cluster", the
-# action one of produce, consume (keys), admin, observe, peer (cluster). What no line of the policy
-# allows is denied. The object of a policy line is a key, or the beginning of keys followed by *.
+export const modelText = `# Casbin model. The subject is a user name, such as the CN of a client certificate. The object is a key,
+# a key prefix followed by *, or "cluster". The actions are produce (write) and consume (read) for keys,
+# and admin, observe and peer for the cluster. Anything that the policy does not allow is denied.
 #
-# mokv reads no more than this form, and besides it:
+# mokv supports only this model, with two optional extensions:
 #   roles   "g = _, _" under [role_definition] and g(r.sub, p.sub) instead of r.sub == p.sub
 #   denies  "p = sub, obj, act, eft" and
 #           "e = some(where (p.eft == allow)) && !some(where (p.eft == deny))"

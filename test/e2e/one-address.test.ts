@@ -108,7 +108,7 @@ it('restores a snapshot through a follower', async () => {
 it('reports unavailable operations without marking any node unhealthy', async () => {
   expect(await run('doctor')).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('not examined: the contents of n2, n3'),
+    stdout: expect.stringContaining('could not check the data on n2, n3'),
   });
   expect((await run('node', 'reload', 'n3')).stderr).toContain(
     'this call needs a direct connection to the node',

@@ -243,7 +243,7 @@ it('wait --nodes waits for the replay of a node that only the leader can reach',
   await expect.poll(async () => (await run('status')).stdout).toContain(replaying.text);
   await expect
     .poll(async () => (await run('doctor')).stdout)
-    .toContain('not examined: the contents of n3');
+    .toContain('could not check the data on n3');
   expect(await run('wait --nodes 3 --timeout 1s')).toMatchObject({
     exit: 8,
     stderr: expect.stringContaining(replaying.text),

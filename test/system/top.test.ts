@@ -83,7 +83,7 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
   it('does not count its own reads as load', async () => {
     const at = await top();
     await at.type('/=no such value\r');
-    await at.shows('no key has no such value');
+    await at.shows('no values contain no such value');
     const searchedMs = Date.now();
     const load = await until('the load of that second', async () => {
       const { stdout } = await nodes[0].run(['top', '--once', '-o', 'json']);

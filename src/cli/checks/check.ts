@@ -22,7 +22,7 @@ const checkFormats = ['text', 'nagios', 'prometheus', 'json'] as const;
 const flags = [
   flag(
     '--max-lag <n>',
-    'maximum replication lag in entries, even for a member that is keeping up',
+    'maximum replication lag in log entries, even if no member is reported as behind',
     parseWholeNumber,
   ),
   flag(
@@ -62,8 +62,9 @@ export const command = defineCommand({
       value: z
         .number()
         .describe(
-          'leader: 0 or 1; quorum: reachable voters; contact: ms; certificate: days; access: distinct rule sets; ' +
-            'audit: nodes without an audit log; alarms: count; backup: age in seconds, -1 for none',
+          'depends on the check. leader: 0 or 1; quorum: reachable voters; contact: milliseconds since last contact; ' +
+            'certificate: days until expiry; access: number of distinct rule sets; audit: nodes without an audit log; ' +
+            'alarms: number of alarms; backup: age in seconds, or -1 if there is none',
         ),
     });
     return z.object({

@@ -51,7 +51,7 @@ export const command = defineCommand({
       cursor: z
         .number()
         .describe(
-          'per-node sequence number; restarts at 1 with the node, beginning with admin events from earlier runs',
+          'per-node sequence number; resets to 1 on restart, and admin events saved before the restart are numbered first',
         ),
       type: z.string().describe('"leader", "election", "member-failed" and so on'),
       text: z.string(),

@@ -96,12 +96,16 @@ export function usageSchemas({ z }: SchemaParts) {
   const memory = z.object({
     pool_bytes: z.number(),
     consumers: z.array(consumer),
-    queues: z.array(queue).describe('breakdown of the "calls" consumer'),
+    queues: z.array(queue).describe('memory used by in-flight calls, by admission queue'),
     client_rejections: z.number().describe('watches and streams rejected for lack of memory'),
-    cancelled_readers: z.number().describe('slow readers canceled to free pinned memory'),
+    cancelled_readers: z
+      .number()
+      .describe('slow reads canceled because they kept too much overwritten data in memory'),
     apply_paused_ms: z
       .number()
-      .describe('time that applying entries was paused, waiting for pinned memory'),
+      .describe(
+        'time that applying log entries was paused until snapshots and long reads released memory',
+      ),
   });
   const clients = z.object({
     connections: z.number(),

@@ -265,7 +265,9 @@ function statusSchema(parts: SchemaParts) {
       bytes: z.number(),
       bytes_max: z.number().describe('size above which writes are rejected; 0 means unlimited'),
       revision: z.number(),
-      compacted_revision: z.number().describe('this node has history for all later revisions'),
+      compacted_revision: z
+        .number()
+        .describe('last compacted revision; this node has the history of all later revisions'),
     }),
     ...usageSchemas(parts),
     certificate_expiry_ms: unixMs,
@@ -321,7 +323,9 @@ function nodeSchema({ z, commitSchema }: SchemaParts) {
     lag_ms: z
       .number()
       .nullable()
-      .describe('the node has applied everything committed up to this long ago'),
+      .describe(
+        'replication lag: the node has applied every entry committed at least this many milliseconds ago',
+      ),
     drained: z.boolean(),
     leader_contact_ms: z
       .number()

@@ -28,7 +28,7 @@ import { dashboardSchema } from './top-schema.ts';
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
 
 const flags = [
-  flag('--once', 'print one page and exit').conflicts(['batch', 'count']),
+  flag('--once', 'print the dashboard once and exit').conflicts(['batch', 'count']),
   flag('-b, --batch', 'print one line per interval'),
   flag('-n, --count <number>', 'exit after this many lines', countOf),
   flag('-d, --interval <seconds>', 'refresh interval, e.g. 2 or 500ms', intervalOf).default(

@@ -38,7 +38,7 @@ const limits = {
 } as const;
 
 const addressHint =
-  "--join takes a member's gossip address; without one, it joins the cluster that 'mokv status' shows";
+  "pass a member's gossip address to --join, or omit the address to join the cluster shown by 'mokv status'";
 
 /** Runs the REPL on a temporary non-voter. `address` is a member's gossip address, or `true` to ask the cluster for one. */
 export async function joinCluster(

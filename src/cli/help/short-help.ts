@@ -72,7 +72,10 @@ function table(operands: readonly Row[], flags: readonly Row[], helper: Help): s
   const termWidth = Math.max(0, ...[...operands, ...flags].map(([term]) => term.length));
   const format = ([term, text]: Row): string => helper.formatItem(term, termWidth, text, helper);
   const formatFlag = ([term, text]: Row): string => {
-    const plain = text.replace(/ \((default:|by default|choices:) .*\)$/, '');
+    const plain = text.replace(
+      / \((default:|defaults to|by default|if omitted,|choices:) .*\)$/,
+      '',
+    );
     const line = [text, plain].map((one) => format([term, one])).find((one) => !one.includes('\n'));
     return line ?? format([term, plain.replace(/; .*/, '')]);
   };

@@ -187,7 +187,7 @@ async function runForeground(
   const text = `${exportsText(directory, nodes)}\n`;
   await writeNewFile({ path, text, access: 'public', ifPresent: 'replace', isTemporary: true });
   const elsewhere = isFound
-    ? `Other terminals reach this cluster too. Logs: ${directory}`
+    ? `You can also connect from other terminals. Logs: ${directory}`
     : `In other terminals, first run: . ${shellWord(path)}`;
   // Ignore the user's environment variables and current context, which may point to another cluster.
   const environment = environmentFor(

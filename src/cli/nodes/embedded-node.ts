@@ -49,6 +49,6 @@ async function runForeground(
   });
   const exit = await foreground({ ...run, environment, signal }, node, child);
   if (exited.signal.aborted && !run.signal.aborted && (await child.exited).isClean)
-    await printNote(run, `${node.name} has stopped`, `its log is ${node.logFile}`);
+    await printNote(run, `${node.name} has stopped`, `see the log at ${node.logFile}`);
   return exit;
 }

@@ -79,7 +79,7 @@ export const etcdctlCommands: ForeignCommands = {
   'move-leader': withCaveat(
     'leader transfer',
     '<name>',
-    'this transfers leadership and takes a node name',
+    'this transfers leadership; specify the target by node name',
   ),
   ...missing(
     'compaction, defrag',

@@ -106,7 +106,7 @@ const changeSchema = z.object({
   ...valueShape,
   ...metaShape,
   initial: z.literal(true).optional().describe('with --initial: the state when the watch started'),
-  expired: z.literal(true).optional().describe('deleted because its TTL or lease ran out'),
+  expired: z.literal(true).optional().describe('deleted because its TTL or lease expired'),
 });
 
 /** The result of one operation in a transaction or batch. */

@@ -44,7 +44,7 @@ const dotCommands: Readonly<Record<string, DotCommand>> = {
   ...settingCommands,
   output: {
     usage: '.output [FILE]',
-    meaning: 'send output to a file, or reset it',
+    meaning: 'send output to a file, or to stdout',
     run: redirect,
   },
   read: {

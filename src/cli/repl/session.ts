@@ -169,7 +169,9 @@ export class Session {
       folder: this.hasPaths ? this.folder : undefined,
       environment,
       // Disable prompts in a pipeline, because the program after the pipe owns the keyboard.
-      ...(this.output.pipe && { stdin: noInput('a command before | cannot read stdin') }),
+      ...(this.output.pipe && {
+        stdin: noInput('cannot read stdin in a command whose output is piped'),
+      }),
       ...this.output.forCommand(this.signal, isRaw),
       clients: this.#clients,
     };

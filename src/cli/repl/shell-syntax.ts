@@ -132,8 +132,8 @@ function isFreeText(argument: Argument | undefined): boolean {
 
 function alternativeTo(word: string): string {
   if (/\$\(|`/.test(word)) return 'command substitution is not supported';
-  if (word.includes('>')) return "'.output FILE' writes to a file";
-  if (word.includes('<')) return "'set KEY @FILE' and '.read FILE' read files";
+  if (word.includes('>')) return "use '.output FILE' to write to a file";
+  if (word.includes('<')) return "use 'set KEY @FILE' or '.read FILE' to read a file";
   if (/&|\|\|/.test(word)) return "'A; B' runs B if A succeeds";
   return "pipes are interactive only and need spaces around ' | '";
 }

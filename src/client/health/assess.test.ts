@@ -56,7 +56,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     },
     [
       'warning|n3, a voter, is unreachable|no response for 9.4s at 10.0.0.3:8400, though gossip lists it as alive|restart n3 with --bootstrap=false; if its machine is permanently lost: mokv member remove n3',
-      'warning|one more failure will stop the cluster|2 of 3 voters in contact, 2 needed; unreachable: n3|fix n3 first, and do not stop another voter until this succeeds: mokv wait --nodes 3',
+      'warning|one more failure will cause a loss of quorum|2 of 3 voters in contact, 2 needed; unreachable: n3|fix n3 first, and do not stop another voter until this succeeds: mokv wait --nodes 3',
     ],
   ],
   [
@@ -67,7 +67,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     },
     [
       'warning|n3, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
-      'warning|one more failure will stop the cluster|2 of 3 voters can vote, 2 needed; not-voting: n3|fix n3 first, and do not stop another voter until this succeeds: mokv wait --nodes 3',
+      'warning|one more failure will cause a loss of quorum|2 of 3 voters can vote, 2 needed; not-voting: n3|fix n3 first, and do not stop another voter until this succeeds: mokv wait --nodes 3',
     ],
   ],
   [
@@ -281,7 +281,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     'a pool that cannot be asked',
     { pool: undefined },
     [
-      'notice|cannot query the gossip pool|no response to mokv.v1.Gossip/Members in time|mokv gossip members',
+      'notice|cannot query the gossip pool|the mokv.v1.Gossip/Members request timed out|mokv gossip members',
     ],
   ],
   ['nodes of which only some tell their access rules', { nodes: { ...nodes, n3: ruled(3) } }, []],
@@ -354,7 +354,7 @@ it('reports a drained node without marking the cluster unhealthy', () => {
         subjects: ['n2'],
         severity: 'notice',
         what: 'n2 is drained',
-        evidence: 'it gives up leadership and reports not ready',
+        evidence: 'a drained node gives up leadership and reports itself as not ready',
         fix: 'mokv node undrain n2',
       },
     ],

@@ -56,7 +56,7 @@ export class Spools {
       const chunk = Buffer.allocUnsafeSlow(lengths.shift() ?? 0);
       const result = await opened?.file.read(chunk, 0, chunk.length, readBytes);
       if (result?.bytesRead !== chunk.length)
-        throw new MokvError('CORRUPT', 'the temporary file of the backup is truncated');
+        throw new MokvError('CORRUPT', 'the temporary backup file is truncated');
       readBytes += chunk.length;
       return chunk;
     };

@@ -142,7 +142,7 @@ describe('parseConfigText', () => {
     ['[a, b]', 'f:1:1: expected lines of the form key: value'],
     ['? [a]\n: 1', 'f:1:3: expected a plain key'],
     ['a:\n  b: 1', 'f:1:1: "a": expected a value, got a map'],
-    ['a: [[1]]', 'f:1:1: "a": expected a value, got a list or map in a list'],
+    ['a: [[1]]', 'f:1:1: "a": list items must be plain values, not nested lists or maps'],
     ['a:', 'f:1:1: "a": expected a value, got nothing'],
     ['a: ~', 'f:1:1: "a": expected a value, got nothing'],
     ['a: null', 'f:1:1: "a": expected a value, got nothing'],

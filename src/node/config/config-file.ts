@@ -91,7 +91,7 @@ function entryOf(pair: Pair, at: PlaceOf): ConfigEntry {
 
 function scalarText(node: unknown, key: string, place: Place): string {
   if (!isScalar(node))
-    throw wrong(place, `${quoted(key)}: expected a value, got a list or map in a list`);
+    throw wrong(place, `${quoted(key)}: list items must be plain values, not nested lists or maps`);
   const text = String(node.value);
   const isPlain = node.type === undefined || node.type === 'PLAIN';
   if (isPlain && /^(|~|null|Null|NULL)$/.test(text)) {

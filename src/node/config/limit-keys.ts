@@ -31,7 +31,7 @@ export const limitKeys = {
     topic: 'limits',
     rule: sizeRule('8MiB', '1GiB'),
     default: ({ stateLimits }: DefaultSituation) => String(stateLimits.sessionsBytes),
-    defaultHelp: '128MiB, reduced to 1/16 of memory once sessions outgrow that share',
+    defaultHelp: '128MiB, lowered to 1/16 of memory once the cached responses exceed that share',
     help: 'maximum size of the responses cached to deduplicate retried writes; the lowest value in the cluster applies',
   },
   'writes-per-user-max': {

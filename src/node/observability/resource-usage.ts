@@ -96,7 +96,7 @@ function poolMetrics(memory: () => ResourceUsage['memory']): MetricFamily[] {
     },
     {
       name: 'mokv_memory_apply_paused_seconds_total',
-      help: 'Time spent with log application paused, waiting for pinned memory to be freed.',
+      help: 'Time spent waiting for readers to release memory before applying more log entries.',
       type: 'counter',
       read: () => memory().applyPausedMs / 1000,
     },

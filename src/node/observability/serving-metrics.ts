@@ -83,7 +83,7 @@ function connectionMetrics({ listener }: ServingNode): MetricFamily[] {
   return [
     {
       name: 'mokv_connections',
-      help: 'Open connections to rpc-port, by limit: in total, and from the busiest address.',
+      help: 'Open connections to rpc-port: the total, and the highest count from a single address.',
       read: () => byLimit('open'),
     },
     {

@@ -40,6 +40,6 @@ export function checkGoEntries(
 export function snapshotWithoutKeys(cause?: unknown): MokvError {
   const message =
     "cannot catch up: the leader's snapshot has values without keys; " +
-    'mökv cannot read it either, and loses this data on restart';
+    'Go mökv, which wrote it, cannot read it either and loses this data on restart';
   return new MokvError('CONFIG', message, { hint, cause });
 }

@@ -192,7 +192,10 @@ export class LogStore {
   }
 
   #checkTerm(term: number): void {
-    invariant(term <= this.#hardState.term, `the log is at term ${term}, ahead of Raft`);
+    invariant(
+      term <= this.#hardState.term,
+      `the stored log is at term ${term}, which is higher than the current Raft term`,
+    );
   }
 
   #head(): Head {

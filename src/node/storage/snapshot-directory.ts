@@ -192,7 +192,7 @@ export async function verifySnapshot(
   try {
     let bytes = 0;
     for await (const chunk of file.payload()) bytes += chunk.length;
-    invariant(bytes === file.payloadBytes, 'a verified snapshot is complete');
+    invariant(bytes === file.payloadBytes, 'a verified snapshot must be complete');
     return file.meta;
   } finally {
     await file.close();

@@ -162,13 +162,16 @@ export class Storage {
   #requireSnapshotFor({ resetTo, compactTo }: Pick<Write, 'resetTo' | 'compactTo'>): void {
     if (resetTo !== undefined) {
       const { index } = resetTo;
-      invariant(this.#files.snapshots.has(resetTo), `no snapshot ${index} to reset the log to`);
+      invariant(
+        this.#files.snapshots.has(resetTo),
+        `cannot reset the log: no snapshot at index ${index}`,
+      );
     }
     if (compactTo === undefined) return;
     const covered = this.#files.snapshots.names[0]?.index ?? 0;
     invariant(
       compactTo <= covered,
-      `compaction to ${compactTo}, but the snapshot ends at ${covered}`,
+      `cannot compact the log to index ${compactTo}: the snapshot ends at index ${covered}`,
     );
   }
 }

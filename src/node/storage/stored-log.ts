@@ -58,7 +58,10 @@ export class StoredLog {
   }
 
   truncate(from: number): IndexRange {
-    invariant(from > this.#base.index, `truncation from ${from} reaches into the snapshot`);
+    invariant(
+      from > this.#base.index,
+      `cannot truncate the log from index ${from}: it is already compacted into a snapshot`,
+    );
     const range = { from, to: this.last.index };
     const kept = from - this.#base.index - 1;
     if (kept < this.#terms.length) {

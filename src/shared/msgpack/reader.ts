@@ -158,7 +158,7 @@ export class Reader {
     if (layout.kind !== kind) throw malformed(`expected ${kind} header`);
     const count = this.#length();
     if (count * bytesPerElement > this.#bytes.length - this.#offset) {
-      throw malformed('more elements than bytes');
+      throw malformed('element count exceeds the remaining bytes');
     }
     this.#depth += 1;
     if (this.#depth > limits.depthMax) throw malformed(`nested deeper than ${limits.depthMax}`);

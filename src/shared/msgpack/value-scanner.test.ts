@@ -44,7 +44,7 @@ describe('ValueScanner', () => {
 
   it.each([
     ['a string longer than allowed', 'dbffffffff'],
-    ['an array with more elements than bytes allowed', 'ddffffffff'],
+    ['an array with element count exceeds the remaining bytes allowed', 'ddffffffff'],
     ['a map with more pairs than bytes allowed', 'de0033'],
     ['nesting deeper than 16', '91'.repeat(17)],
     ['the reserved byte', 'c1'],

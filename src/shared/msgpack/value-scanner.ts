@@ -88,7 +88,8 @@ export class ValueScanner {
     }
     const values = layout.kind === 'map' ? length * 2 : length;
     // Each value needs at least one byte, so an impossible count can be rejected immediately.
-    if (values > this.#bytesMax - this.#consumed) throw malformed('more elements than bytes');
+    if (values > this.#bytesMax - this.#consumed)
+      throw malformed('element count exceeds the remaining bytes');
     this.#values += values;
     if (this.#values > this.#valuesMax) throw malformed(`more than ${this.#valuesMax} elements`);
     if (this.#outer.length >= limits.depthMax)

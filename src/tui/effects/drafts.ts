@@ -30,7 +30,7 @@ export async function reportFailure(
     prompt !== undefined ||
     dialog !== undefined
   ) {
-    const way = purpose?.type === 'value' ? ' (Up in the console recalls it)' : '';
+    const way = purpose?.type === 'value' ? ' (press Up in the console to retry)' : '';
     return store.dispatch(noticed('warning', `failed${way}: ${reason}`));
   }
   store.dispatch({ type: 'promptOpened', purpose, text: draft.text });
@@ -43,7 +43,7 @@ async function afterFailure(
   purpose: ValuePurpose,
   reason: string,
 ): Promise<ValuePurpose> {
-  const unchanged = { ...purpose, notes: [`Not saved: ${reason}`, 'Enter retries.'] };
+  const unchanged = { ...purpose, notes: [`Not saved: ${reason}`, 'Press Enter to retry.'] };
   if (outageOf(store.getState()) !== undefined) return unchanged;
   try {
     const { value, revision } = await source.readValue(purpose.key);

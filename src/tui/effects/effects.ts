@@ -96,7 +96,7 @@ async function runEffect(
 
 async function editInLine({ store, source }: ScreenOptions, key: string): Promise<void> {
   if (!showsValues(store.getState()))
-    throw new MokvError('USAGE', 'values are hidden: v shows them');
+    throw new MokvError('USAGE', 'values are hidden: press v to show them');
   const { value, revision } = await source.readValue(key);
   if (!isUtf8(value) || value.length > limits.lineBytesMax)
     throw new MokvError('USAGE', 'cannot edit this value inline: press e to open the editor');

@@ -43,7 +43,7 @@ it.each(['dev', 'serve'] as const)('under %s only two Ctrl-C in a row quit', asy
   const { press, shows, store } = await start(host);
   expect(keyActions(store.getState(), 'q')).toEqual(quit);
   await press(ctrlC, 'j', ctrlC);
-  await shows('Ctrl-C again stops the');
+  await shows('Ctrl-C again to stop the');
   expect(keyActions(store.getState(), 'ctrl-c')).toEqual(quit);
 });
 
@@ -51,7 +51,7 @@ it.each(['OK', 'KEYS'])('the K of %s kills nothing, but a K alone does', async (
   const control = vi.fn(async () => 'done');
   const { press, shows, store } = await start('dev', control);
   await press('4', '\x1b[B', text);
-  await shows(text === 'OK' ? 'K ignored' : '> KEYS');
+  await shows(text === 'OK' ? 'ignored the K' : '> KEYS');
   store.dispatch({ type: 'promptAccepted' });
   await press('\x1b[B', '1', '\x1b[B', 'K');
   await shows('done');

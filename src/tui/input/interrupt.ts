@@ -3,8 +3,8 @@ import type { DashboardState, Setup } from '../state/state.ts';
 import { effect, type KeyAction } from './key-action.ts';
 
 const quitWarnings: Readonly<Partial<Record<NonNullable<Setup['host']>, string>>> = {
-  dev: 'Ctrl-C again stops the cluster and deletes its data (unless --keep)',
-  serve: 'Ctrl-C again stops the node and quits',
+  dev: 'Ctrl-C again to stop the cluster and delete its data (unless --keep)',
+  serve: 'press Ctrl-C again to stop the node and quit',
 };
 
 export function interruptAction(state: DashboardState): KeyAction {

@@ -10,7 +10,10 @@ const limits = {
   holdMs: 400,
 } as const;
 
-const ignored = noticed('warning', 'K ignored: it was part of typed text');
+const ignored = noticed(
+  'warning',
+  'ignored the K (kill) shortcut because it was typed as part of a word',
+);
 
 /** Ignores `K` when it is typed as part of a word, because it kills a node without confirmation. */
 export class KillGuard {

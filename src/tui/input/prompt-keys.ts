@@ -75,7 +75,8 @@ export function pasteActions(
   text: string,
 ): readonly KeyAction[] {
   if (dialog?.type === 'confirm') return [];
-  if (prompt === undefined) return [noticed('info', 'nothing was pasted: press : or / first')];
+  if (prompt === undefined)
+    return [noticed('info', 'paste ignored: press : or / to open a prompt first')];
   // Terminals send pasted newlines as CR.
   const lines = text.replace(/\r\n?/g, '\n');
   const { type } = prompt.purpose;

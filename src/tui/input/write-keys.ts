@@ -60,7 +60,7 @@ function revertAction(key: string, state: DashboardState): KeyAction {
   const [last] = listedVersions(state);
   if (last === undefined) return noticed('info', 'no earlier version found');
   if (selected === undefined || selected === last.revision)
-    return selectFirst('an earlier version with Down');
+    return selectFirst('an earlier version (Down arrow)');
   return propose(revertKey(key, selected, last.revision, showsValues(state)));
 }
 
@@ -98,5 +98,5 @@ function knownRevision(state: DashboardState, key: string): number | undefined {
 function transferAction(state: DashboardState): KeyAction {
   const node = selectedNode(state);
   if (node !== undefined) return propose(transferLeadership(node));
-  return noticed('info', 't transfers leadership to the selected node; T sets a TTL');
+  return noticed('info', 'select a node to transfer leadership, or press T to set a TTL');
 }

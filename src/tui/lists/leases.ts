@@ -54,7 +54,7 @@ export function leaseColumns(nowMs: number): readonly Column<LeaseRow>[] {
 export function lockColumns(nowMs: number, showsValues: boolean): readonly Column<LockRow>[] {
   return [
     { name: 'LOCK', align: 'left', hideOrder: 0, flexible: { min: 16 }, text: ({ name }) => name },
-    textColumn('STATE', 0, ({ place }) => (place === 0 ? 'holds' : `waits #${place}`), {
+    textColumn('STATE', 0, ({ place }) => (place === 0 ? 'held' : `queue #${place}`), {
       tone: ({ place }) => (place === 0 ? 'good' : 'dim'),
       sortKey: ({ place }) => place,
     }),
@@ -71,8 +71,8 @@ export function lockColumns(nowMs: number, showsValues: boolean): readonly Colum
 export const sessionColumns: readonly Column<SessionInfo>[] = [
   textColumn('USER', 0, ({ user }) => user),
   textColumn('CLIENT', 0, ({ client }) => client, { flexible: { min: 16 } }),
-  numberColumn('LAST WRITE', 2, ({ lastSequence }) => lastSequence),
-  numberColumn('ANSWERS KEPT', 1, ({ answers }) => answers),
+  numberColumn('LAST SEQ', 2, ({ lastSequence }) => lastSequence),
+  numberColumn('RESPONSES', 1, ({ answers }) => answers),
   numberColumn('IDLE', 3, ({ idleMs }) => idleMs, formatAge),
 ];
 

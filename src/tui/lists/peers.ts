@@ -29,7 +29,7 @@ export const peerColumns: readonly Column<PeerRow>[] = [
   numberColumn('IN FLIGHT', 2, ({ inFlight }) => inFlight),
   numberColumn('LAG', 7, ({ lag }) => lag),
   numberColumn('CONTACT', 5, ({ contactMs }) => contactMs, formatContact),
-  numberColumn('HAS', 4, ({ progress }) => progress, formatShare),
+  numberColumn('LOG', 4, ({ progress }) => progress, formatShare),
 ];
 
 export function isPeer({ raft }: MemberRecord): boolean {
@@ -69,7 +69,7 @@ export const logColumns: readonly Column<mokv.v1.RaftLogResponse['entries'][numb
   textColumn('TYPE', 0, ({ type }) => type ?? ''),
   numberColumn('COMMANDS', 2, ({ commands }) => commands),
   numberColumn('BYTES', 1, ({ bytes }) => bytes, formatSize),
-  textColumn('STATE', 4, ({ committed }) => (committed ? 'committed' : 'not committed'), {
+  textColumn('STATE', 4, ({ committed }) => (committed ? 'committed' : 'uncommitted'), {
     tone: ({ committed }) => (committed ? 'normal' : 'warning'),
   }),
 ];

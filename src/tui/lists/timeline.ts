@@ -195,7 +195,8 @@ function handedOver(timeline: Timeline, event: Report, search: Line, id: string)
   const from = campaigns.findLast(({ node }) => node === id)?.handover_from;
   if (from === undefined) return undefined;
   const stop = timeline.absent.has(from) ? recent(timeline, event, `stop ${from}`) : undefined;
-  if (stop === undefined) return rewrite(search, `${from} handed leadership to ${id}`, 'leader');
+  if (stop === undefined)
+    return rewrite(search, `${from} transferred leadership to ${id}`, 'leader');
   stop.successor = id;
   return rewrite(
     absorb(timeline, stop, search),

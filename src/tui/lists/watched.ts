@@ -70,7 +70,7 @@ export function changeColumns(
     textColumn('CHANGE', 0, ({ type }) => type, { tone: ({ type }) => tones[type] }),
     { name: 'KEY', align: 'left', hideOrder: 0, flexible: { min: 20 }, text: ({ key }) => key },
     textColumn('VALUE', 6, ({ after }) => textOf(after), { flexible: { min: 12 } }),
-    textColumn('WAS', 3, ({ before }) => textOf(before), {
+    textColumn('OLD', 3, ({ before }) => textOf(before), {
       flexible: { min: 8 },
       tone: () => 'dim',
     }),

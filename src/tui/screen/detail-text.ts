@@ -153,7 +153,7 @@ function keyLines(
     versionLines(state, one, one.revision === selected),
   );
   const past = versions.length > 0 ? [[], plain('Recent versions', 'strong'), ...versions] : [];
-  if (item === undefined) return [plain('the key does not exist', 'warning'), ...past];
+  if (item === undefined) return [plain('key not found', 'warning'), ...past];
   const room = { width: width - 2, charset: state.setup.charset };
   const name = wrapSpans(plain(key, 'strong'), room);
   const facts = keyFacts(item, format, state.nowMs).join('  ');

@@ -96,7 +96,7 @@ function wordsOf(
     case 'newKey':
       return ['new key: '];
     case 'value':
-      return [`${purpose.key} = `, `Enter alone opens the editor; ${newlineHint}`];
+      return [`${purpose.key} = `, `leave empty for the editor; ${newlineHint}`];
     case 'copy':
     case 'rename':
       return [`${purpose.type} to: `];
@@ -128,7 +128,7 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
     return [[], [prompt ? 'Esc/Ctrl-C back to the text' : 'Esc/Ctrl-C cancel']];
   if (dialog !== undefined)
     return [
-      dialog.type === 'help' ? ['j/k scroll'] : ['arrows choose', 'Enter select'],
+      dialog.type === 'help' ? ['j/k scroll'] : ['arrows move', 'Enter select'],
       ['Esc/Ctrl-C back'],
     ];
   const verb = interruptVerb(state);

@@ -13,7 +13,7 @@ const sections = {
     '1-9 Tab': 'switch views',
     'arrows j k g G': 'move; also PgUp, PgDn, Home, End',
     'Enter Right': 'open a folder, key, node, event or lease',
-    'Left Esc': 'go back; leave a folder, search or freeze',
+    'Left Esc': 'go back, clear the search, or unfreeze',
     Z: 'toggle full screen for the focused pane',
     'click wheel': 'select (click again to open); scroll',
     M: 'toggle the mouse (turn it off to select text)',
@@ -24,13 +24,13 @@ const sections = {
     'Tab Up Ctrl-R': 'complete; browse history; search history',
     'PgUp PgDn Ctrl-O': 'scroll; toggle the console size',
     'Ctrl-C': 'stop the command, or clear the line',
-    'watch PREFIX': 'same as w; changes 5m PREFIX is the same as m',
+    'watch PREFIX': 'watch a prefix; changes 5m PREFIX lists changes',
   },
   Keys: {
     '/': 'search key names (* and ? allowed); /= searches values',
-    '/ n N': 'in an open key or node: find text; next, previous match',
+    '/ n N': 'search key or node details; next, previous match',
     'v f': 'hide values; toggle tree/flat or the value format',
-    w: 'toggle a pinned watch on the selected folder',
+    w: 'start or stop watching the selected folder',
     m: 'show changes since a time (5m, 14:30) or revision',
     'c y': 'copy the name or the value to the clipboard',
   },
@@ -38,7 +38,7 @@ const sections = {
     n: 'create a key',
     'e i': 'edit the value in $EDITOR or inline',
     'C R T': 'copy the key, rename it, set its TTL',
-    u: 'in an open key: revert to the selected version',
+    u: 'in key details: revert to the selected version',
     'd Ctrl-D': 'delete the key or folder; revoke the lease or lock',
     't x': 'make a node leader; promote, demote, remove, drain',
   },
@@ -59,7 +59,7 @@ const sections = {
   'In mokv dev --top': {
     K: 'SIGKILL the selected node (default: the leader)',
     U: 'start every node that is down',
-    'kill NODE': 'in the console; also stop (graceful), start, restart',
+    'kill NODE': 'kill a node; also stop (graceful), start, restart',
   },
 } as const;
 

@@ -81,7 +81,7 @@ function notesOf(
 function placeText(state: DashboardState, view: ListView, { ids, selectedIndex }: List): string {
   const page = view === 'keys' ? shownPage(state) : undefined;
   if (page?.earlier)
-    return page.more ? 'more above and below' : `${ids.length - selectedIndex - 1} to the end`;
+    return page.more ? 'more above and below' : `${ids.length - selectedIndex - 1} more below`;
   return `${selectedIndex + 1} of ${page?.more ? 'many' : ids.length}`;
 }
 
@@ -121,8 +121,8 @@ function noKeysText(state: DashboardState): string {
   if (search === '') return prefix === '' ? 'no keys yet' : `no keys under ${prefix}`;
   const sought = searchOf(search);
   return sought.in === 'values'
-    ? `no key has ${sought.text} in its value`
-    : `no key has ${search} in its name; /=${search} searches the values`;
+    ? `no values contain ${sought.text}`
+    : `no keys match ${search}; use /=${search} to search values`;
 }
 
 function orderRemarks(
@@ -150,11 +150,11 @@ function ownRemarks(
     case 'changes':
       return changesRemarks(state);
     case 'leases':
-      return leases?.hasMoreLeases ? [`the first ${leases.leases.length}`] : [];
+      return leases?.hasMoreLeases ? [`first ${leases.leases.length}`] : [];
     case 'locks':
       return leases?.hasMoreLocks ? ['incomplete: too many leases to scan'] : [];
     case 'sessions':
-      return [total > sessions.length && `the last ${sessions.length} of ${total}`];
+      return [total > sessions.length && `last ${sessions.length} of ${total}`];
     default:
       return [];
   }
@@ -167,7 +167,7 @@ function keysRemarks(state: DashboardState, width: number): readonly (string | f
   return [
     shortenMiddle(printable(search === '' ? prefix : `/${search}`, charset), width - 12, charset),
     total !== undefined && count(total, search === '' ? 'key' : 'hit'),
-    state.ui.lists.keys.sort !== undefined && (more || earlier) && 'only this page sorted',
+    state.ui.lists.keys.sort !== undefined && (more || earlier) && 'sorted within page',
   ];
 }
 
@@ -177,7 +177,7 @@ function changesRemarks(state: DashboardState): readonly (string | false)[] {
   return [
     prefix || 'all keys',
     forgottenUntil === undefined ? since : `compacted up to revision ${forgottenUntil}`,
-    total > rows.length ? `the last ${rows.length} of ${total}` : count(total, 'change'),
+    total > rows.length ? `last ${rows.length} of ${total}` : count(total, 'change'),
     !showsValues(state) && 'v shows values',
   ];
 }

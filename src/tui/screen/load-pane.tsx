@@ -80,10 +80,7 @@ export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPanePr
   const foot = [
     ...plain(` p50 ${formatLatency(p50Us)}  p99 ${formatLatency(p99Us)} `, 'dim'),
     ...plain(` errors ${formatShare(errorShare)} `, errorShare > 0 ? 'bad' : 'dim'),
-    ...plain(
-      kinds ? ` longest event loop delay ${formatLatency(summary.loopDelayUs)} ` : '',
-      'dim',
-    ),
+    ...plain(kinds ? ` max event loop delay ${formatLatency(summary.loopDelayUs)} ` : '', 'dim'),
   ];
   const remarks = [scope, seconds < 180 ? `${seconds}s` : formatAge(seconds * 1000)];
   return (

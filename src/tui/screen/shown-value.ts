@@ -16,7 +16,7 @@ export function shownValue(
   format: ValueFormat,
   width: number,
 ): readonly Line[] {
-  if (!showsValues(state)) return [plain('hidden, v shows values', 'dim')];
+  if (!showsValues(state)) return [plain('hidden (v to show)', 'dim')];
   if (value === undefined) return [];
   const { charset } = state.setup;
   const how = `${format} ${width} ${charset}`;

@@ -121,7 +121,7 @@ describe('clusterStateOf', () => {
     });
     expect(alarms).toEqual([
       'n10, a voter, is unreachable',
-      'one more failure will stop the cluster',
+      'one more failure will cause a loss of quorum',
     ]);
   });
 

@@ -283,7 +283,7 @@ export class KeysPane {
   /** Reports a slow read, unless a disconnected watch has already reported an error. */
   #showLate(): void {
     if (!this.#isInTouch) return;
-    showFailure(this.#context, 'keys', new MokvError('UNAVAILABLE', 'still waiting for the keys'));
+    showFailure(this.#context, 'keys', new MokvError('UNAVAILABLE', 'still loading keys'));
   }
 
   #noteChange(key: string): void {

@@ -45,5 +45,5 @@ function addressOf({ stateOf }: SourceContext, id: string) {
   if (row?.addr !== undefined) return parseEndpoint(row.addr);
   throw id === ''
     ? new MokvError('NO_LEADER', 'there is no leader')
-    : new MokvError('UNAVAILABLE', `the address of ${id} is not known`);
+    : new MokvError('UNAVAILABLE', `no known address for ${id}`);
 }

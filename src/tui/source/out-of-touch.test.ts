@@ -52,7 +52,7 @@ describe('the keys pane', () => {
 
   it('reports a slow page read', async () => {
     const { answer, failure } = await waitingPane();
-    expect(failure()?.message).toBe('still waiting for the keys');
+    expect(failure()?.message).toBe('still loading keys');
     await answer();
     expect(failure()).toBeUndefined();
   });

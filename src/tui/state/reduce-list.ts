@@ -151,7 +151,7 @@ function sorted(state: DashboardState, view: ListView, column: string | undefine
 
 function reversed(state: DashboardState, view: ListView): DashboardState {
   const { sort } = state.ui.lists[view];
-  if (sort === undefined) return withNotice(state, 'info', 'choose a sort column with s first');
+  if (sort === undefined) return withNotice(state, 'info', 'press s to choose a sort column first');
   const direction = sort.direction === 'up' ? 'down' : 'up';
   return withList(state, view, { sort: { ...sort, direction } });
 }

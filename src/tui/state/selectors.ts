@@ -66,7 +66,7 @@ export const forbidden = 'read-only: restart mokv top without --read-only to mak
 export function refusalOfChanges({ ui }: DashboardState): string | undefined {
   if (ui.writes === 'forbidden') return forbidden;
   if (ui.writes === 'off') return 'press W to enable write shortcuts';
-  if (ui.console.activity !== 'idle') return 'a command is running: Ctrl-C stops it';
+  if (ui.console.activity !== 'idle') return 'a command is running: press Ctrl-C to stop it';
   if (ui.position.type === 'frozen') return 'frozen: press z to resume before making changes';
   return undefined;
 }

@@ -29,7 +29,7 @@ function connectionSentences(before: DashboardState, after: DashboardState): rea
   if (before.connection.type === connection.type) return [];
   switch (connection.type) {
     case 'live':
-      return [before.connection.type === 'stale' ? 'connected again' : 'connected'];
+      return [before.connection.type === 'stale' ? 'reconnected' : 'connected'];
     case 'connecting':
       return ['connecting'];
     case 'stale':
@@ -58,9 +58,9 @@ function clusterSentences(
     ...nodes.flatMap((row) => nodeSentences(known.get(row.id), row)),
     ...[...known.keys()]
       .filter((id) => !nodes.some((row) => row.id === id))
-      .map((id) => `${id} is gone`),
+      .map((id) => `${id} is no longer in the cluster`),
     ...missingIn(before?.findings ?? [], findings).map(({ what }) => `alarm: ${what}`),
-    ...missingIn(findings, before?.findings ?? []).map(({ what }) => `no more: ${what}`),
+    ...missingIn(findings, before?.findings ?? []).map(({ what }) => `resolved: ${what}`),
   ];
 }
 
@@ -83,7 +83,7 @@ function nodeSentences(before: NodeRow | undefined, after: NodeRow): readonly st
   return [
     ...(before.raft === after.raft ? [] : [`${id}: ${raft}`]),
     ...(before.gossip === gossip ? [] : [`${id}: ${gossip ?? 'not'} in gossip`]),
-    ...(before.problem === problem ? [] : [`${id}: ${problem ?? 'well again'}`]),
+    ...(before.problem === problem ? [] : [`${id}: ${problem ?? 'recovered'}`]),
   ];
 }
 

@@ -27,7 +27,7 @@ export function markdownOf(results: Steadiness): string {
       'Latency is recorded until the nodes are idle again. ' +
       'Backups include an fsync and SHA-256 verification. Restores include verifying the file. ' +
       `"Without disk" is the maximum latency excluding disk stalls of ${longMs} ms or more. ` +
-      '"Longest turn" is the longest event loop delay on any node, including time spent waiting for a core. ' +
+      '"Longest turn" is the max event loop delay on any node, including time spent waiting for a core. ' +
       'CPU is per node, and memory is the maximum across nodes after the operation.',
     table(
       [

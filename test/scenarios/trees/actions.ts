@@ -149,7 +149,7 @@ export class Actions {
       line: `revert -y ${key ?? `--prefix ${this.#typed(tree)}`}`,
       named: [key ?? tree],
       refusals:
-        /--include-siblings|--force|was not reverted|no revertible change|have been compacted|hidden or compacted|no history for/,
+        /--include-siblings|--force|was not reverted|no revertible change|have been compacted|revert may be incomplete|no history for/,
     };
   }
 }

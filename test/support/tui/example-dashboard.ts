@@ -89,7 +89,7 @@ const aliveNode: NodeRow = {
   seenAtMs: exampleNowMs,
   problem: undefined,
   state: 'healthy',
-  condition: { type: 'well', remark: 'leads since 12:01:02' },
+  condition: { type: 'well', remark: 'elected at 12:01:02' },
 };
 
 const silentNode: NodeRow = {

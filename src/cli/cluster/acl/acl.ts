@@ -60,7 +60,7 @@ export const command: GroupDeclaration = {
           allowed: z.boolean(),
           roles: z.array(z.string()),
           rules: z.array(z.string()).describe('matching rules'),
-          origins: z.array(z.string()).describe('for each rule: file or cluster'),
+          origins: z.array(z.string()).describe('where each rule is defined: "file" or "cluster"'),
           grant_command: z
             .string()
             .nullable()
@@ -82,7 +82,12 @@ export const command: GroupDeclaration = {
       schema: ({ z, listSchemas }) =>
         listSchemas(
           'users',
-          z.object({ user: z.string(), origin: z.string().describe('file, cluster or both') }),
+          z.object({
+            user: z.string(),
+            origin: z
+              .string()
+              .describe('where the matching rules are defined: "file", "cluster" or "both"'),
+          }),
         ),
       action: listWhoCan,
     }),

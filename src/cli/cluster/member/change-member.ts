@@ -135,7 +135,7 @@ async function showCatchingUp(
     // Skip the update if the leader is unreachable or the user lacks permission to read its status.
     if (!(status instanceof MokvError)) {
       const peer = status.peers.find((one) => one.id === id);
-      const text = `${id} is at entry ${peer?.matchIndex ?? 0} of ${status.commitIndex}`;
+      const text = `${id} has replicated ${peer?.matchIndex ?? 0} of ${status.commitIndex} entries`;
       if (peer) await writeRaw(run.stderr, `${clearLine}${escapeLine(text)}`);
     }
     await delay(limits.pollMs, undefined, { signal }).catch(() => undefined);

@@ -66,7 +66,12 @@ export const command: GroupDeclaration = {
       sentence: 'Revoke a token and close its connections and watches.',
       examples: ['mokv token revoke 3f9a1c07b2e4'],
       exitCodes: [0, 2, 3, 5, 6, 7],
-      arguments: [argument('<token-id>', 'the part of the token between its underscores')],
+      arguments: [
+        argument(
+          '<token-id>',
+          "token ID, as shown by 'mokv token list' (the part of the token between the underscores)",
+        ),
+      ],
       schema: tokenSchema,
       action: revokeToken,
     }),

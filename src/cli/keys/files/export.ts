@@ -35,7 +35,7 @@ const flags = [
   ...pastFlags,
   flag(
     '--keys-from <file>',
-    "read key names from a mökv server's data directory, or a file with one key per line",
+    "read key names from a Go mökv server's data directory, or a file with one key per line",
   ).conflicts(['rev', 'at']),
   flag('--keep-names', 'with -o env, preserve the case of names and only replace / with _'),
 ];

@@ -69,7 +69,7 @@ export function siblingError(
     'USAGE',
     `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${keysText(keys)}`,
     {
-      hint: `if you mean a tree, use --prefix ${keyToPaste(place, tree ?? `${prefix}/`, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`,
+      hint: `to select only the folder, use --prefix ${keyToPaste(place, tree ?? `${prefix}/`, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`,
     },
   );
 }

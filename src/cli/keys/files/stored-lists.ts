@@ -37,7 +37,7 @@ export async function readLists(
           'the list cannot be replaced',
           'ask for read access to the whole list',
         )
-      : warnIfRestricted(run, { prefix }, 'list items may keep fields that you cannot see');
+      : warnIfRestricted(run, { prefix }, 'list items may keep old fields that you cannot read');
     try {
       for await (const entry of client.rangeAll({ prefix }, { ...call, ...restriction })) {
         if (entry.type === 'item' && !entry.rawKey) items.set(entry.key, entry);

@@ -58,7 +58,7 @@ async function runUnderLock(run: Run<typeof flags>, name: string, words: string[
   checkKey(name);
   if (words.length === 0) {
     throw new MokvError('USAGE', 'no program specified', {
-      hint: 'specify the program after --, e.g. mokv lock NAME -- ./program',
+      hint: 'specify the program after --, for example: mokv lock NAME -- ./program',
     });
   }
   await noteTakenFlags(run, words);

@@ -136,7 +136,7 @@ async function* filterAllKeys(
 }
 
 export function namesNoKeys(cause?: unknown): MokvError {
-  return new MokvError('UNIMPLEMENTED', 'mökv servers list only values, not keys', {
+  return new MokvError('UNIMPLEMENTED', 'Go mökv servers can list values but not keys', {
     hint: "use 'mokv export --keys-from DIR' to read the keys from the server's data directory",
     cause,
   });

@@ -33,7 +33,9 @@ export async function accountForLeases(
   if (log.leased && log.leased.completeFrom <= target.revision)
     return { steps: marked, warnings: [] };
   const keys = marked.filter(isDeleted).map(({ key }) => key);
-  const message = `lease data for revision ${target.revision} has been compacted, so ${samplesText(keys)} will be deleted even if leased at the time`;
+  const message =
+    `lease history for revision ${target.revision} has been compacted, so the revert will delete ${samplesText(keys)}, ` +
+    'which may have existed with a lease at that revision';
   return { steps: marked, warnings: keys.length > 0 ? [{ message }] : [] };
 }
 

@@ -53,7 +53,9 @@ async function remainderOfUndo(
     changes.filter((change) => !isUndone(change)),
   );
   if (rest.length === 0) {
-    const message = `only known keys are reverted; revision ${revision} may also include hidden or compacted changes, such as the source keys of a rename`;
+    const message =
+      `the revert may be incomplete: revision ${revision} may include changes that were compacted ` +
+      'or that you cannot read, such as the source keys of a rename';
     return isComplete || deletedKeys(plan).size === 0 ? [] : [{ message }];
   }
   const replaced = new Set(

@@ -31,11 +31,11 @@ export async function printExplanation(
   const { reversal, plan, leftOut, remainder, scope } = revert;
   const [first, last] = [reversal.undone[0], reversal.undone.at(-1)];
   if (first && last) {
-    const span = first === last ? '' : ` to ${last.revision}`;
-    await printNote(
-      run,
-      `this undoes rev ${first.revision}${span}  ${textOf(authorLine(first.author))}`,
-    );
+    const span =
+      first === last
+        ? `revision ${first.revision}`
+        : `revisions ${first.revision} through ${last.revision}`;
+    await printNote(run, `this undoes ${span} (${textOf(authorLine(first.author))})`);
   }
   await printNote(run, destinationText(reversal.destination, run.options.to));
   const omissions = leftOut.map((one) => ({

@@ -174,7 +174,7 @@ describe('a leased key that is missing from retained versions', () => {
     const created = await change({ 'c/a': 'new' });
     await node.forgetHistory();
     const preview = (to: number) => node.run(`revert --dry-run --prefix c/ --to ${to}`);
-    expect((await preview(1)).stderr).toContain('"c/a" will be deleted even if');
+    expect((await preview(1)).stderr).toContain('will delete "c/a", which may have existed');
     expect((await preview(created - 1)).stderr).not.toContain('lease');
   });
 });
@@ -193,7 +193,9 @@ describe('a command that took several revisions', () => {
   ])('is undone as a whole: %s', async (line, stdin) => {
     await change(tree(300, 'old'));
     expect(await node.run(line, { stdin })).toMatchObject({ exit: 0 });
-    expect((await node.run('revert -y --prefix c/')).stderr).toMatch(/this undoes rev 2 to \d+/);
+    expect((await node.run('revert -y --prefix c/')).stderr).toMatch(
+      /this undoes revisions 2 through \d+/,
+    );
     expect(await values()).toEqual(tree(300, 'old'));
   });
 
@@ -313,7 +315,7 @@ describe('a rename', () => {
 
   it('is mentioned as a possibility, without hidden names', async () => {
     const { stderr } = await node.runReading(['store/'], 'revert --dry-run --prefix store/');
-    expect(stderr).toContain('revision 2 may also include hidden or compacted changes');
+    expect(stderr).toContain('revision 2 may include changes that were compacted');
     expect(stderr).not.toContain('shop');
   });
 });

@@ -22,7 +22,7 @@ const limits = {
 
 export const undoFlags = [
   flag('--undo <n>', 'undo the changes made in revision n', parseWholeNumber).conflicts('to'),
-  flag('--whole', 'also undo the other revisions of the same command').conflicts('to'),
+  flag('--whole', 'also undo all other revisions written by the same command').conflicts('to'),
 ];
 
 /**

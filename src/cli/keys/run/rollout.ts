@@ -72,7 +72,7 @@ export class Rollout {
     const seen = await read();
     const step = await this.#nextStep(seen, await this.status.read(this.#call(signal)));
     if (step === 'none') return seen;
-    if (step === 'try') notes.tell(`revision ${seen.revision}: waiting for this instance's turn`);
+    if (step === 'try') notes.tell(`revision ${seen.revision}: waiting for the rollout lock`);
     await using _turn = await lock(client, this.#turn, { ttlMs: this.#run.options.ttl, signal });
     const keys = await read();
     const last = await this.#readInTurn(signal);

@@ -97,7 +97,7 @@ export const runFlags = Object.entries({
     ),
     flag(
       '--start-timeout <duration>',
-      'how long --check may take to pass (default: 1m)',
+      'maximum time to wait for --check to pass (default: 1m)',
       parseDuration,
     ),
   ],

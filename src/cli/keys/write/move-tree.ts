@@ -97,7 +97,7 @@ async function sidesOf(
     source.prefix.startsWith(target.prefix) || target.prefix.startsWith(source.prefix);
   if (overlap && (await isOneCluster(source.run, target.run))) {
     throw new MokvError('USAGE', `${source.name} and ${target.name} overlap`, {
-      hint: 'use two steps, with a temporary prefix outside both',
+      hint: 'do it in two steps, using a temporary prefix outside the source and destination',
     });
   }
   return { source, target };

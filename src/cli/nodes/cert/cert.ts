@@ -51,7 +51,7 @@ const peerFlags = [
   hostFlag,
   flag(
     '--hosts-from <file>',
-    'copy the hosts from this certificate; mökv nodes expect the hosts in their server.pem',
+    'copy the hostnames from this certificate; Go mökv nodes expect those listed in their server.pem',
   ),
   ...issueFlags('<node>-peer'),
 ];
@@ -69,7 +69,7 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     init: defineCommand({
-      sentence: 'Create the CA, certificates, ACL and gossip key of a first node.',
+      sentence: 'Create the CA, certificates, ACL and gossip key for the first node.',
       examples: [
         'mokv cert init',
         'mokv cert init --host node1.example.com,10.0.0.1 --node-name n1',

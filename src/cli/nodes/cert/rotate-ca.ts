@@ -38,7 +38,10 @@ export const rotateCaCommand = defineCommand({
   ],
   exitCodes: [0, 2, 5, 6, 8],
   arguments: [
-    argument('[step]', 'trust both CAs, issue from the new one, drop the old one').choices(steps),
+    argument(
+      '[step]',
+      'rotation step: trust both CAs, issue certificates from the new CA, or drop the old CA',
+    ).choices(steps),
   ],
   flags,
   timeout: '10s',
@@ -125,7 +128,7 @@ const forClients: Readonly<Record<Step, string>> = {
 const nextCommand: Readonly<Record<Step, string>> = {
   trust: 'mokv cert rotate-ca issue',
   issue: 'mokv cert rotate-ca drop',
-  drop: "'mokv cert rotate-ca' shows whether all nodes have dropped it",
+  drop: "run 'mokv cert rotate-ca' to check that all nodes have dropped the old CA",
 };
 
 function refuseOutOfOrder(step: Step, rotation: Rotation | undefined): void {

@@ -62,9 +62,9 @@ export class DevNodes {
     }
     if (verb === 'restart') await stopOrKill(child);
     if (verb === 'restart' || verb === 'start') return this.#start(name);
-    if (!child.isRunning) return `${name} is already down: U starts it`;
+    if (!child.isRunning) return `${name} is already down; press U to start it`;
     await (verb === 'kill' ? child.kill() : stopOrKill(child));
-    return `${verb === 'kill' ? 'killed' : 'stopped'} ${name}: U starts it again`;
+    return `${verb === 'kill' ? 'killed' : 'stopped'} ${name}; press U to restart it`;
   }
 
   async #start(name: string): Promise<string> {

@@ -81,7 +81,10 @@ describe('ls and tree', () => {
     ['cd app; ls -l', 'a    1\ndb/  2 keys'],
     ['cd app; ls db/p*', 'port'],
     ['ls -la app', 'a    1\ndb/  2 keys'],
-    ['ls app/a', 'mokv: folder "app/a/" not found\nhint: "app/a" is a key: get app/a'],
+    [
+      'ls app/a',
+      'mokv: folder "app/a/" not found\nhint: "app/a" is a key, not a folder; to read it: get app/a',
+    ],
     ['cd app; ls -j', '{"key":"app/a"}\n{"prefix":"app/db/","keys":2}'],
     ['ls ap', `mokv: folder "ap/" not found\nhint: to list names with this prefix: ls 'ap*'`],
     ['tree app', 'app/\n├── a\n└── db/\n    ├── host\n    └── port'],

@@ -23,7 +23,7 @@ export function checkPath(place: Place, kind: string, path: string): void {
   const nested = quoted(resolvePath(folder, path));
   throw new MokvError(
     'USAGE',
-    `${quoted(path)} looks like a full key, but keys are relative here`,
+    `${quoted(path)} looks like a full key, but keys are relative to the current folder`,
     {
       hint: `use ${shellWord(pathTo(folder, path))}, or ${shellWord(`./${path}`)} if you mean ${nested}`,
     },
@@ -36,7 +36,7 @@ export function checkFolderIsKnown({ folder }: Place): void {
     'USAGE',
     'the current folder is unknown, because an earlier cd failed or was skipped',
     {
-      hint: "relative paths work again after 'cd' or 'cd ~/FOLDER'",
+      hint: "run 'cd' or 'cd ~/FOLDER' to set the current folder",
     },
   );
 }

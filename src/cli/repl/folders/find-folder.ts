@@ -61,7 +61,7 @@ export async function folderNotFound(
   const key = prefix.replace(/\/$/, '');
   const isKey = key !== '' && (await orFailure(hasKey(client, onlyKey(key), read))) === true;
   const hint = isKey
-    ? `${quoted(key)} is a key: get ${keyToPaste(run, key)}`
+    ? `${quoted(key)} is a key, not a folder; to read it: get ${keyToPaste(run, key)}`
     : await slashHint(run, client, read, splitPath('', path).rest);
   return new MokvError('NOT_FOUND', `folder ${quoted(prefix)} not found`, {
     hint: hint ?? otherwise,

@@ -36,7 +36,7 @@ const flags = [
   flag('-l, --long', 'show values and the key count of each folder'),
   flag(
     '--limit <n>',
-    `print at most n entries (on a terminal: ${limits.entriesOnScreen})`,
+    `print at most n entries (default on a terminal: ${limits.entriesOnScreen})`,
     parseWholeNumber,
   ),
   ...columnFlags,

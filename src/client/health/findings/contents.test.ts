@@ -43,7 +43,7 @@ it('does not guess which node is correct without a majority', () => {
   expect(found({ n1: 'aa', n2: 'bb' })).toMatchObject([
     {
       severity: 'critical',
-      what: 'n1, n2 have different contents',
+      what: 'the data on n1, n2 has diverged',
       evidence: 'hashes at index 9: n1: aa; n2: bb',
       subjects: ['n1', 'n2'],
       fix: 'mokv -e 10.0.0.1:8400 snapshot save n1.snap && mokv -e 10.0.0.2:8400 snapshot save n2.snap',

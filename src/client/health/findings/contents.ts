@@ -13,7 +13,7 @@ export function* contentsFindings(facts: Facts): Findings {
   const common = { code: 'contents-differ', severity: 'critical', evidence } as const;
   if (majority === undefined) {
     const fix = ids.map((id) => save(facts, id)).join(' && ');
-    yield { ...common, subjects: ids, what: `${ids.join(', ')} have different contents`, fix };
+    yield { ...common, subjects: ids, what: `the data on ${ids.join(', ')} has diverged`, fix };
     return;
   }
   for (const id of ids) {

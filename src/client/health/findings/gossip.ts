@@ -35,7 +35,7 @@ export function* gossipFindings(facts: Facts): Findings {
       code: 'gossip-unknown',
       severity: 'notice',
       what: 'cannot query the gossip pool',
-      evidence: 'no response to mokv.v1.Gossip/Members in time',
+      evidence: 'the mokv.v1.Gossip/Members request timed out',
       fix: 'mokv gossip members',
     };
   } else if (!pool.encrypted) {

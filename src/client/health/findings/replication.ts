@@ -33,7 +33,7 @@ export function* memberFindings(facts: Facts): Findings {
       severity: 'notice',
       subjects,
       what: describeState(id, 'drained'),
-      evidence: 'it gives up leadership and reports not ready',
+      evidence: 'a drained node gives up leadership and reports itself as not ready',
       fix: `mokv node undrain ${id}`,
     };
   }
@@ -123,7 +123,7 @@ export function* quorumFindings(facts: Facts): Findings {
     code: 'not-examined',
     severity: 'notice',
     subjects,
-    what: `not examined: the contents${isRelayed ? '' : ', certificates and rules'} of ${subjects.join(', ')}`,
+    what: `could not check the data${isRelayed ? '' : ', certificates and access rules'} on ${subjects.join(', ')}`,
     evidence: 'reachable from the leader, but not from this client',
     fix: runInside,
   };
@@ -138,7 +138,7 @@ function* toleranceFindings(facts: Facts): Findings {
     severity,
     what: isShort
       ? 'too few voters are healthy: writes will block or fail'
-      : 'one more failure will stop the cluster',
+      : 'one more failure will cause a loss of quorum',
     evidence: votersText(facts),
     fix: `fix ${idsOf(unhealthyVoters(facts)).join(', ')} first, and do not stop another voter until this succeeds: mokv wait --nodes ${facts.quorum.voters}`,
   };

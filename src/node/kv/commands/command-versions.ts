@@ -31,7 +31,7 @@ export function unknownIn(version: number, command: Part): string | undefined {
   if (command.type === 'setLimits') return 'new limits';
   if (restoresMoreThanValues(command)) return 'a restore of versions and leases';
   if (version >= clusterVersions.etcd) return undefined;
-  return isOfEtcd(command) ? "etcd's API" : unknownBytes(command);
+  return isOfEtcd(command) ? 'the etcd API' : unknownBytes(command);
 }
 
 function changesSubjects(part: Part): boolean {

@@ -108,7 +108,7 @@ export function isLeaf(node: TreeNode): boolean {
 
 export function childAt({ children }: TreeNode, place: number): TreeNode {
   const child = children[place];
-  invariant(child !== undefined, 'a branch has one more child than separators');
+  invariant(child !== undefined, 'a branch must have one more child than it has separators');
   return child;
 }
 

@@ -84,7 +84,7 @@ describe('parseAclModel', () => {
     [`${mokvInGo}[matchers]\nm = r.sub == p.sub`, 'm:14: "m" is defined twice'],
     [
       mokvInGo.replace('sub, obj, act\n\n[policy_e', 'sub, obj, act, eft\n\n[policy_e'),
-      'deny needs',
+      'deny rules require',
     ],
     [`${mokvInGo}[role_definition]\ng = _, _\n`, 'm:12: roles need both'],
     [

@@ -52,7 +52,7 @@ export function parseAclModel(text: string, file: string): AclModel {
     throw refused(
       file,
       definitions.get('e'),
-      `deny needs both "p = sub, obj, act, eft" and "e = ${denyOverride}"`,
+      `deny rules require both "p = sub, obj, act, eft" and "e = ${denyOverride}"`,
     );
   }
   const roles = parseMatcher(definitions, file);

@@ -88,7 +88,7 @@ describe('parsePolicy', () => {
       rules: [{ subject: 'a', object: 'k\u00A0l' }],
       warnings: [
         'p:2: a name contains the invisible character U+00A0',
-        'p:4: the role name is "a # new": comments must be on their own line',
+        'p:4: the role name was parsed as "a # new": comments must be on their own line',
         'p:5: a name contains a combining accent and will not match its precomposed (NFC) form',
       ],
     });

@@ -107,7 +107,7 @@ export function doubtsAbout(fields: readonly string[]): string[] {
     return [`${quoted(name)} matches a single key; use ${quoted(`${name}*`)} to match the prefix`];
   }
   if (section === 'g' && /\s#/.test(name)) {
-    return [`the role name is ${quoted(name)}: comments must be on their own line`];
+    return [`the role name was parsed as ${quoted(name)}: comments must be on their own line`];
   }
   if (fields.some((field) => field !== field.normalize())) {
     return ['a name contains a combining accent and will not match its precomposed (NFC) form'];

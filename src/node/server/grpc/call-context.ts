@@ -367,7 +367,7 @@ function checkUser(
           'PERMISSION_DENIED',
           `user "${user}" has no permissions on this cluster`,
           {
-            hint: `to grant one: ${grantCommand(policy, { user, action: 'consume', object: '' }) ?? `mokv user add ${user} --read PREFIX/`}`,
+            hint: `to grant access: ${grantCommand(policy, { user, action: 'consume', object: '' }) ?? `mokv user add ${user} --read PREFIX/`}`,
           },
         );
       }

@@ -164,7 +164,7 @@ function checkCostly(operations: readonly TransactionOperation[]): void {
   );
   if (length <= sharedLimits.shortTxnListMax) return;
   throw invalid(
-    `${length} operations in a transaction get, touch, delete a range or return the previous item; at most ${sharedLimits.shortTxnListMax} are allowed`,
+    `too many operations in a transaction that get, touch, delete a range or return the previous item: ${length}, at most ${sharedLimits.shortTxnListMax} are allowed`,
   );
 }
 

@@ -63,7 +63,7 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
         'ALREADY_EXISTS',
         'the request ID was used before a restore, which may have undone that write',
         {
-          hint: 'nothing was written now; read the key, and use a new request ID to write again',
+          hint: 'this attempt wrote nothing; read the key, and use a new request ID to write again',
           metadata: { reason: 'restored' },
         },
       );

@@ -273,7 +273,9 @@ export class StoreReads {
     throw new MokvError(
       'UNAVAILABLE',
       'the node has not caught up with a leader since it started',
-      { hint: 'the age of its data is unknown until then; read from another server' },
+      {
+        hint: 'the node cannot determine how stale its data is until it catches up; read from another server',
+      },
     );
   }
 
