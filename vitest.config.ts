@@ -31,7 +31,7 @@ const onOldestNode = {
 };
 
 /** Single-module tests that need an external program, such as openssl or zsh. */
-const besideTheCode = 'src/**/*.interop.test.ts';
+const colocatedInteropTests = 'src/**/*.interop.test.ts';
 
 const withEtcd = 'test/interop/{etcd*,fleet,from-etcd}.test.ts';
 
@@ -75,7 +75,7 @@ export default defineConfig({
         'unit',
         oneProcess,
         ['{src,scripts,test/bench,test/support}/**/*.test.ts'],
-        [besideTheCode],
+        [colocatedInteropTests],
       ),
       project('scenarios', oneProcess, ['test/scenarios/**/*.test.ts']),
       project('contract', oneProcess, ['test/contract/**/*.test.ts']),
@@ -83,7 +83,7 @@ export default defineConfig({
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
       // Additional projects run by `.ci/run`.
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
-      project('system', realProcesses, ['test/system/**/*.test.ts', besideTheCode]),
+      project('system', realProcesses, ['test/system/**/*.test.ts', colocatedInteropTests]),
       project('etcd', realProcesses, [withEtcd]),
       // Additional projects run by `.ci/run --full`.
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),

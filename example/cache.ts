@@ -5,12 +5,12 @@ await using kv = await connect();
 const cache = kv.json<number>('cache/');
 
 /** Reads from the nearest server. Its data may be slightly stale, which is fine for a cache. */
-async function cached(key: string, find: () => Promise<number>): Promise<number> {
-  const known = await cache.get(key, { consistency: 'stale', maxLagMs: 5000 });
-  if (known !== undefined) return known;
-  const found = await find();
-  await cache.set(key, found, { ttlMs: 60_000 });
-  return found;
+async function cached(key: string, compute: () => Promise<number>): Promise<number> {
+  const hit = await cache.get(key, { consistency: 'stale', maxLagMs: 5000 });
+  if (hit !== undefined) return hit;
+  const computed = await compute();
+  await cache.set(key, computed, { ttlMs: 60_000 });
+  return computed;
 }
 
 const population = async () => {

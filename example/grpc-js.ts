@@ -27,8 +27,8 @@ kv.close();
 
 function call(method: string, request: object): Promise<{ readonly value?: Buffer }> {
   return new Promise((resolve, reject) => {
-    kv[method]?.(request, (error: Error | null, answer: object) =>
-      error === null ? resolve(answer) : reject(error),
+    kv[method]?.(request, (error: Error | null, response: object) =>
+      error === null ? resolve(response) : reject(error),
     );
   });
 }

@@ -18,7 +18,7 @@ for (const name of ['a.png', 'b.png', 'c.png', 'd.png']) {
 async function work(client: KvClient, done: string[]): Promise<void> {
   const ended = new AbortController();
   const { id: leaseId } = await client.grantLease(10_000);
-  const kept = client.keepLeaseAlive(leaseId, ended.signal);
+  const keepAlive = client.keepLeaseAlive(leaseId, ended.signal);
   for await (const [name, job] of jobs.entries()) {
     if (!(await client.text('claims/').create(name, 'taken', { leaseId }))) continue;
     // Another worker may have finished the job since the list was read.
@@ -27,7 +27,7 @@ async function work(client: KvClient, done: string[]): Promise<void> {
     await jobs.delete(name);
   }
   ended.abort();
-  await kept;
+  await keepAlive;
   await client.revokeLease(leaseId);
 }
 

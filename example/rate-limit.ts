@@ -15,5 +15,5 @@ async function isAllowed(user: string): Promise<boolean> {
   return used <= limit;
 }
 
-const answers = await Promise.all(Array.from({ length: 5 }, () => isAllowed('ada')));
-console.log(`${answers.filter(Boolean).length} of ${answers.length} requests are allowed`);
+const results = await Promise.all(Array.from({ length: 5 }, () => isAllowed('ada')));
+console.log(`${results.filter(Boolean).length} of ${results.length} requests are allowed`);

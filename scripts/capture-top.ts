@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { lock } from '../src/client/keys/lock.ts';
 import type { KvClient } from '../src/client/kv-client.ts';
 import { RealDashboard, startRealCluster } from '../test/support/tui/real-dashboard.ts';
-import { svgOf } from './screen-svg.ts';
+import { renderSvg } from './screen-svg.ts';
 
 const checkout = {
   timeoutMs: 800,
@@ -30,15 +30,15 @@ await client.set('config/log-level', 'info');
 await client.set('config/banner', 'maintenance at noon', { ttlMs: 3_600_000 });
 await using _held = await lock(client, 'jobs/backup');
 
-const ending = new AbortController();
-const load = makeLoad(client, ending.signal);
+const loadController = new AbortController();
+const load = generateLoad(client, loadController.signal);
 try {
   await using top = new RealDashboard(cluster, { columns: 120, rows: 38 });
   const save = async (name: string): Promise<void> => {
     // Wait for the rest of the frame, which may be only partly rendered.
     await delay(300);
     mkdirSync('docs/top', { recursive: true });
-    writeFileSync(`docs/top/${name}.svg`, svgOf(top.screen));
+    writeFileSync(`docs/top/${name}.svg`, renderSvg(top.screen));
   };
   await top.press('', /quorum 3\/3/);
   await delay(60_000);
@@ -55,19 +55,19 @@ try {
   await top.press('\x1b2', /event loop delay/);
   await save('load');
 } finally {
-  ending.abort();
+  loadController.abort();
   await load;
 }
 
 /** Generates a fluctuating read and write load so that the charts are not flat. */
-async function makeLoad(to: KvClient, signal: AbortSignal): Promise<void> {
-  for (let turn = 0; !signal.aborted; turn += 1) {
-    const writes = Math.round(30 + 20 * Math.sin(turn / 40) + 8 * Math.sin(turn / 9));
-    const reads = Math.round(70 + 40 * Math.sin(turn / 65 + 2));
-    const key = (at: number): string => `users/${(turn * 97 + at) % 20_000}`;
+async function generateLoad(to: KvClient, signal: AbortSignal): Promise<void> {
+  for (let tick = 0; !signal.aborted; tick += 1) {
+    const writes = Math.round(30 + 20 * Math.sin(tick / 40) + 8 * Math.sin(tick / 9));
+    const reads = Math.round(70 + 40 * Math.sin(tick / 65 + 2));
+    const key = (at: number): string => `users/${(tick * 97 + at) % 20_000}`;
     await Promise.all([
       delay(100),
-      ...Array.from({ length: writes }, (_, at) => to.set(key(at), `{"seen":${turn}}`)),
+      ...Array.from({ length: writes }, (_, at) => to.set(key(at), `{"seen":${tick}}`)),
       ...Array.from({ length: reads }, (_, at) => to.get(key(at))),
     ]);
   }

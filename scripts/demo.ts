@@ -25,49 +25,51 @@ try {
 }
 
 async function demo(): Promise<void> {
-  say('Starting three nodes. n2 and n3 discover n1 via gossip and join as voters.');
+  narrate('Starting three nodes. n2 and n3 discover n1 via gossip and join as voters.');
   for (const node of nodes) node.spawn();
   await untilReady(nodes);
   await untilVoters(nodes[0], names);
-  const leader = await leaderName(nodes);
+  const leader = await waitForLeader(nodes);
   const [follower = '', other = ''] = names.filter((name) => name !== leader);
-  expectOutput(await show(follower, ['member', 'list', '-o', 'table']), '3 voters');
+  expectOutput(await runAndPrint(follower, ['member', 'list', '-o', 'table']), '3 voters');
 
-  say(
+  narrate(
     `${follower} forwards a write to the leader (${leader}). The value is immediately visible on ${other}.`,
   );
-  expectOutput(await show(follower, ['set', 'greeting', 'hello']), 'OK');
-  expectOutput(await show(other, ['get', 'greeting']), 'hello');
+  expectOutput(await runAndPrint(follower, ['set', 'greeting', 'hello']), 'OK');
+  expectOutput(await runAndPrint(other, ['get', 'greeting']), 'hello');
 
-  say('The user "nobody" has a valid certificate but no permissions.');
-  const denied = await show(other, ['get', 'greeting'], 'nobody');
+  narrate('The user "nobody" has a valid certificate but no permissions.');
+  const denied = await runAndPrint(other, ['get', 'greeting'], 'nobody');
   if (denied.code !== 5) throw new Error(`expected exit code 5, got ${denied.code}`);
 
-  say(`Killing the leader (${leader}) with SIGKILL. The other two nodes elect a new leader.`);
+  narrate(`Killing the leader (${leader}) with SIGKILL. The other two nodes elect a new leader.`);
   await nodeOf(leader).end('SIGKILL');
   const survivors = [nodeOf(follower), nodeOf(other)];
-  const next = await leaderName(survivors, leader);
-  say(`${next} is the new leader.`);
-  expectOutput(await show(follower, ['get', 'greeting']), 'hello');
-  expectOutput(await show(other, ['set', 'meanwhile', 'still-here']), 'OK');
+  const next = await waitForLeader(survivors, leader);
+  narrate(`${next} is the new leader.`);
+  expectOutput(await runAndPrint(follower, ['get', 'greeting']), 'hello');
+  expectOutput(await runAndPrint(other, ['set', 'meanwhile', 'still-here']), 'OK');
 
-  say(`Restarting ${leader}. It rejoins as a follower and catches up.`);
+  narrate(`Restarting ${leader}. It rejoins as a follower and catches up.`);
   await nodeOf(leader).start();
-  expectOutput(await show(leader, ['list', '--values']), 'still-here');
+  expectOutput(await runAndPrint(leader, ['list', '--values']), 'still-here');
   const roles = await rolesOf(nodeOf(leader));
   if (roles[leader] !== 'voter')
     throw new Error(`expected ${leader} to be a follower, got ${roles[leader]}`);
 
-  say('No acknowledged writes were lost. Next, read README.md or run bin/mokv dev');
+  narrate('No acknowledged writes were lost. Next, read README.md or run bin/mokv dev');
 }
 
 /** Waits until all given nodes agree on a leader other than the previous one. */
-function leaderName(asked: readonly NodeProcess[], gone = ''): Promise<string> {
+function waitForLeader(members: readonly NodeProcess[], previousLeader = ''): Promise<string> {
   return until('a leader', async () => {
-    const known = await Promise.all(asked.map((node) => node.run(['leader', 'show', '-j'])));
-    const ids = new Set(known.map(({ code, stdout }) => (code === 0 ? JSON.parse(stdout).id : '')));
+    const results = await Promise.all(members.map((node) => node.run(['leader', 'show', '-j'])));
+    const ids = new Set(
+      results.map(({ code, stdout }) => (code === 0 ? JSON.parse(stdout).id : '')),
+    );
     const [id = ''] = ids;
-    return ids.size === 1 && id !== '' && id !== gone ? (id as string) : undefined;
+    return ids.size === 1 && id !== '' && id !== previousLeader ? (id as string) : undefined;
   });
 }
 
@@ -77,7 +79,11 @@ function nodeOf(name: string): NodeProcess {
   return node;
 }
 
-async function show(name: string, args: readonly string[], user = 'root'): Promise<CommandResult> {
+async function runAndPrint(
+  name: string,
+  args: readonly string[],
+  user = 'root',
+): Promise<CommandResult> {
   const node = nodeOf(name);
   process.stdout.write(`  $ mokv ${args.join(' ')}   # on ${name}, as ${user}\n`);
   const result = await node.run(args, { env: node.credentials(user) });
@@ -93,6 +99,6 @@ function expectOutput(result: CommandResult, text: string): void {
   );
 }
 
-function say(line: string): void {
+function narrate(line: string): void {
   process.stdout.write(`\n${line}\n`);
 }

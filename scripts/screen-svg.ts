@@ -42,11 +42,11 @@ interface Run {
 }
 
 /** Renders a terminal screen as SVG. Borders and bars are drawn as shapes, because font glyphs leave gaps. */
-export function svgOf(screen: Terminal): string {
+export function renderSvg(screen: Terminal): string {
   const { rows } = screen;
   const shapes = Array.from({ length: rows }, (_, row) =>
-    runsOf(screen, row)
-      .map((run) => shapeOf(run, row))
+    splitIntoRuns(screen, row)
+      .map((run) => renderRun(run, row))
       .join(''),
   );
   const [width, height] = [screen.cols * cell.width + 2 * margin, rows * cell.height + 2 * margin];
@@ -61,7 +61,7 @@ export function svgOf(screen: Terminal): string {
 }
 
 /** Groups adjacent cells of the same style and kind into runs. */
-function runsOf(screen: Terminal, row: number): readonly Run[] {
+function splitIntoRuns(screen: Terminal, row: number): readonly Run[] {
   const runs: Run[] = [];
   const styleOf = (one: IBufferCell): string => {
     const text = one.getChars() || ' ';
@@ -83,7 +83,7 @@ function colorOf(one: IBufferCell): string {
   return (one.isFgPalette() && palette[one.getFgColor()]) || foreground;
 }
 
-function shapeOf({ column, first, text }: Run, row: number): string {
+function renderRun({ column, first, text }: Run, row: number): string {
   const [x, y, width] = [column * cell.width, row * cell.height, text.length * cell.width];
   const color = colorOf(first);
   const faint = first.isDim() ? ' opacity=".55"' : '';

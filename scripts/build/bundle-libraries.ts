@@ -38,7 +38,7 @@ async function bundleLibrary(
     // mokv/grpc-js must register its resolver with the application's own copy of grpc-js.
     external: ['@grpc/grpc-js'],
     transform,
-    plugins: [withoutUnused, usedMessages(source), contextsBeside(extension)],
+    plugins: [withoutUnused, usedMessages(source), externalizeContextParser(extension)],
   });
   const { output } = await bundle.write({
     file: `dist/${name}.${extension}`,
@@ -52,7 +52,7 @@ async function bundleLibrary(
   return output[0];
 }
 
-function contextsBeside(extension: string): Plugin {
+function externalizeContextParser(extension: string): Plugin {
   return {
     name: 'contexts-beside',
     resolveId: (source, _importer, { kind }) =>

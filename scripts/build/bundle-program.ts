@@ -85,14 +85,14 @@ async function bundleEmbeddedNode(): Promise<RolldownOutput> {
 }
 
 async function bundleEntry(): Promise<RolldownOutput> {
-  const bundle = await entryWith('src/cli/bundle/package.ts');
+  const bundle = await createEntryBundle('src/cli/bundle/package.ts');
   const built = await bundle.write({ file: 'dist/mokv.js', comments: false, codeSplitting: false });
   chmodSync('dist/mokv.js', 0o755);
   return built;
 }
 
 /** Bundles the CLI entry point, substituting `start` for src/cli/start.ts. */
-export function entryWith(start: string): Promise<RolldownBuild> {
+export function createEntryBundle(start: string): Promise<RolldownBuild> {
   return rolldown({
     input: 'src/cli/main.ts',
     platform: 'node',
@@ -120,10 +120,10 @@ const builtinsOnDemand: Plugin = {
     return isOurs && isBuiltin(source) ? builtinPrefix + source.replace(/^node:/, '') : undefined;
   },
   load: (id) =>
-    id.startsWith(builtinPrefix) ? contentsOf(id.slice(builtinPrefix.length)) : undefined,
+    id.startsWith(builtinPrefix) ? buildShimSource(id.slice(builtinPrefix.length)) : undefined,
 };
 
-function contentsOf(name: string): string {
+function buildShimSource(name: string): string {
   if (name === 'process') return 'module.exports = process;';
   const builtin = `process.getBuiltinModule('node:${name}')`;
   // Some built-ins are functions or classes, which must stay callable and cannot be wrapped.

@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs';
 const archived = '$Format:%H$';
 
 /** Returns the current commit, suffixed with `-dirty` if there are local changes, or '' if it is unknown. */
-export function commitOfCheckout(): string {
+export function readCurrentCommit(): string {
   // Without a .git here, git would report the commit of an enclosing repository.
   if (!existsSync('.git')) return archived.startsWith('$') ? '' : archived.slice(0, 7);
   try {

@@ -29,7 +29,7 @@ export async function declareTypes(): Promise<void> {
       plugins: [dts({ dtsOnly: true, generator: 'oxc', tsconfig: false })],
     });
     const { output } = await bundle.generate({ format: 'es' });
-    const code = usedShapes(output[0].code);
+    const code = pruneMessageTypes(output[0].code);
     writeFileSync(`dist/${name}.d.ts`, code);
     copyFileSync(`dist/${name}.d.ts`, `dist/${name}.d.cts`);
   }
@@ -68,7 +68,7 @@ const emptyNamespace = /^ *(?:declare )?namespace \w+ \{\s*\}\n/gm;
  * Reduces the generated message classes to plain interfaces, matching what callers receive, and removes any that are
  * unreferenced.
  */
-function usedShapes(declarations: string): string {
+function pruneMessageTypes(declarations: string): string {
   let rest = declarations
     .replace(/^import .* from "protobufjs";\n/m, '')
     .replaceAll(codecs, '')
@@ -76,9 +76,9 @@ function usedShapes(declarations: string): string {
     .replaceAll(/^( +)public /gm, '$1');
   for (let last = ''; rest !== last; ) {
     last = rest;
-    const named = new Set([...rest.matchAll(/\.(\w+)/g)].map(([, name]) => name));
+    const referenced = new Set([...rest.matchAll(/\.(\w+)/g)].map(([, name]) => name));
     rest = rest
-      .replaceAll(shape, (text, _indent, name: string) => (named.has(name) ? text : ''))
+      .replaceAll(shape, (text, _indent, name: string) => (referenced.has(name) ? text : ''))
       .replaceAll(emptyNamespace, '');
   }
   return rest;

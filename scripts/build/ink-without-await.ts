@@ -5,7 +5,7 @@ const yoga = '\0yoga';
 const screen = '\0screen';
 
 /** Matches the block in which Ink loads React DevTools when DEV=true. */
-const forDevelopers = /^if \(process\.env\['DEV'\] === 'true'\) \{$[\s\S]*?^\}$/gm;
+const devToolsBlock = /^if \(process\.env\['DEV'\] === 'true'\) \{$[\s\S]*?^\}$/gm;
 
 /**
  * Removes Ink's two uses of top-level await, which CommonJS does not support. The DevTools import is dropped, and
@@ -15,7 +15,7 @@ export const inkWithoutAwait: Plugin = {
   name: 'ink-without-await',
   transform: {
     filter: { id: /\/ink\/build\/reconciler\.js$/ },
-    handler: (code) => code.replaceAll(forDevelopers, ''),
+    handler: (code) => code.replaceAll(devToolsBlock, ''),
   },
   resolveId: (source, importer) => {
     if (source === 'yoga-layout' || source === yoga) return yoga;

@@ -25,11 +25,11 @@ export async function manPages(): Promise<ReadonlyMap<string, string>> {
 
 function mainPage(): string {
   const commands = shownEntries.map(
-    ({ name, summary }) => `.TP\n.BR mokv-${text(name)} (1)\n${text(summary)}\n`,
+    ({ name, summary }) => `.TP\n.BR mokv-${escapeTroff(name)} (1)\n${escapeTroff(summary)}\n`,
   );
   const topics = topicNames().map((name) => {
     const [, ...lines] = topicText(name).split('\n');
-    return `.SH ${text(name.toUpperCase())}\n${block(lines.join('\n').trim())}`;
+    return `.SH ${escapeTroff(name.toUpperCase())}\n${block(lines.join('\n').trim())}`;
   });
   return [
     head('mokv', 'a replicated key-value store'),
@@ -43,11 +43,11 @@ function commandPage(command: Command): string {
   const name = `mokv-${command.name()}`;
   const subcommands = commandPaths(command).map(
     ([path, subcommand]) =>
-      `.SH ${text(`mokv ${command.name()} ${path}`)}\n${text(sentenceOf(subcommand))}\n` +
+      `.SH ${escapeTroff(`mokv ${command.name()} ${path}`)}\n${escapeTroff(summaryOf(subcommand))}\n` +
       sections(subcommand, `${command.name()} ${path}`, '.SS'),
   );
   return [
-    head(name, sentenceOf(command).replace(/\.$/, '')),
+    head(name, summaryOf(command).replace(/\.$/, '')),
     sections(command, command.name(), '.SH'),
     ...subcommands,
     '.SH SEE ALSO\n.BR mokv (1)\n',
@@ -55,7 +55,7 @@ function commandPage(command: Command): string {
 }
 
 /** Returns a command's one-sentence description, without the examples that follow it. */
-function sentenceOf(command: Command): string {
+function summaryOf(command: Command): string {
   return command.description().split('\n\n')[0] ?? '';
 }
 
@@ -63,21 +63,21 @@ function sentenceOf(command: Command): string {
 function sections(command: Command, path: string, request: '.SH' | '.SS'): string {
   const [, examples = ''] = command.description().split('\n\nExamples:\n');
   const parts = [
-    ['SYNOPSIS', `.B ${text(`mokv ${path} ${command.usage()}`)}\n`],
+    ['SYNOPSIS', `.B ${escapeTroff(`mokv ${path} ${command.usage()}`)}\n`],
     ['EXAMPLES', block(examples)],
     ['ARGUMENTS', command.registeredArguments.map(argumentItem).join('')],
     ['SUBCOMMANDS', command.commands.map(subcommandItem).join('')],
     ...optionGroups(command),
-    ['NOTES', block(notesOf(command))],
+    ['NOTES', block(formatNotes(command))],
   ] as const;
   return parts
     .filter(([, content]) => content !== '')
-    .map(([heading, content]) => `${request} ${text(heading)}\n${content}`)
+    .map(([heading, content]) => `${request} ${escapeTroff(heading)}\n${content}`)
     .join('');
 }
 
 /** Renders the NOTES section, which describes each exit code in full, unlike --help. */
-function notesOf(command: Command): string {
+function formatNotes(command: Command): string {
   if (!(command instanceof DeclaredCommand)) return '';
   const { declaration } = command;
   const codes = exitCodesOf(declaration).map((code) => `  ${code}  ${exitCodeMeanings[code]}`);
@@ -104,27 +104,27 @@ function optionItem({ flags, description, argChoices, defaultValueDescription }:
     ...(defaultValueDescription === undefined ? [] : [`default: ${defaultValueDescription}`]),
   ];
   const note = notes.length === 0 ? '' : ` (${notes.join('; ')})`;
-  return `.TP\n.B ${text(flags)}\n${text(description + note)}\n`;
+  return `.TP\n.B ${escapeTroff(flags)}\n${escapeTroff(description + note)}\n`;
 }
 
 function argumentItem(argument: Argument): string {
-  return `.TP\n.I ${text(argument.name())}\n${text(argument.description)}\n`;
+  return `.TP\n.I ${escapeTroff(argument.name())}\n${escapeTroff(argument.description)}\n`;
 }
 
 function subcommandItem(command: Command): string {
-  return `.TP\n.B ${text(command.name())}\n${text(command.summary())}\n`;
+  return `.TP\n.B ${escapeTroff(command.name())}\n${escapeTroff(command.summary())}\n`;
 }
 
 function head(name: string, sentence: string): string {
-  return `.TH ${name.toUpperCase()} 1 "" mokv\n.SH NAME\n${text(name)} \\- ${text(sentence)}\n`;
+  return `.TH ${name.toUpperCase()} 1 "" mokv\n.SH NAME\n${escapeTroff(name)} \\- ${escapeTroff(sentence)}\n`;
 }
 
 /** Renders preformatted text, preserving line breaks. */
 function block(lines: string): string {
-  return `.nf\n${lines.split('\n').map(text).join('\n')}\n.fi\n`;
+  return `.nf\n${lines.split('\n').map(escapeTroff).join('\n')}\n.fi\n`;
 }
 
 /** Escapes troff's special characters. */
-function text(line: string): string {
+function escapeTroff(line: string): string {
   return line.replaceAll('\\', '\\e').replaceAll('-', '\\-').replace(/^[.']/, '\\&$&');
 }

@@ -26,13 +26,13 @@ interface Manifest {
 
 /** Writes the third-party license file and the SBOM. */
 export function writePackageLists(chunks: readonly OutputChunk[]): void {
-  writeFileSync('dist/THIRD-PARTY-LICENSES.txt', joinLicenses(licensesOf(chunks)));
+  writeFileSync('dist/THIRD-PARTY-LICENSES.txt', joinLicenses(collectLicenses(chunks)));
   writeBillOfMaterials(bundledPackages(chunks));
 }
 
 /** Returns the license texts of the packages bundled into these chunks. */
-export function licensesOf(chunks: readonly OutputChunk[]): string[] {
-  return bundledPackages(chunks).map(licenseOf);
+export function collectLicenses(chunks: readonly OutputChunk[]): string[] {
+  return bundledPackages(chunks).map(readLicense);
 }
 
 export function joinLicenses(texts: readonly string[]): string {
@@ -52,7 +52,7 @@ function bundledPackages(chunks: readonly OutputChunk[]): BundledPackage[] {
   });
 }
 
-function licenseOf({ directory, name, version, license }: BundledPackage): string {
+function readLicense({ directory, name, version, license }: BundledPackage): string {
   // scripts/build/licenses/ holds the license texts that packages omit from their tarballs.
   const patterns = [
     `${directory}/{LICEN[CS]E,licen[cs]e,NOTICE}*`,
@@ -83,9 +83,11 @@ function writeBillOfMaterials(bundled: readonly BundledPackage[]): void {
     bomFormat: 'CycloneDX',
     specVersion: '1.5',
     version: 1,
-    metadata: { component: { ...componentOf('mokv', { version, license }), type: 'application' } },
+    metadata: {
+      component: { ...toSbomComponent('mokv', { version, license }), type: 'application' },
+    },
     components: delivered.map(([directory, locked]) =>
-      componentOf(directory.replace(/^.*node_modules\//, ''), locked),
+      toSbomComponent(directory.replace(/^.*node_modules\//, ''), locked),
     ),
   };
   writeFileSync('dist/sbom.cdx.json', `${JSON.stringify(bill, undefined, 2)}\n`);
@@ -106,7 +108,7 @@ export function writeChecksums(): void {
   writeFileSync(checksumsFile, lines.join(''));
 }
 
-function componentOf(name: string, { version, license, integrity }: LockedPackage) {
+function toSbomComponent(name: string, { version, license, integrity }: LockedPackage) {
   const purl = `pkg:npm/${name.replace('@', '%40')}@${version}`;
   const [, digest] = /^sha512-(.+)$/.exec(integrity ?? '') ?? [];
   return {

@@ -9,7 +9,7 @@ export function usedMessages(entry: string): Plugin {
     name: 'used-messages',
     transform: {
       filter: { id: messagesFile },
-      handler: async (code) => withoutUnused(code, await codecsOf(entry)),
+      handler: async (code) => removeUnusedCodecs(code, await findUsedCodecs(entry)),
     },
   };
 }
@@ -27,11 +27,11 @@ const codec =
 const message =
   /^( *)\w+\.\w+ = \(function\(\) \{\n\n *\/\*\*\n *\* Properties of [\s\S]*?^\1\}\)\(\);\n/gm;
 
-function withoutUnused(code: string, asked: readonly string[]): string {
+function removeUnusedCodecs(code: string, roots: readonly string[]): string {
   const codecs = new Map(
     [...code.matchAll(codec)].map(([text, type, , name]) => [`${type}.${name}`, text]),
   );
-  const used = new Set(asked);
+  const used = new Set(roots);
   // Iterating over a Set also visits names added during the loop, so this finds transitive dependencies too.
   for (const name of used) {
     for (const [inner] of codecs.get(name)?.matchAll(codecName) ?? []) used.add(inner);
@@ -46,7 +46,7 @@ function withoutUnused(code: string, asked: readonly string[]): string {
 }
 
 /** Finds the codecs that an entry point's bundle references, directly or through a method table. */
-async function codecsOf(entry: string): Promise<string[]> {
+async function findUsedCodecs(entry: string): Promise<string[]> {
   const bundle = await rolldown({
     input: entry,
     platform: 'node',
@@ -57,6 +57,6 @@ async function codecsOf(entry: string): Promise<string[]> {
   const methods = code.matchAll(/"\/[\w.]+\/\w+",\s*([\w.]+),\s*([\w.]+)/g);
   return [
     ...[...code.matchAll(codecName)].map(([name]) => name),
-    ...[...methods].flatMap(([, request, answer]) => [`${request}.encode`, `${answer}.decode`]),
+    ...[...methods].flatMap(([, request, response]) => [`${request}.encode`, `${response}.decode`]),
   ];
 }

@@ -12,8 +12,8 @@ import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
 import { nodeFlags } from '../../src/cli/nodes/node-flags.ts';
 import { protoSources } from '../../src/node/server/grpc/file-descriptors.ts';
-import { entryWith } from '../build/bundle-program.ts';
-import { joinLicenses, licensesOf } from '../build/package-contents.ts';
+import { createEntryBundle } from '../build/bundle-program.ts';
+import { collectLicenses, joinLicenses } from '../build/package-contents.ts';
 import { billOfMaterials, licenseSection, nativeComponents } from './native-components.ts';
 
 /** Prebuilt binaries for each CPU architecture, keyed by the name used in Debian and container images. */
@@ -24,7 +24,7 @@ export const architectures = {
 
 export type Architecture = keyof typeof architectures;
 
-export function addonOf(architecture: Architecture): string {
+export function addonPath(architecture: Architecture): string {
   return `node_modules/classic-level/prebuilds/${architectures[architecture].addon}`;
 }
 
@@ -41,16 +41,16 @@ export async function writeExecutable(
   scratch: string,
 ): Promise<{ readonly licenses: string; readonly sbom: string }> {
   const inScratch = (name: string): string => join(scratch, name);
-  await writeScript(entryWith('src/cli/bundle/executable.ts'), inScratch('main.cjs'));
+  await writeScript(createEntryBundle('src/cli/bundle/executable.ts'), inScratch('main.cjs'));
   const levelDb = await writeScript(
-    rolldown({ input: 'classic-level', platform: 'node', plugins: [addonOfExecutable] }),
+    rolldown({ input: 'classic-level', platform: 'node', plugins: [embeddedAddonPlugin] }),
     inScratch('classic-level.cjs'),
   );
   writeFileSync(inScratch('proto.json'), JSON.stringify([...protoSources()]));
   const assets = {
     ...assetsIn('dist/chunks', ['*.cjs']),
     ...assetsIn(scratch, ['classic-level.cjs', 'proto.json']),
-    'classic-level.node': resolve(addonOf(architecture)),
+    'classic-level.node': resolve(addonPath(architecture)),
   };
   const config = {
     main: 'main.cjs',
@@ -65,7 +65,7 @@ export async function writeExecutable(
     ...quiet,
     cwd: scratch,
   });
-  const node = nodeFor(architecture, scratch);
+  const node = fetchNode(architecture, scratch);
   copyFileSync(join(node, 'bin/node'), path);
   const inject = [path, 'NODE_SEA_BLOB', inScratch('blob'), '--sentinel-fuse', fuse];
   execFileSync(process.execPath, ['node_modules/postject/dist/cli.js', ...inject], quiet);
@@ -73,7 +73,7 @@ export async function writeExecutable(
   const native = nativeComponents(node);
   const licenses = joinLicenses([
     ...native.map(licenseSection),
-    ...licensesOf([levelDb]),
+    ...collectLicenses([levelDb]),
     readFileSync('dist/THIRD-PARTY-LICENSES.txt', 'utf8'),
   ]);
   return { licenses, sbom: billOfMaterials(native) };
@@ -90,7 +90,7 @@ async function writeScript(bundle: Promise<RolldownBuild>, file: string): Promis
   return output[0];
 }
 
-const addonOfExecutable: Plugin = {
+const embeddedAddonPlugin: Plugin = {
   name: 'addon-of-executable',
   load: (id) =>
     id.endsWith('/classic-level/binding.js')
@@ -102,7 +102,7 @@ const addonOfExecutable: Plugin = {
  * Returns the directory of the official Node build for an architecture, downloading it unless `npm ci` installed it.
  * The version must match the running Node, because a SEA blob works only with the version that created it.
  */
-function nodeFor(architecture: Architecture, scratch: string): string {
+function fetchNode(architecture: Architecture, scratch: string): string {
   const name = architectures[architecture].node;
   const installed = resolve('node_modules/node/node_modules', name);
   // Check that the Node package still exists, because an `npm install` after `npm ci` may have removed it.

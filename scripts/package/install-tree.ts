@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { completionScripts } from '../../src/cli/completion/completion-scripts.ts';
 import { manPages } from '../build/man-pages.ts';
-import { type Architecture, addonOf, writeExecutable } from './executable.ts';
+import { type Architecture, addonPath, writeExecutable } from './executable.ts';
 
 /** Maps each destination in the install tree to its source file in the repository. */
 const copies = {
@@ -28,7 +28,7 @@ export async function writeInstallTree(
   };
   mkdirSync(join(tree, 'bin'), { recursive: true });
   const { licenses, sbom } = await writeExecutable(join(tree, 'bin/mokv'), architecture, scratch);
-  write('lib/mokv/classic-level.node', readFileSync(addonOf(architecture)));
+  write('lib/mokv/classic-level.node', readFileSync(addonPath(architecture)));
   write('share/doc/mokv/THIRD-PARTY-LICENSES.txt', licenses);
   write('share/doc/mokv/sbom.cdx.json', sbom);
   for (const [path, source] of Object.entries(copies)) write(path, readFileSync(source));

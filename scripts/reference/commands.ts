@@ -8,7 +8,7 @@ import { code, inline, table } from './markdown.ts';
 export async function commandsPage(): Promise<string> {
   const commands = await loadCommands();
   const sections = [...Map.groupBy(shownEntries, ({ group }) => group)].map(([group, entries]) => {
-    const rows = entries.flatMap((entry) => rowsOf(entry, commands));
+    const rows = entries.flatMap((entry) => buildRows(entry, commands));
     return `## ${group}\n\n${table(['Command', 'Description'], rows)}`;
   });
   const topicRows = Object.entries(topics).map(([name, text]) => [code(`mokv help ${name}`), text]);
@@ -26,18 +26,18 @@ ${table(['Command', 'Description'], topicRows)}
 }
 
 /** Builds the table rows for a command and its subcommands. */
-function rowsOf(entry: CommandEntry, commands: readonly Command[]): string[][] {
+function buildRows(entry: CommandEntry, commands: readonly Command[]): string[][] {
   const command = commands.find((one) => one.name() === entry.name);
   if (command === undefined) throw new Error(`command ${entry.name} is not registered`);
   return [
     row(entry.name, entry.summary, entry.aliases ?? []),
-    ...commandPaths(command).map(([path, below]) =>
-      row(`${entry.name} ${path}`, below.summary(), below.aliases()),
+    ...commandPaths(command).map(([path, subcommand]) =>
+      row(`${entry.name} ${path}`, subcommand.summary(), subcommand.aliases()),
     ),
   ];
 }
 
 function row(path: string, summary: string, aliases: readonly string[]): string[] {
-  const also = aliases.length === 0 ? '' : ` (alias: ${aliases.map(code).join(', ')})`;
-  return [code(`mokv ${path}`) + also, inline(summary.replace(/\.$/, ''))];
+  const aliasNote = aliases.length === 0 ? '' : ` (alias: ${aliases.map(code).join(', ')})`;
+  return [code(`mokv ${path}`) + aliasNote, inline(summary.replace(/\.$/, ''))];
 }

@@ -8,10 +8,10 @@ import { errorCodes } from '../../src/shared/errors.ts';
 import { code, table } from './markdown.ts';
 
 export function exitCodesPage(): string {
-  const ofCommands = errorCodes.map((error) => exitCodeOf(error, 'client'));
-  const onlyOfServe = errorCodes
+  const clientCodes = errorCodes.map((error) => exitCodeOf(error, 'client'));
+  const serveOnlyCodes = errorCodes
     .map((error) => exitCodeOf(error, 'daemon'))
-    .filter((exit) => !ofCommands.includes(exit));
+    .filter((exit) => !clientCodes.includes(exit));
   const signals = ['SIGHUP', 'SIGINT', 'SIGTERM'].map((signal) => [
     String(exitCodeOfSignal(signal)),
     code(signal),
@@ -22,7 +22,7 @@ This page lists the \`mokv\` exit codes. Each error code links to its cause and 
 
 ## Commands
 
-${codeTable('client', [0, ...ofCommands])}
+${codeTable('client', [0, ...clientCodes])}
 
 Exit code 7 is the only one that leaves a write's outcome unknown, so check whether the write was applied before
 retrying. After exit code 6, the write was not applied and is safe to retry.
@@ -38,7 +38,7 @@ Commands that run a program, such as \`mokv run\` and \`mokv lock\`, return that
 \`mokv serve\` uses the \`sysexits.h\` codes, which service managers recognize. Errors not listed here use the exit codes
 above.
 
-${codeTable('daemon', [0, exitCodeOf('USAGE', 'daemon'), ...onlyOfServe])}
+${codeTable('daemon', [0, exitCodeOf('USAGE', 'daemon'), ...serveOnlyCodes])}
 
 ## Signals
 

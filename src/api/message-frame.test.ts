@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { frameOf, MessageSplitter } from './message-frame.ts';
+import { encodeMessageFrame, MessageSplitter } from './message-frame.ts';
 
 describe('MessageSplitter', () => {
   it('reassembles messages from frames split at any offset', () => {
@@ -10,7 +10,8 @@ describe('MessageSplitter', () => {
       fc.property(messages, cuts, (sent, lengths) => {
         const received: string[] = [];
         const splitter = new MessageSplitter((message) => received.push(hex(message)));
-        for (const piece of cut(Buffer.concat(sent.map(frameOf)), lengths)) splitter.push(piece);
+        for (const piece of cut(Buffer.concat(sent.map(encodeMessageFrame)), lengths))
+          splitter.push(piece);
         expect(received).toEqual(sent.map(hex));
         expect(splitter.isBetweenMessages).toBe(true);
       }),
@@ -19,12 +20,12 @@ describe('MessageSplitter', () => {
 
   it('detects a response that ends mid-message', () => {
     const splitter = new MessageSplitter(() => undefined);
-    splitter.push(frameOf(Buffer.from('abc')).subarray(0, 7));
+    splitter.push(encodeMessageFrame(Buffer.from('abc')).subarray(0, 7));
     expect(splitter.isBetweenMessages).toBe(false);
   });
 
   it('rejects a compressed message', () => {
-    const frame = frameOf(Buffer.from('abc'));
+    const frame = encodeMessageFrame(Buffer.from('abc'));
     frame[0] = 1;
     const splitter = new MessageSplitter(() => undefined);
     expect(() => splitter.push(frame)).toThrow(

@@ -2,7 +2,7 @@
 export const prefixBytes = 5;
 
 /** Encodes a message as an uncompressed, length-prefixed frame. */
-export function frameOf(message: Uint8Array): Buffer {
+export function encodeMessageFrame(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(prefixBytes + message.length);
   frame[0] = 0;
   frame.writeUInt32BE(message.length, 1);
@@ -12,33 +12,33 @@ export function frameOf(message: Uint8Array): Buffer {
 
 /** Splits a response body that arrives in arbitrary chunks into gRPC messages. */
 export class MessageSplitter {
-  readonly #take: (message: Buffer) => void;
-  #pieces: Buffer[] = [];
-  #heldBytes = 0;
+  readonly #onMessage: (message: Buffer) => void;
+  #chunks: Buffer[] = [];
+  #bufferedBytes = 0;
   /** The size of the next frame, or the prefix size until the whole prefix has arrived. */
   #wantedBytes = prefixBytes;
 
   /** The callback may retain the buffer, which is never overwritten. */
-  constructor(take: (message: Buffer) => void) {
-    this.#take = take;
+  constructor(onMessage: (message: Buffer) => void) {
+    this.#onMessage = onMessage;
   }
 
   /** True if no partial message is buffered, so the response can validly end here. */
   get isBetweenMessages(): boolean {
-    return this.#heldBytes === 0;
+    return this.#bufferedBytes === 0;
   }
 
   /** @throws RangeError if a message is compressed. The client does not support compression. */
-  push(piece: Buffer): void {
-    this.#pieces.push(piece);
-    this.#heldBytes += piece.length;
-    if (this.#heldBytes < this.#wantedBytes) return;
-    const bytes = this.#pieces.length === 1 ? piece : Buffer.concat(this.#pieces);
-    this.#keep(bytes.subarray(this.#takeWhole(bytes)));
+  push(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#bufferedBytes += chunk.length;
+    if (this.#bufferedBytes < this.#wantedBytes) return;
+    const bytes = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
+    this.#keep(bytes.subarray(this.#emitComplete(bytes)));
   }
 
   /** Emits all complete messages and returns the offset of the first incomplete frame. */
-  #takeWhole(bytes: Buffer): number {
+  #emitComplete(bytes: Buffer): number {
     let at = 0;
     for (;;) {
       this.#wantedBytes = prefixBytes;
@@ -47,13 +47,13 @@ export class MessageSplitter {
       this.#wantedBytes += bytes.readUInt32BE(at + 1);
       if (bytes.length - at < this.#wantedBytes) return at;
       const end = at + this.#wantedBytes;
-      this.#take(bytes.subarray(at + prefixBytes, end));
+      this.#onMessage(bytes.subarray(at + prefixBytes, end));
       at = end;
     }
   }
 
   #keep(rest: Buffer): void {
-    this.#pieces = rest.length === 0 ? [] : [rest];
-    this.#heldBytes = rest.length;
+    this.#chunks = rest.length === 0 ? [] : [rest];
+    this.#bufferedBytes = rest.length;
   }
 }

@@ -19,35 +19,35 @@ export function writeLength(bytes: Buffer, start: number, end: number): void {
  * Receives a record as the range [start, end) of `bytes`. Allocating a subarray per record would cost as much as
  * parsing it.
  */
-type TakeRecord = (bytes: Buffer, start: number, end: number) => void;
+type RecordHandler = (bytes: Buffer, start: number, end: number) => void;
 
 /** Splits a snapshot that arrives in arbitrary chunks into records. */
 export class RecordSplitter {
-  readonly #take: TakeRecord;
+  readonly #onRecord: RecordHandler;
   #expected: 'length' | 'record' = 'length';
   /** The size in bytes of the length prefix or record being read. */
   #wanted = lengthBytes;
-  #held = 0;
+  #buffered = 0;
   #partial = Buffer.alloc(0);
 
   /** The callback must copy any bytes it retains, because a record may share memory with the input chunk. */
-  constructor(take: TakeRecord) {
-    this.#take = take;
+  constructor(onRecord: RecordHandler) {
+    this.#onRecord = onRecord;
   }
 
   /** True if no partial record is buffered, so the snapshot can validly end here. */
   get isBetweenRecords(): boolean {
-    return this.#expected === 'length' && this.#held === 0;
+    return this.#expected === 'length' && this.#buffered === 0;
   }
 
   /** @throws RangeError if a record exceeds the size limit. */
-  push(piece: Uint8Array): void {
-    const bytes = Buffer.from(piece.buffer, piece.byteOffset, piece.byteLength);
+  push(chunk: Uint8Array): void {
+    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     let at = 0;
     while (at < bytes.length) {
-      if (this.isBetweenRecords) at = this.#takeWhole(bytes, at);
+      if (this.isBetweenRecords) at = this.#emitComplete(bytes, at);
       if (at === bytes.length) return;
-      const end = Math.min(at + this.#wanted - this.#held, bytes.length);
+      const end = Math.min(at + this.#wanted - this.#buffered, bytes.length);
       const part = this.#assemble(bytes.subarray(at, end));
       at = end;
       if (part !== undefined) this.#accept(part);
@@ -55,38 +55,38 @@ export class RecordSplitter {
   }
 
   /** Fast path: emits the records that are fully contained in the chunk and returns the offset after the last one. */
-  #takeWhole(bytes: Buffer, from: number): number {
+  #emitComplete(bytes: Buffer, from: number): number {
     let at = from;
     while (at + lengthBytes <= bytes.length && bytes.readUInt32BE(at) === 0) {
       const length = bytes.readUInt32BE(at + lengthBytes / 2);
       const end = at + lengthBytes + length;
       if (end > bytes.length || length > limits.recordBytesMax) break;
-      this.#take(bytes, at + lengthBytes, end);
+      this.#onRecord(bytes, at + lengthBytes, end);
       at = end;
     }
     return at;
   }
 
   /** Returns the length prefix or record once it is complete. Copies only if it spans several chunks. */
-  #assemble(piece: Buffer): Buffer | undefined {
-    if (this.#held === 0 && piece.length === this.#wanted) return piece;
-    if (this.#held === 0) this.#partial = Buffer.allocUnsafeSlow(this.#wanted);
-    this.#held += piece.copy(this.#partial, this.#held);
-    if (this.#held < this.#wanted) return undefined;
-    this.#held = 0;
+  #assemble(chunk: Buffer): Buffer | undefined {
+    if (this.#buffered === 0 && chunk.length === this.#wanted) return chunk;
+    if (this.#buffered === 0) this.#partial = Buffer.allocUnsafeSlow(this.#wanted);
+    this.#buffered += chunk.copy(this.#partial, this.#buffered);
+    if (this.#buffered < this.#wanted) return undefined;
+    this.#buffered = 0;
     return this.#partial;
   }
 
   #accept(part: Buffer): void {
     if (this.#expected === 'record') {
       this.#expect('length', lengthBytes);
-      this.#take(part, 0, part.length);
+      this.#onRecord(part, 0, part.length);
       return;
     }
     const length = part.readBigUInt64BE();
     if (length > limits.recordBytesMax)
       throw new RangeError(`record length of ${length} bytes exceeds the limit`);
-    if (length === 0n) this.#take(part, 0, 0);
+    if (length === 0n) this.#onRecord(part, 0, 0);
     else this.#expect('record', Number(length));
   }
 

@@ -3,9 +3,9 @@ import { createReadStream } from 'node:fs';
 import { type FileHandle, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../shared/errors.ts';
-import { fileErrorOf } from '../shared/files/file-error.ts';
+import { toFileError } from '../shared/files/file-error.ts';
 import { replaceFiles } from '../shared/files/replace-files.ts';
-import { refuseDatabaseOfEtcd } from '../shared/formats/text.ts';
+import { rejectEtcdDatabase } from '../shared/formats/text.ts';
 import {
   type BackupSize,
   countItem,
@@ -19,7 +19,7 @@ import { magic, type SnapshotOrigin, snapshotHead } from './snapshot-head.ts';
 import { StrictReader } from './strict-reader.ts';
 
 /** Magic bytes of the internal snapshots in a data directory, which use a different format from backups. */
-const magicOfNode = 'MOKVSNAP';
+const internalSnapshotMagic = 'MOKVSNAP';
 
 const limits = {
   digestBytes: 32,
@@ -58,17 +58,17 @@ export type SnapshotParts = AsyncIterable<mokv.v1.ISnapshotPart> | Iterable<mokv
  */
 export async function* snapshotBytes(
   parts: SnapshotParts,
-  taken: (origin: SnapshotOrigin, records: number) => void,
+  onProgress: (origin: SnapshotOrigin, records: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const whole = createHash('sha256');
-  const ofData = createHash('sha256');
+  const fileHash = createHash('sha256');
+  const dataHash = createHash('sha256');
   let origin: SnapshotOrigin | undefined;
   let records = 0;
   const splitter = new RecordSplitter(() => {
     records += 1;
   });
   const hashed = (bytes: Uint8Array): Uint8Array => {
-    whole.update(bytes);
+    fileHash.update(bytes);
     return bytes;
   };
   for await (const { summary, data, digest } of parts) {
@@ -76,20 +76,21 @@ export async function* snapshotBytes(
       origin = new mokv.v1.SnapshotSummary(summary);
       yield hashed(snapshotHead(origin));
     } else if (origin === undefined) {
-      throw incomplete('the stream does not start with a summary');
+      throw downloadError('the stream does not start with a summary');
     } else if (data) {
-      ofData.update(data);
+      dataHash.update(data);
       splitter.push(data);
       // Progress counts only the header record and the key records, not the retained versions that follow them.
-      taken(origin, Math.min(records, origin.keys + 1));
+      onProgress(origin, Math.min(records, origin.keys + 1));
       yield hashed(data);
     } else if (digest) {
-      if (!ofData.digest().equals(digest)) throw incomplete('the data was corrupted in transit');
-      yield whole.digest();
+      if (!dataHash.digest().equals(digest))
+        throw downloadError('the data was corrupted in transit');
+      yield fileHash.digest();
       return;
     }
   }
-  throw incomplete('unexpected end of data');
+  throw downloadError('unexpected end of data');
 }
 
 /**
@@ -98,12 +99,12 @@ export async function* snapshotBytes(
  */
 export async function writeSnapshotFile(
   path: string,
-  pieces: AsyncIterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array>,
   verify?: (part: string) => Promise<unknown>,
 ): Promise<number> {
   let bytes = 0;
   const content = async (file: FileHandle, part: string): Promise<void> => {
-    for await (const block of blocksOf(pieces)) {
+    for await (const block of toBlocks(chunks)) {
       await file.writeFile(block);
       await file.datasync();
       bytes += block.length;
@@ -115,12 +116,12 @@ export async function writeSnapshotFile(
 }
 
 /** Regroups the chunks into blocks, one per write and sync. All blocks reuse the same buffer. */
-async function* blocksOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+async function* toBlocks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   const block = Buffer.allocUnsafeSlow(limits.unsyncedBytesMax);
   let used = 0;
-  for await (const piece of pieces) {
-    for (let at = 0; at < piece.length; ) {
-      const copied = bufferOf(piece).copy(block, used, at);
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.length; ) {
+      const copied = bufferOf(chunk).copy(block, used, at);
       at += copied;
       used += copied;
       if (used < block.length) break;
@@ -139,38 +140,38 @@ export async function readSnapshotFile(
   path: string,
   progress: (bytes: number) => void = () => undefined,
 ): Promise<SnapshotContents> {
-  const { headBytes, origin, fileBytes } = await headOf(path);
-  const whole = createHash('sha256').update(await buffer(readRange(path, 0, headBytes)));
-  const ofData = createHash('sha256');
+  const { headBytes, origin, fileBytes } = await readHead(path);
+  const fileHash = createHash('sha256').update(await buffer(readRange(path, 0, headBytes)));
+  const dataHash = createHash('sha256');
   const records = new RecordCounter(path);
-  for await (const piece of dataOf(path, headBytes, fileBytes)) {
-    progress(piece.length);
-    whole.update(piece);
-    ofData.update(piece);
-    records.push(piece);
+  for await (const chunk of readData(path, headBytes, fileBytes)) {
+    progress(chunk.length);
+    fileHash.update(chunk);
+    dataHash.update(chunk);
+    records.push(chunk);
   }
   const digest = await buffer(readRange(path, fileBytes - limits.digestBytes, fileBytes));
-  if (!whole.digest().equals(digest)) throw damaged(path, 'SHA-256 checksum mismatch');
-  return { origin, fileBytes, ...records.finish(origin.keys), digest: ofData.digest() };
+  if (!fileHash.digest().equals(digest)) throw corruptFileError(path, 'SHA-256 checksum mismatch');
+  return { origin, fileBytes, ...records.finish(origin.keys), digest: dataHash.digest() };
 }
 
 /** Yields the data section of a file that `readSnapshotFile` has already verified. */
 export async function* snapshotData(path: string): AsyncGenerator<Uint8Array, void, undefined> {
-  const { headBytes, fileBytes } = await headOf(path);
-  yield* dataOf(path, headBytes, fileBytes);
+  const { headBytes, fileBytes } = await readHead(path);
+  yield* readData(path, headBytes, fileBytes);
 }
 
-async function* dataOf(
+async function* readData(
   path: string,
   headBytes: number,
   fileBytes: number,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const end = fileBytes - limits.digestBytes;
-  if (end <= headBytes) throw damaged(path, 'unexpected end of data');
+  if (end <= headBytes) throw corruptFileError(path, 'unexpected end of data');
   yield* readRange(path, headBytes, end);
 }
 
-async function headOf(path: string): Promise<{
+async function readHead(path: string): Promise<{
   readonly headBytes: number;
   readonly origin: SnapshotOrigin;
   readonly fileBytes: number;
@@ -178,7 +179,7 @@ async function headOf(path: string): Promise<{
   const head = await buffer(readRange(path, 0, limits.headBytesMax));
   checkMagic(head, path);
   const lineEnd = head.indexOf('\n', magic.length);
-  if (lineEnd === -1) throw damaged(path, 'unterminated summary line');
+  if (lineEnd === -1) throw corruptFileError(path, 'unterminated summary line');
   const origin = parseOrigin(path, head.toString('utf8', magic.length, lineEnd));
   const { size } = await stat(path);
   return { headBytes: lineEnd + 1, origin, fileBytes: size };
@@ -187,8 +188,9 @@ async function headOf(path: string): Promise<{
 /** Throws INVALID_ARGUMENT unless `head` starts with the snapshot magic. */
 export function checkMagic(head: Buffer, name: string): void {
   if (head.subarray(0, magic.length).equals(Buffer.from(magic))) return;
-  if (head.subarray(0, magicOfNode.length).equals(Buffer.from(magicOfNode))) throw ofNode(name);
-  refuseDatabaseOfEtcd(head, { name, code: 'INVALID_ARGUMENT' });
+  if (head.subarray(0, internalSnapshotMagic.length).equals(Buffer.from(internalSnapshotMagic)))
+    throw internalSnapshotError(name);
+  rejectEtcdDatabase(head, { name, code: 'INVALID_ARGUMENT' });
   throw new MokvError('INVALID_ARGUMENT', `${name} is not a mokv snapshot`, {
     hint: "create a snapshot with 'mokv snapshot save FILE'",
   });
@@ -201,7 +203,7 @@ async function* readRange(path: string, start: number, end: number): AsyncGenera
   try {
     yield* createReadStream(path, { ...range, highWaterMark: limits.readBytes });
   } catch (error) {
-    throw fileErrorOf(error, 'read', path);
+    throw toFileError(error, 'read', path);
   }
 }
 
@@ -209,9 +211,9 @@ async function* readRange(path: string, start: number, end: number): AsyncGenera
 class RecordCounter {
   readonly #path: string;
   readonly #splitter = new RecordSplitter((bytes, start, end) =>
-    this.#take(bytes.subarray(start, end)),
+    this.#countRecord(bytes.subarray(start, end)),
   );
-  #announcedKeys: number | undefined;
+  #declaredKeys: number | undefined;
   #keys = 0;
   #keyBytes = 0;
   #valueBytes = 0;
@@ -224,20 +226,21 @@ class RecordCounter {
     this.#path = path;
   }
 
-  push(piece: Uint8Array): void {
+  push(chunk: Uint8Array): void {
     try {
-      this.#splitter.push(piece);
+      this.#splitter.push(chunk);
     } catch (error) {
-      throw error instanceof MokvError ? error : damaged(this.#path, messageOf(error));
+      throw error instanceof MokvError ? error : corruptFileError(this.#path, messageOf(error));
     }
   }
 
   finish(keys: number): Omit<SnapshotContents, 'origin' | 'fileBytes' | 'digest'> {
-    if (!this.#splitter.isBetweenRecords) throw damaged(this.#path, 'the last record is truncated');
-    if (this.#announcedKeys !== this.#keys || keys !== this.#keys) {
-      throw damaged(
+    if (!this.#splitter.isBetweenRecords)
+      throw corruptFileError(this.#path, 'the last record is truncated');
+    if (this.#declaredKeys !== this.#keys || keys !== this.#keys) {
+      throw corruptFileError(
         this.#path,
-        `found ${this.#keys} keys, expected ${this.#announcedKeys ?? keys}`,
+        `found ${this.#keys} keys, expected ${this.#declaredKeys ?? keys}`,
       );
     }
     return {
@@ -251,19 +254,19 @@ class RecordCounter {
     };
   }
 
-  #take(bytes: Buffer): void {
+  #countRecord(bytes: Buffer): void {
     const record = mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes));
-    if (this.#announcedKeys === undefined) {
-      if (!record.header) throw damaged(this.#path, 'missing header record');
-      this.#announcedKeys = record.header.keys ?? 0;
+    if (this.#declaredKeys === undefined) {
+      if (!record.header) throw corruptFileError(this.#path, 'missing header record');
+      this.#declaredKeys = record.header.keys ?? 0;
       this.#subjects = record.header.subjects?.subjects ?? [];
       return;
     }
-    if (record.kept) this.#takeKept(record.kept);
-    else this.#takeKey(record);
+    if (record.kept) this.#countRetained(record.kept);
+    else this.#countKey(record);
   }
 
-  #takeKey({ key, value, stamp, expiresAtMs }: mokv.v1.SnapshotRecord): void {
+  #countKey({ key, value, stamp, expiresAtMs }: mokv.v1.SnapshotRecord): void {
     this.#keys += 1;
     this.#keyBytes += key.length;
     this.#valueBytes += value.length;
@@ -272,7 +275,7 @@ class RecordCounter {
   }
 
   /** Counts a retained version at its in-memory size: the record, plus the key and revision that it is stored under. */
-  #takeKept(record: Uint8Array): void {
+  #countRetained(record: Uint8Array): void {
     this.#keptBytes += record.length;
     const { version } = mokv.v1.Kept.decode(StrictReader.over(bufferOf(record)));
     if (!version) return;
@@ -286,12 +289,12 @@ function parseOrigin(path: string, line: string): SnapshotOrigin {
   try {
     record = JSON.parse(line) as Partial<Record<string, unknown>>;
   } catch (error) {
-    throw damaged(path, 'the summary is not valid JSON', error);
+    throw corruptFileError(path, 'the summary is not valid JSON', error);
   }
   const number = (name: string): number => {
     const value = record[name];
     if (typeof value === 'number') return value;
-    throw damaged(path, `summary field "${name}" is missing or not a number`);
+    throw corruptFileError(path, `summary field "${name}" is missing or not a number`);
   };
   const { node, version } = record;
   return {
@@ -315,21 +318,21 @@ export function noUsersToRestore(): MokvError {
   });
 }
 
-function ofNode(path: string): MokvError {
+function internalSnapshotError(path: string): MokvError {
   const message = `${path} is an internal file from a node's data directory, not a backup`;
   return new MokvError('INVALID_ARGUMENT', message, {
     hint: "check the directory with 'mokv data info --data-dir DIR', or back it up with 'mokv data save FILE --data-dir DIR'",
   });
 }
 
-function damaged(path: string, reason: string, cause?: unknown): MokvError {
+function corruptFileError(path: string, reason: string, cause?: unknown): MokvError {
   return new MokvError('CORRUPT', `${path} is corrupt: ${reason}`, {
     hint: 'nothing was restored; use a different backup',
     cause,
   });
 }
 
-function incomplete(reason: string): MokvError {
+function downloadError(reason: string): MokvError {
   return new MokvError('CORRUPT', `snapshot download failed: ${reason}`, {
     hint: 'nothing was saved; try again',
   });

@@ -26,7 +26,7 @@ const statusNames = new Map<number, string>(
   Object.entries(statusCodes).map(([name, code]) => [code, name]),
 );
 
-export function nameOfStatus(code: number): string {
+export function statusCodeName(code: number): string {
   return statusNames.get(code) ?? `${code}`;
 }
 
@@ -39,7 +39,7 @@ export const statusDetails = {
 } as const;
 
 /** The error for a failed call, as produced by both grpc-js and the mokv client. */
-export interface EndedCall extends Error {
+export interface GrpcStatusError extends Error {
   readonly code: number;
   readonly details: string;
   readonly metadata: StatusMetadata;
@@ -50,7 +50,7 @@ interface StatusMetadata {
 }
 
 /** Fallback mapping for statuses without a mokv ErrorInfo, such as those from proxies or other servers. */
-const codeOfStatus: Partial<Record<number, ErrorCode>> = {
+const errorCodeByStatus: Partial<Record<number, ErrorCode>> = {
   [statusCodes.CANCELLED]: 'CANCELLED',
   [statusCodes.INVALID_ARGUMENT]: 'INVALID_ARGUMENT',
   [statusCodes.DEADLINE_EXCEEDED]: 'DEADLINE_EXCEEDED',
@@ -67,15 +67,15 @@ const codeOfStatus: Partial<Record<number, ErrorCode>> = {
 };
 
 /** Reconstructs the server's MokvError from a failed call. */
-export function errorOfStatus(error: EndedCall): MokvError {
-  const info = errorInfoOf(error.metadata);
+export function errorFromStatus(error: GrpcStatusError): MokvError {
+  const info = decodeErrorInfo(error.metadata);
   const { [statusDetails.hintField]: hint, ...metadata } = info?.metadata ?? {};
-  const code = info?.code ?? codeOfStatus[error.code] ?? 'INTERNAL';
+  const code = info?.code ?? errorCodeByStatus[error.code] ?? 'INTERNAL';
   return new MokvError(code, error.details, { hint, metadata, cause: error });
 }
 
 /** Converts a batched operation's failure to the error that a standalone call would have thrown. */
-export function errorOfFailure({ code, message, hint, metadata }: mokv.v1.IFailure): MokvError {
+export function errorFromFailure({ code, message, hint, metadata }: mokv.v1.IFailure): MokvError {
   const known = errorCodes.find((candidate) => candidate === code) ?? 'INTERNAL';
   return new MokvError(known, message || 'the server returned no result', {
     hint: hint || undefined,
@@ -84,11 +84,13 @@ export function errorOfFailure({ code, message, hint, metadata }: mokv.v1.IFailu
 }
 
 /** Whether the status came from a mokv server rather than from a proxy or the client itself. */
-export function isAnswerOfMokv(error: EndedCall): boolean {
-  return errorInfoOf(error.metadata) !== undefined;
+export function isFromMokvServer(error: GrpcStatusError): boolean {
+  return decodeErrorInfo(error.metadata) !== undefined;
 }
 
-function errorInfoOf(metadata: StatusMetadata): Pick<MokvError, 'code' | 'metadata'> | undefined {
+function decodeErrorInfo(
+  metadata: StatusMetadata,
+): Pick<MokvError, 'code' | 'metadata'> | undefined {
   const [bytes] = metadata.get(statusDetails.key);
   if (!Buffer.isBuffer(bytes)) return undefined;
   try {

@@ -6,7 +6,7 @@ import type { DashboardHost } from '../terminal/dashboard-host.ts';
 import type { Line } from '../terminal/styled-text.ts';
 import { splitCommandLine } from './arguments/argv.ts';
 import type { OptionsOf } from './arguments/flags.ts';
-import { sortArguments } from './arguments/sort-arguments.ts';
+import { partitionArguments } from './arguments/partition-arguments.ts';
 import type { ClientPool } from './client-pool.ts';
 import type { Environment } from './environment.ts';
 import type { CommandKind, ExitCode } from './exit-codes.ts';
@@ -190,7 +190,7 @@ export function findCommand(
 }
 
 /** The commands that the help and completion show. */
-export function shownCommands({
+export function visibleCommands({
   commands,
 }: Pick<CommandContext, 'commands'>): readonly CommandEntry[] {
   return commands.filter(({ group }) => group !== undefined);
@@ -209,8 +209,8 @@ export function isReadOnly(
 }
 
 /** Whether a command line only requests help. Ignores a `-h` that may be a flag's value or that follows `--`. */
-export function asksForHelp(words: readonly string[]): boolean {
-  const { flags, others } = sortArguments(splitCommandLine(words).rest, ['-h', '--help']);
+export function isHelpRequest(words: readonly string[]): boolean {
+  const { flags, others } = partitionArguments(splitCommandLine(words).rest, ['-h', '--help']);
   return flags.size > 0 && others.length === 0;
 }
 
@@ -218,8 +218,8 @@ export function asksForHelp(words: readonly string[]): boolean {
 export function mayChange(context: CommandContext, words: readonly string[]): boolean {
   const { name = '', rest } = splitCommandLine(words);
   const entry = findCommand(context, name);
-  if (entry === undefined || asksForHelp(words)) return false;
+  if (entry === undefined || isHelpRequest(words)) return false;
   if (entry.name === 'ttl') return rest.some((word) => /^--(set|clear)/.test(word));
-  const names = sortArguments(rest, []).operands.filter((word) => !word.startsWith('-'));
+  const names = partitionArguments(rest, []).operands.filter((word) => !word.startsWith('-'));
   return !isReadOnly(context, [name, ...names]);
 }

@@ -1,7 +1,7 @@
 // `npm run check` compiles this file, and fails on a wrong `expectTypeOf` or an expected error that does not occur.
 import { Command } from 'commander';
 import { expect, expectTypeOf, it } from 'vitest';
-import { confirmFlags, requireAnswer } from './arguments/confirm.ts';
+import { confirmFlags, requireConfirmable } from './arguments/confirm.ts';
 import {
   durationOption,
   flag,
@@ -70,7 +70,7 @@ const action = async (run: Run<typeof limitFlags>): Promise<void> => {
   // @ts-expect-error: there is no --note.
   run.options.note;
   // @ts-expect-error: the function needs confirmFlags.
-  requireAnswer(run, '');
+  requireConfirmable(run, '');
 };
 defineCommand({ ...help, flags: limitFlags, action });
 defineCommand({ ...help, flags: [...limitFlags, ...confirmFlags], action });

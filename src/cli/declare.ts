@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { addConnectionFlags } from './arguments/connection-options.ts';
-import { refuseUnknownSubcommand } from './arguments/subcommands.ts';
+import { rejectUnknownSubcommand } from './arguments/subcommands.ts';
 import {
   type CommandContext,
   type Declaration,
@@ -46,7 +46,7 @@ export function declare(
     for (const [word, subcommand] of Object.entries(declaration.subcommands)) {
       declare(command, word, subcommand, context);
     }
-    refuseUnknownSubcommand(command);
+    rejectUnknownSubcommand(command);
     return;
   }
   if (declaration.alias) command.alias(declaration.alias);

@@ -69,6 +69,6 @@ export function workingDirectory(): string | undefined {
 }
 
 /** Returns the environment for a child process. */
-export function variablesOfChild(added: Readonly<NodeJS.ProcessEnv>): NodeJS.ProcessEnv {
+export function childEnvironment(added: Readonly<NodeJS.ProcessEnv>): NodeJS.ProcessEnv {
   return { ...process.env, ...added };
 }

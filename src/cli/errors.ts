@@ -27,7 +27,7 @@ export function hasCode(error: unknown, code: ErrorCode): error is MokvError {
 }
 
 /** Wraps an error, overriding its code, message or hint. */
-export function reworded(
+export function wrapError(
   cause: MokvError,
   changes: Partial<Pick<MokvError, 'code' | 'message' | 'hint'>>,
 ): MokvError {
@@ -36,7 +36,7 @@ export function reworded(
 }
 
 /** Creates a USAGE error prefixed with an input location, such as "line 3". The cause's own hint overrides `hint`. */
-export function malformed(where: string, cause: unknown, hint?: string): MokvError {
+export function malformedInputError(where: string, cause: unknown, hint?: string): MokvError {
   const own = cause instanceof MokvError ? cause.hint : undefined;
   return new MokvError('USAGE', `${where}: ${messageOf(cause)}`, { hint: own ?? hint, cause });
 }

@@ -27,7 +27,7 @@ export type ExitCode = keyof typeof exitCodeMeanings;
 /** 'daemon' is `mokv serve`, which uses the sysexits.h exit codes that process supervisors recognize. */
 export type CommandKind = 'client' | 'daemon';
 
-const exitCodeOfCode: Record<ErrorCode, number> = {
+const exitCodesByError: Record<ErrorCode, number> = {
   USAGE: 2,
   CONFIG: 2,
   INVALID_ARGUMENT: 2,
@@ -53,7 +53,7 @@ const exitCodeOfCode: Record<ErrorCode, number> = {
   INTERNAL: 1,
 };
 
-const daemonExitCodeOfCode: Partial<Record<ErrorCode, number>> = {
+const daemonExitCodesByError: Partial<Record<ErrorCode, number>> = {
   UNAVAILABLE: 69,
   INTERNAL: 70,
   DISK: 74,
@@ -63,8 +63,8 @@ const daemonExitCodeOfCode: Partial<Record<ErrorCode, number>> = {
 };
 
 export function exitCodeOf(code: ErrorCode, kind: CommandKind): number {
-  const forDaemon = kind === 'daemon' ? daemonExitCodeOfCode[code] : undefined;
-  return forDaemon ?? exitCodeOfCode[code];
+  const forDaemon = kind === 'daemon' ? daemonExitCodesByError[code] : undefined;
+  return forDaemon ?? exitCodesByError[code];
 }
 
 /** Returns 128 + the signal number, as shells do. */

@@ -13,7 +13,7 @@ export const topics = {
 
 export type TopicName = keyof typeof topics;
 
-export function topicNamed(word: string | undefined): TopicName | undefined {
+export function findTopic(word: string | undefined): TopicName | undefined {
   return topicNames().find((name) => name === word);
 }
 

@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type CommandRun, runCommand } from '../../test/support/cli/command-run.ts';
-import { patientClockForFile } from '../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
+import { stallProofClockForFile } from '../../test/support/stall-proof-clock.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let server: FakeServer;

@@ -52,7 +52,7 @@ export async function loadProgram(
     const { command } = await load();
     declare(program, name, command, context);
   }
-  refuseRepeatedFlags(program);
+  rejectRepeatedFlags(program);
   return program;
 }
 
@@ -82,7 +82,7 @@ function createProgram({ argv, stdout, environment }: CommandContext): Command {
 }
 
 /** Rejects repeated flags. By default, commander silently uses the last value. */
-function refuseRepeatedFlags(command: Command): void {
+function rejectRepeatedFlags(command: Command): void {
   for (const option of command.options) {
     if (option.parseArg === repeatable) continue;
     let isGiven = false;
@@ -91,7 +91,7 @@ function refuseRepeatedFlags(command: Command): void {
       isGiven = true;
     });
   }
-  for (const subcommand of command.commands) refuseRepeatedFlags(subcommand);
+  for (const subcommand of command.commands) rejectRepeatedFlags(subcommand);
 }
 
 /** Free-text flags on write commands. Another flag's name is never a plausible value for them. */
@@ -125,25 +125,25 @@ function rejectSwallowedFlag({ options }: Command, argv: readonly string[]): voi
 function applyEnvironment(command: Command, environment: Environment): void {
   const { timeout, output, consistency } = environment;
   if (timeout !== undefined && command.getOptionValueSource('timeout') === 'default') {
-    command.setOptionValueWithSource('timeout', timeoutOf(timeout), 'env');
+    command.setOptionValueWithSource('timeout', parseTimeoutVariable(timeout), 'env');
   }
-  command.setOptionValue('output', formatOf(command, output));
+  command.setOptionValue('output', resolveFormat(command, output));
   if (consistency !== undefined && command.getOptionValueSource('consistency') === 'default') {
     const choices = choicesOf(command, '--consistency');
     if (!choices.includes(consistency)) {
-      throw wrongVariable('consistency', consistency, `one of ${choices.join(', ')}`);
+      throw invalidVariableError('consistency', consistency, `one of ${choices.join(', ')}`);
     }
     command.setOptionValueWithSource('consistency', consistency, 'env');
   }
 }
 
-function timeoutOf(variable: string): number {
+function parseTimeoutVariable(variable: string): number {
   try {
     return parseDuration(variable);
   } catch (error) {
     const expected = 'a duration such as 500ms, 5s or 1m, up to 24h';
     throw error instanceof InvalidArgumentError
-      ? wrongVariable('timeout', variable, expected)
+      ? invalidVariableError('timeout', variable, expected)
       : error;
   }
 }
@@ -151,10 +151,10 @@ function timeoutOf(variable: string): number {
 /**
  * Resolves the output format. Flags override MOKV_OUTPUT, which is ignored if the command doesn't support its format.
  */
-function formatOf(command: Command, variable: string | undefined): string | undefined {
+function resolveFormat(command: Command, variable: string | undefined): string | undefined {
   const preset = variable === 'simple' ? 'plain' : variable;
   if (preset !== undefined && !isOutputFormat(preset)) {
-    throw wrongVariable('output', preset, `one of ${outputFormats.join(', ')}`);
+    throw invalidVariableError('output', preset, `one of ${outputFormats.join(', ')}`);
   }
   const { raw, json, writeOut, output = writeOut, base64, hex } = command.opts();
   if (raw) return 'raw';
@@ -167,7 +167,7 @@ function choicesOf(command: Command, flag: string): readonly string[] {
   return command.options.find(({ long }) => long === flag)?.argChoices ?? [];
 }
 
-function wrongVariable(key: VariableKey, value: string, expected: string): MokvError {
+function invalidVariableError(key: VariableKey, value: string, expected: string): MokvError {
   const hint = `expected ${expected}`;
   return new MokvError('USAGE', `invalid ${variableNames[key]} ${quoted(value)}`, { hint });
 }

@@ -4,15 +4,15 @@ import { commandContext } from '../../test/support/cli/command-run.ts';
 import { MokvError } from '../shared/errors.ts';
 import { devQuorumHint } from '../terminal/dashboard-host.ts';
 import { plain } from '../terminal/styled-text.ts';
-import { reworded } from './errors.ts';
+import { wrapError } from './errors.ts';
 import { reportError } from './report-error.ts';
 
 const noLeader = new MokvError('NO_LEADER', 'it failed', { hint: 'recover' });
 
 it.each([
   ['dev', devQuorumHint, noLeader],
-  ['dev', devQuorumHint, reworded(noLeader, { code: 'UNHEALTHY' })],
-  ['dev', 'see the file', reworded(noLeader, { hint: 'see the file' })],
+  ['dev', devQuorumHint, wrapError(noLeader, { code: 'UNHEALTHY' })],
+  ['dev', 'see the file', wrapError(noLeader, { hint: 'see the file' })],
   ['serve', 'recover', noLeader],
 ] as const)('the console of %s --top shows the hint "%s"', async (type, hint, error) => {
   const [show, onError] = [vi.fn(), vi.fn()];

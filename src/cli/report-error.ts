@@ -1,13 +1,13 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { jsonText } from '../shared/text/quoted.ts';
-import { withoutSecrets } from '../shared/text/secret-text.ts';
+import { redactSecrets } from '../shared/text/secret-text.ts';
 import { devQuorumHint } from '../terminal/dashboard-host.ts';
 import { plain } from '../terminal/styled-text.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';
-import { errorChain, reworded } from './errors.ts';
+import { errorChain, wrapError } from './errors.ts';
 import { type CommandKind, exitCodeOf } from './exit-codes.ts';
-import { messageLines, write } from './output/output.ts';
+import { formatStderrMessage, write } from './output/output.ts';
 
 export interface Report {
   readonly kind: CommandKind;
@@ -23,7 +23,7 @@ export async function reportError(
   const { stderr, environment, dashboardHost, onError } = context;
   const shown = dashboardHost?.type === 'dev' ? withDevHint(error) : error;
   const { text, exit, hasHint } = errorReport(shown, environment, report);
-  onError?.(withoutSecrets(asMokvError(error).message));
+  onError?.(redactSecrets(asMokvError(error).message));
   if (stderr.show === undefined || report.json) await write(stderr, text);
   else {
     const lines = text.trimEnd().split('\n');
@@ -40,7 +40,7 @@ export async function reportError(
 function withDevHint(error: unknown): unknown {
   const noLeader = errorChain(error).findLast(({ code }) => code === 'NO_LEADER');
   const isInherited = noLeader && error instanceof MokvError && error.hint === noLeader.hint;
-  return isInherited ? reworded(error, { hint: devQuorumHint }) : error;
+  return isInherited ? wrapError(error, { hint: devQuorumHint }) : error;
 }
 
 /** Formats an error for stderr and determines the exit code. */
@@ -60,8 +60,8 @@ export function errorReport(
   const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
   const lines = json
     ? `${jsonText({ error: { code, exit, message, hint, request_id } })}\n`
-    : messageLines(message, hint, program);
-  return { text: withoutSecrets(stack + lines), exit, hasHint: hint !== undefined };
+    : formatStderrMessage(message, hint, program);
+  return { text: redactSecrets(stack + lines), exit, hasHint: hint !== undefined };
 }
 
 /** Wraps anything other than a MokvError as INTERNAL, since it indicates a bug. */

@@ -6,12 +6,12 @@ import {
   runCommand,
 } from '../../test/support/cli/command-run.ts';
 import { freePorts } from '../../test/support/free-port.ts';
-import { patientClockForFile } from '../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
+import { stallProofClockForFile } from '../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { Environment } from './environment.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let server: FakeServer;

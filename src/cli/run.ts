@@ -1,8 +1,8 @@
 import { MokvError } from '../shared/errors.ts';
-import { foreignUseOf, splitCommandLine, wantsJson } from './arguments/argv.ts';
+import { findMisusedFlag, splitCommandLine, wantsJson } from './arguments/argv.ts';
 import { type CommandContext, type CommandEntry, findCommand } from './command-context.ts';
 import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './exit-codes.ts';
-import { type TopicName, topicNamed } from './help-topics.ts';
+import { findTopic, type TopicName } from './help-topics.ts';
 import { writeRaw } from './output/output.ts';
 import { reportError } from './report-error.ts';
 
@@ -11,7 +11,7 @@ export async function run(context: CommandContext): Promise<number> {
   const { name, rest } = splitCommandLine(context.argv);
   const entry = findCommand(context, name ?? '');
   try {
-    const topic = context.argv[0] === 'help' ? topicNamed(context.argv[1]) : undefined;
+    const topic = context.argv[0] === 'help' ? findTopic(context.argv[1]) : undefined;
     if (topic !== undefined) await printTopic(context, topic);
     else if (entry !== undefined) await loadAndRun(entry, rest, context);
     else return await runWithoutCommand(name, rest, context);
@@ -37,14 +37,14 @@ async function loadAndRun(
   context: CommandContext,
 ): Promise<void> {
   const { runCommand } = await import('./program.ts');
-  const foreign = foreignUseOf(rest);
-  const refusal =
-    foreign === undefined
+  const misuse = findMisusedFlag(rest);
+  const usageError =
+    misuse === undefined
       ? await runCommand(await withPaths(entry, context), rest, context)
-      : new MokvError('USAGE', foreign);
-  if (refusal === undefined) return;
+      : new MokvError('USAGE', misuse);
+  if (usageError === undefined) return;
   const { withExcessHint } = await import('./arguments/excess-arguments.ts');
-  throw await advised(context, withExcessHint(refusal, entry.name, rest));
+  throw await withOtherToolHint(context, withExcessHint(usageError, entry.name, rest));
 }
 
 async function withPaths(entry: CommandEntry, { folder }: CommandContext): Promise<CommandEntry> {
@@ -54,7 +54,7 @@ async function withPaths(entry: CommandEntry, { folder }: CommandContext): Promi
 }
 
 /** Adds a hint for commands from other tools. The translation tables are loaded only after a parse error. */
-async function advised(context: CommandContext, error: MokvError): Promise<MokvError> {
+async function withOtherToolHint(context: CommandContext, error: MokvError): Promise<MokvError> {
   const { withAdvice } = await import('./other-tools/advice.ts');
   return withAdvice(context, error);
 }
@@ -82,9 +82,10 @@ async function runWithoutCommand(
     await writeRaw(stdout, await globalHelp(context));
     return 0;
   }
-  if (name !== undefined) throw await advised(context, await unknownCommand(context, name));
+  if (name !== undefined)
+    throw await withOtherToolHint(context, await unknownCommand(context, name));
   if (first !== undefined) {
-    throw await advised(
+    throw await withOtherToolHint(
       context,
       new MokvError('USAGE', 'no command specified', { hint: helpHint }),
     );

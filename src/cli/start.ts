@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { MokvError } from '../shared/errors.ts';
-import { fileErrorOf } from '../shared/files/file-error.ts';
+import { toFileError } from '../shared/files/file-error.ts';
 import { splitCommandLine, wantsJson } from './arguments/argv.ts';
 import { type CommandContext, findCommand } from './command-context.ts';
 import { commandTable } from './command-table.ts';
@@ -15,8 +15,8 @@ import { run } from './run.ts';
 export async function start(): Promise<never> {
   const interruption = new AbortController();
   const context = processContext(interruption);
-  endOnUncaughtError(context);
-  endOnFailedOutput(context, interruption);
+  exitOnUncaughtError(context);
+  handleOutputErrors(context, interruption);
   const exit = await run(context);
   // Wait one event loop tick, because a failed write to stdout is reported asynchronously.
   if (exit === 0) await setImmediate();
@@ -25,7 +25,7 @@ export async function start(): Promise<never> {
 
 const limits = {
   /** Ignore a second signal within this window: after a single Ctrl-C, both the terminal and npm send one. */
-  sameWishMs: 500,
+  duplicateSignalMs: 500,
 } as const;
 
 function processContext(interruption: AbortController): CommandContext {
@@ -36,7 +36,7 @@ function processContext(interruption: AbortController): CommandContext {
     process.on(signal, () => {
       if (signal === 'SIGHUP' && isUnderNohup()) return;
       const sinceMs = performance.now() - interruptedAt;
-      if (sinceMs > limits.sameWishMs) process.exit(exitCodeOfSignal(signal));
+      if (sinceMs > limits.duplicateSignalMs) process.exit(exitCodeOfSignal(signal));
       if (interruption.signal.aborted) return;
       interruptedAt = performance.now();
       interruption.abort(signal);
@@ -56,14 +56,14 @@ function processContext(interruption: AbortController): CommandContext {
   };
 }
 
-function endOnFailedOutput(context: CommandContext, interruption: AbortController): void {
+function handleOutputErrors(context: CommandContext, interruption: AbortController): void {
   const { stdout, stderr } = context;
   // Treat EIO (a closed terminal) as SIGHUP without waiting for the real signal, so that a node running with a REPL
   // shuts down gracefully.
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO') interruption.abort('SIGHUP');
-    else if (error.code !== 'EPIPE') throw fileErrorOf(error, 'write', 'to stdout');
-    else if (interruption.signal.reason !== 'SIGHUP') endOnClosedPipe(context);
+    else if (error.code !== 'EPIPE') throw toFileError(error, 'write', 'to stdout');
+    else if (interruption.signal.reason !== 'SIGHUP') exitOnClosedPipe(context);
   });
   // If stderr fails, drop the message and unblock any waiting writer, so that the exit code is still correct.
   stderr.on('error', (error: NodeJS.ErrnoException) => {
@@ -76,7 +76,7 @@ function endOnFailedOutput(context: CommandContext, interruption: AbortControlle
  * Handles a closed stdout pipe, as in `mokv list | head`. Exits with 0, unless the command may still have operations to
  * run.
  */
-function endOnClosedPipe({ argv }: CommandContext): void {
+function exitOnClosedPipe({ argv }: CommandContext): void {
   const { name } = splitCommandLine(argv);
   // The REPL handles a closed pipe itself, because its exit code depends on whether it has commands left to run.
   if (name === 'repl' || ((name === 'serve' || name === 'dev') && argv.includes('--repl'))) return;
@@ -87,7 +87,7 @@ function endOnClosedPipe({ argv }: CommandContext): void {
 }
 
 /** Reports uncaught errors in mokv's format. Node's default handler would print the surrounding source code. */
-function endOnUncaughtError({ argv, commands, environment, stderr }: CommandContext): void {
+function exitOnUncaughtError({ argv, commands, environment, stderr }: CommandContext): void {
   process.on('uncaughtException', (error) => {
     // A running node has its own handler, which shuts it down gracefully.
     if (process.listenerCount('uncaughtException') > 1) return;

@@ -16,7 +16,7 @@ import {
   knownFields,
   mustBe,
 } from '../shared/formats/check-fields.ts';
-import { counterOf } from '../shared/keys/counter.ts';
+import { parseCounter } from '../shared/keys/counter.ts';
 import { isOtherSpelling } from '../shared/text/nearest-name.ts';
 import { quoted } from '../shared/text/quoted.ts';
 import type {
@@ -44,7 +44,7 @@ const isSignal: Check = (value) =>
 
 const isObject: Check = (value) => (isPlainObject(value) ? undefined : 'an object');
 
-const ofCondition: Readonly<Record<string, Checks>> = {
+const conditionChecks: Readonly<Record<string, Checks>> = {
   absent: {},
   exists: {},
   revision: { revision: isWholeNumber },
@@ -53,49 +53,50 @@ const ofCondition: Readonly<Record<string, Checks>> = {
 
 const isCondition: Check = (value) => {
   const type = isPlainObject(value) ? value.type : undefined;
-  const checks = typeof type === 'string' ? ofCondition[type] : undefined;
+  const checks = typeof type === 'string' ? conditionChecks[type] : undefined;
   if (checks === undefined) {
     return "{ type: 'absent' }, { type: 'exists' }, { type: 'revision', revision } or { type: 'value', value }";
   }
-  checkParts('the condition', value, checks);
+  checkObject('the condition', value, checks);
   return undefined;
 };
 
 export const isRequestId: Check = (value) => {
-  checkParts('requestId', value, { client: isText, sequence: isWholeNumber });
+  checkObject('requestId', value, { client: isText, sequence: isWholeNumber });
   return undefined;
 };
 
 /** Extends a check to accept Infinity and Number.MAX_VALUE, which callers use to mean "unlimited". */
-const orEndless =
+const orUnlimited =
   (check: Check): Check =>
   (value) =>
-    isEndless(value) ? undefined : check(value);
+    isUnlimited(value) ? undefined : check(value);
 
-function isEndless(value: unknown): boolean {
+function isUnlimited(value: unknown): boolean {
   return typeof value === 'number' && value >= Number.MAX_VALUE;
 }
 
 /** Converts a limit, duration or revision to its wire form: an integer, with 0 meaning unlimited. */
-export function wireNumber(value: number): number {
-  return isEndless(value) ? 0 : Math.floor(value);
+export function toWireNumber(value: number): number {
+  return isUnlimited(value) ? 0 : Math.floor(value);
 }
 
 /**
  * Validates a limit. A fractional value is rounded down, but a value between 0 and 1 is rejected, because rounding it
  * to 0 would mean unlimited.
  */
-const isLimit = orEndless((value) =>
+const isLimit = orUnlimited((value) =>
   isWholeNumber(typeof value === 'number' && value > 1 ? Math.floor(value) : value),
 );
 
 /** Rejects numbers beyond 2^53, which have already lost precision. */
 export const isAmount: Check = (value) =>
-  Number.isSafeInteger(value) || (typeof value === 'bigint' && counterOf(`${value}`) !== undefined)
+  Number.isSafeInteger(value) ||
+  (typeof value === 'bigint' && parseCounter(`${value}`) !== undefined)
     ? undefined
     : 'a safe integer or a signed 64-bit bigint';
 
-export const isDuration = orEndless(isMilliseconds);
+export const isDuration = orUnlimited(isMilliseconds);
 
 /**
  * Maps each option to its validator. The type requires an entry for every option, because an option without a validator
@@ -103,20 +104,24 @@ export const isDuration = orEndless(isMilliseconds);
  */
 type ChecksOf<Fields> = Readonly<Record<keyof Fields, Check>>;
 
-const ofCall: ChecksOf<CallOptions> = {
+const callChecks: ChecksOf<CallOptions> = {
   timeoutMs: isTime,
   deadline: isTime,
   patienceMs: isTime,
   signal: isSignal,
 };
-const ofList = { ...ofCall, consistency: isOneOf('linearizable', 'stale'), maxLagMs: isDuration };
-const ofRead: ChecksOf<ReadOptions> = {
-  ...ofList,
-  revision: orEndless(isWholeNumber),
+const listChecks = {
+  ...callChecks,
+  consistency: isOneOf('linearizable', 'stale'),
+  maxLagMs: isDuration,
+};
+const readChecks: ChecksOf<ReadOptions> = {
+  ...listChecks,
+  revision: orUnlimited(isWholeNumber),
   kept: isBoolean,
 };
-const ofRange: ChecksOf<RangeOptions> = {
-  ...ofRead,
+const rangeChecks: ChecksOf<RangeOptions> = {
+  ...readChecks,
   limit: isLimit,
   reverse: isBoolean,
   keysOnly: isBoolean,
@@ -129,9 +134,12 @@ const ofRange: ChecksOf<RangeOptions> = {
   valueBytesMax: isWholeNumber,
   authors: isBoolean,
 };
-const ofContact: ChecksOf<ContactListeners> = { onOutOfTouch: isFunction, onInTouch: isFunction };
-const ofWatch: ChecksOf<WatchOptions> = {
-  ...ofContact,
+const contactChecks: ChecksOf<ContactListeners> = {
+  onOutOfTouch: isFunction,
+  onInTouch: isFunction,
+};
+const watchChecks: ChecksOf<WatchOptions> = {
+  ...contactChecks,
   signal: isSignal,
   fromRevision: isWholeNumber,
   initial: isBoolean,
@@ -139,19 +147,19 @@ const ofWatch: ChecksOf<WatchOptions> = {
   previous: isBoolean,
   progressIntervalMs: isDuration,
 };
-const ofNote = { note: isText, changeset: isText };
-const ofImport: ChecksOf<ImportOptions> = {
+const noteChecks = { note: isText, changeset: isText };
+const importChecks: ChecksOf<ImportOptions> = {
   ifAbsent: isBoolean,
   dryRun: isBoolean,
   onProgress: isFunction,
-  ...ofNote,
+  ...noteChecks,
 };
-const ofRequest = { ...ofCall, requestId: isRequestId };
-const ofWrite = { requestId: isRequestId, ...ofNote };
-const ofKeyWrite = { condition: isCondition, ...ofWrite };
-const ofDelete = { ...ofKeyWrite, returnPrevious: isBoolean };
-const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
-  ...ofDelete,
+const requestChecks = { ...callChecks, requestId: isRequestId };
+const writeChecks = { requestId: isRequestId, ...noteChecks };
+const keyWriteChecks = { condition: isCondition, ...writeChecks };
+const deleteChecks = { ...keyWriteChecks, returnPrevious: isBoolean };
+const setChecks: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
+  ...deleteChecks,
   ttlMs: isDuration,
   keepTtl: isBoolean,
   ifEmpty: isBoolean,
@@ -159,16 +167,16 @@ const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
 };
 
 /** Filter options. A call that silently ignored one would treat every key as a match. */
-const ofPatterns = ['match', 'ignoreCase', 'valueContains'];
+const filterOptions = ['match', 'ignoreCase', 'valueContains'];
 
 /** Options that restrict a write. Silently ignoring one would change more data than intended. */
-const restraints = [...ofPatterns, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
+const guardOptions = [...filterOptions, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
 
 /** An increment also rejects TTLs and leases: ignoring them would leave a counter that never expires. */
-const notOfIncrement = [...restraints, 'ttlMs', 'leaseId'];
+const rejectedByIncrement = [...guardOptions, 'ttlMs', 'leaseId'];
 
 /** Option names that other libraries use to narrow a range. Silently ignoring one would delete too many keys. */
-const narrowings = [
+const foreignRangeOptions = [
   'limit',
   'suffix',
   'pattern',
@@ -194,63 +202,66 @@ interface Options {
   readonly refused: readonly string[];
 }
 
-function optionsOf(known: Checks, refused: readonly string[] = []): Options {
-  return { known, refused: refused.filter((name) => !(name in known)) };
+function defineOptions(known: Checks, rejected: readonly string[] = []): Options {
+  return { known, refused: rejected.filter((name) => !(name in known)) };
 }
 
 const methods = {
-  get: optionsOf(ofRead, ofPatterns),
-  find: optionsOf(ofRead, ofPatterns),
-  list: optionsOf(ofList, ofPatterns),
-  range: optionsOf(ofRange),
-  rangeAll: optionsOf(ofRange),
-  count: optionsOf(ofRange),
-  watch: optionsOf(ofWatch, ofPatterns),
-  history: optionsOf(
+  get: defineOptions(readChecks, filterOptions),
+  find: defineOptions(readChecks, filterOptions),
+  list: defineOptions(listChecks, filterOptions),
+  range: defineOptions(rangeChecks),
+  rangeAll: defineOptions(rangeChecks),
+  count: defineOptions(rangeChecks),
+  watch: defineOptions(watchChecks, filterOptions),
+  history: defineOptions(
     {
-      ...ofCall,
-      ...ofContact,
+      ...callChecks,
+      ...contactChecks,
       fromRevision: isWholeNumber,
       previous: isBoolean,
       onRestricted: isFunction,
     },
-    ofPatterns,
+    filterOptions,
   ),
-  follow: optionsOf({ ...ofContact, timeoutMs: isTime, signal: isSignal }, ofPatterns),
-  set: optionsOf({ ...ofSet, ...ofCall }, restraints),
-  delete: optionsOf({ ...ofDelete, ...ofCall }, restraints),
-  touch: optionsOf({ ...ofKeyWrite, ...ofCall }, restraints),
-  increment: optionsOf({ ...ofWrite, ...ofCall }, notOfIncrement),
-  deleteRange: optionsOf({ ...ofWrite, dryRun: isBoolean, ...ofCall }, [...restraints, 'limit']),
-  txn: optionsOf({ ...ofWrite, ...ofCall }, restraints),
-  batch: optionsOf({ ...ofNote, ...ofCall }, restraints),
-  import: optionsOf({ ...ofImport, ...ofCall }, restraints),
-  newChangeset: optionsOf(ofCall),
-  revisionAt: optionsOf(ofCall),
-  retention: optionsOf(ofCall, restraints),
-  outcome: optionsOf(ofCall),
-  sessions: optionsOf({ ...ofCall, limit: isLimit }),
-  grantLease: optionsOf(ofRequest, ['condition']),
-  keepLease: optionsOf(ofCall),
-  revokeLease: optionsOf(ofRequest, restraints),
-  leases: optionsOf({ ...ofCall, limit: isLimit, leaseId: isWholeNumber }),
-  lock: optionsOf({ ...ofCall, ...ofContact, ttlMs: isMilliseconds }),
-  observe: optionsOf({ ...ofContact, signal: isSignal }),
-  getServers: optionsOf(ofCall),
+  follow: defineOptions({ ...contactChecks, timeoutMs: isTime, signal: isSignal }, filterOptions),
+  set: defineOptions({ ...setChecks, ...callChecks }, guardOptions),
+  delete: defineOptions({ ...deleteChecks, ...callChecks }, guardOptions),
+  touch: defineOptions({ ...keyWriteChecks, ...callChecks }, guardOptions),
+  increment: defineOptions({ ...writeChecks, ...callChecks }, rejectedByIncrement),
+  deleteRange: defineOptions({ ...writeChecks, dryRun: isBoolean, ...callChecks }, [
+    ...guardOptions,
+    'limit',
+  ]),
+  txn: defineOptions({ ...writeChecks, ...callChecks }, guardOptions),
+  batch: defineOptions({ ...noteChecks, ...callChecks }, guardOptions),
+  import: defineOptions({ ...importChecks, ...callChecks }, guardOptions),
+  newChangeset: defineOptions(callChecks),
+  revisionAt: defineOptions(callChecks),
+  retention: defineOptions(callChecks, guardOptions),
+  outcome: defineOptions(callChecks),
+  sessions: defineOptions({ ...callChecks, limit: isLimit }),
+  grantLease: defineOptions(requestChecks, ['condition']),
+  keepLease: defineOptions(callChecks),
+  revokeLease: defineOptions(requestChecks, guardOptions),
+  leases: defineOptions({ ...callChecks, limit: isLimit, leaseId: isWholeNumber }),
+  lock: defineOptions({ ...callChecks, ...contactChecks, ttlMs: isMilliseconds }),
+  observe: defineOptions({ ...contactChecks, signal: isSignal }),
+  getServers: defineOptions(callChecks),
   /** Options for the admin methods of `client.cluster`, `client.access` and `client.gossip`. */
-  node: optionsOf({ ...ofCall, at: isObject }),
+  node: defineOptions({ ...callChecks, at: isObject }),
 };
 
 export type Method = keyof typeof methods;
 
 /** Validates the options and returns only those that the method supports. */
 export function checkedOptions<Given extends object>(method: Method, given: Given): Partial<Given> {
-  const { known, refused } = methods[method];
+  const { known, refused: rejected } = methods[method];
   const options = knownFields('the options', given, known);
-  const name = restraintIn(given, refused);
+  const name = findActiveField(given, rejected);
   if (name === undefined) return options;
   throw new MokvError('USAGE', `this method does not support the option ${quoted(name)}`, {
-    hint: ofPatterns.includes(name)
+    hint: filterOptions.includes(name)
       ? "patterns are only supported by range, rangeAll, count and a view's entries"
       : `supported options: ${Object.keys(known).join(', ')}`,
   });
@@ -260,17 +271,17 @@ export function checkedOptions<Given extends object>(method: Method, given: Give
  * Finds a field that matches one of `names` in any spelling. Skips no-op values such as `dryRun: false` and `limit:
  * Infinity`.
  */
-function restraintIn(fields: object, names: readonly string[]): string | undefined {
+function findActiveField(fields: object, names: readonly string[]): string | undefined {
   for (const written in fields) {
     if (!names.some((name) => isOtherSpelling(written, name))) continue;
     const value: unknown = Reflect.get(fields, written);
-    if (value && !isEndless(value)) return written;
+    if (value && !isUnlimited(value)) return written;
   }
   return undefined;
 }
 
-function refuseFields(what: string, fields: object, names: readonly string[]): void {
-  const name = restraintIn(fields, names);
+function rejectFields(what: string, fields: object, names: readonly string[]): void {
+  const name = findActiveField(fields, names);
   if (name === undefined) return;
   throw new MokvError('USAGE', `${quoted(name)} is not supported in ${what}`, {
     hint: 'ignoring this field could change more data than intended; remove it to proceed anyway',
@@ -278,7 +289,7 @@ function refuseFields(what: string, fields: object, names: readonly string[]): v
 }
 
 /** Validates a required argument. */
-export function checkGiven(name: string, value: unknown, check: Check): void {
+export function checkRequired(name: string, value: unknown, check: Check): void {
   const expected = check(value);
   if (expected !== undefined) throw mustBe(name, expected, value);
 }
@@ -290,7 +301,7 @@ export function checkKey(key: unknown): void {
 }
 
 /** Converts a value to bytes. Buffers are copied because the caller may modify them while the operation is queued. */
-export function bytesOf(value: string | Uint8Array): Uint8Array {
+export function toValueBytes(value: string | Uint8Array): Uint8Array {
   const expected = isBytes(value);
   if (expected === undefined) return Buffer.from(value);
   throw mustBe(
@@ -313,10 +324,10 @@ export function checkedRange(range: KeyRange): KeyRange {
 }
 
 /**
- * Validates the bounds of a range delete, rejecting anything that could delete more keys than intended. `beside` is the
+ * Validates the bounds of a range delete, rejecting anything that could delete more keys than intended. `outer` is the
  * enclosing operation or the call options, and may be the same object as the range.
  */
-export function checkedDeleteRange(given: KeyRange, beside: object): KeyRange {
+export function checkedDeleteRange(given: KeyRange, outer: object): KeyRange {
   const range = checkedRange(given);
   for (const name of boundNames) {
     if (given[name] === null) throw mustBe(name, 'a string', null);
@@ -328,13 +339,13 @@ export function checkedDeleteRange(given: KeyRange, beside: object): KeyRange {
   }
   // Options such as `dryRun` have no effect inside the range, so reject them there unless they are also set on the
   // enclosing operation or call options.
-  const unheeded = restraints.filter((name) => !Reflect.get(beside, name));
-  refuseFields('the range', given, [...unheeded, ...narrowings]);
-  refuseFields('the options', beside, narrowings);
+  const unhandled = guardOptions.filter((name) => !Reflect.get(outer, name));
+  rejectFields('the range', given, [...unhandled, ...foreignRangeOptions]);
+  rejectFields('the options', outer, foreignRangeOptions);
   // If the range is open-ended, reject unknown fields: they may be misnamed bounds.
   if (!range.prefix && !(range.start && range.end)) checkFields('the range', given, bounds);
   const missing = boundNames.filter((name) => !range[name]);
-  const misplaced = restraintIn(beside, missing);
+  const misplaced = findActiveField(outer, missing);
   if (misplaced !== undefined) {
     throw new MokvError('USAGE', `${misplaced} must be specified inside the range`);
   }
@@ -345,10 +356,10 @@ const comparison: Checks = {
   key: isText,
   relation: isOneOf('equal', 'notEqual', 'less', 'greater'),
   target: (value) => {
-    const isOfValue = isPlainObject(value) && value.type === 'value';
+    const isValueTarget = isPlainObject(value) && value.type === 'value';
     const types = ['modRevision', 'createRevision', 'version'];
-    checkParts('target', value, isOfValue ? { value: isBytes } : { number: isWholeNumber });
-    return isOfValue ? undefined : isOneOf('value', ...types)(Object(value).type);
+    checkObject('target', value, isValueTarget ? { value: isBytes } : { number: isWholeNumber });
+    return isValueTarget ? undefined : isOneOf('value', ...types)(Object(value).type);
   },
 };
 
@@ -356,17 +367,20 @@ interface Shape extends Options {
   readonly required: Checks;
 }
 
-function shapeOf(required: Checks, others: Checks = {}, refused = restraints): Shape {
-  return { required, ...optionsOf({ type: isText, ...required, ...others }, refused) };
+function defineShape(required: Checks, others: Checks = {}, rejected = guardOptions): Shape {
+  return { required, ...defineOptions({ type: isText, ...required, ...others }, rejected) };
 }
 
 const operations: Readonly<Record<string, Shape>> = {
-  get: shapeOf({ key: isText }, {}, []),
-  set: shapeOf({ key: isText, value: isBytes }, ofSet),
-  delete: shapeOf({ key: isText }, ofDelete),
-  deleteRange: shapeOf({ range: isObject }, {}, [...restraints, 'limit']),
-  touch: shapeOf({ key: isText, ttlMs: isDuration }),
-  increment: shapeOf({ key: isText }, { by: isAmount, ...ofWrite }, [...notOfIncrement, 'value']),
+  get: defineShape({ key: isText }, {}, []),
+  set: defineShape({ key: isText, value: isBytes }, setChecks),
+  delete: defineShape({ key: isText }, deleteChecks),
+  deleteRange: defineShape({ range: isObject }, {}, [...guardOptions, 'limit']),
+  touch: defineShape({ key: isText, ttlMs: isDuration }),
+  increment: defineShape({ key: isText }, { by: isAmount, ...writeChecks }, [
+    ...rejectedByIncrement,
+    'value',
+  ]),
 } satisfies Record<AnyOperation['type'], Shape>;
 
 export function checkOperation(operation: AnyOperation<Bytes>): void {
@@ -376,8 +390,8 @@ export function checkOperation(operation: AnyOperation<Bytes>): void {
     const expected = isOneOf(...Object.keys(operations))(undefined) ?? '';
     throw mustBe('the operation type', expected, type);
   }
-  checkParts('the operation', operation, shape.required, shape.known);
-  refuseFields('the operation', operation, shape.refused);
+  checkObject('the operation', operation, shape.required, shape.known);
+  rejectFields('the operation', operation, shape.refused);
   if (operation.type === 'deleteRange') checkedDeleteRange(operation.range, operation);
 }
 
@@ -389,13 +403,13 @@ export function checkTransaction(transaction: Partial<AnyTransaction<Bytes>>): v
   const { compares, success, failure } = knownFields('the transaction', transaction, lists);
   // If a list is missing, reject unknown fields: the list may be misnamed, e.g. `if` for `compares`.
   if (!(compares && success && failure)) checkFields('the transaction', transaction, lists);
-  refuseFields('the transaction', transaction, restraints);
-  for (const one of compares ?? []) checkParts('a comparison', one, comparison);
+  rejectFields('the transaction', transaction, guardOptions);
+  for (const one of compares ?? []) checkObject('a comparison', one, comparison);
   for (const operation of [...(success ?? []), ...(failure ?? [])]) checkOperation(operation);
 }
 
 /** Checks an object that must have all `required` fields, and may have the other `known` ones. */
-function checkParts(what: string, value: unknown, required: Checks, known = required): void {
+function checkObject(what: string, value: unknown, required: Checks, known = required): void {
   if (!isPlainObject(value)) throw mustBe(what, 'an object', value);
   knownFields(what, value, known);
   for (const [name, check] of Object.entries(required)) {

@@ -1,7 +1,7 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import { checkedOptions, checkKey, type Method } from './check-arguments.ts';
 import type { CallOptions } from './kv-api.ts';
-import { ofOlderServer } from './older-servers.ts';
+import { explainUnsupported } from './older-servers.ts';
 import { errorForCaller } from './routing/call-errors.ts';
 
 /** The context published to the `mokv:call` tracing channel for each call, along with its result or error. */
@@ -30,7 +30,7 @@ export async function clientCall<Options extends CallOptions, Result>(
       ? callChannel.tracePromise(() => run(options), record)
       : run(options));
   } catch (error) {
-    throw errorForCaller(ofOlderServer(error, record.method), options.signal);
+    throw errorForCaller(explainUnsupported(error, record.method), options.signal);
   }
 }
 

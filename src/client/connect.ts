@@ -14,9 +14,9 @@ import {
 import { type HostPort, parseEndpoint, withDefaultPort } from '../shared/net/host-port.ts';
 import {
   type ClientSecurity,
-  credentialsOf,
+  createCredentials,
+  createTokenCredentials,
   readSecurity,
-  tokenCredentialsOf,
 } from './connection/credentials.ts';
 import { type ClientOptions, KvClient } from './kv-client.ts';
 
@@ -129,9 +129,9 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   // Keep the private key out of `rest`, because the client holds on to that object.
   const { tls, ca, cert, key, serverName, ...rest } = knownFields('the options', options, known);
   const target = isTarget ? first.replace(/^mokv:\/\/\//, '') : undefined;
-  const endpoints = target?.split(',').map(endpointOf);
-  const token = givenToken(options);
-  const identity = givenSecurity({ tls, ca, cert, key, serverName, ...token });
+  const endpoints = target?.split(',').map(toEndpoint);
+  const token = tokenFromOptions(options);
+  const identity = securityFromOptions({ tls, ca, cert, key, serverName, ...token });
   if (endpoints !== undefined && identity !== undefined) {
     return new KvClient(endpoints, identity, rest);
   }
@@ -154,18 +154,18 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
     throw new MokvError('USAGE', `the option "tls: true" conflicts with ${source}`);
   }
   const security = identity ?? (await readSecurity(resolved));
-  const servers = resolved.endpoints.value.map(endpointOf);
+  const servers = resolved.endpoints.value.map(toEndpoint);
   return new KvClient(servers, security, {
     ...rest,
     clusterId: rest.clusterId ?? resolved.clusterId,
   });
 }
 
-function endpointOf(text: string): HostPort {
+function toEndpoint(text: string): HostPort {
   return parseEndpoint(withDefaultPort(text.trim()));
 }
 
-function givenToken(options: Identity): Pick<Identity, 'token' | 'tokenFile'> {
+function tokenFromOptions(options: Identity): Pick<Identity, 'token' | 'tokenFile'> {
   const other = options.tls === false ? 'tls: false' : (options.cert ?? options.key) && 'cert';
   // With a certificate or `tls: false`, ignore a `token` that is not a mokv token. The application may be passing its
   // whole config object, including another service's token.
@@ -182,7 +182,7 @@ function givenToken(options: Identity): Pick<Identity, 'token' | 'tokenFile'> {
 }
 
 /** Builds credentials from the options. Returns undefined if the options specify none. */
-function givenSecurity(options: Identity): ClientSecurity | undefined {
+function securityFromOptions(options: Identity): ClientSecurity | undefined {
   const { tls, serverName } = options;
   const files = ['ca', 'cert', 'key'] as const;
   const isGiven = files.some((name) => options[name] !== undefined);
@@ -194,27 +194,30 @@ function givenSecurity(options: Identity): ClientSecurity | undefined {
     });
   }
   if (!isGiven) return undefined;
-  const ca = sourceOf('ca', options.ca);
+  const ca = toPemSource('ca', options.ca);
   const token = options.token === undefined ? options.tokenFile : Buffer.from(options.token);
   if (token !== undefined) {
-    const names = { cacert: nameOf('ca', options.ca), token: nameOf('token', token) };
-    return tokenCredentialsOf({ ca, token }, names, serverName);
+    const names = {
+      cacert: describeSource('ca', options.ca),
+      token: describeSource('token', token),
+    };
+    return createTokenCredentials({ ca, token }, names, serverName);
   }
-  const cert = sourceOf('cert', options.cert);
-  const key = sourceOf('key', options.key);
+  const cert = toPemSource('cert', options.cert);
+  const key = toPemSource('key', options.key);
   const names = {
-    cacert: nameOf('ca', options.ca),
-    cert: nameOf('cert', options.cert),
-    key: nameOf('key', options.key),
+    cacert: describeSource('ca', options.ca),
+    cert: describeSource('cert', options.cert),
+    key: describeSource('key', options.key),
   };
-  return credentialsOf({ ca, cert, key }, names, serverName);
+  return createCredentials({ ca, cert, key }, names, serverName);
 }
 
-function sourceOf(name: string, pem: Pem | undefined): string | Buffer {
+function toPemSource(name: string, pem: Pem | undefined): string | Buffer {
   if (pem === undefined) throw mustBe(name, 'a file path or a Buffer', pem);
   return typeof pem === 'string' ? pem : Buffer.from(pem);
 }
 
-function nameOf(option: string, pem: Pem | undefined): string {
+function describeSource(option: string, pem: Pem | undefined): string {
   return typeof pem === 'string' ? pem : `the option "${option}"`;
 }

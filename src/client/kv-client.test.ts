@@ -3,14 +3,14 @@ import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../test/support/free-port.ts';
-import { patientClockForFile } from '../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
+import { stallProofClockForFile } from '../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../shared/errors.ts';
 import { parseEndpoint } from '../shared/net/host-port.ts';
 import { type Credentials, readCredentials } from './connection/credentials.ts';
 import { KvClient } from './kv-client.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let otherHome: string;

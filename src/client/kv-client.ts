@@ -11,21 +11,21 @@ import { NodeCalls } from './administration/node-calls.ts';
 import {
   checkedOptions,
   checkedRange,
-  checkGiven,
   checkKey,
+  checkRequired,
   isRequestId,
-  wireNumber,
+  toWireNumber,
 } from './check-arguments.ts';
 import { clientCall } from './client-call.ts';
 import type { ClientSecurity } from './connection/credentials.ts';
 import { keepLeaseAlive } from './keys/keep-lease-alive.ts';
 import { KeyClient } from './keys/key-client.ts';
 import {
-  deleteRangeResultOf,
-  leaseOf,
-  outcomeOf,
   rangeField,
-  sessionOf,
+  toDeleteRangeResult,
+  toLeaseInfo,
+  toOutcome,
+  toSessionInfo,
 } from './keys/kv-messages.ts';
 import { KvView } from './keys/kv-view.ts';
 import { readHistory } from './keys/read-history.ts';
@@ -104,12 +104,12 @@ export class KvClient extends KeyClient implements AsyncDisposable {
 
   /** Returns a view that reads and writes string values under `prefix`. Omit the prefix to include all keys. */
   text(...prefix: [] | [prefix: string]): KvView<string> {
-    return new KvView(this, prefixOf(prefix), textCodec, this.#updates);
+    return new KvView(this, checkedPrefix(prefix), textCodec, this.#updates);
   }
 
   /** Returns a view that reads and writes JSON values under `prefix`. Omit the prefix to include all keys. */
   json<Value>(...prefix: [] | [prefix: string]): KvView<Value> {
-    return new KvView<Value>(this, prefixOf(prefix), jsonCodec, this.#updates);
+    return new KvView<Value>(this, checkedPrefix(prefix), jsonCodec, this.#updates);
   }
 
   /**
@@ -179,10 +179,10 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   /** Looks up the outcome of an earlier write by request ID, e.g. after OUTCOME_UNKNOWN. */
   outcome(requestId: RequestId, options: CallOptions = {}): Promise<Outcome> {
     return clientCall({ method: 'outcome' }, options, async (call) => {
-      checkGiven('requestId', requestId, isRequestId);
+      checkRequired('requestId', requestId, isRequestId);
       const request = { requestId };
       const kind = callKinds.leaderQuery;
-      return outcomeOf(await this.#calls.unary(keysService.outcome, request, kind, call));
+      return toOutcome(await this.#calls.unary(keysService.outcome, request, kind, call));
     });
   }
 
@@ -192,21 +192,21 @@ export class KvClient extends KeyClient implements AsyncDisposable {
    */
   sessions(options: CallOptions & Pick<RangeOptions, 'limit'> = {}): Promise<SessionsResult> {
     return clientCall({ method: 'sessions' }, options, async (call) => {
-      const request = { limit: wireNumber(call.limit ?? 0) };
+      const request = { limit: toWireNumber(call.limit ?? 0) };
       const { sessions, total } = await this.#calls.unary(
         keysService.sessions,
         request,
         callKinds.leaderQuery,
         call,
       );
-      return { sessions: sessions.map(sessionOf), total };
+      return { sessions: sessions.map(toSessionInfo), total };
     });
   }
 
   /** Creates a lease. If it is not renewed within `ttlMs`, it expires and its keys are deleted. */
   grantLease(ttlMs: number, options: RequestOptions = {}): Promise<GrantedLease> {
     return clientCall({ method: 'grantLease' }, options, async (call) => {
-      checkGiven('ttlMs', ttlMs, isMilliseconds);
+      checkRequired('ttlMs', ttlMs, isMilliseconds);
       const granted = await this.#writes.unary(keysService.grantLease, { ttlMs }, call);
       return { id: granted.leaseId, ttlMs: granted.ttlMs, revision: granted.revision };
     });
@@ -218,7 +218,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
    */
   keepLease(leaseId: number, options: CallOptions = {}): Promise<number> {
     return clientCall({ method: 'keepLease' }, options, async (call) => {
-      checkGiven('leaseId', leaseId, isWholeNumber);
+      checkRequired('leaseId', leaseId, isWholeNumber);
       const kind = callKinds.leaderQuery;
       return (await this.#calls.unary(keysService.keepLease, { leaseId }, kind, call)).ttlMs;
     });
@@ -238,9 +238,9 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   /** Revokes a lease and deletes its keys. Rejects with NOT_FOUND if the lease no longer exists. */
   revokeLease(leaseId: number, options: RequestOptions = {}): Promise<DeleteRangeResult> {
     return clientCall({ method: 'revokeLease' }, options, async (call) => {
-      checkGiven('leaseId', leaseId, isWholeNumber);
-      const answer = await this.#writes.unary(keysService.revokeLease, { leaseId }, call);
-      return deleteRangeResultOf(answer);
+      checkRequired('leaseId', leaseId, isWholeNumber);
+      const response = await this.#writes.unary(keysService.revokeLease, { leaseId }, call);
+      return toDeleteRangeResult(response);
     });
   }
 
@@ -253,11 +253,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       Pick<RangeOptions, 'limit'> & { readonly leaseId?: number | undefined } = {},
   ): Promise<readonly LeaseInfo[]> {
     return clientCall({ method: 'leases' }, options, async (call) => {
-      const request = { leaseId: call.leaseId ?? 0, limit: wireNumber(call.limit ?? 0) };
+      const request = { leaseId: call.leaseId ?? 0, limit: toWireNumber(call.limit ?? 0) };
       const kind = callKinds.leaderQuery;
       const { leases } = await this.#calls.unary(keysService.leases, request, kind, call);
       // Also apply the limit here, because older servers ignore it.
-      return leases.slice(0, request.limit || undefined).map(leaseOf);
+      return leases.slice(0, request.limit || undefined).map(toLeaseInfo);
     });
   }
 
@@ -285,7 +285,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
 }
 
 /** Rejects an explicitly undefined prefix, which would otherwise select all keys. */
-function prefixOf(given: readonly string[]): string {
+function checkedPrefix(given: readonly string[]): string {
   const [prefix = ''] = given;
   if (given.length > 0) checkKey(given[0]);
   return prefix;

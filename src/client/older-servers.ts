@@ -1,7 +1,7 @@
 import { MokvError } from '../shared/errors.ts';
 import type { Method } from './check-arguments.ts';
 
-const lacks: Partial<Record<Method | 'subjects', string>> = {
+const unsupportedMessages: Partial<Record<Method | 'subjects', string>> = {
   subjects: 'the server version does not support users, roles or tokens',
   sessions: "the leader's version does not support listing sessions",
   increment: 'the server version does not support increments',
@@ -17,15 +17,17 @@ const unknownMethod = /has no (such )?method|not implement|unknown (service|meth
 const unknownOperation = /^an operation of no (known )?kind/;
 
 /** Returns a clearer error if the call failed because the server is too old. Returns any other error unchanged. */
-export function ofOlderServer<Failure>(
+export function explainUnsupported<Failure>(
   error: Failure,
   method: Method | 'subjects',
 ): Failure | MokvError {
   if (!(error instanceof MokvError)) return error;
   const isUnknown = error.code === 'UNIMPLEMENTED' && unknownMethod.test(error.message);
-  const lack = unknownOperation.test(error.message) ? lacks.increment : isUnknown && lacks[method];
-  if (!lack) return error;
-  return new MokvError('UNIMPLEMENTED', lack, {
+  const message = unknownOperation.test(error.message)
+    ? unsupportedMessages.increment
+    : isUnknown && unsupportedMessages[method];
+  if (!message) return error;
+  return new MokvError('UNIMPLEMENTED', message, {
     hint: "upgrade all members to this version of mokv; 'mokv status' shows their versions",
     cause: error,
   });

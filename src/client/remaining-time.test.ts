@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../test/support/client/client-cluster.ts';
-import { itemOf, leaseOf } from './keys/kv-messages.ts';
+import { toItem, toLeaseInfo } from './keys/kv-messages.ts';
 
 // This cluster's clock is frozen at a time far from the local clock.
 const context = clusterForEachTest(1);
@@ -43,8 +43,8 @@ describe('the remaining TTL', () => {
 
   it('uses the local clock if the server does not report it', () => {
     using _now = vi.spyOn(Date, 'now').mockReturnValue(10_000);
-    expect(itemOf({ expiresAtMs: 12_000 }).remainingMs).toBe(2000);
-    expect(itemOf({ expiresAtMs: 9000 }).remainingMs).toBe(0);
-    expect(leaseOf({ expiresAtMs: 99_000, ttlMs: 5000 }).remainingMs).toBe(5000);
+    expect(toItem({ expiresAtMs: 12_000 }).remainingMs).toBe(2000);
+    expect(toItem({ expiresAtMs: 9000 }).remainingMs).toBe(0);
+    expect(toLeaseInfo({ expiresAtMs: 99_000, ttlMs: 5000 }).remainingMs).toBe(5000);
   });
 });

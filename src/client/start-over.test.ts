@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type ErrorCode, MokvError } from '../shared/errors.ts';
-import { restartsMax, startingOver } from './start-over.ts';
+import { restartsMax, runWithRestarts } from './start-over.ts';
 
 it.each<[string, ErrorCode, boolean, number]>([
   ['starts over a limited number of times', 'UNAVAILABLE', true, restartsMax + 1],
@@ -8,7 +8,7 @@ it.each<[string, ErrorCode, boolean, number]>([
   ['does not start over after an unknown outcome', 'OUTCOME_UNKNOWN', true, 1],
 ])('a transfer %s', async (_, code, isServed, expected) => {
   let attempts = 0;
-  const transfer = startingOver(async (begun) => {
+  const transfer = runWithRestarts(async (begun) => {
     attempts += 1;
     if (isServed) begun();
     throw new MokvError(code, 'failed');

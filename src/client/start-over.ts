@@ -7,21 +7,21 @@ import { canResume } from './routing/call-errors.ts';
 export const restartsMax = 10;
 
 /**
- * Runs a non-resumable transfer, restarting it if the server is lost or leadership changes. `transfer` calls `begun`
+ * Runs a non-resumable transfer, restarting it if the server is lost or leadership changes. `transfer` calls `onStarted`
  * once a server has accepted it. Failures before that are final, because routing has already tried every server until
  * the timeout.
  */
-export async function startingOver<Result>(
-  transfer: (begun: () => void) => Promise<Result>,
+export async function runWithRestarts<Result>(
+  transfer: (onStarted: () => void) => Promise<Result>,
 ): Promise<Result> {
   for (let restarts = 0; ; restarts += 1) {
-    let hasBegun = false;
+    let hasStarted = false;
     try {
       return await transfer(() => {
-        hasBegun = true;
+        hasStarted = true;
       });
     } catch (error) {
-      if (!hasBegun || !canResume(error) || restarts === restartsMax) throw error;
+      if (!hasStarted || !canResume(error) || restarts === restartsMax) throw error;
     }
   }
 }

@@ -3,8 +3,13 @@
  * send writes to the leader and reads to followers, and track leader and membership changes.
  */
 import { type ChannelCredentials, credentials, experimental } from '@grpc/grpc-js';
-import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../shared/formats/pem.ts';
-import { lacksRoot, trustedPemOf } from '../shared/net/trusted-authorities.ts';
+import {
+  buildSecureContext,
+  parseCertificates,
+  parseKeyPair,
+  tlsPemsOf,
+} from '../shared/formats/pem.ts';
+import { buildCaBundle, lacksRoot } from '../shared/net/trusted-authorities.ts';
 import { LeaderBalancer, LeaderBalancerConfig } from './leader-balancer.ts';
 import { balancerName, SeedResolver } from './seed-resolver.ts';
 
@@ -13,14 +18,14 @@ experimental.registerLoadBalancerType(balancerName, LeaderBalancer, LeaderBalanc
 
 /** Like grpc-js's `credentials.createSsl`, but `ca` may be an intermediate CA without its root. */
 export function createSsl(ca: Buffer, key: Buffer, cert: Buffer): ChannelCredentials {
-  const trusted = certificatesIn({ name: 'ca', content: ca });
-  const pair = keyPairIn({ name: 'cert', content: cert }, { name: 'key', content: key });
+  const trusted = parseCertificates({ name: 'ca', content: ca });
+  const pair = parseKeyPair({ name: 'cert', content: cert }, { name: 'key', content: key });
   const all = trusted.map(({ certificate }) => certificate);
   const options = {
     ...tlsPemsOf(pair),
-    ca: trustedPemOf(trusted, Date.now()),
+    ca: buildCaBundle(trusted, Date.now()),
     // Makes OpenSSL check the intermediate CA's validity period itself, because a channel never refreshes its context.
     allowPartialTrustChain: all.some((one) => lacksRoot(one, all)),
   };
-  return credentials.createFromSecureContext(secureContextOf(options, 'cert'));
+  return credentials.createFromSecureContext(buildSecureContext(options, 'cert'));
 }

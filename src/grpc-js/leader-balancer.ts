@@ -15,7 +15,7 @@ const limits = {
   /** Minimum interval between queries, no matter how many calls fail. */
   pauseMs: 20,
   /** Timeout for each query. */
-  answerMs: 1000,
+  queryTimeoutMs: 1000,
   /** How long a write waits for a leader. */
   leaderlessMs: 10_000,
   /** How long a write waits for a connection to the leader before being forwarded by another server. */
@@ -57,14 +57,14 @@ export class LeaderBalancer implements experimental.LoadBalancer {
   readonly #connections: ServerConnections;
   readonly #queries = new RepeatedTask(() => this.#queryAll(), limits.pauseMs);
   /** Connected servers that did not respond to the last query, e.g. because they are hung. */
-  readonly #silent = new Set<string>();
+  readonly #unresponsive = new Set<string>();
   #seeds: readonly string[] = [];
   #leader: string | undefined;
   /** When a leader was last reachable. Initially the balancer's creation time. */
-  #ledAt = performance.now();
-  #wasLed = false;
+  #leaderReachedAt = performance.now();
+  #hasReachedLeader = false;
   /** When a server last reported a leader. */
-  #namedAt = performance.now();
+  #leaderReportedAt = performance.now();
   #lastError = '';
   #isClosed = false;
 
@@ -118,60 +118,62 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     let isFromLeader = false;
     const query = async (server: ReachedServer): Promise<void> => {
       const servers = await listServers(server);
-      this.#noteAnswer(server.address, servers !== undefined);
+      this.#recordResponse(server.address, servers !== undefined);
       if (this.#isClosed || isFromLeader || !servers?.length) return;
       const leader = servers.find(({ isLeader }) => isLeader)?.address;
       isFromLeader = leader === server.address;
-      this.#follow(
+      this.#updateMembers(
         servers.map(({ address }) => address),
         leader,
       );
     };
     await Promise.all(reached.map(query));
     this.#publish();
-    return this.#isLed || this.#forwards ? limits.queryMs : limits.leaderlessQueryMs;
+    return this.#isLeaderReachable || this.#forwards ? limits.queryMs : limits.leaderlessQueryMs;
   }
 
-  #noteAnswer(address: string, hasAnswered: boolean): void {
-    if (hasAnswered) this.#silent.delete(address);
-    else this.#silent.add(address);
+  #recordResponse(address: string, hasResponded: boolean): void {
+    if (hasResponded) this.#unresponsive.delete(address);
+    else this.#unresponsive.add(address);
   }
 
   /** The servers eligible for calls. Falls back to all connected servers if none is responsive. */
   get #usable(): readonly ReachedServer[] {
     const { reached } = this.#connections;
-    const responsive = reached.filter(({ address }) => !this.#silent.has(address));
+    const responsive = reached.filter(({ address }) => !this.#unresponsive.has(address));
     return responsive.length > 0 ? responsive : reached;
   }
 
-  #follow(members: readonly string[], leader: string | undefined): void {
+  #updateMembers(members: readonly string[], leader: string | undefined): void {
     this.#leader = leader;
-    if (leader !== undefined) this.#namedAt = performance.now();
+    if (leader !== undefined) this.#leaderReportedAt = performance.now();
     this.#connections.add(members);
     // Keep the seeds until a member is directly reachable: a seed may be a load balancer and the only route to the
     // cluster.
-    const isInside = this.#connections.reached.some(({ address }) => members.includes(address));
-    this.#connections.keepOnly(isInside ? members : [...members, ...this.#seeds]);
+    const reachesMember = this.#connections.reached.some(({ address }) =>
+      members.includes(address),
+    );
+    this.#connections.keepOnly(reachesMember ? members : [...members, ...this.#seeds]);
     this.#publish();
   }
 
-  get #isLed(): boolean {
+  get #isLeaderReachable(): boolean {
     return this.#usable.some(({ address }) => address === this.#leader);
   }
 
   /** Whether to forward writes, because a leader exists but has been unreachable for too long. */
   get #forwards(): boolean {
-    const waitMs = this.#wasLed ? limits.electionMs : limits.connectMs;
-    return this.#leader !== undefined && performance.now() - this.#ledAt > waitMs;
+    const waitMs = this.#hasReachedLeader ? limits.electionMs : limits.connectMs;
+    return this.#leader !== undefined && performance.now() - this.#leaderReachedAt > waitMs;
   }
 
   #publish(): void {
     if (this.#isClosed) return;
     const reached = this.#usable;
-    if (this.#isLed) this.#ledAt = performance.now();
-    this.#wasLed ||= this.#isLed;
+    if (this.#isLeaderReachable) this.#leaderReachedAt = performance.now();
+    this.#hasReachedLeader ||= this.#isLeaderReachable;
     const { READY, CONNECTING, TRANSIENT_FAILURE } = connectivityState;
-    if (reached.length > 0) this.#channel.updateState(READY, this.#pickerOf(reached), null);
+    if (reached.length > 0) this.#channel.updateState(READY, this.#createPicker(reached), null);
     else if (!this.#connections.haveFailed) {
       this.#channel.updateState(CONNECTING, new experimental.QueuePicker(this), null);
     } else {
@@ -181,16 +183,16 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     this.#connections.restore();
   }
 
-  #pickerOf(reached: readonly ReachedServer[]): ServerPicker {
+  #createPicker(reached: readonly ReachedServer[]): ServerPicker {
     const leader = reached.find(({ address }) => address === this.#leader)?.subchannel;
     const all = reached.map(({ subchannel }) => subchannel);
     const followers = all.filter((subchannel) => subchannel !== leader);
-    const isPatient = performance.now() - this.#namedAt < limits.leaderlessMs;
+    const shouldQueue = performance.now() - this.#leaderReportedAt < limits.leaderlessMs;
     const details = 'the cluster has no known leader';
     const servers = {
       leader: leader ?? (this.#forwards ? followers[0] : undefined),
       followers,
-      otherwise: isPatient
+      otherwise: shouldQueue
         ? new experimental.QueuePicker(this)
         : new experimental.UnavailablePicker({ details }),
       onUnavailable: (atLeader: boolean) => {
@@ -227,17 +229,17 @@ function listServers({
       () => Buffer.alloc(0),
       (bytes) => api.GetServersResponse.decode(StrictReader.over(bytes)),
       null,
-      (error, answer) => {
+      (error, response) => {
         clearTimeout(timer);
         // A user who cannot list servers has no permissions at all. Treat this server as the leader, so that calls
         // reach it and fail with its permission error.
         if (error?.code === status.PERMISSION_DENIED) resolve([{ address, isLeader: true }]);
         if (error?.code === status.CANCELLED) resolve(undefined);
-        resolve(answer?.servers.map(listedServer) ?? []);
+        resolve(response?.servers.map(listedServer) ?? []);
       },
     );
     // Use an unref'd timer, because a call deadline would keep the process alive.
-    const timer = setTimeout(() => call.cancel(), limits.answerMs).unref();
+    const timer = setTimeout(() => call.cancel(), limits.queryTimeoutMs).unref();
   });
 }
 

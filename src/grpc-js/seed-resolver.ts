@@ -54,13 +54,13 @@ export class SeedResolver implements experimental.Resolver {
   #isResolving = false;
 
   constructor(target: experimental.GrpcUri, listener: experimental.ResolverListener) {
-    this.#seeds = seedsOf(target);
+    this.#seeds = parseSeeds(target);
     this.#listener = listener;
   }
 
   /** Returns the name shared by all server certificates, regardless of host. */
   static getDefaultAuthority(target: experimental.GrpcUri): string {
-    seedsOf(target);
+    parseSeeds(target);
     return anyServerName;
   }
 
@@ -84,7 +84,7 @@ export class SeedResolver implements experimental.Resolver {
   }
 }
 
-function seedsOf({ path }: experimental.GrpcUri): HostPort[] {
+function parseSeeds({ path }: experimental.GrpcUri): HostPort[] {
   return splitEndpoints(path).map((text) => {
     const seed = parseHostPort(text);
     if (seed !== undefined) return seed;

@@ -1,13 +1,13 @@
 import { createPublicKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import { anyServerName } from '../shared/cluster/names.ts';
 import { MokvError } from '../shared/errors.ts';
-import { keyPairIn, type PemSource } from '../shared/formats/pem.ts';
+import { type PemSource, parseKeyPair } from '../shared/formats/pem.ts';
 import { notAfterOf } from '../shared/net/certificate-validity.ts';
 import {
   checkedUserName,
   nodeIdOfPeerUri,
   peerUri,
-  subjectAltNameOf,
+  toSubjectAltName,
 } from './certificate-names.ts';
 import type { CertificateProfile, NamePart } from './profiles.ts';
 import {
@@ -39,7 +39,7 @@ export interface NewAuthority extends KeyedCertificate {
   readonly authority: Authority;
 }
 
-export interface Issue {
+export interface IssueRequest {
   /** The subject's name parts, or a certificate to copy the subject from. */
   readonly subject: readonly NamePart[] | X509Certificate;
   readonly role: CertificateRole;
@@ -79,7 +79,7 @@ export async function loadAuthority(
   bundle: PemSource,
   privateKey: PemSource,
 ): Promise<LoadedAuthority> {
-  const { chain, key } = keyPairIn(bundle, privateKey);
+  const { chain, key } = parseKeyPair(bundle, privateKey);
   const [{ certificate, line }] = chain;
   if (!certificate.ca) {
     throw new MokvError('CONFIG', `${bundle.name}:${line}: not a CA certificate`);
@@ -101,7 +101,7 @@ export async function loadAuthority(
 /** Issues a certificate with a new ECDSA P-256 key. Its expiry is capped at the CA's. */
 export async function issueCertificate(
   authority: Authority,
-  issue: Issue,
+  issue: IssueRequest,
 ): Promise<KeyedCertificate> {
   if (authority.notAfter <= issue.now) {
     throw new MokvError('CONFIG', `the CA expired on ${authority.notAfter.toISOString()}`, {
@@ -114,7 +114,7 @@ export async function issueCertificate(
 async function issueFor(
   pair: webcrypto.CryptoKeyPair,
   authority: Authority,
-  { subject, role, validityMs, now }: Issue,
+  { subject, role, validityMs, now }: IssueRequest,
 ): Promise<KeyedCertificate> {
   const end = Math.min(now.getTime() + validityMs, authority.notAfter.getTime());
   const der = await signCertificate(authority, {
@@ -171,7 +171,7 @@ export function issueIdentity(
   const { subject, purposes, hosts } = leafOf(identity, profile);
   return issueCertificate(authority, {
     subject,
-    role: { type: 'leaf', purposes, names: [...new Set(hosts)].map(subjectAltNameOf) },
+    role: { type: 'leaf', purposes, names: [...new Set(hosts)].map(toSubjectAltName) },
     validityMs: profile.validityMs,
     now,
   });

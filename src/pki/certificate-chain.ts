@@ -6,30 +6,30 @@ export function issuerOf(
   certificate: X509Certificate,
   authorities: readonly X509Certificate[],
 ): X509Certificate | undefined {
-  return lastToEnd(authorities.filter((one) => hasSigned(one, certificate)));
+  return lastToExpire(authorities.filter((one) => hasSigned(one, certificate)));
 }
 
 /** Caches signature checks: each costs a tenth of a handshake, and many clients often share one certificate. */
-const verdicts = new WeakMap<X509Certificate, WeakMap<X509Certificate, boolean>>();
+const signatureCache = new WeakMap<X509Certificate, WeakMap<X509Certificate, boolean>>();
 
 function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
-  const known = verdicts.get(authority) ?? new WeakMap<X509Certificate, boolean>();
+  const known = signatureCache.get(authority) ?? new WeakMap<X509Certificate, boolean>();
   const verdict =
     known.get(certificate) ??
     (certificate.checkIssued(authority) && certificate.verify(authority.publicKey));
-  verdicts.set(authority, known.set(certificate, verdict));
+  signatureCache.set(authority, known.set(certificate, verdict));
   return verdict;
 }
 
 /** Returns the certificate's issuer chain, nearest first, as far as it can be built from `authorities`. */
-export function chainAbove(
+export function issuerChain(
   certificate: X509Certificate,
   authorities: readonly X509Certificate[],
 ): X509Certificate[] {
   const issuer = issuerOf(certificate, authorities);
   if (issuer === undefined) return [];
   const others = authorities.filter((other) => !isSameAuthority(other, issuer));
-  return [issuer, ...chainAbove(issuer, others)];
+  return [issuer, ...issuerChain(issuer, others)];
 }
 
 /** Compares subject and key, so a renewed CA certificate counts as the same CA. */
@@ -37,14 +37,18 @@ export function isSameAuthority(a: X509Certificate, b: X509Certificate): boolean
   return a.subject === b.subject && a.publicKey.equals(b.publicKey);
 }
 
-export function firstToEnd(certificates: readonly X509Certificate[]): X509Certificate | undefined {
-  return certificates.toSorted(byEnd)[0];
+export function firstToExpire(
+  certificates: readonly X509Certificate[],
+): X509Certificate | undefined {
+  return certificates.toSorted(byExpiry)[0];
 }
 
-export function lastToEnd(certificates: readonly X509Certificate[]): X509Certificate | undefined {
-  return certificates.toSorted(byEnd).at(-1);
+export function lastToExpire(
+  certificates: readonly X509Certificate[],
+): X509Certificate | undefined {
+  return certificates.toSorted(byExpiry).at(-1);
 }
 
-function byEnd(a: X509Certificate, b: X509Certificate): number {
+function byExpiry(a: X509Certificate, b: X509Certificate): number {
   return notAfterOf(a).getTime() - notAfterOf(b).getTime();
 }

@@ -1,14 +1,14 @@
 import { access, link, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../shared/files/file-error.ts';
+import { errnoCodeOf, toFileError } from '../shared/files/file-error.ts';
 import { readPemFile, readSmallFile } from '../shared/files/small-file.ts';
 import { type PemBlock, parsePem } from '../shared/formats/pem.ts';
 import { type KeyedCertificate, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, writeNewFile } from './private-file.ts';
 
 /** Location of `<base>.pem` and `<base>-key.pem`, following Go mökv's naming. */
-export interface CertificatePlace {
+export interface CertificateLocation {
   readonly directory: string;
   readonly base: string;
   /** Skips fsync for files that need not outlive the process. */
@@ -17,7 +17,7 @@ export interface CertificatePlace {
 
 export const authorityBase = 'ca';
 
-export function certificatePaths({ directory, base }: CertificatePlace): {
+export function certificatePaths({ directory, base }: CertificateLocation): {
   readonly certificate: string;
   readonly key: string;
 } {
@@ -32,14 +32,14 @@ export function certificatePaths({ directory, base }: CertificatePlace): {
  * case other nodes don't trust the new certificate's CA.
  */
 export async function writeKeyedCertificate(
-  place: CertificatePlace,
+  location: CertificateLocation,
   pair: KeyedCertificate,
   ifPresent: NewFile['ifPresent'],
 ): Promise<readonly string[]> {
-  const { certificate, key } = certificatePaths(place);
-  const { isTemporary } = place;
-  if (ifPresent === 'refuse') await refusePresent(place);
-  else for (const path of [key, certificate]) await keepOld(path);
+  const { certificate, key } = certificatePaths(location);
+  const { isTemporary } = location;
+  if (ifPresent === 'refuse') await rejectExisting(location);
+  else for (const path of [key, certificate]) await backUp(path);
   await writeNewFile({ path: key, text: pair.keyPem, access: 'private', ifPresent, isTemporary });
   const text = pair.certificatePem;
   await writeNewFile({ path: certificate, text, access: 'public', ifPresent, isTemporary });
@@ -63,32 +63,32 @@ export async function isPresent(path: string): Promise<boolean> {
     return true;
   } catch (error) {
     if (errnoCodeOf(error) === 'ENOENT') return false;
-    throw fileErrorOf(error, 'read', path);
+    throw toFileError(error, 'read', path);
   }
 }
 
 /** Checks both files before either is written, so that no key is left without its certificate. */
-async function refusePresent(place: CertificatePlace): Promise<void> {
-  const { certificate, key } = certificatePaths(place);
+async function rejectExisting(location: CertificateLocation): Promise<void> {
+  const { certificate, key } = certificatePaths(location);
   for (const path of [key, certificate]) {
     if (!(await isPresent(path))) continue;
     throw new MokvError('ALREADY_EXISTS', `${path} already exists`, {
       hint:
-        place.base === authorityBase
+        location.base === authorityBase
           ? 'use a different --dir: replacing this CA would invalidate every certificate that it issued'
           : 'pass --force to replace it',
     });
   }
 }
 
-async function keepOld(path: string): Promise<void> {
+async function backUp(path: string): Promise<void> {
   if (!(await isPresent(path))) return;
   const old = `${path}.old`;
   try {
     await rm(old, { force: true });
     await link(path, old);
   } catch (error) {
-    throw fileErrorOf(error, 'write', old);
+    throw toFileError(error, 'write', old);
   }
 }
 
@@ -96,7 +96,7 @@ async function keepOld(path: string): Promise<void> {
  * Returns a file's PEM blocks, for detecting the file type. Returns an empty list on error; the error is reported
  * later, when the file is loaded.
  */
-export function blocksOfFile(path: string): Promise<readonly PemBlock[]> {
+export function readPemBlocks(path: string): Promise<readonly PemBlock[]> {
   return readBytes(path)
     .then((content) => parsePem({ name: path, content }))
     .catch(() => []);

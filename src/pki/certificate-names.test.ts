@@ -4,7 +4,7 @@ import { createAuthority, issueCertificate } from './authority.ts';
 import {
   nodeIdOfCertificate,
   parseSubjectAltNames,
-  subjectAltNameOf,
+  toSubjectAltName,
 } from './certificate-names.ts';
 import { builtInProfiles } from './profiles.ts';
 
@@ -39,10 +39,10 @@ describe('nodeIdOfCertificate', () => {
   });
 });
 
-describe('subjectAltNameOf', () => {
+describe('toSubjectAltName', () => {
   it('tells names, addresses and URIs apart', () => {
     const hosts = ['node-1.example.com', '*.example.com', '10.0.0.1', '0:0::1', 'mokv://peer/N1'];
-    expect(hosts.map(subjectAltNameOf)).toEqual([
+    expect(hosts.map(toSubjectAltName)).toEqual([
       { type: 'dns', value: 'node-1.example.com' },
       { type: 'dns', value: '*.example.com' },
       { type: 'ip', value: '10.0.0.1' },
@@ -54,7 +54,7 @@ describe('subjectAltNameOf', () => {
   it.each(['', 'a b', 'host:8400', '[::1]', 'a,DNS:b', 'é.example', '.', 'x'.repeat(254), 'a\nb'])(
     'refuses %j',
     (host) => {
-      expect(() => subjectAltNameOf(host)).toThrow(
+      expect(() => toSubjectAltName(host)).toThrow(
         expect.objectContaining({ code: 'INVALID_ARGUMENT' }),
       );
     },

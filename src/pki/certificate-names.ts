@@ -55,7 +55,7 @@ export function isHostName(name: string): boolean {
 }
 
 /** Classifies a host as an IP address (IPv6 without brackets), a DNS name or a URI. */
-export function subjectAltNameOf(host: string): SubjectAltName {
+export function toSubjectAltName(host: string): SubjectAltName {
   if (isIP(host) !== 0) return { type: 'ip', value: canonicalAddress(host) };
   if (uriPattern.test(host)) return { type: 'uri', value: host };
   if (isHostName(host)) return { type: 'dns', value: host };

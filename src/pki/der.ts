@@ -35,24 +35,24 @@ export function derValues(bytes: Buffer): DerValue[] {
 function derValueAt(bytes: Buffer, at: number): DerValue {
   const tag = bytes[at];
   const first = bytes[at + 1];
-  if (tag === undefined || first === undefined) throw damaged();
+  if (tag === undefined || first === undefined) throw malformedError();
   const lengthBytes = first < 0x80 ? 0 : first - 0x80;
   const start = at + 2 + lengthBytes;
   // Reject the indefinite length form (0x80), which DER forbids, and length fields over four bytes (4 GiB or more).
-  if (first === 0x80 || lengthBytes > 4 || start > bytes.length) throw damaged();
+  if (first === 0x80 || lengthBytes > 4 || start > bytes.length) throw malformedError();
   const end = start + (lengthBytes === 0 ? first : bytes.readUIntBE(at + 2, lengthBytes));
-  if (end > bytes.length) throw damaged();
+  if (end > bytes.length) throw malformedError();
   return { tag, content: bytes.subarray(start, end), whole: bytes.subarray(at, end) };
 }
 
 /** Returns a value's content. @throws CONFIG if its tag does not match. */
 export function contentOf(value: DerValue | undefined, tag: number): Buffer {
-  if (value?.tag !== tag) throw damaged();
+  if (value?.tag !== tag) throw malformedError();
   return value.content;
 }
 
 /** Decodes an OID to dotted form, e.g. `2.5.29.20`. */
-export function objectIdentifierOf(value: DerValue | undefined): string {
+export function decodeOid(value: DerValue | undefined): string {
   const numbers = [0];
   for (const byte of contentOf(value, derTags.objectIdentifier)) {
     const last = (numbers.pop() ?? 0) * 128 + (byte & 0x7f);
@@ -64,17 +64,17 @@ export function objectIdentifierOf(value: DerValue | undefined): string {
   return [root, both - root * 40, ...rest].join('.');
 }
 
-export function timeOf(value: DerValue): Date {
+export function decodeTime(value: DerValue): Date {
   const text = value.content.toString('latin1');
   // Two-digit years cover 1950 to 2049 (RFC 5280 §4.1.2.5.1).
   const century = text < '50' ? '20' : '19';
   const digits = value.tag === derTags.utcTime ? `${century}${text}` : text;
   const form = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/;
   const time = new Date(digits.replace(form, '$1-$2-$3T$4:$5:$6Z'));
-  if (Number.isNaN(time.getTime())) throw damaged();
+  if (Number.isNaN(time.getTime())) throw malformedError();
   return time;
 }
 
-function damaged(): MokvError {
+function malformedError(): MokvError {
   return new MokvError('CONFIG', 'malformed DER encoding');
 }

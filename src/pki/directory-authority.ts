@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { readPemFile } from '../shared/files/small-file.ts';
-import { privateKeyIn } from '../shared/formats/pem.ts';
+import { parsePrivateKey } from '../shared/formats/pem.ts';
 import { type LoadedAuthority, loadAuthority } from './authority.ts';
 import { authorityBase, certificatePaths, isPresent } from './certificate-files.ts';
 import { readCertificates } from './inspect-certificate.ts';
@@ -17,12 +17,12 @@ export interface Rotation {
   readonly new: X509Certificate;
 }
 
-export function rotationFolder(directory: string): string {
+export function rotationDirectory(directory: string): string {
   return join(directory, 'rotation');
 }
 
 export function rotationPaths(directory: string, base: 'old' | 'new') {
-  return certificatePaths({ directory: rotationFolder(directory), base });
+  return certificatePaths({ directory: rotationDirectory(directory), base });
 }
 
 export function authorityPaths(directory: string) {
@@ -35,19 +35,19 @@ export async function readRotation(directory: string): Promise<Rotation | undefi
   if (!(await isPresent(certificate))) return undefined;
   const [next] = await readCertificates(certificate);
   const [old] = await readCertificates(rotationPaths(directory, 'old').certificate);
-  const signs = (await keyOwnerOf([next], authorityPaths(directory).key)) !== undefined;
+  const signs = (await findCertificateForKey([next], authorityPaths(directory).key)) !== undefined;
   return { step: signs ? 'issue' : 'trust', old, new: next };
 }
 
 /** Finds the certificate that matches the key file. Undefined if none does, or if the file is missing or corrupt. */
-export async function keyOwnerOf(
+export async function findCertificateForKey(
   certificates: readonly X509Certificate[],
   keyFile: string,
 ): Promise<X509Certificate | undefined> {
   if (!(await isPresent(keyFile))) return undefined;
   const source = await readPemFile(keyFile);
   try {
-    const key = privateKeyIn(source);
+    const key = parsePrivateKey(source);
     return certificates.find((one) => one.checkPrivateKey(key));
   } catch {
     return undefined;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { modelText, policyText } from './default-acl.ts';
-import { type IdentitySet, makeIdentitySet, planIdentitySet } from './identity-set.ts';
+import { createIdentitySet, type IdentitySet, planIdentitySet } from './identity-set.ts';
 import { builtInProfiles } from './profiles.ts';
 
 const allFiles = [
@@ -27,7 +27,7 @@ function allFilesBut(...missing: readonly string[]): Set<string> {
   return new Set(allFiles.filter((name) => !missing.includes(name)));
 }
 
-describe('makeIdentitySet', () => {
+describe('createIdentitySet', () => {
   let parent: string;
   let set: IdentitySet;
 
@@ -47,7 +47,7 @@ describe('makeIdentitySet', () => {
   const read = (name: string): Promise<string> => readFile(join(set.directory, name), 'utf8');
 
   it('creates all files for a first node, with owner-only keys', async () => {
-    const { made, kept } = await makeIdentitySet(set);
+    const { made, kept } = await createIdentitySet(set);
     expect(kept).toEqual([]);
     expect([...made].sort()).toEqual(allFiles.map((name) => join(set.directory, name)));
     expect((await readdir(set.directory)).sort()).toEqual(allFiles);
@@ -60,7 +60,7 @@ describe('makeIdentitySet', () => {
   });
 
   it('creates certificates of one CA that name the node, its hosts and the two users', async () => {
-    await makeIdentitySet(set);
+    await createIdentitySet(set);
     const ca = new X509Certificate(await read('ca.pem'));
     const names = ['server.pem', 'peer.pem', 'root-client.pem', 'nobody-client.pem'];
     const certificates = await Promise.all(
@@ -78,20 +78,20 @@ describe('makeIdentitySet', () => {
   });
 
   it('leaves existing files unchanged', async () => {
-    await makeIdentitySet(set);
+    await createIdentitySet(set);
     const before = await Promise.all(allFiles.map(read));
-    const { made, kept } = await makeIdentitySet(set);
+    const { made, kept } = await createIdentitySet(set);
     expect(made).toEqual([]);
     expect([...kept].sort()).toEqual(allFiles.map((name) => join(set.directory, name)));
     expect(await Promise.all(allFiles.map(read))).toEqual(before);
   });
 
   it('issues missing certificates with the existing CA', async () => {
-    await makeIdentitySet(set);
+    await createIdentitySet(set);
     await rm(join(set.directory, 'peer.pem'));
     await rm(join(set.directory, 'peer-key.pem'));
     await rm(join(set.directory, 'policy.csv'));
-    const { made } = await makeIdentitySet(set);
+    const { made } = await createIdentitySet(set);
     expect(made).toEqual(
       ['peer-key.pem', 'peer.pem', 'policy.csv'].map((name) => join(set.directory, name)),
     );

@@ -25,7 +25,7 @@ export interface IdentitySet {
   readonly isTemporary?: boolean | undefined;
 }
 
-export interface MadeFiles {
+export interface GeneratedFiles {
   /** Paths written, in order. */
   readonly made: readonly string[];
   /** Paths that already existed and were left unchanged. */
@@ -37,14 +37,14 @@ export interface MadeFiles {
  * client certificates for `root` and `nobody`, the ACL files and a gossip key. Existing files are kept. Rejects with
  * CONFIG if a certificate exists without its key or vice versa, or if the CA key is needed but missing.
  */
-export async function makeIdentitySet(
+export async function createIdentitySet(
   set: IdentitySet,
   wanted: readonly LeafBase[] = leafBases,
-): Promise<MadeFiles> {
+): Promise<GeneratedFiles> {
   const { directory } = set;
   await makePrivateDirectory(directory);
   const plan = planIdentitySet(await filesPresent(directory), wanted);
-  const made = plan.authority === 'not needed' ? [] : await makeCertificates(set, plan);
+  const made = plan.authority === 'not needed' ? [] : await issueCertificates(set, plan);
   for (const name of plan.files) made.push(await writePlainFile(set, name));
   return { made, kept: plan.kept.map((name) => join(directory, name)) };
 }
@@ -73,9 +73,9 @@ export function planIdentitySet(
   present: ReadonlySet<string>,
   wanted: readonly LeafBase[] = leafBases,
 ): IdentityPlan {
-  for (const base of wanted) assertWholePair(base, present);
+  for (const base of wanted) assertCompletePair(base, present);
   const missing = wanted.filter((base) => !present.has(pairNames(base).certificate));
-  const leaves = isFolderOfNode(present) ? [] : missing;
+  const leaves = isNodeDirectory(present) ? [] : missing;
   return {
     authority: planAuthority(leaves, present),
     leaves,
@@ -88,10 +88,11 @@ export function planIdentitySet(
  * Whether the files are a single node's certificates, generated elsewhere. Such a directory has no CA key or client
  * certificates, and needs neither.
  */
-function isFolderOfNode(present: ReadonlySet<string>): boolean {
-  const isThere = (base: string) => present.has(pairNames(base).certificate);
+function isNodeDirectory(present: ReadonlySet<string>): boolean {
+  const hasCertificate = (base: string) => present.has(pairNames(base).certificate);
   return (
-    [authorityBase, 'server', 'peer'].every(isThere) && !present.has(pairNames(authorityBase).key)
+    [authorityBase, 'server', 'peer'].every(hasCertificate) &&
+    !present.has(pairNames(authorityBase).key)
   );
 }
 
@@ -102,7 +103,7 @@ function planAuthority(
   const { certificate, key } = pairNames(authorityBase);
   // The CA's key may be stored elsewhere as long as no certificate has to be issued.
   if (leaves.length === 0 && present.has(certificate)) return 'not needed';
-  assertWholePair(authorityBase, present);
+  assertCompletePair(authorityBase, present);
   if (present.has(key)) return 'load';
   if (!leafBases.some((base) => present.has(pairNames(base).certificate))) return 'create';
   throw new MokvError(
@@ -114,19 +115,19 @@ function planAuthority(
   );
 }
 
-function assertWholePair(base: string, present: ReadonlySet<string>): void {
+function assertCompletePair(base: string, present: ReadonlySet<string>): void {
   const { certificate, key } = pairNames(base);
   if (present.has(certificate) === present.has(key)) return;
-  const [there, missing] = present.has(certificate) ? [certificate, key] : [key, certificate];
-  throw new MokvError('CONFIG', `${there} exists but ${missing} is missing`, {
+  const [existing, missing] = present.has(certificate) ? [certificate, key] : [key, certificate];
+  throw new MokvError('CONFIG', `${existing} exists but ${missing} is missing`, {
     hint:
       base === authorityBase
         ? `restore ${missing}: the existing certificates were issued by this CA`
-        : `restore ${missing}, or move ${there} aside to regenerate both`,
+        : `restore ${missing}, or move ${existing} aside to regenerate both`,
   });
 }
 
-async function makeCertificates(set: IdentitySet, plan: IdentityPlan): Promise<string[]> {
+async function issueCertificates(set: IdentitySet, plan: IdentityPlan): Promise<string[]> {
   const { directory, profiles, now, isTemporary } = set;
   const made: string[] = [];
   let authority: Authority;

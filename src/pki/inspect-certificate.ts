@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { readPemFile } from '../shared/files/small-file.ts';
-import { certificatesIn } from '../shared/formats/pem.ts';
+import { parseCertificates } from '../shared/formats/pem.ts';
 import { notAfterOf, notBeforeOf } from '../shared/net/certificate-validity.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './certificate-names.ts';
 
@@ -8,7 +8,7 @@ import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './ce
 export async function readCertificateFile(
   path: string,
   now: Date,
-): Promise<readonly CertificateFacts[]> {
+): Promise<readonly CertificateDetails[]> {
   const certificates = await readCertificates(path);
   return certificates.map((certificate) => inspectCertificate(certificate, now));
 }
@@ -17,7 +17,7 @@ export async function readCertificateFile(
 export async function readCertificates(
   path: string,
 ): Promise<readonly [X509Certificate, ...X509Certificate[]]> {
-  const [first, ...rest] = certificatesIn(await readPemFile(path));
+  const [first, ...rest] = parseCertificates(await readPemFile(path));
   return [first.certificate, ...rest.map(({ certificate }) => certificate)];
 }
 
@@ -30,7 +30,7 @@ export async function readChain(
   return [own, ...all.filter((one) => one !== own)];
 }
 
-export interface CertificateFacts {
+export interface CertificateDetails {
   readonly kind: 'ca' | 'server' | 'peer' | 'client' | 'other';
   /** The subject's common names. Certificates issued by mokv have exactly one; others may have none or several. */
   readonly commonNames: readonly string[];
@@ -49,7 +49,7 @@ export interface CertificateFacts {
 
 const dayMs = 24 * 60 * 60 * 1000;
 
-export function inspectCertificate(certificate: X509Certificate, now: Date): CertificateFacts {
+export function inspectCertificate(certificate: X509Certificate, now: Date): CertificateDetails {
   const purposes = (certificate.keyUsage ?? []).map(purposeName);
   const names = parseSubjectAltNames(certificate.subjectAltName ?? '');
   return {
@@ -67,7 +67,10 @@ export function inspectCertificate(certificate: X509Certificate, now: Date): Cer
 }
 
 /** A certificate without an extended key usage is valid for any purpose (RFC 5280 §4.2.1.12). */
-export function mayServe(facts: CertificateFacts, purpose: 'serverAuth' | 'clientAuth'): boolean {
+export function allowsPurpose(
+  facts: CertificateDetails,
+  purpose: 'serverAuth' | 'clientAuth',
+): boolean {
   return facts.purposes.length === 0 || facts.purposes.includes(purpose);
 }
 
@@ -84,16 +87,16 @@ function kindOf(
   isCa: boolean,
   purposes: readonly string[],
   names: readonly SubjectAltName[],
-): CertificateFacts['kind'] {
+): CertificateDetails['kind'] {
   if (isCa) return 'ca';
-  const serves = purposes.includes('serverAuth');
-  const calls = purposes.includes('clientAuth');
-  const namesNode = names.some(
+  const isServer = purposes.includes('serverAuth');
+  const isClient = purposes.includes('clientAuth');
+  const hasPeerUri = names.some(
     ({ type, value }) => type === 'uri' && nodeIdOfPeerUri(value) !== undefined,
   );
-  if (serves && calls && namesNode) return 'peer';
-  if (serves) return 'server';
-  return calls ? 'client' : 'other';
+  if (isServer && isClient && hasPeerUri) return 'peer';
+  if (isServer) return 'server';
+  return isClient ? 'client' : 'other';
 }
 
 function commonNamesOf(certificate: X509Certificate): readonly string[] {

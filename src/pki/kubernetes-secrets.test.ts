@@ -3,7 +3,7 @@ import { beforeEach, expect, it } from 'vitest';
 import type { KubernetesApi, ObjectName } from '../shared/net/kubernetes-api.ts';
 import { createAuthority } from './authority.ts';
 import { nodeIdOfCertificate } from './certificate-names.ts';
-import { type CertificateSet, makeSecrets } from './kubernetes-secrets.ts';
+import { type CertificateSet, ensureSecrets } from './kubernetes-secrets.ts';
 import { builtInProfiles } from './profiles.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
@@ -73,7 +73,7 @@ it('does not create a CA if certificates from a lost one remain', async () => {
 });
 
 it('creates only the gossip key if certificates are issued externally', async () => {
-  await makeSecrets(api, { name: 'kv', certificates: undefined, now: new Date(start) });
+  await ensureSecrets(api, { name: 'kv', certificates: undefined, now: new Date(start) });
   expect([...secrets.keys()]).toEqual(['kv-gossip']);
   expect(Buffer.from(textOf('kv-gossip', 'gossip.key'), 'base64')).toHaveLength(32);
 });
@@ -83,7 +83,8 @@ async function made(
   changed: Partial<CertificateSet> = {},
 ): Promise<readonly string[]> {
   const now = new Date(start + day * dayMs);
-  return (await makeSecrets(api, { name: 'kv', certificates: { ...usual, ...changed }, now })).made;
+  return (await ensureSecrets(api, { name: 'kv', certificates: { ...usual, ...changed }, now }))
+    .made;
 }
 
 function textOf(name: string, key: string): string {

@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID, X509Certificate } from 'node:crypto';
 import { MokvError } from '../shared/errors.ts';
-import { certificatesIn } from '../shared/formats/pem.ts';
+import { parseCertificates } from '../shared/formats/pem.ts';
 import type { FieldManager, KubernetesApi } from '../shared/net/kubernetes-api.ts';
 import {
   createAuthority,
@@ -9,7 +9,7 @@ import {
   type KeyedCertificate,
   loadAuthority,
 } from './authority.ts';
-import type { MadeFiles } from './identity-set.ts';
+import type { GeneratedFiles } from './identity-set.ts';
 import { builtInProfiles } from './profiles.ts';
 import { isDue } from './renewal.ts';
 
@@ -37,17 +37,17 @@ type Data = Readonly<Record<string, string>>;
  * Creates a cluster's missing Secrets and renews certificates that are due. Uses cert-manager's layout: tls.crt,
  * tls.key and ca.crt. Never replaces the gossip key or the CA.
  */
-export async function makeSecrets(api: KubernetesApi, set: SecretSet): Promise<MadeFiles> {
+export async function ensureSecrets(api: KubernetesApi, set: SecretSet): Promise<GeneratedFiles> {
   const secrets = new Secrets(api, set.name);
   const gossip = `${set.name}-gossip`;
   if ((await secrets.read(gossip)) === undefined) {
     await secrets.create(gossip, { 'gossip.key': `${randomBytes(32).toString('base64')}\n` });
   }
-  if (set.certificates !== undefined) await makeCertificates(secrets, set, set.certificates);
+  if (set.certificates !== undefined) await ensureCertificates(secrets, set, set.certificates);
   return secrets.outcome();
 }
 
-async function makeCertificates(
+async function ensureCertificates(
   secrets: Secrets,
   { name, now }: SecretSet,
   certificates: CertificateSet,
@@ -60,7 +60,7 @@ async function makeCertificates(
     })),
   );
   const issued = leaves.find(({ present }) => present !== undefined)?.secret;
-  const ca = await authorityIn(secrets, `${name}-ca`, { issued, now });
+  const ca = await loadOrCreateCa(secrets, `${name}-ca`, { issued, now });
   const authority = await loadAuthority(
     { name: `tls.crt in Secret ${name}-ca`, content: ca.certificatePem },
     { name: `tls.key in Secret ${name}-ca`, content: ca.keyPem },
@@ -68,7 +68,8 @@ async function makeCertificates(
   for (const { secret, identity, present } of leaves) {
     const profile = { ...builtInProfiles[identity.type], validityMs: certificates.validityMs };
     const next = await issueIdentity(authority, identity, { profile, now });
-    const pair = present === undefined || isOutdated(present, next, now) ? dataOf(next) : present;
+    const pair =
+      present === undefined || isOutdated(present, next, now) ? toSecretData(next) : present;
     if (pair === present && present['ca.crt'] === ca.certificatePem) continue;
     await secrets.replace(secret, { ...pair, 'ca.crt': ca.certificatePem });
   }
@@ -89,7 +90,7 @@ function identitiesOf(name: string, { pods, hosts, users }: CertificateSet): [st
  * Loads or creates the CA. Fails if certificates from a lost CA remain, because a new CA would lock out all clients and
  * temporarily partition the nodes.
  */
-async function authorityIn(
+async function loadOrCreateCa(
   secrets: Secrets,
   secret: string,
   { issued, now }: { readonly issued: string | undefined; readonly now: Date },
@@ -108,7 +109,7 @@ async function authorityIn(
     );
   }
   const created = await createAuthority(builtInProfiles.ca, now);
-  await secrets.create(secret, dataOf(created));
+  await secrets.create(secret, toSecretData(created));
   return created;
 }
 
@@ -126,13 +127,13 @@ function isOutdated(present: Data, { certificatePem }: KeyedCertificate, now: Da
 /** Returns no certificates if the PEM is corrupt, which causes them to be reissued. */
 function certificatesOf(data: Data, name: string): X509Certificate[] {
   try {
-    return certificatesIn({ name, content: data[name] ?? '' }).map((one) => one.certificate);
+    return parseCertificates({ name, content: data[name] ?? '' }).map((one) => one.certificate);
   } catch {
     return [];
   }
 }
 
-function dataOf({ certificatePem, keyPem }: KeyedCertificate): Data {
+function toSecretData({ certificatePem, keyPem }: KeyedCertificate): Data {
   return { 'tls.crt': certificatePem, 'tls.key': keyPem };
 }
 
@@ -151,7 +152,7 @@ class Secrets {
   async read(name: string): Promise<Data | undefined> {
     this.#seen.add(name);
     const found = await this.#api.get<{ data?: Data }>({ apiVersion: 'v1', kind: 'Secret', name });
-    return found && recoded(found.data ?? {}, 'base64', 'utf8');
+    return found && transcode(found.data ?? {}, 'base64', 'utf8');
   }
 
   /** Uses a unique field manager, so that it fails with a conflict if a concurrent run created the Secret first. */
@@ -163,7 +164,7 @@ class Secrets {
     return this.#write(name, data, { fieldManager: 'mokv', force: true });
   }
 
-  outcome(): MadeFiles {
+  outcome(): GeneratedFiles {
     const kept = [...this.#seen].filter((name) => !this.#written.has(name));
     return { made: [...this.#written], kept };
   }
@@ -171,13 +172,13 @@ class Secrets {
   async #write(name: string, data: Data, manager: FieldManager): Promise<void> {
     const type = 'tls.crt' in data ? 'kubernetes.io/tls' : 'Opaque';
     const metadata = { name, labels: this.#labels };
-    const fields = { metadata, type, data: recoded(data, 'utf8', 'base64') };
+    const fields = { metadata, type, data: transcode(data, 'utf8', 'base64') };
     await this.#api.apply({ apiVersion: 'v1', kind: 'Secret', name }, fields, manager);
     this.#written.add(name);
   }
 }
 
-function recoded(data: Data, from: BufferEncoding, to: BufferEncoding): Data {
+function transcode(data: Data, from: BufferEncoding, to: BufferEncoding): Data {
   const entries = Object.entries(data);
   return Object.fromEntries(
     entries.map(([key, text]) => [key, Buffer.from(text, from).toString(to)]),

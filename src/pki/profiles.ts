@@ -62,8 +62,8 @@ export async function readProfiles(directory: string): Promise<Profiles> {
     const request = await readObject(path);
     const expiry = name === 'ca' ? caExpiryOf(request) : expiryOf(config, name);
     return {
-      subject: subjectOf(request, path),
-      hosts: hostsOf(request, path),
+      subject: parseSubject(request, path),
+      hosts: parseHosts(request, path),
       validityMs: durationMs(expiry, name === 'ca' ? path : join(directory, 'ca-config.json')),
     };
   };
@@ -86,16 +86,16 @@ const subjectFields = ['C', 'ST', 'L', 'O', 'OU'] as const;
 
 async function readObject(path: string): Promise<JsonObject> {
   const { bytes } = await readSmallFile(path, { bytesMax: profileBytesMax, isRegular: true });
-  const value = jsonIn(decodeText(bytes, path), path);
+  const value = parseProfileJson(decodeText(bytes, path), path);
   if (isPlainObject(value)) return value;
-  throw wrong(path, 'expected a JSON object');
+  throw profileError(path, 'expected a JSON object');
 }
 
-function jsonIn(text: string, path: string): unknown {
+function parseProfileJson(text: string, path: string): unknown {
   try {
     return parseJson(text);
   } catch (error) {
-    throw wrong(path, `invalid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`, error);
+    throw profileError(path, `invalid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`, error);
   }
 }
 
@@ -117,12 +117,15 @@ function durationMs(value: unknown, path: string): number {
     (typeof value === 'string' ? durationPattern.exec(value) : null) ?? [];
   const ms = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
   if (ms === 0) {
-    throw wrong(path, `expiry: expected a duration such as "8760h", got ${JSON.stringify(value)}`);
+    throw profileError(
+      path,
+      `expiry: expected a duration such as "8760h", got ${JSON.stringify(value)}`,
+    );
   }
   return ms;
 }
 
-function subjectOf(request: JsonObject, path: string): NamePart[] {
+function parseSubject(request: JsonObject, path: string): NamePart[] {
   const names: unknown = Array.isArray(request.names) ? request.names[0] : undefined;
   const parts = subjectFields.flatMap((field): NamePart[] => {
     const value = isPlainObject(names) ? names[field] : undefined;
@@ -130,25 +133,29 @@ function subjectOf(request: JsonObject, path: string): NamePart[] {
   });
   const country = parts.find(({ field }) => field === 'C');
   if (country !== undefined && !/^[A-Z]{2}$/.test(country.value)) {
-    throw wrong(path, `C: expected two capital letters, got ${JSON.stringify(country.value)}`);
+    throw profileError(
+      path,
+      `C: expected two capital letters, got ${JSON.stringify(country.value)}`,
+    );
   }
   const commonName = request.CN;
   if (typeof commonName !== 'string' || commonName === '' || commonName.length > 64) {
-    throw wrong(path, `CN: expected 1 to 64 characters, got ${JSON.stringify(commonName)}`);
+    throw profileError(path, `CN: expected 1 to 64 characters, got ${JSON.stringify(commonName)}`);
   }
   return [...parts, { field: 'CN', value: commonName }];
 }
 
-function hostsOf({ hosts = [] }: JsonObject, path: string): readonly string[] {
-  if (!Array.isArray(hosts)) throw wrong(path, 'hosts: expected a list of names and addresses');
+function parseHosts({ hosts = [] }: JsonObject, path: string): readonly string[] {
+  if (!Array.isArray(hosts))
+    throw profileError(path, 'hosts: expected a list of names and addresses');
   return hosts
     .filter((host: unknown) => host !== '')
     .map((host: unknown) => {
       if (typeof host === 'string') return host;
-      throw wrong(path, `hosts: expected a name or an address, got ${JSON.stringify(host)}`);
+      throw profileError(path, `hosts: expected a name or an address, got ${JSON.stringify(host)}`);
     });
 }
 
-function wrong(path: string, what: string, cause?: unknown): MokvError {
+function profileError(path: string, what: string, cause?: unknown): MokvError {
   return new MokvError('CONFIG', `${path}: ${what}`, { cause });
 }

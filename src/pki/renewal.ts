@@ -8,16 +8,16 @@ import { notAfterOf, notBeforeOf, validityOf } from '../shared/net/certificate-v
 import { backdateMs, issueCertificate, type LoadedAuthority } from './authority.ts';
 import { issuerOf } from './certificate-chain.ts';
 import {
-  blocksOfFile,
   certificatePaths,
   isPresent,
   readAuthority,
+  readPemBlocks,
   writeKeyedCertificate,
 } from './certificate-files.ts';
-import { keyOwnerOf, readRotation } from './directory-authority.ts';
-import { readLists } from './directory-lists.ts';
+import { findCertificateForKey, readRotation } from './directory-authority.ts';
+import { readCrls } from './directory-crls.ts';
 import { readChain } from './inspect-certificate.ts';
-import { nodeFolders } from './node-folders.ts';
+import { listNodeDirectories } from './node-directories.ts';
 import { builtInProfiles } from './profiles.ts';
 import { isRevocationList, isRevokedBy, type RevocationList } from './revocation-list.ts';
 
@@ -82,7 +82,7 @@ async function renew(
   const issued = await issueCertificate(authority, { subject: certificate, role, validityMs, now });
   const chain = issuer?.raw.equals(authority.certificate.raw) ? intermediates.join('') : '';
   const pair = { ...issued, certificatePem: issued.certificatePem + chain };
-  await writeKeyedCertificate(placeOf(path), pair, 'replace');
+  await writeKeyedCertificate(locationOf(path), pair, 'replace');
   const [renewed] = await readChain(path);
   return notAfterOf(renewed);
 }
@@ -94,7 +94,7 @@ function lifetimeOf(certificate: X509Certificate, issuer: X509Certificate | unde
   return spanMs > backdateMs ? spanMs - backdateMs : spanMs;
 }
 
-interface Judge {
+interface RenewalContext {
   readonly request: RenewalRequest;
   readonly signer: X509Certificate;
   readonly lists: readonly RevocationList[];
@@ -106,31 +106,32 @@ export async function findCandidates(request: RenewalRequest): Promise<Candidate
   const { certificate: signer } = await readAuthority(directory);
   const rotation = await readRotation(directory);
   const own = rotation === undefined ? [signer] : [signer, rotation.old];
-  const judge = { request, signer, lists: await readLists(directory) };
+  const context = { request, signer, lists: await readCrls(directory) };
   const candidates: Candidate[] = [];
   for (const path of files.length > 0 ? new Set(files) : await certificateFilesIn(directory)) {
     const [certificate, ...intermediates] = await readChain(path);
     const issuer = issuerOf(certificate, own);
-    if (files.length > 0) refuseNamed(path, certificate, issuer);
+    if (files.length > 0) checkRenewable(path, certificate, issuer);
     if (certificate.ca) continue;
     const found = { path, certificate, issuer, intermediates };
-    candidates.push({ ...found, state: await stateOf(found, judge) });
+    candidates.push({ ...found, state: await stateOf(found, context) });
   }
   return candidates;
 }
 
 async function stateOf(
   { path, certificate, issuer }: Omit<Candidate, 'state'>,
-  { request, signer, lists }: Judge,
+  { request, signer, lists }: RenewalContext,
 ): Promise<RenewalState> {
   const { isForced, files, now } = request;
   if (issuer === undefined) return 'of another CA';
   // Renewing a revoked certificate restores its owner's access, so require both an explicit path and --force.
-  const isWanted = isForced && files.length > 0;
-  if (!isWanted && lists.some((list) => isRevokedBy(list, certificate))) return 'revoked';
+  const isExplicit = isForced && files.length > 0;
+  if (!isExplicit && lists.some((list) => isRevokedBy(list, certificate))) return 'revoked';
   if (isForced || !issuer.raw.equals(signer.raw)) return 'due';
-  const { key } = certificatePaths(placeOf(path));
-  if ((await isPresent(key)) && (await keyOwnerOf([certificate], key)) === undefined) return 'due';
+  const { key } = certificatePaths(locationOf(path));
+  if ((await isPresent(key)) && (await findCertificateForKey([certificate], key)) === undefined)
+    return 'due';
   if (notAfterOf(certificate) >= notAfterOf(signer)) return 'ends with its CA';
   return isDue(certificate, now) ? 'due' : 'not due';
 }
@@ -140,7 +141,7 @@ export function isDue(certificate: X509Certificate, now: Date): boolean {
   return expiryMs - now.getTime() <= (expiryMs - validFromMs) * dueShare;
 }
 
-function refuseNamed(
+function checkRenewable(
   path: string,
   certificate: X509Certificate,
   issuer: X509Certificate | undefined,
@@ -166,17 +167,17 @@ function refuseNamed(
   );
 }
 
-function placeOf(path: string) {
+function locationOf(path: string) {
   return { directory: dirname(path), base: basename(path, '.pem') };
 }
 
 async function certificateFilesIn(directory: string): Promise<string[]> {
   const paths: string[] = [];
-  for (const folder of [directory, ...(await nodeFolders(directory))]) {
+  for (const folder of [directory, ...(await listNodeDirectories(directory))]) {
     const names = await readdir(folder).catch(failedTo('read', folder));
     for (const name of names.filter((one) => /(?<!-key)\.pem$/.test(one)).sort()) {
       const path = join(folder, name);
-      const blocks = await blocksOfFile(path);
+      const blocks = await readPemBlocks(path);
       if (!blocks.some(isRevocationList) && !blocks.some(isPrivateKey)) paths.push(path);
     }
   }

@@ -1,8 +1,8 @@
 import { constants, type KeyObject, verify, type X509Certificate } from 'node:crypto';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { readSmallFile } from '../shared/files/small-file.ts';
-import { derOf, isDer, type PemBlock, parsePem } from '../shared/formats/pem.ts';
-import { contentOf, type DerValue, derTags, derValues, objectIdentifierOf, timeOf } from './der.ts';
+import { decodePemBlock, isDer, type PemBlock, parsePem } from '../shared/formats/pem.ts';
+import { contentOf, type DerValue, decodeOid, decodeTime, derTags, derValues } from './der.ts';
 
 const limits = {
   /** A CRL with 100,000 entries is 6 MiB. */
@@ -29,19 +29,19 @@ export async function readRevocationFile(
       return readRevocationList(der, authorities);
     } catch (error) {
       const place = lists.length === 1 ? path : `${path}, CRL ${at + 1}`;
-      throw unusableFile(place, error);
+      throw crlFileError(place, error);
     }
   });
 }
 
-function unusableFile(place: string, cause: unknown): MokvError {
+function crlFileError(place: string, cause: unknown): MokvError {
   return new MokvError('CONFIG', `${place}: ${messageOf(cause)}`, { cause });
 }
 
 /** Extracts the DER-encoded CRLs from a PEM or DER file. */
 function revocationListsIn(content: Buffer, name: string): readonly Buffer[] {
   if (isDer(content)) return [content];
-  return parsePem({ name, content }).filter(isRevocationList).map(derOf);
+  return parsePem({ name, content }).filter(isRevocationList).map(decodePemBlock);
 }
 
 export function isRevocationList({ label }: PemBlock): boolean {
@@ -75,48 +75,48 @@ export interface Revocation {
  */
 function readRevocationList(der: Buffer, authorities: readonly X509Certificate[]): RevocationList {
   const [list, ...more] = derValues(der);
-  if (more.length > 0) throw unusable('trailing data after the CRL');
+  if (more.length > 0) throw invalidCrlError('trailing data after the CRL');
   const [signed, algorithm, signature] = derValues(contentOf(list, derTags.sequence));
   const fields = derValues(contentOf(signed, derTags.sequence));
   // Reject a certificate passed as a CRL. It has the same outer structure, but its first field has the tag [0].
   if (signed === undefined || fields[0]?.tag === derTags.numbered0) {
-    throw unusable('not a CRL');
+    throw invalidCrlError('not a CRL');
   }
   // The signature algorithm follows the optional version and must match its copy outside the signed part.
   if (!fields.slice(0, 2).some(({ whole }) => algorithm?.whole.equals(whole))) {
-    throw unusable('malformed CRL');
+    throw invalidCrlError('malformed CRL');
   }
   const isSignedBy = signatureCheck(signed.whole, algorithm, signature);
   const authority = authorities.find(({ publicKey }) => isSignedBy(publicKey));
-  if (authority === undefined) throw unusable('the CRL is not signed by a trusted CA');
-  return { authority, der, ...contentsOf(fields) };
+  if (authority === undefined) throw invalidCrlError('the CRL is not signed by a trusted CA');
+  return { authority, der, ...parseContents(fields) };
 }
 
 /** Whether the CRL was issued by the certificate's CA and lists the certificate. */
 export function isRevokedBy({ authority, revoked }: RevocationList, one: X509Certificate): boolean {
   // Serial numbers are only unique within a CA. The CA is recognized by its key, because two CAs can have the same
   // name.
-  return revoked.has(normalSerial(one.serialNumber)) && one.verify(authority.publicKey);
+  return revoked.has(normalizeSerial(one.serialNumber)) && one.verify(authority.publicKey);
 }
 
 /** Formats a serial number as Node.js and OpenSSL do: uppercase, whole bytes, no leading zero bytes. */
-export function normalSerial(hex: string): string {
+export function normalizeSerial(hex: string): string {
   const bytes = hex.length % 2 === 0 ? hex : `0${hex}`;
   return bytes.toUpperCase().replace(/^(00)+(?=.)/, '');
 }
 
-function contentsOf(fields: readonly DerValue[]): Omit<RevocationList, 'authority' | 'der'> {
+function parseContents(fields: readonly DerValue[]): Omit<RevocationList, 'authority' | 'der'> {
   const hasVersion = fields[0]?.tag === derTags.integer;
   const [, , made, ...rest] = hasVersion ? fields.slice(1) : fields;
-  if (made === undefined) throw unusable('the CRL has no issue date');
+  if (made === undefined) throw invalidCrlError('the CRL has no issue date');
   const next = isTime(rest[0]) ? rest.shift() : undefined;
   const entries = rest[0]?.tag === derTags.sequence ? rest.shift() : undefined;
   const [extensions] = rest[0] === undefined ? [] : derValues(rest[0].content);
   return {
-    madeAt: timeOf(made),
-    nextAt: next && timeOf(next),
-    number: numberIn(extensionsOf(extensions)),
-    revoked: new Map(entries === undefined ? [] : derValues(entries.content).flatMap(entryOf)),
+    madeAt: decodeTime(made),
+    nextAt: next && decodeTime(next),
+    number: parseCrlNumber(parseExtensions(extensions)),
+    revoked: new Map(entries === undefined ? [] : derValues(entries.content).flatMap(parseEntry)),
   };
 }
 
@@ -124,19 +124,19 @@ function isTime(value: DerValue | undefined): boolean {
   return value?.tag === derTags.utcTime || value?.tag === derTags.generalizedTime;
 }
 
-function entryOf(entry: DerValue): [serial: string, Revocation][] {
+function parseEntry(entry: DerValue): [serial: string, Revocation][] {
   const [serial, time, extensions] = derValues(contentOf(entry, derTags.sequence));
-  if (time === undefined) throw unusable('malformed CRL');
-  for (const { id, isCritical, value } of extensionsOf(extensions)) {
+  if (time === undefined) throw invalidCrlError('malformed CRL');
+  for (const { id, isCritical, value } of parseExtensions(extensions)) {
     if (id === extensionIds.reason) {
       // Skip entries with the reason removeFromCRL: the certificate was on hold and is valid again.
       if (value.at(-1) === removeFromCrl) return [];
     } else if (id === extensionIds.certificateIssuer) {
-      throw unusable('indirect CRLs are not supported');
-    } else if (isCritical) throw unknownExtension(id);
+      throw invalidCrlError('indirect CRLs are not supported');
+    } else if (isCritical) throw unknownExtensionError(id);
   }
   const number = contentOf(serial, derTags.integer).toString('hex');
-  return [[normalSerial(number), { revokedAt: timeOf(time), der: entry.whole }]];
+  return [[normalizeSerial(number), { revokedAt: decodeTime(time), der: entry.whole }]];
 }
 
 const extensionIds = {
@@ -159,27 +159,27 @@ interface Extension {
   readonly value: Buffer;
 }
 
-function extensionsOf(list: DerValue | undefined): Extension[] {
+function parseExtensions(list: DerValue | undefined): Extension[] {
   if (list === undefined) return [];
   return derValues(contentOf(list, derTags.sequence)).map((extension) => {
     const parts = derValues(contentOf(extension, derTags.sequence));
     return {
-      id: objectIdentifierOf(parts[0]),
+      id: decodeOid(parts[0]),
       isCritical: parts[1]?.tag === derTags.boolean && parts[1].content[0] !== 0,
       value: contentOf(parts.at(-1), derTags.octetString),
     };
   });
 }
 
-function numberIn(extensions: readonly Extension[]): bigint | undefined {
+function parseCrlNumber(extensions: readonly Extension[]): bigint | undefined {
   let number: bigint | undefined;
   for (const { id, isCritical, value } of extensions) {
     if (id === extensionIds.number) {
       const digits = contentOf(derValues(value)[0], derTags.integer).toString('hex');
       number = BigInt(`0x${digits}`);
     } else if (id === extensionIds.delta) {
-      throw unusable('delta CRLs are not supported: use the full CRL');
-    } else if (isCritical && id !== extensionIds.scope) throw unknownExtension(id);
+      throw invalidCrlError('delta CRLs are not supported: use the full CRL');
+    } else if (isCritical && id !== extensionIds.scope) throw unknownExtensionError(id);
   }
   return number;
 }
@@ -212,26 +212,26 @@ interface SignatureScheme {
   readonly saltLength?: number;
 }
 
-function schemeOf(algorithm: DerValue | undefined): SignatureScheme {
+function parseScheme(algorithm: DerValue | undefined): SignatureScheme {
   const [name, parameters] = derValues(contentOf(algorithm, derTags.sequence));
-  const id = objectIdentifierOf(name);
-  if (id !== rsaPss) return { hash: known(hashOfSignature, id) };
+  const id = decodeOid(name);
+  if (id !== rsaPss) return { hash: lookUpAlgorithm(hashOfSignature, id) };
   const fields = derValues(contentOf(parameters, derTags.sequence));
   const [hash, salt] = [derTags.numbered0, derTags.numbered2].map(
     (tag) => fields.filter((one) => one.tag === tag).flatMap((one) => derValues(one.content))[0],
   );
-  const hashId = hash && objectIdentifierOf(derValues(contentOf(hash, derTags.sequence))[0]);
+  const hashId = hash && decodeOid(derValues(contentOf(hash, derTags.sequence))[0]);
   return {
     // The defaults are SHA-1 and a 20-byte salt.
-    hash: hashId === undefined ? 'sha1' : known(hashes, hashId),
+    hash: hashId === undefined ? 'sha1' : lookUpAlgorithm(hashes, hashId),
     saltLength: salt ? Number.parseInt(contentOf(salt, derTags.integer).toString('hex'), 16) : 20,
     padding: constants.RSA_PKCS1_PSS_PADDING,
   };
 }
 
-function known<Value>(byId: Readonly<Record<string, Value>>, id: string): Value {
+function lookUpAlgorithm<Value>(byId: Readonly<Record<string, Value>>, id: string): Value {
   const value = byId[id];
-  if (value === undefined) throw unusable(`unsupported signature algorithm (${id})`);
+  if (value === undefined) throw invalidCrlError(`unsupported signature algorithm (${id})`);
   return value;
 }
 
@@ -240,10 +240,10 @@ function signatureCheck(
   algorithm: DerValue | undefined,
   signature: DerValue | undefined,
 ): (key: KeyObject) => boolean {
-  const { hash, ...options } = schemeOf(algorithm);
+  const { hash, ...options } = parseScheme(algorithm);
   // In a DER BIT STRING, the first byte is the number of unused trailing bits.
   const [unused, ...bits] = contentOf(signature, derTags.bitString);
-  if (unused !== 0) throw unusable('malformed CRL');
+  if (unused !== 0) throw invalidCrlError('malformed CRL');
   return (key) => {
     try {
       return verify(hash, signed, { key, ...options }, Buffer.from(bits));
@@ -253,10 +253,10 @@ function signatureCheck(
   };
 }
 
-function unknownExtension(id: string): MokvError {
-  return unusable(`unsupported critical extension (${id})`);
+function unknownExtensionError(id: string): MokvError {
+  return invalidCrlError(`unsupported critical extension (${id})`);
 }
 
-function unusable(reason: string): MokvError {
+function invalidCrlError(reason: string): MokvError {
   return new MokvError('CONFIG', reason);
 }

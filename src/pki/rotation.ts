@@ -10,20 +10,20 @@ import {
 } from './certificate-files.ts';
 import {
   authorityPaths,
-  keyOwnerOf,
+  findCertificateForKey,
   type Rotation,
   readRotation,
-  rotationFolder,
+  rotationDirectory,
   rotationPaths,
 } from './directory-authority.ts';
-import { publishLists, readLists, signNextList } from './directory-lists.ts';
+import { publishCrls, readCrls, signNextCrl } from './directory-crls.ts';
 import { readCertificates } from './inspect-certificate.ts';
-import { publishFile } from './node-folders.ts';
+import { publishFile } from './node-directories.ts';
 import { makePrivateDirectory, writeNewFile } from './private-file.ts';
 import { builtInProfiles } from './profiles.ts';
 import { findCandidates, renewCertificates } from './renewal.ts';
 
-const limits = { listMs: 365 * 86_400_000 } as const;
+const limits = { crlValidityMs: 365 * 86_400_000 } as const;
 
 /**
  * CA rotation step 1: creates the new CA and adds it to every `ca.pem`. Works even if the old CA key is lost. Like the
@@ -31,17 +31,17 @@ const limits = { listMs: 365 * 86_400_000 } as const;
  */
 export async function trustNewAuthority(directory: string, now: Date): Promise<string[]> {
   const rotation = (await readRotation(directory)) ?? (await beginRotation(directory, now));
-  const others = await othersThan(rotation.new, directory);
+  const others = await trustedCasExcept(rotation.new, directory);
   return publishAuthorities(directory, [...others, rotation.new]);
 }
 
 async function beginRotation(directory: string, now: Date): Promise<Rotation> {
   const { certificate, key } = authorityPaths(directory);
   const trusted = await readCertificates(certificate);
-  const signer = await keyOwnerOf(trusted, key);
+  const signer = await findCertificateForKey(trusted, key);
   const old = signer ?? trusted[0];
   await removeRotation(directory);
-  await makePrivateDirectory(rotationFolder(directory));
+  await makePrivateDirectory(rotationDirectory(directory));
   const kept = rotationPaths(directory, 'old');
   await writeNewFile({
     path: kept.certificate,
@@ -53,7 +53,7 @@ async function beginRotation(directory: string, now: Date): Promise<Rotation> {
   // Include the date to distinguish the old and new CAs in messages.
   const name = `mokv CA ${now.toISOString().slice(0, 16).replace('T', ' ')}`;
   const profile = { ...builtInProfiles.ca, subject: [{ field: 'CN', value: name }] } as const;
-  const place = { directory: rotationFolder(directory), base: 'new' };
+  const place = { directory: rotationDirectory(directory), base: 'new' };
   await writeKeyedCertificate(place, await createAuthority(profile, now), 'refuse');
   const [next] = await readCertificates(rotationPaths(directory, 'new').certificate);
   return { step: 'trust', old, new: next };
@@ -63,17 +63,17 @@ async function beginRotation(directory: string, now: Date): Promise<Rotation> {
 export async function issueFromNewAuthority(directory: string, now: Date): Promise<string[]> {
   const made = await trustNewAuthority(directory, now);
   await copyKey(rotationPaths(directory, 'new').key, authorityPaths(directory).key);
-  const renewals = await renewCertificates(everything(directory, now));
+  const renewals = await renewCertificates(renewAllRequest(directory, now));
   return [...made, ...renewals.filter(({ state }) => state === 'renewed').map(({ path }) => path)];
 }
 
 /** Rejects with CONFIG if an interrupted `issue` step left certificates from the old CA. */
-export async function refuseOldCertificates(
+export async function rejectOldCertificates(
   directory: string,
   { old }: Rotation,
   now: Date,
 ): Promise<void> {
-  const candidates = await findCandidates(everything(directory, now));
+  const candidates = await findCandidates(renewAllRequest(directory, now));
   const left = candidates.find(
     ({ issuer, state }) => state === 'due' && issuer?.raw.equals(old.raw),
   );
@@ -90,26 +90,26 @@ export async function dropOldAuthority(
   now: Date,
 ): Promise<string[]> {
   const made: string[] = [];
-  const lists = await readLists(directory);
+  const lists = await readCrls(directory);
   if (lists.length > 0) {
     const authority = await readAuthority(directory);
-    const dates = { madeAt: now, nextAt: new Date(now.getTime() + limits.listMs) };
-    const signed = signNextList({ authority, serials: [] }, lists, dates);
+    const dates = { madeAt: now, nextAt: new Date(now.getTime() + limits.crlValidityMs) };
+    const signed = signNextCrl({ authority, serials: [] }, lists, dates);
     const kept = lists.filter((list) =>
       [old, authority.certificate].every((one) => !isSameAuthority(one, list.authority)),
     );
-    made.push(...(await publishLists(directory, [signed], kept)));
+    made.push(...(await publishCrls(directory, [signed], kept)));
   }
-  made.push(...(await publishAuthorities(directory, await othersThan(old, directory))));
+  made.push(...(await publishAuthorities(directory, await trustedCasExcept(old, directory))));
   await removeRotation(directory);
   return made;
 }
 
-function everything(directory: string, now: Date) {
+function renewAllRequest(directory: string, now: Date) {
   return { directory, files: [], isForced: false, validityMs: undefined, now };
 }
 
-async function othersThan(authority: Rotation['old'], directory: string) {
+async function trustedCasExcept(authority: Rotation['old'], directory: string) {
   const trusted = await readCertificates(authorityPaths(directory).certificate);
   return trusted.filter((one) => !isSameAuthority(one, authority));
 }
@@ -135,5 +135,5 @@ async function removeRotation(directory: string): Promise<void> {
   const [old, next] = [rotationPaths(directory, 'old'), rotationPaths(directory, 'new')];
   for (const path of [old.key, next.key, next.certificate, old.certificate])
     await rm(path, { force: true });
-  await rm(rotationFolder(directory), { recursive: true, force: true });
+  await rm(rotationDirectory(directory), { recursive: true, force: true });
 }

@@ -2,14 +2,14 @@ import { chmod, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { denialHint, readSecretFile, refuseOpenKey } from './secret-file.ts';
+import { checkKeyPermissions, denialHint, readSecretFile } from './secret-file.ts';
 
 const root = { uid: 0, gid: 0 };
 const service = { uid: 999, gid: 998 };
 const key = (uid: number, gid: number, mode: number) => ({
   path: 'key.pem',
-  isOfKubernetes: false,
-  isOfVolumeGroup: false,
+  isMountedSecret: false,
+  hasFsGroup: false,
   uid,
   gid,
   mode,
@@ -27,7 +27,7 @@ it.each([
   ],
   ["root's, seen from a user namespace", key(65534, 998, 0o640), service],
 ])('accepts %s', (_, file, reader) => {
-  expect(() => refuseOpenKey(file, reader)).not.toThrow();
+  expect(() => checkKeyPermissions(file, reader)).not.toThrow();
 });
 
 it.each([
@@ -36,13 +36,13 @@ it.each([
   [key(0, 998, 0o660), service, 'as root: chmod 640 key.pem'],
   [key(0, 0, 0o644), service, 'as root: chgrp 998 key.pem && chmod 640 key.pem'],
 ])('rejects %o with advice that leaves it readable', (file, reader, hint) => {
-  expect(() => refuseOpenKey(file, reader)).toThrow(expect.objectContaining({ hint }));
+  expect(() => checkKeyPermissions(file, reader)).toThrow(expect.objectContaining({ hint }));
 });
 
 it.each([
   [key(0, 0, 0o600), 'as root: chgrp 998 key.pem && chmod 640 key.pem'],
   [key(0, 110, 0o640), expect.stringContaining('add user 999 to group 110')],
-  [{ ...key(0, 0, 0o440), isOfKubernetes: true }, expect.stringContaining('fsGroup')],
+  [{ ...key(0, 0, 0o440), isMountedSecret: true }, expect.stringContaining('fsGroup')],
 ])('suggests how to get read access to %o', (file, hint) => {
   expect(denialHint(file, service)).toEqual(hint);
 });

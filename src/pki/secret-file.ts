@@ -14,9 +14,9 @@ interface Reader {
 interface KeyFile extends Pick<Stats, 'mode' | 'uid' | 'gid'> {
   readonly path: string;
   /** Whether the file is a mounted Secret, on which chmod has no effect. */
-  readonly isOfKubernetes: boolean;
+  readonly isMountedSecret: boolean;
   /** Whether the file is on an fsGroup volume, where the kubelet grants the group access on every mount. */
-  readonly isOfVolumeGroup: boolean;
+  readonly hasFsGroup: boolean;
 }
 
 /** Setgid plus group rwx, which the kubelet sets on each directory of an fsGroup volume. */
@@ -34,7 +34,7 @@ export async function readSecretFile(path: string, bytesMax: number): Promise<Bu
   const { bytes, stats } = await readSmallFile(path, { bytesMax, isRegular: true }).catch(
     (error: unknown) => explainDenial(error, path, reader),
   );
-  refuseOpenKey(await keyFileOf(path, stats), reader);
+  checkKeyPermissions(await inspectKeyFile(path, stats), reader);
   return bytes;
 }
 
@@ -42,18 +42,18 @@ export async function readSecretFile(path: string, bytesMax: number): Promise<Bu
  * Requires owner-only access, except that a key owned by root or another user may be group-readable. That is how
  * Kubernetes (fsGroup), Debian (ssl-cert) and systemd (credentials) share keys with a service.
  */
-export function refuseOpenKey(file: KeyFile, reader: Reader): void {
+export function checkKeyPermissions(file: KeyFile, reader: Reader): void {
   const { path, mode, uid } = file;
-  const isLent = uid === 0 || uid !== reader.uid;
-  const groupMay = file.isOfVolumeGroup ? 0o060 : isLent ? 0o040 : 0;
-  if ((mode & 0o077 & ~groupMay) === 0) return;
-  const shown = (mode & 0o777).toString(8).padStart(4, '0');
+  const isShared = uid === 0 || uid !== reader.uid;
+  const allowedGroupBits = file.hasFsGroup ? 0o060 : isShared ? 0o040 : 0;
+  if ((mode & 0o077 & ~allowedGroupBits) === 0) return;
+  const octal = (mode & 0o777).toString(8).padStart(4, '0');
   const rule =
     uid === reader.uid
       ? 'a key must be accessible only to its owner'
       : 'a key may allow at most group read access';
-  throw new MokvError('CONFIG', `${path} has mode ${shown}: ${rule}`, {
-    hint: file.isOfKubernetes ? kubernetesHint : modeHint(file, reader),
+  throw new MokvError('CONFIG', `${path} has mode ${octal}: ${rule}`, {
+    hint: file.isMountedSecret ? kubernetesHint : modeHint(file, reader),
   });
 }
 
@@ -69,20 +69,20 @@ async function explainDenial(error: unknown, path: string, reader: Reader): Prom
   const hint =
     stats === undefined
       ? `user ${reader.uid} cannot access a parent directory; to find which, run: namei -l ${path}`
-      : denialHint(await keyFileOf(path, stats), reader);
+      : denialHint(await inspectKeyFile(path, stats), reader);
   throw withHint(error, hint);
 }
 
 /** Suggests the narrowest change that grants `reader` access. */
 export function denialHint(file: KeyFile, reader: Reader): string {
-  if (file.isOfKubernetes) return kubernetesHint;
-  const isLentToOthers = (file.mode & 0o040) !== 0 && file.gid !== 0 && file.uid !== reader.uid;
-  if (!isLentToOthers) return modeHint(file, reader);
+  if (file.isMountedSecret) return kubernetesHint;
+  const isSharedWithGroup = (file.mode & 0o040) !== 0 && file.gid !== 0 && file.uid !== reader.uid;
+  if (!isSharedWithGroup) return modeHint(file, reader);
   return `add user ${reader.uid} to group ${file.gid}, which has read access; in a systemd unit: SupplementaryGroups=${file.gid}`;
 }
 
 /** Detects mounted Secrets by their symlinks into a directory such as `..2026_01_31_12_00_00.123`. */
-async function keyFileOf(path: string, { mode, uid, gid }: Stats): Promise<KeyFile> {
+async function inspectKeyFile(path: string, { mode, uid, gid }: Stats): Promise<KeyFile> {
   const target = await realpath(path).catch(() => path);
   const folder = await stat(dirname(target)).catch(() => undefined);
   return {
@@ -90,7 +90,7 @@ async function keyFileOf(path: string, { mode, uid, gid }: Stats): Promise<KeyFi
     mode,
     uid,
     gid,
-    isOfKubernetes: /\/\.\.\d{4}_/.test(target),
-    isOfVolumeGroup: folder?.gid === gid && (folder.mode & volumeBits) === volumeBits,
+    isMountedSecret: /\/\.\.\d{4}_/.test(target),
+    hasFsGroup: folder?.gid === gid && (folder.mode & volumeBits) === volumeBits,
   };
 }

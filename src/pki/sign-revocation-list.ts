@@ -26,16 +26,16 @@ export function signRevocationList(
     Buffer.from(name.toArrayBuffer()),
     ...[madeAt, nextAt].map(time),
     ...(entries.length === 0 ? [] : [sequence(...entries)]),
-    derOf(
+    encodeDer(
       derTags.numbered0,
       sequence(
-        extension(identifiers.authorityKey, sequence(derOf(0x80, Buffer.from(keyId, 'hex')))),
+        extension(identifiers.authorityKey, sequence(encodeDer(0x80, Buffer.from(keyId, 'hex')))),
         extension(identifiers.number, integer(number)),
       ),
     ),
   );
   const unusedBits = Buffer.of(0);
-  const signature = derOf(derTags.bitString, unusedBits, sign('sha256', signed, signer));
+  const signature = encodeDer(derTags.bitString, unusedBits, sign('sha256', signed, signer));
   return revocationListPem(sequence(signed, algorithm, signature));
 }
 
@@ -60,18 +60,18 @@ const identifiers = {
 } as const;
 
 function extension(identifier: Buffer, value: Buffer): Buffer {
-  return sequence(identifier, derOf(derTags.octetString, value));
+  return sequence(identifier, encodeDer(derTags.octetString, value));
 }
 
 function sequence(...parts: readonly Buffer[]): Buffer {
-  return derOf(derTags.sequence, ...parts);
+  return encodeDer(derTags.sequence, ...parts);
 }
 
 function integer(value: bigint): Buffer {
   const digits = value.toString(16);
   // Prepend a zero byte if the high bit is set, or DER would read the number as negative.
   const padded = digits.length % 2 === 1 ? `0${digits}` : digits;
-  return derOf(
+  return encodeDer(
     derTags.integer,
     Buffer.from(/^[89a-f]/.test(padded) ? `00${padded}` : padded, 'hex'),
   );
@@ -81,11 +81,11 @@ function time(at: Date): Buffer {
   const digits = `${at.toISOString().replace(/\.\d+Z|[-:T]/g, '')}Z`;
   // Years up to 2049 are written with two digits (RFC 5280 §5.1.2.4).
   return at.getUTCFullYear() < 2050
-    ? derOf(derTags.utcTime, Buffer.from(digits.slice(2)))
-    : derOf(derTags.generalizedTime, Buffer.from(digits));
+    ? encodeDer(derTags.utcTime, Buffer.from(digits.slice(2)))
+    : encodeDer(derTags.generalizedTime, Buffer.from(digits));
 }
 
-function derOf(tag: number, ...parts: readonly Buffer[]): Buffer {
+function encodeDer(tag: number, ...parts: readonly Buffer[]): Buffer {
   const content = Buffer.concat(parts);
   if (content.length < 0x80) return Buffer.concat([Buffer.of(tag, content.length), content]);
   const length = Buffer.alloc(4);

@@ -3,7 +3,7 @@ const limits = {
    * Minimum number of insertions before the underlying Map is copied to a fresh one. The Map's size at the last copy is
    * added, to amortize the cost.
    */
-  comingMin: 1024,
+  insertsMin: 1024,
 } as const;
 
 /**
@@ -13,7 +13,7 @@ const limits = {
  */
 export class ChurningMap<Key, Value> {
   #map = new Map<Key, Value>();
-  #coming: number = limits.comingMin;
+  #insertsLeft: number = limits.insertsMin;
 
   get size(): number {
     return this.#map.size;
@@ -25,11 +25,11 @@ export class ChurningMap<Key, Value> {
 
   /** Must not be called during iteration. */
   set(key: Key, value: Value): void {
-    if (this.#coming === 0) {
+    if (this.#insertsLeft === 0) {
       this.#map = new Map(this.#map);
-      this.#coming = limits.comingMin + this.#map.size;
+      this.#insertsLeft = limits.insertsMin + this.#map.size;
     }
-    this.#coming -= 1;
+    this.#insertsLeft -= 1;
     this.#map.set(key, value);
   }
 

@@ -36,7 +36,7 @@ export interface ErrorDetails {
 }
 
 /** Brand that makes `instanceof` work when the class is loaded twice, e.g. through both import and require. */
-const mark = Symbol.for('mokv.MokvError');
+const brand = Symbol.for('mokv.MokvError');
 
 /**
  * An expected failure with a machine-readable code. The message is a single line and never contains stored values,
@@ -45,8 +45,8 @@ const mark = Symbol.for('mokv.MokvError');
 export class MokvError extends Error {
   static override [Symbol.hasInstance](value: unknown): value is MokvError {
     // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method but must not match by brand.
-    if (!Object.hasOwn(this.prototype, mark)) return super[Symbol.hasInstance](value);
-    return typeof value === 'object' && value !== null && mark in value;
+    if (!Object.hasOwn(this.prototype, brand)) return super[Symbol.hasInstance](value);
+    return typeof value === 'object' && value !== null && brand in value;
   }
 
   override readonly name = 'MokvError';
@@ -68,7 +68,7 @@ export class MokvError extends Error {
   }
 }
 
-Object.defineProperty(MokvError.prototype, mark, { value: true });
+Object.defineProperty(MokvError.prototype, brand, { value: true });
 
 /** Returns the message of a caught value, which need not be an Error. */
 export function messageOf(error: unknown): string {

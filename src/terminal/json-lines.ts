@@ -9,20 +9,20 @@ const limits = {
   indentCells: 40,
 } as const;
 
-const wordOrBlanks = /[^ \t\r\n"[\]{},:]+|\s+/y;
+const wordOrSpaces = /[^ \t\r\n"[\]{},:]+|\s+/y;
 
-function tokensOf(text: string, starts = /[^ \t\r\n]/g): string[] {
+function tokenize(text: string, starts = /[^ \t\r\n]/g): string[] {
   const tokens: string[] = [];
   for (const scanner = new JsonScanner(text, starts); scanner.next(); ) {
-    scanner.extend(wordOrBlanks);
+    scanner.extend(wordOrSpaces);
     tokens.push(scanner.token);
   }
   return tokens;
 }
 
 /** Whether the text is the beginning of a JSON document. */
-export function isJsonHead(text: string): boolean {
-  const tokens = tokensOf(text);
+export function isJsonPrefix(text: string): boolean {
+  const tokens = tokenize(text);
   const last = (tokens.pop() ?? '').replace(/^".*/s, '""').replace(/^[-\dtfn][\w.+-]*$/, '0');
   tokens.push(last);
   const closers: string[] = [];
@@ -39,7 +39,7 @@ export function isJsonHead(text: string): boolean {
  * large numbers.
  */
 export function jsonLines(json: string, width: number): readonly Line[] {
-  const tokens = tokensOf(json);
+  const tokens = tokenize(json);
   const lines: Line[] = [];
   let depth = 0;
   for (let start = 0; start < tokens.length; ) {
@@ -48,7 +48,7 @@ export function jsonLines(json: string, width: number): readonly Line[] {
     const end = lineEnd(tokens, start, Math.min(width, limits.lineCells) - indent);
     const line: Span[] = [{ text: ' '.repeat(indent), tone: 'normal' }];
     for (let at = start; at < end; at += 1) {
-      if (at > start && hasBlankBefore(tokens, at)) line.push({ text: ' ', tone: 'normal' });
+      if (at > start && hasSpaceBefore(tokens, at)) line.push({ text: ' ', tone: 'normal' });
       line.push({ text: tokens[at] ?? '', tone: toneAt(tokens, at) });
     }
     lines.push(line);
@@ -60,7 +60,7 @@ export function jsonLines(json: string, width: number): readonly Line[] {
 
 /** Highlights a JSON fragment without reformatting it. */
 export function jsonSpans(json: string): Line {
-  const tokens = tokensOf(json, /./gs);
+  const tokens = tokenize(json, /./gs);
   return tokens.map((text, at) => ({ text, tone: toneAt(tokens, at) }));
 }
 
@@ -74,17 +74,21 @@ function lineEnd(tokens: readonly string[], start: number, cells: number): numbe
     Math.min(tokens[at + 1] === ',' ? at + 2 : at + 1, tokens.length);
   if (!opens(tokens[value])) return after(value);
   if (closes(tokens[value + 1])) return after(value + 1);
-  return after(closerWithin(tokens, start, cells) ?? value);
+  return after(findClosingBracket(tokens, start, cells) ?? value);
 }
 
 /** Returns the index of the matching closing bracket, if everything up to it fits in `cells`. */
-function closerWithin(tokens: readonly string[], start: number, cells: number): number | undefined {
+function findClosingBracket(
+  tokens: readonly string[],
+  start: number,
+  cells: number,
+): number | undefined {
   let left = cells;
   let depth = 0;
   for (let at = start; at < tokens.length && left > 0; at += 1) {
     const text = tokens[at] ?? '';
     left -= text.length > left ? text.length : widthOf(text);
-    left -= Number(at > start && hasBlankBefore(tokens, at));
+    left -= Number(at > start && hasSpaceBefore(tokens, at));
     depth += Number(opens(text)) - Number(closes(text));
     // A nested value needs one more cell for its trailing comma. Reserve that cell even for the last element, so that
     // it wraps like its siblings.
@@ -93,7 +97,7 @@ function closerWithin(tokens: readonly string[], start: number, cells: number): 
   return undefined;
 }
 
-function hasBlankBefore(tokens: readonly string[], at: number): boolean {
+function hasSpaceBefore(tokens: readonly string[], at: number): boolean {
   const before = tokens[at - 1];
   return before === ',' || before === ':' || (before === '{') !== (tokens[at] === '}');
 }

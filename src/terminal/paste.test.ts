@@ -76,15 +76,15 @@ describe('PastedText', () => {
     ['# only\n# comments', ''],
   ])('shows %j as %j', (text, shown) => {
     const pasted = new PastedText();
-    expect(pasted.shown(text)).toBe(shown);
+    expect(pasted.add(text)).toBe(shown);
     expect(pasted.expand(shown)).toBe(shown);
   });
 
   it('shows a placeholder for long or incomplete text, and expands it', () => {
     const pasted = new PastedText();
     const long = Array.from({ length: 100 }, (_, index) => `get $& ${index}`).join('\n');
-    expect(pasted.shown(`${long}\n`)).toBe('[paste 1: 100 lines]');
-    expect(pasted.shown('b"\nget c')).toBe('[paste 2: 2 lines]');
+    expect(pasted.add(`${long}\n`)).toBe('[paste 1: 100 lines]');
+    expect(pasted.add('b"\nget c')).toBe('[paste 2: 2 lines]');
     const line = 'get a; [paste 1: 100 lines]; set "[paste 2: 2 lines]';
     expect(pasted.expand(line)).toBe(`get a; ${long}; set "b"\nget c`);
     expect(pasted.expand(line)).toBe(line);

@@ -33,7 +33,7 @@ export class PasteFilter {
       rest = rest.slice(at + mark.length);
       this.#isPasting = !this.#isPasting;
     }
-    const kept = this.#isPasting ? rest.length : partialMark(rest);
+    const kept = this.#isPasting ? rest.length : partialMarkerLength(rest);
     this.#emit(inputs, rest.slice(0, rest.length - kept));
     this.#rest = rest.slice(rest.length - kept);
     return inputs;
@@ -48,7 +48,7 @@ export class PasteFilter {
  * Counts the trailing characters that may start a paste marker. Escape alone, or followed by one character, is treated
  * as a keystroke.
  */
-function partialMark(text: string): number {
+function partialMarkerLength(text: string): number {
   for (let length = Math.min(start.length - 1, text.length); length > 2; length -= 1) {
     if (start.startsWith(text.slice(-length))) return length;
   }
@@ -60,7 +60,7 @@ export class PastedText {
   readonly #texts = new Map<string, string>();
 
   /** Returns the text to insert: the paste itself, its lines joined into one, or a placeholder. */
-  shown(text: string): string {
+  add(text: string): string {
     const lines = text.replace(/\r\n?/g, '\n').replace(/\n+$/, '');
     if (!lines.includes('\n')) return printable(lines);
     const { open, pipe } = splitTyped(lines);

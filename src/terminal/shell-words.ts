@@ -25,7 +25,7 @@ export interface SplitText {
 export function splitText(text: string): SplitText {
   const commands: Word[][] = [[]];
   let words = 0;
-  for (let at = skipBlanks(text, 0); at < text.length; at = skipBlanks(text, at)) {
+  for (let at = skipWhitespace(text, 0); at < text.length; at = skipWhitespace(text, at)) {
     const separator = /[;\n]/.test(text.charAt(at));
     if (separator) {
       if (commands.at(-1)?.length !== 0) commands.push([]);
@@ -56,7 +56,7 @@ export function splitTyped(text: string): SplitText & { readonly pipe?: string }
 }
 
 /** Skips whitespace, comments and line continuations. */
-function skipBlanks(text: string, from: number): number {
+function skipWhitespace(text: string, from: number): number {
   return endOfRun(/(?:[^\S\n]+|\\\n|#[^\n]*)*/y, text, from);
 }
 

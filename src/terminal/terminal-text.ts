@@ -7,12 +7,12 @@ export type Charset = 'unicode' | 'ascii';
 /** Characters whose width varies between terminals, such as joiners, variation selectors and line separators. */
 const variableWidth =
   /[\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cs}\p{Cn}]|\p{Variation_Selector}|\p{Emoji_Modifier}/gu;
-const beyondAscii = /[^\x20-\x7e]/gu;
+const nonAscii = /[^\x20-\x7e]/gu;
 
 /** Escapes text so that it renders on one line, at the width reported by `widthOf`. */
 export function printable(text: string, charset: Charset): string {
-  const pattern = charset === 'ascii' ? beyondAscii : variableWidth;
-  return escapeLine(text).replace(pattern, escaped);
+  const pattern = charset === 'ascii' ? nonAscii : variableWidth;
+  return escapeLine(text).replace(pattern, escapeCodePoint);
 }
 
 /** Like `printable`, but shows newlines and tabs as readable symbols. For typed or pasted input. */
@@ -31,7 +31,7 @@ export function clip(text: string, width: number, charset: Charset): string {
   if (width <= 0) return '';
   if (widthOf(text) <= width) return text;
   const ellipsis = charset === 'ascii' ? '~' : '…';
-  return `${headOf(text, width - 1)}${ellipsis}`;
+  return `${takeCells(text, width - 1)}${ellipsis}`;
 }
 
 /** Truncates text in the middle, for names that may differ at either end. */
@@ -47,7 +47,7 @@ export function shortenMiddle(text: string, width: number, charset: Charset): st
 }
 
 /** Returns the longest common prefix, without splitting a character. */
-export function commonStart([first = '', ...others]: readonly string[]): string {
+export function commonPrefix([first = '', ...others]: readonly string[]): string {
   let start = '';
   for (const character of first) {
     if (!others.every((other) => other.startsWith(character, start.length))) break;
@@ -64,8 +64,8 @@ export function padTo(
   charset: Charset,
 ): string {
   const clipped = clip(text, width, charset);
-  const blanks = ' '.repeat(Math.max(width - widthOf(clipped), 0));
-  return align === 'left' ? `${clipped}${blanks}` : `${blanks}${clipped}`;
+  const padding = ' '.repeat(Math.max(width - widthOf(clipped), 0));
+  return align === 'left' ? `${clipped}${padding}` : `${padding}${clipped}`;
 }
 
 /** Wraps escaped text at `width` cells, breaking after a nearby space where possible. */
@@ -78,7 +78,7 @@ export function wrapLine(text: string, width: number): readonly string[] {
     // Examine only the start of the text, because grapheme segmentation is slow on long strings. 32 code units per cell
     // is enough for anything but stacked combining marks.
     const near = rest.slice(0, 32 * width);
-    const head = headOf(near, width) || near.slice(0, 1);
+    const head = takeCells(near, width) || near.slice(0, 1);
     if (head.length === rest.length) return [...lines, rest];
     const blank = head.lastIndexOf(' ') + 1;
     const end = blank > head.length / 2 ? blank : head.length;
@@ -100,7 +100,7 @@ function isAscii(text: string): boolean {
 
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
-function headOf(text: string, width: number): string {
+function takeCells(text: string, width: number): string {
   if (isAscii(text.slice(0, width + 1))) return text.slice(0, width);
   let head = '';
   let used = 0;
@@ -112,7 +112,7 @@ function headOf(text: string, width: number): string {
   return head;
 }
 
-function escaped(character: string): string {
+function escapeCodePoint(character: string): string {
   const hex = (character.codePointAt(0) ?? 0).toString(16);
   return hex.length > 4 ? `\\u{${hex}}` : `\\u${hex.padStart(4, '0')}`;
 }

@@ -2,13 +2,13 @@ import { type Line, plain, sliceLine, type Tone, textOf } from './styled-text.ts
 import { type Charset, clip, printable, widthOf } from './terminal-text.ts';
 
 /** Offsets into the text of one line; `end` is exclusive. */
-export interface Stretch {
+export interface TextRange {
   readonly start: number;
   readonly end: number;
 }
 
 /** A search match, with one range for each wrapped line that it spans. */
-export type Match = readonly (Stretch & { readonly line: number })[];
+export type Match = readonly (TextRange & { readonly line: number })[];
 
 /**
  * Builds a case-insensitive pattern for searching escaped lines. With `wildcards`, `*` matches any text and `?` any
@@ -53,15 +53,15 @@ export function findMatches(lines: readonly Line[], pattern: RegExp | undefined)
 /** Highlights ranges of a line. The ranges must be sorted and must not overlap. */
 export function highlight(
   line: Line,
-  stretches: readonly (Stretch & { readonly tone?: Tone })[],
+  ranges: readonly (TextRange & { readonly tone?: Tone })[],
 ): Line {
-  if (stretches.length === 0) return line;
+  if (ranges.length === 0) return line;
   const text = textOf(line);
-  const marked = stretches.flatMap(({ start, end, tone = 'match' }, at) => [
-    ...sliceLine(line, stretches[at - 1]?.end ?? 0, start),
+  const marked = ranges.flatMap(({ start, end, tone = 'match' }, at) => [
+    ...sliceLine(line, ranges[at - 1]?.end ?? 0, start),
     ...plain(text.slice(start, end), tone),
   ]);
-  return [...marked, ...sliceLine(line, stretches.at(-1)?.end ?? 0)];
+  return [...marked, ...sliceLine(line, ranges.at(-1)?.end ?? 0)];
 }
 
 /** Highlights all matches, with a distinct style for the match at index `current`. */
@@ -80,15 +80,15 @@ export function highlightMatches(
 /** Truncates text to `width` cells around a range, keeping the range intact if it fits. */
 export function clipAround(
   text: string,
-  { start, end }: Stretch,
+  { start, end }: TextRange,
   width: number,
   charset: Charset,
 ): string {
   const [match, after] = [text.slice(start, end), text.slice(end)];
   const spare = width - widthOf(match);
-  const room = Math.max(spare - widthOf(after), Math.floor(spare / 3), 1);
-  if (widthOf(text.slice(0, start)) <= room) return clip(text, width, charset);
-  const before = [...text.slice(0, start)].slice(-room);
-  while (before.length > 0 && widthOf(before.join('')) >= room) before.shift();
+  const available = Math.max(spare - widthOf(after), Math.floor(spare / 3), 1);
+  if (widthOf(text.slice(0, start)) <= available) return clip(text, width, charset);
+  const before = [...text.slice(0, start)].slice(-available);
+  while (before.length > 0 && widthOf(before.join('')) >= available) before.shift();
   return clip(`${clip('..', 1, charset)}${before.join('')}${match}${after}`, width, charset);
 }

@@ -2,11 +2,16 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { textOf } from './styled-text.ts';
 import { widthOf } from './terminal-text.ts';
-import { formatOf, valueLines } from './value-lines.ts';
-import { previewOf, type ValueFormat, type ValuePreview, valueFormats } from './value-preview.ts';
+import { resolveValueFormat, valueLines } from './value-lines.ts';
+import {
+  createPreview,
+  type ValueFormat,
+  type ValuePreview,
+  valueFormats,
+} from './value-preview.ts';
 
 function value(text: string | Uint8Array, bytes = Number.POSITIVE_INFINITY): ValuePreview {
-  return previewOf(Buffer.from(text), bytes);
+  return createPreview(Buffer.from(text), bytes);
 }
 
 function texts(preview: ValuePreview, width = 80, format: ValueFormat = 'auto'): string[] {
@@ -47,7 +52,7 @@ describe('JSON', () => {
     fc.assert(
       fc.property(documents, fc.nat(), (json, cut) => {
         const bytes = 1 + (cut % (json.length - 1));
-        expect(formatOf(value(json, bytes), 'auto')).toBe('json');
+        expect(resolveValueFormat(value(json, bytes), 'auto')).toBe('json');
         const shown = texts(value(json, bytes)).slice(0, -1).join('');
         expect(shown.replaceAll(' ', '')).toBe(json.slice(0, bytes).replaceAll(' ', ''));
       }),
@@ -79,8 +84,8 @@ it.each([
   '{"a":1}\n{"a":2}',
   '17',
 ])('%j is text, and so is its head', (text) => {
-  expect(formatOf(value(text), 'auto')).toBe('text');
-  expect(formatOf(value(text, text.length - 1), 'auto')).toBe('text');
+  expect(resolveValueFormat(value(text), 'auto')).toBe('text');
+  expect(resolveValueFormat(value(text, text.length - 1), 'auto')).toBe('text');
 });
 
 it.each([

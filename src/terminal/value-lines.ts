@@ -1,6 +1,6 @@
 import { isJson } from '../shared/formats/json.ts';
 import { formatSize } from '../shared/text/quantity.ts';
-import { isJsonHead, jsonLines } from './json-lines.ts';
+import { isJsonPrefix, jsonLines } from './json-lines.ts';
 import { type Line, plain, type Span, sliceLine, textOf } from './styled-text.ts';
 import { type Charset, expandTabs, printable, wrapLine } from './terminal-text.ts';
 import { decodedText, type ValueFormat, type ValuePreview } from './value-preview.ts';
@@ -15,11 +15,11 @@ export function valueLines(
   { width, charset }: { readonly width: number; readonly charset: Charset },
 ): readonly Line[] {
   const { head, sizeBytes } = value;
-  const rest = isCut(value)
+  const rest = isTruncated(value)
     ? [plain(`(the first ${formatSize(head.length)} of ${formatSize(sizeBytes)} bytes)`, 'dim')]
     : [];
-  return [...formattedLines(value, formatOf(value, format), width), ...rest].flatMap((line) =>
-    wrapSpans(line, { width, charset }),
+  return [...formattedLines(value, resolveValueFormat(value, format), width), ...rest].flatMap(
+    (line) => wrapSpans(line, { width, charset }),
   );
 }
 
@@ -28,15 +28,15 @@ export function wrapSpans(
   line: Line,
   { width, charset }: { readonly width: number; readonly charset: Charset },
 ): readonly Line[] {
-  return wrapped(escaped(line, charset), width);
+  return wrapWithIndent(escapeSpans(line, charset), width);
 }
 
 /** Resolves the `auto` format by inspecting the value. */
-export function formatOf(value: ValuePreview, format: ValueFormat): ShownFormat {
+export function resolveValueFormat(value: ValuePreview, format: ValueFormat): ShownFormat {
   if (format !== 'auto') return format;
   const text = decodedText(value);
   if (text === undefined || text.includes('\0')) return 'hex';
-  if (/^\s*[[{]/.test(text) && holdsJson(value, text)) return 'json';
+  if (/^\s*[[{]/.test(text) && containsJson(value, text)) return 'json';
   return asYaml(value, text) === undefined ? 'text' : 'yaml';
 }
 
@@ -49,24 +49,24 @@ export function formattedLines(
   if (format === 'hex') return hexLines(value.head, width);
   const text = decodedText(value) ?? Buffer.from(value.head).toString('latin1');
   if (format === 'json') {
-    return holdsJson(value, text) ? jsonLines(text, width) : [plain('not JSON', 'dim')];
+    return containsJson(value, text) ? jsonLines(text, width) : [plain('not JSON', 'dim')];
   }
   const yaml = format === 'yaml' ? asYaml(value, text) : undefined;
   return yaml ?? splitLines(text).map((line) => plain(line));
 }
 
-function isCut({ head, sizeBytes }: ValuePreview): boolean {
+function isTruncated({ head, sizeBytes }: ValuePreview): boolean {
   return head.length < sizeBytes;
 }
 
-function holdsJson(value: ValuePreview, text: string): boolean {
-  return isCut(value) ? isJsonHead(text) : isJson(text);
+function containsJson(value: ValuePreview, text: string): boolean {
+  return isTruncated(value) ? isJsonPrefix(text) : isJson(text);
 }
 
 function asYaml(value: ValuePreview, text: string): readonly Line[] | undefined {
   const texts = splitLines(text);
   const lines = yamlLines(texts);
-  if (lines !== undefined || !isCut(value)) return lines;
+  if (lines !== undefined || !isTruncated(value)) return lines;
   // A truncated value may end in the middle of a field name, so retry without the last line.
   return yamlLines(texts.slice(0, -1))?.concat([plain(texts.at(-1) ?? '')]);
 }
@@ -94,7 +94,7 @@ function hexLines(head: Uint8Array, width: number): readonly Line[] {
 }
 
 /** Escapes a line and merges adjacent spans with the same style to reduce rendering work. */
-function escaped(line: Line, charset: Charset): Line {
+function escapeSpans(line: Line, charset: Charset): Line {
   const spans: Span[] = [];
   for (const { text, tone } of line) {
     if (text === '') continue;
@@ -106,7 +106,7 @@ function escaped(line: Line, charset: Charset): Line {
 }
 
 /** Wraps a line, indenting its continuations to keep the structure visible. */
-function wrapped(line: Line, width: number): readonly Line[] {
+function wrapWithIndent(line: Line, width: number): readonly Line[] {
   const text = textOf(line);
   if (width < 4) return wrapLine(text, width).map((part) => plain(part));
   const indent = Math.min(text.search(/[^ ]|$/), Math.floor(width / 2));

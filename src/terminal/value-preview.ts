@@ -18,7 +18,7 @@ export function decodedText({ head, sizeBytes }: ValuePreview): string | undefin
 }
 
 /** Copies the bytes: a subarray would keep the whole received message in memory. */
-export function previewOf(value: Uint8Array, bytes: number): ValuePreview {
+export function createPreview(value: Uint8Array, bytes: number): ValuePreview {
   return { head: Uint8Array.from(value.subarray(0, bytes)), sizeBytes: value.length };
 }
 

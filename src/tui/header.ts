@@ -1,9 +1,9 @@
 import {
   formatAge,
   formatClock,
-  formatContact,
   formatCount,
   formatMicros,
+  formatShortDuration,
 } from '../shared/text/quantity.ts';
 import type { Span, Tone } from '../terminal/styled-text.ts';
 import type { Charset } from '../terminal/terminal-text.ts';
@@ -148,7 +148,7 @@ export function stateSegments(state: DashboardState, detail: Detail): readonly S
     ...(cluster === undefined
       ? []
       : detail === 'brief' && !isFrozen
-        ? presentSegments(state, cluster)
+        ? liveSegments(state, cluster)
         : clusterSegments(cluster)),
   ];
 }
@@ -157,7 +157,7 @@ export function stateSegments(state: DashboardState, detail: Detail): readonly S
  * Returns the header segments for the live cluster state. Omits the leader and quorum while no node is reachable. Shows
  * the highest term seen, so that a lagging node cannot make the term go backward.
  */
-function presentSegments(state: DashboardState, cluster: ClusterState): readonly Segment[] {
+function liveSegments(state: DashboardState, cluster: ClusterState): readonly Segment[] {
   const outage = outageOf(state);
   if (outage === undefined) return clusterSegments(cluster);
   const { term, commitIndex, revision } = state.newest;
@@ -195,7 +195,9 @@ function clusterSegments(cluster: ClusterState): readonly Segment[] {
   const { leaderId, term, commitIndex, quorum, alarms, heard, atMs } = cluster;
   const leaderAgeMs = heard.leaderAtMs === undefined ? undefined : atMs - heard.leaderAtMs;
   const age =
-    leaderAgeMs !== undefined && leaderAgeMs > 5000 ? `, ${formatContact(leaderAgeMs)} ago` : '';
+    leaderAgeMs !== undefined && leaderAgeMs > 5000
+      ? `, ${formatShortDuration(leaderAgeMs)} ago`
+      : '';
   const [alarm] = alarms;
   return [
     leaderId === undefined

@@ -78,22 +78,22 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
           if (key !== 'ctrl-c') store.dispatch({ type: 'quitDisarmed' });
           const pasted = rawPaste.textOf(store.getState(), key, burst);
           if (pasted !== undefined) {
-            carryOut(pasteActions(store.getState(), pasted));
+            dispatchAll(pasteActions(store.getState(), pasted));
             return;
           }
-          const word = words.take(store.getState(), key, performance.now());
+          const word = words.onKey(store.getState(), key, performance.now());
           if (word) store.dispatch(word);
           killGuard.run(key, keyActions(store.getState(), key), words.continuesWord());
         };
-        if (key !== 'ctrl-c') return typeAhead.take(act);
+        if (key !== 'ctrl-c') return typeAhead.enqueue(act);
         typeAhead.clear();
         act();
       },
       mouse: (event) => {
-        words.forget();
-        carryOut(mouseActions(store.getState(), event));
+        words.reset();
+        dispatchAll(mouseActions(store.getState(), event));
       },
-      paste: (text) => typeAhead.take(() => carryOut(pasteActions(store.getState(), text))),
+      paste: (text) => typeAhead.enqueue(() => dispatchAll(pasteActions(store.getState(), text))),
     });
     const control: TerminalControl = {
       exit: () => exit(),
@@ -118,8 +118,8 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
         }
       },
     };
-    const carryOut = createEffects(options, control, typeAhead);
-    const killGuard = new KillGuard(carryOut);
+    const dispatchAll = createEffects(options, control, typeAhead);
+    const killGuard = new KillGuard(dispatchAll);
     return { control, keyboard };
   }, [options, exit, suspendTerminal, waitUntilRenderFlush, write]);
   // A layout effect runs before the first frame, so no keystroke is echoed, and cleans up synchronously when Ink exits.

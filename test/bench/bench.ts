@@ -8,13 +8,13 @@ import { measureCommands } from './measure/measure-commands.ts';
 import { measureIdle } from './measure/measure-idle.ts';
 import { measureLoads } from './measure/measure-loads.ts';
 import type { CommandResult, IdleResult, Results } from './measure/results.ts';
-import { type BenchRun, contendersOf, remarking } from './measure/start-systems.ts';
+import { type BenchRun, contendersOf, tryOrRemark } from './measure/start-systems.ts';
 import { profileReport } from './profile/profile-report.ts';
 import { markdownOf } from './report/markdown.ts';
 import { writeReport } from './report/write-report.ts';
-import { type BenchSettings, settingsOf, usage } from './settings.ts';
+import { type BenchSettings, parseBenchSettings, usage } from './settings.ts';
 
-const chosen = orUsageError(() => settingsOf(process.argv.slice(2)));
+const chosen = orUsageError(() => parseBenchSettings(process.argv.slice(2)));
 if (chosen === undefined) process.stdout.write(usage);
 else await bench(chosen);
 
@@ -41,11 +41,11 @@ async function measure(run: Required<BenchRun>): Promise<Results> {
   const systems = contenders.map(({ name, description }) => ({ name, description }));
   const cells = await measureLoads(run, contenders);
   const commands: CommandResult[] = [];
-  await remarking(run, 'skipped the CLI benchmarks', async () => {
+  await tryOrRemark(run, 'skipped the CLI benchmarks', async () => {
     if (commandRuns > 0) commands.push(...(await measureCommands(run, commandRuns, contenders)));
   });
   const idle: IdleResult[] = [];
-  await remarking(run, 'skipped the idle benchmarks', async () => {
+  await tryOrRemark(run, 'skipped the idle benchmarks', async () => {
     if (idleMs > 0) idle.push(...(await measureIdle(run, contenders)));
   });
   return {

@@ -8,7 +8,7 @@ import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { median } from './measure/results.ts';
 import { contendersOf } from './measure/start-systems.ts';
 import { table } from './report/words.ts';
-import { chosen, countOf } from './settings.ts';
+import { parseChoices, parseCount } from './settings.ts';
 import { type System, stopSystem } from './systems/system.ts';
 
 const usage = `Kills or freezes the leader of three nodes, and times the next write of several clients, on mokv and on etcd.
@@ -32,8 +32,8 @@ const settings = orUsageError(() => {
   const { values } = parseArgs({ options });
   return {
     ...values,
-    rounds: countOf('--rounds', values.rounds ?? '15'),
-    systems: chosen('--systems', values.systems, ['mokv', 'etcd'] as const),
+    rounds: parseCount('--rounds', values.rounds ?? '15'),
+    systems: parseChoices('--systems', values.systems, ['mokv', 'etcd'] as const),
   };
 });
 process.stdout.write(settings.help ? usage : await measure());

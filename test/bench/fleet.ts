@@ -4,9 +4,9 @@ import { parseArgs } from 'node:util';
 import { orUsageError } from '../support/usage-error.ts';
 import { type Figure, figureTitles, measureFleet } from './fleet/measure-fleet.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
-import { contendersOf, remarking } from './measure/start-systems.ts';
+import { contendersOf, tryOrRemark } from './measure/start-systems.ts';
 import { countText, table } from './report/words.ts';
-import { chosen, countOf } from './settings.ts';
+import { parseChoices, parseCount } from './settings.ts';
 import { stopSystem } from './systems/system.ts';
 
 const usage = `Connects a fleet of clientv3 clients, kills the leader and restarts every node, first on mokv and then on etcd.
@@ -41,9 +41,9 @@ const settings = orUsageError(() => {
     passwords: values.passwords === true,
     configuration: values.passwords ? 'client-auth: [certificate, token]\n' : '',
     restMs: 20_000, // long enough for one lease renewal per client
-    clients: countOf('--clients', values.clients ?? '10000'),
-    nodes: countOf('--nodes', values.nodes ?? '3'),
-    systems: chosen('--systems', values.systems, ['mokv', 'etcd'] as const),
+    clients: parseCount('--clients', values.clients ?? '10000'),
+    nodes: parseCount('--nodes', values.nodes ?? '3'),
+    systems: parseChoices('--systems', values.systems, ['mokv', 'etcd'] as const),
   };
 });
 process.stdout.write(settings.help ? usage : await measure());
@@ -57,7 +57,7 @@ async function measure(): Promise<string> {
   for (const { name, description, start } of await contendersOf(run, settings.systems)) {
     remarks.push(`**${name}**: ${description}`);
     const system = await start({ nodes, security: 'TLS', directory: join(directory, name) });
-    const hasHeld = await remarking(run, `${name} failed`, async () => {
+    const hasHeld = await tryOrRemark(run, `${name} failed`, async () => {
       const { broken, repeated } = await measureFleet(system, settings, (figure, value) => {
         figures.set(`${name} ${figure}`, value);
         run.progress(`${name}: ${figureTitles[figure]}: ${countText(value)}`);

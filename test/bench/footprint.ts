@@ -1,11 +1,11 @@
 // Compares the measured memory of various stores with their estimated footprint (src/node/kv/footprint.ts):
 //   node test/bench/footprint.ts [MEBIBYTES] [NAME]
-import { measureApart, shapes } from '../support/kv/store-shapes.ts';
+import { measureInSubprocess, shapes } from '../support/kv/store-shapes.ts';
 
 const [mebibytes = '256', wanted = ''] = process.argv.slice(2);
 
 for (const name of Object.keys(shapes).filter((each) => each.includes(wanted))) {
-  const { count, footprint, heapBytes, bufferBytes, residentBytes } = await measureApart(
+  const { count, footprint, heapBytes, bufferBytes, residentBytes } = await measureInSubprocess(
     name,
     Number(mebibytes),
   );

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/shared/errors.ts';
 import { count } from '../../src/shared/text/quantity.ts';
-import { presentProgram } from '../support/processes/mokv-process.ts';
+import { currentProgram } from '../support/processes/mokv-process.ts';
 import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { ClientProcess } from './memory/client-process.ts';
@@ -13,7 +13,7 @@ import { type Load, loads } from './memory/loads.ts';
 import { SmallCluster } from './memory/small-cluster.ts';
 import { type Bench, mebibyte, secondsSince } from './memory/traffic.ts';
 import { fleetPrefix } from './memory/watching-fleet.ts';
-import { chosen, countOf } from './settings.ts';
+import { parseChoices, parseCount } from './settings.ts';
 
 const usage = `Runs a series of loads on three nodes. Fails if a node exceeds its memory limit, if a healthy client's
 call fails, or if a watch or a lease is lost. Linux only.
@@ -41,16 +41,16 @@ const settings = orUsageError(() => {
     allowPositionals: true,
   });
   const { help, short, only = short ? shortNames : undefined, 'store-mebibytes': cap } = values;
-  const program = resolve(values.program ?? presentProgram);
+  const program = resolve(values.program ?? currentProgram);
   if (!help && !existsSync(program)) throw new Error(`${program} does not exist`);
   return {
     help,
     flags,
     program,
-    bytes: mebibyte * countOf('--mebibytes', values.mebibytes ?? '512'),
-    capBytes: mebibyte * (cap === undefined ? Infinity : countOf('--store-mebibytes', cap)),
+    bytes: mebibyte * parseCount('--mebibytes', values.mebibytes ?? '512'),
+    capBytes: mebibyte * (cap === undefined ? Infinity : parseCount('--store-mebibytes', cap)),
     scale: short ? 1 / 4 : 1,
-    names: chosen('--only', only, Object.keys(loads)),
+    names: parseChoices('--only', only, Object.keys(loads)),
   };
 });
 if (settings.help) process.stdout.write(usage);

@@ -59,7 +59,7 @@ const quick = {
 };
 
 /** Returns undefined for `--help`. */
-export function settingsOf(args: readonly string[]): BenchSettings | undefined {
+export function parseBenchSettings(args: readonly string[]): BenchSettings | undefined {
   const text = { type: 'string' } as const;
   const flag = { type: 'boolean' } as const;
   const { values } = parseArgs({
@@ -80,20 +80,20 @@ export function settingsOf(args: readonly string[]): BenchSettings | undefined {
   });
   if (values.help) return undefined;
   const base = values.quick ? quick : full;
-  const only = chosen('--only', values.only, parts);
+  const only = parseChoices('--only', values.only, parts);
   const all = <Field extends keyof Cell>(field: Field) => [
     ...new Set(cells.map((cell) => cell[field])),
   ];
-  const loads = chosen('--in-flight', values['in-flight'], all('inFlight'));
-  const sizes = chosen('--nodes', values.nodes, all('nodes'));
-  const securities = chosen('--security', values.security, all('security'));
+  const loads = parseChoices('--in-flight', values['in-flight'], all('inFlight'));
+  const sizes = parseChoices('--nodes', values.nodes, all('nodes'));
+  const securities = parseChoices('--security', values.security, all('security'));
   return {
     ...base,
     cells: cells
       .filter(({ scenario, inFlight }) => only.includes(scenario) && loads.includes(inFlight))
       .filter(({ nodes, security }) => sizes.includes(nodes) && securities.includes(security)),
-    systems: chosen('--systems', values.systems, systemNames),
-    rounds: values.rounds === undefined ? base.rounds : countOf('--rounds', values.rounds),
+    systems: parseChoices('--systems', values.systems, systemNames),
+    rounds: values.rounds === undefined ? base.rounds : parseCount('--rounds', values.rounds),
     commandRuns: only.includes('commands') ? base.commandRuns : 0,
     idleMs: only.includes('idle') ? base.idleMs : 0,
     program: values.program,
@@ -103,7 +103,7 @@ export function settingsOf(args: readonly string[]): BenchSettings | undefined {
 }
 
 /** Parses a comma-separated option into choices, in the order of `all`. Defaults to all choices. */
-export function chosen<Choice>(
+export function parseChoices<Choice>(
   option: string,
   text: string | undefined,
   all: readonly Choice[],
@@ -115,7 +115,7 @@ export function chosen<Choice>(
   return all.filter((choice) => names.includes(String(choice)));
 }
 
-export function countOf(option: string, text: string): number {
+export function parseCount(option: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
   throw new Error(`${option} must be a positive integer, got "${text}"`);

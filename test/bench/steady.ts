@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
-import { contendersOf, remarking } from './measure/start-systems.ts';
-import { chosen, countOf } from './settings.ts';
+import { contendersOf, tryOrRemark } from './measure/start-systems.ts';
+import { parseChoices, parseCount } from './settings.ts';
 import { measureSteadiness, type Row } from './steady/measure-steadiness.ts';
 import { type OperationName, titles } from './steady/operation.ts';
 import { markdownOf, waitCells } from './steady/report.ts';
@@ -38,10 +38,10 @@ const settings = orUsageError(() => {
       help: flag,
     },
   });
-  const keys = countOf('--keys', values.keys ?? '1000000');
-  const many = countOf('--many', values.many ?? `${Math.ceil(keys / 10)}`);
-  const names = chosen('--only', values.only && `idle,${values.only}`, allNames);
-  return { ...values, keys, many, names, nodes: countOf('--nodes', values.nodes ?? '3') };
+  const keys = parseCount('--keys', values.keys ?? '1000000');
+  const many = parseCount('--many', values.many ?? `${Math.ceil(keys / 10)}`);
+  const names = parseChoices('--only', values.only && `idle,${values.only}`, allNames);
+  return { ...values, keys, many, names, nodes: parseCount('--nodes', values.nodes ?? '3') };
 });
 process.stdout.write(settings.help ? usage : await measure());
 
@@ -54,7 +54,7 @@ async function measure(): Promise<string> {
   const systems = await contendersOf(run, alone ? ['mokv'] : ['mokv', 'etcd']);
   const rows: Row[] = [];
   for (const { name, start } of systems) {
-    await remarking(run, `${name} did not start`, async () => {
+    await tryOrRemark(run, `${name} did not start`, async () => {
       const system = await start({ nodes, security: 'TLS', directory: join(directory, name) });
       for await (const row of measureSteadiness(system, store, names)) {
         rows.push(row);

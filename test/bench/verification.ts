@@ -7,7 +7,7 @@ import { Alarms } from '../../src/node/observability/alarms.ts';
 import { Journal } from '../../src/node/observability/journal.ts';
 import { Pacer } from '../../src/node/pacer/pacer.ts';
 import { saveSnapshot } from '../../src/node/start/replica-disk.ts';
-import { reportOn } from '../../src/node/verification/contents-report.ts';
+import { hashContents } from '../../src/node/verification/contents-report.ts';
 import { FileScrub } from '../../src/node/verification/file-scrub.ts';
 import { byteStringOfText } from '../../src/shared/keys/byte-string.ts';
 import { CapturedLog } from '../support/captured-log.ts';
@@ -58,7 +58,7 @@ const scrub = new FileScrub({
 // The scrub's timers don't keep the process alive.
 const alive = setInterval(() => {}, 1000);
 await measure(`contents, ${keys} keys`, () =>
-  reportOn(store.state(), new Pacer(), new AbortController().signal),
+  hashContents(store.state(), new Pacer(), new AbortController().signal),
 );
 await measure(`files, ${await storage.snapshotSize(meta)} bytes`, () => scrub.pass());
 clearInterval(alive);

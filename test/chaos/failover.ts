@@ -13,7 +13,7 @@ import { connect } from '../../src/client/connect.ts';
 import { until } from '../support/poll.ts';
 import type { NodeProcess } from '../support/processes/mokv-process.ts';
 import { startThreeNodes } from '../support/processes/node-clusters.ts';
-import { SteadyWriter, writePlainly } from '../support/processes/steady-writer.ts';
+import { SteadyWriter, writeWithRawClients } from '../support/processes/steady-writer.ts';
 import { RawClient } from '../support/raw-client.ts';
 
 export interface FailoverCounts {
@@ -115,7 +115,7 @@ class Cluster {
     await leader.node.end('SIGKILL');
     await this.#writeTo(others);
     const gap = performance.now() - start;
-    await this.#bringBack(leader);
+    await this.#restart(leader);
     return gap;
   }
 
@@ -131,21 +131,21 @@ class Cluster {
     });
     this.#writes += 1;
     const writers = [
-      new SteadyWriter(`plain/${this.#writes}`, (key) => writePlainly(clients, key)),
+      new SteadyWriter(`plain/${this.#writes}`, (key) => writeWithRawClients(clients, key)),
       new SteadyWriter(`library/${this.#writes}`, (key) => library.set(key, Buffer.from(key))),
     ];
-    const goOn = () => Promise.all(writers.map((writer) => writer.goOn(20)));
-    await goOn();
+    const waitForWrites = () => Promise.all(writers.map((writer) => writer.waitForWrites(20)));
+    await waitForWrites();
     for (const writer of writers) writer.longestMs = 0;
     await leader.node.end(signal);
-    await goOn();
+    await waitForWrites();
     await Promise.all(writers.map((writer) => writer.end()));
     library.close();
     for (const { acknowledged, failures } of writers) {
       if (failures.length > 0) throw failures[0];
       for (const key of acknowledged) this.acknowledged.add(key);
     }
-    await this.#bringBack(leader);
+    await this.#restart(leader);
     return Math.max(...writers.map(({ longestMs }) => longestMs));
   }
 
@@ -196,7 +196,7 @@ class Cluster {
     }
   }
 
-  async #bringBack(member: Member): Promise<void> {
+  async #restart(member: Member): Promise<void> {
     member.client.close();
     member.client = new RawClient(member.node.endpoint, this.#home);
     await member.node.start();

@@ -12,7 +12,7 @@ import {
 } from '../../src/node/transport/request-codec.ts';
 import {
   decodeResponse,
-  encodeErrorAnswer,
+  encodeErrorResponse,
   encodeFailedInstall,
   encodeResponse,
 } from '../../src/node/transport/response-codec.ts';
@@ -259,7 +259,7 @@ describe('hashicorp/raft 1.7.3 responses', () => {
 
   it('encodes errors as Go does', () => {
     const version = 'operation not supported with current protocol version';
-    expect(encodeErrorAnswer(version).toString('hex')).toBe(
+    expect(encodeErrorResponse(version).toString('hex')).toBe(
       named('append_entries/error_nil_body', 'response').hex,
     );
     expect(encodeFailedInstall(8, 'short read').toString('hex')).toBe(

@@ -26,7 +26,7 @@ import {
   LzwDecoder,
 } from '../../src/node/gossip/transport/compression.ts';
 import { decrypt } from '../../src/node/gossip/transport/encryption.ts';
-import { ipOf } from '../../src/node/gossip/transport/ip-address.ts';
+import { formatIp } from '../../src/node/gossip/transport/ip-address.ts';
 import { Keyring } from '../../src/node/gossip/transport/keyring.ts';
 import {
   decodeCompound,
@@ -93,7 +93,7 @@ function fieldsOf(message: MemberlistMessage): Readonly<Record<string, unknown>>
     case 'indirectPing':
       return {
         ...{ type: '1:indirectPing', Nack: message.nack, Node: message.node, SeqNo: message.seqNo },
-        ...{ Port: message.target.port, Target: ipOf(message.target.address) },
+        ...{ Port: message.target.port, Target: formatIp(message.target.address) },
         ...sourceOf(message),
       };
     case 'ackResp': {
@@ -114,7 +114,12 @@ function fieldsOf(message: MemberlistMessage): Readonly<Record<string, unknown>>
     case 'alive': {
       const tags = Object.fromEntries(decodeTags(message.meta));
       return {
-        ...{ type: '4:alive', Addr: ipOf(message.address), Port: message.port, Node: message.node },
+        ...{
+          type: '4:alive',
+          Addr: formatIp(message.address),
+          Port: message.port,
+          Node: message.node,
+        },
         ...{ Incarnation: message.incarnation, Vsn: [...message.vsn] },
         Meta: message.meta.length === 0 ? null : { tagsMagic: 255, tags },
       };
@@ -127,7 +132,7 @@ function fieldsOf(message: MemberlistMessage): Readonly<Record<string, unknown>>
 function sourceOf({ source }: Ping | IndirectPing): Readonly<Record<string, unknown>> {
   if (source === undefined) return {};
   const { address, node: SourceNode, port: SourcePort } = source;
-  return { SourceAddr: ipOf(address), SourceNode, SourcePort };
+  return { SourceAddr: formatIp(address), SourceNode, SourcePort };
 }
 
 /** Returns a Serf message's fields, except for payloads, which the vectors store in decoded form. */
@@ -144,7 +149,7 @@ function serfFieldsOf(payload: Uint8Array): Readonly<Record<string, unknown>> {
     case 'query': {
       const { id: ID, ltime: LTime, name: Name, relayFactor: RelayFactor } = message;
       const Timeout = message.timeoutMs * 1e6;
-      return { serf: { ID, LTime, Name, RelayFactor, Timeout, Addr: ipOf(message.address) } };
+      return { serf: { ID, LTime, Name, RelayFactor, Timeout, Addr: formatIp(message.address) } };
     }
     case 'queryResponse': {
       const { from: From, id: ID, ltime: LTime } = message;

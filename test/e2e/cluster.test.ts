@@ -7,7 +7,11 @@ import { KvClient } from '../../src/client/kv-client.ts';
 import { parseEndpoint } from '../../src/shared/net/host-port.ts';
 import { until } from '../support/poll.ts';
 import type { CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
-import { createFurtherNode, rolesOf, startThreeNodes } from '../support/processes/node-clusters.ts';
+import {
+  createAdditionalNode,
+  rolesOf,
+  startThreeNodes,
+} from '../support/processes/node-clusters.ts';
 
 type Three = readonly [NodeProcess, NodeProcess, NodeProcess];
 
@@ -192,7 +196,7 @@ describe('a cluster that loses nodes', () => {
     });
     expect(await operator.run(['member', 'remove', leaving, '-y'])).toMatchObject({ code: 0 });
     await nodeNamed(nodes, leaving).end('SIGTERM');
-    const fresh = await createFurtherNode(home, 'n4');
+    const fresh = await createAdditionalNode(home, 'n4');
     others.push(fresh);
     fresh.spawn();
     expect(await add(operator, 'n4', fresh)).toMatchObject({ code: 0, stdout: 'OK\n' });

@@ -87,11 +87,11 @@ export function mutated(corpus: readonly FuzzInput[], random: Random): FuzzInput
 export function decodeAll({ kind, bytes }: FuzzInput): void {
   if (kind === 'packet') {
     for (const message of decodePacket(bytes, undefined).messages)
-      refusable(() => tryMessage(message));
-  } else refusable(() => tryStream(bytes));
+      ignoreCorrupt(() => tryMessage(message));
+  } else ignoreCorrupt(() => tryStream(bytes));
 }
 
-function refusable(work: () => void): void {
+function ignoreCorrupt(work: () => void): void {
   try {
     work();
   } catch (error) {
@@ -104,14 +104,14 @@ function tryMessage(bytes: Uint8Array): void {
   same(message, decodeMessage(encodeMessage(message)));
   if (message.type === 'user') trySerf(message.payload);
   if (message.type === 'alive') decodeTags(message.meta);
-  if (message.type === 'ackResp') refusable(() => decodeCoordinate(message.payload));
+  if (message.type === 'ackResp') ignoreCorrupt(() => decodeCoordinate(message.payload));
 }
 
 function trySerf(bytes: Uint8Array): void {
   const message = decodeSerfMessage(bytes);
   same(message, decodeSerfMessage(encodeSerfMessage(message)));
   const inner = innerOf(message);
-  if (inner !== undefined && inner.length > 0) refusable(() => trySerf(inner));
+  if (inner !== undefined && inner.length > 0) ignoreCorrupt(() => trySerf(inner));
 }
 
 function innerOf(message: SerfMessage): Uint8Array | undefined {

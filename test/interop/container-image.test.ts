@@ -5,14 +5,14 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { connect } from '../../src/client/index.ts';
 import { version } from '../../src/shared/version.ts';
 import { ContainerHost } from '../support/containers/container-host.ts';
-import { answers, Podman, runsContainers } from '../support/containers/podman.ts';
+import { Podman, respondsOk, runsContainers } from '../support/containers/podman.ts';
 import { MarkedSamples } from '../support/manual/samples.ts';
 import { until } from '../support/poll.ts';
 import { PortForward } from '../support/processes/port-forward.ts';
 import { SteadyWriter } from '../support/processes/steady-writer.ts';
 
 const names = ['n1', 'n2', 'n3'];
-const patienceMs = 90_000;
+const waitTimeoutMs = 90_000;
 
 const samples = new MarkedSamples('podman');
 const blocks = (heading: string): string[] => samples.take('docs/running/containers.md', heading);
@@ -112,9 +112,9 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
         expect(before).not.toContainEqual(address);
         await ready(address.host);
       }
-      await writer.goOn(20);
+      await writer.waitForWrites(20);
     };
-    await writer.goOn(20);
+    await writer.waitForWrites(20);
     await host.shell(blocks('Renew the certificates')[0]);
     await Promise.all(names.map((name) => logs(name, 'server certificate reloaded')));
     for (const name of names) await restart([name], 'stop');
@@ -138,7 +138,7 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
         const voters = status?.servers.map(({ addr, voter }) => (voter ? addr : 'non-voter'));
         return voters?.toSorted().join() === wanted.join() || undefined;
       };
-      await until('all nodes to vote, at their new addresses', look, patienceMs);
+      await until('all nodes to vote, at their new addresses', look, waitTimeoutMs);
     }
   });
 
@@ -148,17 +148,17 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
 
   async function startHost(): Promise<ContainerHost> {
     const host = await ContainerHost.start(podman);
-    onTestFinished(() => host.close(), patienceMs);
+    onTestFinished(() => host.close(), waitTimeoutMs);
     return host;
   }
 
   async function ready(address: string): Promise<void> {
-    const look = async () => (await answers(`http://${address}:4000/readyz`, 500)) || undefined;
-    await until(`${address} to be ready`, look, patienceMs);
+    const look = async () => (await respondsOk(`http://${address}:4000/readyz`, 500)) || undefined;
+    await until(`${address} to be ready`, look, waitTimeoutMs);
   }
 
   async function logs(container: string, text: string): Promise<void> {
     const look = async () => (await podman.logOf(container)).includes(text) || undefined;
-    await until(`${container} to log ${text}`, look, patienceMs);
+    await until(`${container} to log ${text}`, look, waitTimeoutMs);
   }
 });

@@ -11,7 +11,7 @@ import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { follow } from '../support/manual/reader.ts';
+import { runSamples } from '../support/manual/reader.ts';
 import { MarkedSamples } from '../support/manual/samples.ts';
 import { until } from '../support/poll.ts';
 import { hasProgram } from '../support/prerequisites.ts';
@@ -122,7 +122,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
   /** Runs the samples of a docs page or section on `machine` (default: the operator's machine). */
   async function read(section: string, machine?: DebianMachine): Promise<void> {
     const [page, heading] = section.split('#');
-    const flaws = await follow(samples.under(`docs/${page}`, heading), (script) =>
+    const flaws = await runSamples(samples.under(`docs/${page}`, heading), (script) =>
       run(machine ? [...machine.prefix, 'bash', '-c', script] : onWorkstation(script)),
     );
     if (flaws.length > 0) await fail(flaws);

@@ -23,9 +23,9 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
   let program: string;
   let mokv: MokvCluster;
   let etcd: Cluster;
-  let away: readonly ClusterNode[] = [];
+  let downNodes: readonly ClusterNode[] = [];
   /** A failure leaves the stores in an unknown state, so the next scenario starts new clusters. */
-  let isSpoiled = false;
+  let isDirty = false;
 
   beforeAll(async () => {
     program = await etcdProgram('clientv3');
@@ -42,7 +42,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     ['pages, sorts and watches of thousands of keys', 'many-keys'],
     ['the Lock and Election services', 'lock-services'],
   ] as const)("matches etcd's responses for %s", async ([, scenario]) => {
-    expect(await play(scenario)).toEqual(passed);
+    expect(await runScenario(scenario)).toEqual(passed);
   });
 
   it.for([
@@ -58,7 +58,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     ['keeps a watch without a gap at a node that catches up by a snapshot', 'lagging'],
     ['gets a no-leader error if it requires a leader', 'require-leader'],
   ] as const)('%s', async ([, scenario]) => {
-    expect(await play(scenario)).toEqual(passed);
+    expect(await runScenario(scenario)).toEqual(passed);
   });
 
   async function startClusters(): Promise<void> {
@@ -72,27 +72,27 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
   }
 
   /** Runs a scenario. Each line that the program prints requests a fault, which is acknowledged once injected. */
-  async function play(scenario: string) {
-    if (isSpoiled) await endClusters().then(startClusters);
-    isSpoiled = true;
+  async function runScenario(scenario: string) {
+    if (isDirty) await endClusters().then(startClusters);
+    isDirty = true;
     const flags = [`--reference=${etcd.nodes[0]?.url}`, `--seed=${process.env.SEED ?? 1}`];
     const child = spawn(program, [...clientFlags(mokv), ...flags, scenario]);
     const ended = Promise.all([text(child.stderr), once(child, 'close')]);
     child.stdin.on('error', () => {}); // the program may exit during a fault
     try {
       for await (const fault of createInterface(child.stdout)) {
-        await cause(fault);
+        await injectFault(fault);
         child.stdin.write('\n');
       }
     } finally {
       child.stdin.end();
     }
     const [complaints, [code]] = await ended;
-    isSpoiled = code !== 0;
+    isDirty = code !== 0;
     return { code, complaints };
   }
 
-  async function cause(fault: string): Promise<unknown> {
+  async function injectFault(fault: string): Promise<unknown> {
     switch (fault) {
       case 'kill the leader':
         return kill([await mokv.leader()]);
@@ -107,26 +107,26 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
       case 'resume the last':
         return resumeLast();
       case 'write snapshots':
-        return Promise.all(mokv.nodes.filter((node) => !away.includes(node)).map(snapshot));
+        return Promise.all(mokv.nodes.filter((node) => !downNodes.includes(node)).map(snapshot));
     }
     throw new Error(`there is no fault "${fault}"`);
   }
 
   async function kill(nodes: readonly ClusterNode[]): Promise<void> {
-    away = nodes;
+    downNodes = nodes;
     await Promise.all(nodes.map((node) => node.kill()));
   }
 
   async function startKilled(): Promise<void> {
-    await Promise.all(away.map((node) => node.start()));
-    away = [];
+    await Promise.all(downNodes.map((node) => node.start()));
+    downNodes = [];
   }
 
   async function pauseLast(): Promise<void> {
     if ((await mokv.leader()).name !== 'n1') {
       await mokv.client.cluster.transferLeadership('n1', { deadline: Date.now() + 10_000 });
     }
-    away = mokv.nodes.slice(-1);
+    downNodes = mokv.nodes.slice(-1);
     signalLast('SIGSTOP');
   }
 
@@ -134,7 +134,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     const restores = () => mokv.nodes.at(-1)?.log().split('snapshot restored').length;
     const before = restores();
     signalLast('SIGCONT');
-    away = [];
+    downNodes = [];
     await until('a snapshot to be restored', () => restores() !== before || undefined);
   }
 

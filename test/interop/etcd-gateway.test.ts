@@ -50,7 +50,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
   }
 
   /** Asserts that etcd and mokv respond identically. For IDs and the fields in `own`, only the types must match. */
-  async function alike(
+  async function expectSameResponse(
     script: (client: HttpClient) => Promise<unknown>,
     own: readonly string[] = [],
   ): Promise<void> {
@@ -69,7 +69,10 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
     own: readonly string[] = [],
   ): Promise<void> {
     for (const sent of bodies) {
-      await alike(async (client) => ({ path, sent, ...(await client.ask(path, sent)) }), own);
+      await expectSameResponse(
+        async (client) => ({ path, sent, ...(await client.ask(path, sent)) }),
+        own,
+      );
     }
   }
 
@@ -128,8 +131,10 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
       ['message'],
     );
     await post('/v3/cluster/member/remove', [{ ID: -1 }], ['message']);
-    await alike((client) => client.ask('/v3/kv/put', { key: a, value: 'A'.repeat(2_200_000) }));
-    await alike(
+    await expectSameResponse((client) =>
+      client.ask('/v3/kv/put', { key: a, value: 'A'.repeat(2_200_000) }),
+    );
+    await expectSameResponse(
       (client) => client.ask('/v3/kv/put', { key: a, value: 'A'.repeat(6_000_000) }),
       ['message'],
     );
@@ -157,7 +162,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
   });
 
   it('watches', async () => {
-    await alike(async (client) => {
+    await expectSameResponse(async (client) => {
       const watch = client.stream('/v3/watch');
       watch.request.end(
         JSON.stringify({
@@ -170,13 +175,13 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
       return [created, await watch.next()];
     });
     for (const start_revision of [1, 3]) {
-      await alike(async (client) => {
+      await expectSameResponse(async (client) => {
         const watch = client.stream('/v3/watch');
         watch.request.end(JSON.stringify({ create_request: { key: a, start_revision } }));
         return [await watch.next(), await watch.next()];
       });
     }
-    await alike(
+    await expectSameResponse(
       (client) =>
         client
           .ask('/v3/watch', { create_request: { key: a } }, { 'grpc-timeout': '1S' })
@@ -189,7 +194,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
     await post('/v3/lease/grant', [{ ID: 10, TTL: 600 }]);
     await post('/v3/lock/lock', [{ name: a, lease: 10 }]);
     await post('/v3/lock/unlock', [{ key: btoa('a/a') }]);
-    await alike(async (client) => {
+    await expectSameResponse(async (client) => {
       const won = await client.ask('/v3/election/campaign', { name: b, lease: 10, value: a });
       const { leader } = won.body;
       const observer = client.stream('/v3/election/observe');
@@ -228,7 +233,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
       'raftAppliedIndex',
     ];
     // mokv reports no quota unless one is configured, and a new etcd has no storage version for a few seconds.
-    await alike(
+    await expectSameResponse(
       async (client) => ({
         ...(await client.ask('/v3/maintenance/status', {})).body,
         dbSizeQuota: 0,
@@ -239,7 +244,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
   });
 
   it('a snapshot', async () => {
-    await alike(async (client) => {
+    await expectSameResponse(async (client) => {
       const { body } = await client.ask('/v3/maintenance/snapshot', {});
       const blobs: Buffer[] = body.map(({ result }: { result: { blob: string } }) =>
         Buffer.from(result.blob, 'base64'),
@@ -251,7 +256,10 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
   });
 
   it('version and health', async () => {
-    await alike((client) => client.ask('/version'), ['etcdserver', 'etcdcluster', 'storage']);
+    await expectSameResponse(
+      (client) => client.ask('/version'),
+      ['etcdserver', 'etcdcluster', 'storage'],
+    );
     expect((await mokv.ask('/version')).body).toMatchObject({ etcdcluster: '3.7.0' });
     for (const path of [
       '/health',
@@ -263,7 +271,7 @@ gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
       '/',
       '/v3/kv/range',
     ]) {
-      await alike((client) => client.ask(path));
+      await expectSameResponse((client) => client.ask(path));
     }
   });
 });

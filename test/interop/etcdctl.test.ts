@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '../support/poll.ts';
 import { mokv as runMokv } from '../support/processes/mokv-process.ts';
-import { createFurtherNode } from '../support/processes/node-clusters.ts';
+import { createAdditionalNode } from '../support/processes/node-clusters.ts';
 import { type Cluster, startEtcdCluster, startMokvCluster } from './etcd/clusters.ts';
 import { Etcdctl, withoutIdsAndTimes } from './etcd/etcdctl.ts';
 import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
@@ -29,7 +29,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   }
 
   /** Asserts that both clusters produce the same output, and returns it. */
-  async function alike(script: (etcdctl: Etcdctl) => Promise<string>): Promise<string> {
+  async function expectSameOutput(script: (etcdctl: Etcdctl) => Promise<string>): Promise<string> {
     const [real, ours] = await Promise.all([script(etcd), script(mokv)]);
     expect(withoutIdsAndTimes(ours)).toBe(withoutIdsAndTimes(real));
     return ours;
@@ -55,19 +55,21 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
       ...['get a --consistency=s --print-value-only --hex', 'get a --user=someone:secret'],
       ...['del none', 'del b --prev-kv', 'del a --prefix --prev-kv -w json'],
     ];
-    expect(await alike(each(lines))).toContain('$ get a --rev=2\na\n1\n');
+    expect(await expectSameOutput(each(lines))).toContain('$ get a --rev=2\na\n1\n');
   });
 
   it('txn', async () => {
     const txn =
       'ver("t") = "0"\nmod("u") < "9"\n\nput t 1\nput "\\xff" 2\nget t\n\nget "\\xff"\ndel t\n\n';
-    expect(await alike((one) => one.run('txn', txn))).toMatch(/^SUCCESS/);
-    expect(await alike((one) => one.run('txn -w json', txn))).toContain('"deleted":1');
-    expect(await alike((one) => one.run('txn', '\nput t 1\nput t 2\n\n\n'))).toContain('duplicate');
+    expect(await expectSameOutput((one) => one.run('txn', txn))).toMatch(/^SUCCESS/);
+    expect(await expectSameOutput((one) => one.run('txn -w json', txn))).toContain('"deleted":1');
+    expect(await expectSameOutput((one) => one.run('txn', '\nput t 1\nput t 2\n\n\n'))).toContain(
+      'duplicate',
+    );
   });
 
   it('watch', async () => {
-    const output = await alike(async (one) => {
+    const output = await expectSameOutput(async (one) => {
       const watch = one.start('watch -i');
       watch.stdin.write('watch a --prefix --rev=2 --prev-kv\n');
       await one.run('put az last');
@@ -88,11 +90,11 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
       'get a --rev=4',
       'watch a --rev=3',
     ];
-    expect(await alike(each(lines))).toContain('compacted revision 4');
+    expect(await expectSameOutput(each(lines))).toContain('compacted revision 4');
   });
 
   it('lease', async () => {
-    const output = await alike(async (one) => {
+    const output = await expectSameOutput(async (one) => {
       const granted = await one.run('lease grant 600');
       const [, id] = granted.split(' ');
       const looks = [
@@ -115,7 +117,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   });
 
   it('lock', async () => {
-    const output = await alike(async (one) => {
+    const output = await expectSameOutput(async (one) => {
       const first = one.start('lock door');
       await first.printed('door/');
       const second = one.run('lock door printenv ETCD_LOCK_REV');
@@ -126,7 +128,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   });
 
   it('elect', async () => {
-    const output = await alike(async (one) => {
+    const output = await expectSameOutput(async (one) => {
       const listener = one.start('elect --listen chair');
       const first = one.start('elect chair first');
       await Promise.all([first.printed('first'), listener.printed('first')]);
@@ -141,7 +143,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   });
 
   it('make-mirror', async () => {
-    const output = await alike(async (one) => {
+    const output = await expectSameOutput(async (one) => {
       const { ca, cert, key } = one.cluster.tls ?? {};
       const files = `--dest-cacert=${ca} --dest-cert=${cert} --dest-key=${key}`;
       await one.run('put from/a 1');
@@ -165,12 +167,14 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
       'endpoint health --cluster',
       'auth status',
     ];
-    expect((await alike(each(lines))).match(/is healthy/g)).toHaveLength(3);
+    expect((await expectSameOutput(each(lines))).match(/is healthy/g)).toHaveLength(3);
   });
 
   it('endpoint status, except for sizes, log length and patch version', async () => {
     const own = /^"(DBSize\w*|Raft\w*Index|Leader|Version)".*/gm;
-    await alike(async (one) => (await one.run('endpoint status -w fields')).replaceAll(own, '$1'));
+    await expectSameOutput(async (one) =>
+      (await one.run('endpoint status -w fields')).replaceAll(own, '$1'),
+    );
     const rows = (await mokv.run('endpoint status --cluster')).split('\n');
     expect(
       rows.filter((row) => row.includes('true')).map((row) => row.split(', ').slice(0, 3)),
@@ -179,7 +183,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
 
   it('endpoint hashkv, except for the hash value, which matches across nodes', async () => {
     const lines = [0, 3, 5, 999].map((revision) => `endpoint hashkv --rev=${revision} -w json`);
-    await alike(async (one) => (await each(lines)(one)).replaceAll(/"hash":\d+/g, ''));
+    await expectSameOutput(async (one) => (await each(lines)(one)).replaceAll(/"hash":\d+/g, ''));
     const hashes = await each(
       [5, 6].map((revision) => `endpoint hashkv --cluster --rev=${revision} -w json`),
     )(mokv);
@@ -193,8 +197,10 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
 
   it('snapshot save writes a file that mokv can restore', async () => {
     const large = Buffer.alloc(1_500_000, 0xfe);
-    expect(await alike((one) => one.run('put large', large))).toBe('OK\n');
-    expect(await alike(each(['snapshot save backup']))).toContain('Snapshot saved at backup');
+    expect(await expectSameOutput((one) => one.run('put large', large))).toBe('OK\n');
+    expect(await expectSameOutput(each(['snapshot save backup']))).toContain(
+      'Snapshot saved at backup',
+    );
     const saved = await mokv.run('get  --prefix');
     const fresh = await atFollower(await startMokvCluster({ nodes: 1, security: 'TLS' }));
     const env = { HOME: fresh.cluster.home, MOKV_ENDPOINTS: new URL(fresh.node.url).host };
@@ -214,7 +220,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   });
 
   it('move-leader', async () => {
-    await alike(async (one) => {
+    await expectSameOutput(async (one) => {
       const leader = await one.cluster.leader();
       const next = one.cluster.nodes.find((node) => node !== leader && node !== one.node);
       const ids = ['1', await one.memberId(leader.name), await one.memberId(`${next?.name}`)];
@@ -225,13 +231,13 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   });
 
   it('member list, update and promote', async () => {
-    await alike(async (one) =>
+    await expectSameOutput(async (one) =>
       withoutIdsAndTimes(await one.run('member list'))
         .split('\n')
         .sort()
         .join('\n'),
     );
-    const output = await alike(async (one) => {
+    const output = await expectSameOutput(async (one) => {
       const [first, second] = (await one.json('member list --hex')).members;
       const url = `--peer-urls=${first.peerURLs}`;
       return each([
@@ -243,7 +249,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   });
 
   it('member add (requires a running, named node) and member remove', async () => {
-    const node = await createFurtherNode(mokv.cluster.home, 'n4');
+    const node = await createAdditionalNode(mokv.cluster.home, 'n4');
     onTestFinished(async () => void (await node.end('SIGKILL')));
     const add = (name: string) =>
       `member add n4 --learner --peer-urls=https://${name}${node.endpoint}`;
@@ -252,7 +258,7 @@ describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
     );
     node.spawn();
     await node.logged('"msg":"serving"');
-    const output = await alike(async (one) => {
+    const output = await expectSameOutput(async (one) => {
       // etcd rejects membership changes until its members have been connected for a few seconds.
       const added = await until('the cluster to be healthy', async () => {
         const answer = await one.run(add(one === mokv ? 'n4@' : ''));

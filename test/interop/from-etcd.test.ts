@@ -50,18 +50,18 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     await fresh.run('put busy before');
     const before = await fresh.json('get busy');
     expect(await move()).toMatchObject(
-      refusal(2, 'the 1 key in this cluster requires confirmation'),
+      failureWith(2, 'the 1 key in this cluster requires confirmation'),
     );
-    expect(await whileWriting(old, move('-y'))).toMatchObject(refusal(4, '"busy" has changed'));
+    expect(await whileWriting(old, move('-y'))).toMatchObject(failureWith(4, '"busy" has changed'));
     await old.run(`put ${'k'.repeat(5000)} v`);
-    expect(await move('-y')).toMatchObject(refusal(2, 'a key of 5000 bytes'));
+    expect(await move('-y')).toMatchObject(failureWith(2, 'a key of 5000 bytes'));
     for (const line of ['del k --prefix', 'user add root:a:b', 'auth enable']) await old.run(line);
-    expect(await move('-y')).toMatchObject(refusal(5, 'using --etcd-user'));
-    expect(await move('-y', '--etcd-user=root:x')).toMatchObject(refusal(5, 'password'));
+    expect(await move('-y')).toMatchObject(failureWith(5, 'using --etcd-user'));
+    expect(await move('-y', '--etcd-user=root:x')).toMatchObject(failureWith(5, 'password'));
     const { stdout } = await move('--dry-run', '--allow-writes', '--etcd-user=root:a:b');
     expect(stdout).toContain('would replace 1 key by 1 key and 0 leases');
     await old.node.kill();
-    expect(await move('-y')).toMatchObject(refusal(6, 'cannot connect to etcd'));
+    expect(await move('-y')).toMatchObject(failureWith(6, 'cannot connect to etcd'));
     expect(await fresh.json('get busy')).toEqual(before);
   });
 
@@ -71,14 +71,14 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     expect(await move()).toMatchObject({ code: 0, stderr: '' });
     expect(await fresh.run('get d --print-value-only')).toHaveLength(1_400_001);
     const moveWith = (...flags: string[]) => node.run(['from-etcd', old.node.url, ...flags]);
-    expect(await moveWith()).toMatchObject(refusal(6, 'certificate'));
+    expect(await moveWith()).toMatchObject(failureWith(6, 'certificate'));
     expect(await moveWith(`--etcd-cacert=${tls?.ca}`)).toMatchObject(
-      refusal(6, 'certificate required'),
+      failureWith(6, 'certificate required'),
     );
   });
 });
 
-function refusal(code: number, text: string) {
+function failureWith(code: number, text: string) {
   return { code, stderr: expect.stringContaining(text) };
 }
 

@@ -30,7 +30,7 @@ const isPossible =
 
 const chart = fileURLToPath(new URL('../../deploy/helm/mokv', import.meta.url));
 const image = `--set=image.repository=${Podman.image}`;
-const patienceMs = 100_000;
+const waitTimeoutMs = 100_000;
 
 const samples = new MarkedSamples('helm');
 const blocks = (heading: string): string[] => samples.take('docs/running/kubernetes.md', heading);
@@ -130,14 +130,14 @@ describe.skipIf(!hasHelm)('the chart', () => {
 
 // The tests follow the lifecycle of one Helm release, so none can run in isolation.
 describe.skipIf(!isPossible)('a release of the chart', () => {
-  const ending: (() => unknown)[] = [];
+  const cleanups: (() => unknown)[] = [];
   let cluster: TestCluster;
   let client: KvClient;
   let writer: SteadyWriter;
   let clusterId: string;
 
   beforeAll(async () => {
-    cluster = await startTestCluster(ending);
+    cluster = await startTestCluster(cleanups);
   });
 
   afterEach(({ task }) => {
@@ -149,7 +149,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
   });
 
   afterAll(async () => {
-    for (const end of ending.toReversed()) await end();
+    for (const end of cleanups.toReversed()) await end();
   });
 
   it('installs with only the image name set, and passes helm test', async () => {
@@ -169,11 +169,11 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     await until(
       'the Secret of the user',
       () => secret('user-shop').catch(() => undefined),
-      patienceMs,
+      waitTimeoutMs,
     );
     const shop = await connectAs('shop');
     const write = (key: string) => shop.set(key, Buffer.from(key));
-    await until('the new rules', () => write('shop/a').catch(() => undefined), patienceMs);
+    await until('the new rules', () => write('shop/a').catch(() => undefined), waitTimeoutMs);
     await expect(write('other')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     shop.close();
   });
@@ -181,15 +181,15 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
   it('grows to five without a restart', async () => {
     await cluster.shell(blocks('Scale')[0]);
     await hasVoters(5);
-    expect(startsOfNodes()).toBe(5);
+    expect(countNodeStarts()).toBe(5);
   });
 
   it('scales down to three while one of the removed pods is down', async () => {
     await cluster.kubelet.fail('mokv-4');
     await cluster.kubectl('scale statefulset/mokv --replicas=3');
     await hasVoters(3);
-    await writer.goOn(10);
-    cluster.kubelet.mend('mokv-4');
+    await writer.waitForWrites(10);
+    cluster.kubelet.repair('mokv-4');
     expect(cluster.kubelet.problems).toEqual([]);
   });
 
@@ -205,14 +205,14 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     await until(
       'the nodes to take the new certificate',
       () => hasReloaded() || undefined,
-      patienceMs,
+      waitTimeoutMs,
     );
     const [ca, gossip, server] = await Promise.all(['ca', 'gossip', 'server'].map(secret));
     expect([ca, gossip]).toEqual(before.slice(0, 2));
     expect(
       new X509Certificate(server?.['tls.crt'] ?? '').checkHost('kv.example.com'),
     ).toBeDefined();
-    expect(startsOfNodes()).toBe(5);
+    expect(countNodeStarts()).toBe(5);
   });
 
   it('renews a certificate on demand by running the CronJob', async () => {
@@ -238,10 +238,10 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     await until(
       'mokv-2 to wait',
       () => logOf('mokv-2').includes('1 of 3 voters would be up') || undefined,
-      patienceMs,
+      waitTimeoutMs,
     );
-    await writer.goOn(10);
-    cluster.kubelet.mend('mokv-0');
+    await writer.waitForWrites(10);
+    cluster.kubelet.repair('mokv-0');
     // Simulate an impatient operator, so that two pods try to stop at the same time.
     await cluster.kubectl('delete pod/mokv-1 --wait=false');
     await cluster.shell(rollout);
@@ -267,7 +267,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
   it('scales down to one, and does not bootstrap a second cluster while that pod is down', async () => {
     await cluster.kubectl('scale statefulset/mokv --replicas=1');
     await hasVoters(1);
-    await writer.goOn(10);
+    await writer.waitForWrites(10);
     await writer.end();
     expect(writer.failures).toEqual([]);
 
@@ -280,9 +280,9 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     await until(
       'the empty pods to meet',
       () => /"member":"mokv-2".*gossip member joined/.test(logOf('mokv-1')) || undefined,
-      patienceMs,
+      waitTimeoutMs,
     );
-    cluster.kubelet.mend('mokv-0');
+    cluster.kubelet.repair('mokv-0');
     // Of the four joining pods, two have empty volumes, one has recorded its removal, and one was down when removed.
     await hasVoters(5);
     for (const { container } of cluster.kubelet.nodes()) {
@@ -312,7 +312,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     await until(
       'all pods to end',
       () => cluster.kubelet.nodes().length === 0 || undefined,
-      patienceMs,
+      waitTimeoutMs,
     );
     expect(cluster.kubelet.problems).toEqual([]);
     const kept = () => cluster.kubectl('get pvc,secret -o=name');
@@ -333,7 +333,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     });
     const service = await PortForward.to(target());
     Object.defineProperty(service, 'target', { get: target });
-    ending.push(() => service.close());
+    cleanups.push(() => service.close());
     const user = await secret(`user-${name}`);
     const pem = (key: string) => Buffer.from(user[key] ?? '');
     return connect(service.endpoint, {
@@ -351,7 +351,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
       (name) => client.set(name, Buffer.from(name), { timeoutMs: 20_000 }),
       50,
     );
-    ending.push(
+    cleanups.push(
       () => writer.end(),
       () => client.close(),
     );
@@ -368,7 +368,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
       const voters = status?.servers.map(({ id, voter }) => (voter ? id : 'non-voter'));
       return voters?.toSorted().join() === wanted ? status : undefined;
     };
-    expect((await until(`the voters ${wanted}`, look, patienceMs)).clusterId).toBe(clusterId);
+    expect((await until(`the voters ${wanted}`, look, waitTimeoutMs)).clusterId).toBe(clusterId);
   }
 
   async function secret(suffix: string): Promise<Record<string, string>> {
@@ -394,7 +394,7 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     );
   }
 
-  function startsOfNodes(): number {
+  function countNodeStarts(): number {
     return [...cluster.kubelet.pods.values()].filter(
       ({ pod }) => pod.spec.restartPolicy === 'Always',
     ).length;

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { encodeHeaderBlock } from '../../src/node/http2/hpack-encoder.ts';
 import { Http2Socket } from '../../src/node/http2/http2-socket.ts';
 import type { ServerStream } from '../../src/node/http2/server-stream.ts';
-import { Crowd } from '../../src/node/pacer/crowd.ts';
+import { ConnectionScheduler } from '../../src/node/pacer/connection-scheduler.ts';
 import { buildGoProgram, hasGo, hasGoModules } from './go-program.ts';
 
 const what = 'tests of HTTP/2 with h2spec';
@@ -26,9 +26,9 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('h2spec', () => {
     server = createServer({ noDelay: true }, (socket) => {
       sockets.add(socket);
       socket.on('error', () => {}); // h2spec may reset connections at any time
-      new Http2Socket(socket, new Crowd(), {
+      new Http2Socket(socket, new ConnectionScheduler(), {
         opened: servePage,
-        unaskedBytesMax: () => 2 ** 24,
+        unrequestedBytesMax: () => 2 ** 24,
         settingsReceived: () => {},
       });
     });

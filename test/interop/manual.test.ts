@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { follow, inBackground, programOf } from '../support/manual/reader.ts';
+import { inBackground, programOf, runSamples } from '../support/manual/reader.ts';
 import { pages, type Sample, samplesOf } from '../support/manual/samples.ts';
 import { canRun } from '../support/prerequisites.ts';
 import { type CommandResult, compileCache } from '../support/processes/mokv-process.ts';
@@ -23,7 +23,7 @@ const withNginx = `
   printf '#!/bin/sh\\nexec unshare --user %s "$@"' "$(type -P nginx)" > programs/nginx; chmod +x programs/nginx`;
 
 /** Setup that each page assumes, in addition to a running node. */
-const situations: Readonly<Record<string, string>> = {
+const pageSetups: Readonly<Record<string, string>> = {
   'docs/from-etcd.md': `
     etcd --data-dir etcd &> etcd.log &
     etcd --data-dir back --{listen,advertise}-client-urls=http://127.0.0.1:3379 \\
@@ -51,11 +51,13 @@ echo '127.0.0.1 localhost n1 old new' > /var/hosts; mount --bind /var/hosts /etc
 describe.runIf(hasOwnMachines())('the samples produce the documented output', () => {
   it.for([...runs])('%s', { timeout: buildMs }, async ([name, ofRun], { skip }) => {
     const home = makeHome();
-    const situation = situations[name] ?? '';
+    const situation = pageSetups[name] ?? '';
     const text = [situation, ...ofRun.map(({ code }) => code)].join('\n');
     const missing = await providePrograms(text, join(home, 'programs'));
     if (missing !== undefined) skip(`it needs ${missing}`);
-    const flaws = await follow(withNode(ofRun, situation), (script) => onOwnMachine(script, home));
+    const flaws = await runSamples(withNode(ofRun, situation), (script) =>
+      onOwnMachine(script, home),
+    );
     expect(flaws.length, flaws.join('\n')).toBe(0);
   });
 });

@@ -5,13 +5,13 @@ import { record } from './prometheus/fault.ts';
 import { healthyCluster, healthyHour } from './prometheus/healthy-hour.ts';
 import { nodeFaults } from './prometheus/node-faults.ts';
 import {
+  checkExpectations,
   type Expectation,
   hasPromtool,
   metricsIn,
   promtool,
   rules,
   rulesFile,
-  unmet,
 } from './prometheus/promtool.ts';
 import { Recording, samplesOf } from './prometheus/recording.ts';
 import { WatchedCluster } from './prometheus/watched-cluster.ts';
@@ -102,14 +102,14 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
       return { query: `group((${query}) > -Inf)`, minute: healthy.minute, labels: ['{}'] };
     });
     expect(expectations.length).toBeGreaterThanOrEqual(panels.length / 2);
-    expect(await unmet([healthy], expectations)).toBe('');
+    expect(await checkExpectations([healthy], expectations)).toBe('');
   });
 
   it('fires no alert in a healthy hour, in which followers redirect writes', async () => {
     const redirects = 'mokv_rpc_duration_seconds_count{method="/api.KV/Set",code="UNAVAILABLE"}';
     const query = `group(increase(${redirects}[5m]) > 4)`;
     const redirected = { query, minute: healthy.minute, labels: ['{}'] };
-    expect(await unmet([healthy], [...ofHealthyHour, redirected])).toBe('');
+    expect(await checkExpectations([healthy], [...ofHealthyHour, redirected])).toBe('');
   });
 
   // The healthy cluster shares the Prometheus instance, and must neither mask a fault nor fire alerts for it. The tests
@@ -126,7 +126,7 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
           await using cluster = await WatchedCluster.start(plan);
           const faulty = new Recording('faulty');
           const expectations = await record(cluster, stages, faulty);
-          expect(await unmet([healthy, faulty], expectations)).toBe('');
+          expect(await checkExpectations([healthy, faulty], expectations)).toBe('');
         },
       );
     }

@@ -88,7 +88,9 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
     const cluster = clusterWith('plain text');
     const go1 = await cluster.bootstrap();
     await go1.append(Buffer.from('\x01\0\0\0\0\x01\0\0\0k\x01\0\0\0v'));
-    expect(await refusalOf(cluster, go1)).toContain('entry 3 has the batch format that mökv used');
+    expect(await expectJoinFailure(cluster, go1)).toContain(
+      'entry 3 has the batch format that mökv used',
+    );
   });
 
   it.each(['some text', '\0'.repeat(8), ''])(
@@ -101,7 +103,7 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
       );
       await go1.set('k', Buffer.from(value));
       await go1.until('has a snapshot', ({ snapshotIndex }) => snapshotIndex > 0);
-      expect(await refusalOf(cluster, go1)).toContain('values without keys');
+      expect(await expectJoinFailure(cluster, go1)).toContain('values without keys');
     },
   );
 
@@ -126,14 +128,14 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
 });
 
 /** Adds a mokv node, expects it to exit with a config error, and returns the error message. */
-async function refusalOf(cluster: MovingCluster, leader: RaftProcess): Promise<string> {
+async function expectJoinFailure(cluster: MovingCluster, leader: RaftProcess): Promise<string> {
   const node = await cluster.mokvNode('n2');
   const ended = once(node.spawn(), 'close');
   await leader.addNonvoter({ id: 'n2', address: node.endpoint });
   expect(await ended).toEqual([78, null]);
-  const lastWords = node.log.slice(node.log.lastIndexOf('\nmokv: '));
-  expect(lastWords).toContain('mokv export --keys-from');
-  return lastWords;
+  const errorOutput = node.log.slice(node.log.lastIndexOf('\nmokv: '));
+  expect(errorOutput).toContain('mokv export --keys-from');
+  return errorOutput;
 }
 
 /**

@@ -139,7 +139,7 @@ describe.runIf(go)('a Go leader that restarts with uncommitted entries', () => {
     await cluster.expectEqualContents();
 
     const { lastIndex: shared } = await goNode.state();
-    await writeInVain(goNode, 200);
+    await appendUnreplicated(goNode, 200);
     const leader = await cluster.leader();
     await cluster.write(leader, 80);
     const newer = ({ snapshotIndex }: NodeState) => snapshotIndex > shared + 10;
@@ -200,7 +200,7 @@ function first(nodes: readonly RaftProcess[]): RaftProcess {
 /**
  * Kills the followers, appends `count` unreplicated entries on the leader, then kills it and restarts the followers.
  */
-async function writeInVain(leader: RaftProcess, count: number): Promise<void> {
+async function appendUnreplicated(leader: RaftProcess, count: number): Promise<void> {
   const others = cluster.running.filter((node) => node !== leader);
   const { lastIndex } = await leader.state();
   await Promise.all(others.map((node) => node.kill()));

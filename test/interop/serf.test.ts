@@ -84,7 +84,7 @@ for (const { version, isThere } of agents) {
         }
         for (const member of [mike, november]) {
           const lines = async () =>
-            (await member.happenings())
+            (await member.recordedEvents())
               .flatMap((one) => (one.type === 'userEvent' ? [`${one.name} ${one.payload}`] : []))
               .sort();
           await untilEqual(`events of ${member.id}`, lines, events);
@@ -106,7 +106,7 @@ for (const { version, isThere } of agents) {
         await pool.expectViews([alpha, mike], { ...alive, november: 'left' });
         await november.start(alpha);
         await pool.expectViews(all, alive);
-        expect(pool.troubles(refuted, ...leaving)).toEqual([]);
+        expect(pool.warnings(refuted, ...leaving)).toEqual([]);
       });
 
       it(`detects crashes and restarts of both kinds of member in ${kind} pool`, async (context) => {
@@ -126,7 +126,7 @@ for (const { version, isThere } of agents) {
         await pool.expectViews([alpha, mike], { ...alive, bravo: 'failed' });
         await bravo.start();
         await pool.expectViews([alpha, bravo, mike], alive);
-        expect(pool.troubles(refuted, ...unreachable)).toEqual([]);
+        expect(pool.warnings(refuted, ...unreachable)).toEqual([]);
       });
     }
 
@@ -145,7 +145,7 @@ for (const { version, isThere } of agents) {
       await pool.expectViews([alpha, mike], { ...alive, bravo: 'failed' });
       bravo.resume();
       await pool.expectViews([alpha, bravo, mike], alive);
-      expect(pool.troubles(refuted, ...unreachable)).toEqual([]);
+      expect(pool.warnings(refuted, ...unreachable)).toEqual([]);
     });
 
     it('force-leaves and prunes failed members, and lets them rejoin', async (context) => {
@@ -176,7 +176,7 @@ for (const { version, isThere } of agents) {
       await alpha.serf('force-leave', 'mike');
       await mike.forceLeave('alpha');
       await pool.expectViews([alpha, bravo, mike], alive);
-      expect(pool.troubles(refuted, ...unreachable)).toEqual([]);
+      expect(pool.warnings(refuted, ...unreachable)).toEqual([]);
     });
 
     it('rotates the gossip keys from either kind of member', async (context) => {
@@ -215,7 +215,7 @@ for (const { version, isThere } of agents) {
       await lateAgent.start(mike);
       const everybody = [...all, late, lateAgent];
       await pool.expectViews(everybody, { ...alive, late: 'alive', 'late-agent': 'alive' });
-      expect(pool.troubles()).toEqual([]);
+      expect(pool.warnings()).toEqual([]);
     });
 
     it('rejects members with a wrong or missing key', async (context) => {
@@ -231,7 +231,7 @@ for (const { version, isThere } of agents) {
       for (const stranger of strangers) {
         await stranger.start(alpha, mike);
         await until(`${stranger.id} to fail twice`, async () => {
-          const happenings = await stranger.happenings();
+          const happenings = await stranger.recordedEvents();
           return happenings.filter(({ type }) => type === 'joinFailed').length >= 2 || undefined;
         });
         await pool.expectViews([stranger], { [stranger.id]: 'alive' });
@@ -241,7 +241,7 @@ for (const { version, isThere } of agents) {
       await expect(otherAgent.serf('join', mike.address)).rejects.toThrow('Command failed');
       await pool.expectViews([alpha, mike], { alpha: 'alive', mike: 'alive' });
       await pool.expectViews([otherAgent], { 'other-agent': 'alive' });
-      expect(pool.troubles(undecipherable)).toEqual([]);
+      expect(pool.warnings(undecipherable)).toEqual([]);
     });
 
     it('accepts a full mokv node, which follows a key rotation', async (context) => {
@@ -267,7 +267,7 @@ for (const { version, isThere } of agents) {
       expect(`${node.log} ${alpha.log}`).not.toMatch(
         /member (failed|suspected)|EventMemberFailed|Suspect/,
       );
-      expect(pool.troubles()).toEqual([]);
+      expect(pool.warnings()).toEqual([]);
 
       expect(await node.end('SIGTERM')).toBe(0);
       await node.start();
@@ -291,13 +291,13 @@ for (const { version, isThere } of agents) {
       const secondMike = await pool.mokv('mike');
       await secondMike.start(alpha);
       await until('the second mike to give its name up', async () => {
-        const happenings = await secondMike.happenings();
+        const happenings = await secondMike.recordedEvents();
         return happenings.some(({ type }) => type === 'nameLost') || undefined;
       });
       const secondBravo = await pool.mokv('bravo');
       await secondBravo.start(mike);
       await until('the second bravo to give its name up', async () => {
-        const happenings = await secondBravo.happenings();
+        const happenings = await secondBravo.recordedEvents();
         return happenings.some(({ type }) => type === 'nameLost') || undefined;
       });
       const agentMike = await pool.agent('mike');

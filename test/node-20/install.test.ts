@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { version } from '../../src/shared/version.ts';
-import { follow } from '../support/manual/reader.ts';
+import { runSamples } from '../support/manual/reader.ts';
 import { MarkedSamples } from '../support/manual/samples.ts';
 import { hasProgram } from '../support/prerequisites.ts';
 import { type CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
@@ -37,7 +37,7 @@ describe.runIf(hasTmux)('mokv runs serve, set, get and top', { timeout: 900_000 
   it('from the tarball, installed globally as documented', async () => {
     const prefix = join(directory, 'of-tarball');
     const page = samples.under('docs/install.md', 'From a tarball');
-    expect(await follow(page, (script) => shell(script, { prefix }))).toEqual([]);
+    expect(await runSamples(page, (script) => shell(script, { prefix }))).toEqual([]);
     expect(git('status', '--porcelain')).toBe('');
     await use(join(prefix, 'bin/mokv'));
   });
@@ -52,7 +52,7 @@ describe.runIf(hasTmux)('mokv runs serve, set, get and top', { timeout: 900_000 
   it('from git, installed globally as documented', async () => {
     const prefix = join(directory, 'of-git');
     const page = samples.under('docs/install.md', 'From git');
-    expect(await follow(page, (script) => shell(script, { prefix }))).toEqual([]);
+    expect(await runSamples(page, (script) => shell(script, { prefix }))).toEqual([]);
     expect(samples.left).toEqual([]);
     await use(join(prefix, 'bin/mokv'));
   });

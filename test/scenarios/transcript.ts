@@ -11,7 +11,7 @@ import type {
 } from '../../src/node/raft/messages.ts';
 import type { Output, RaftEvent, ReadOutcome } from '../../src/node/raft/output.ts';
 import type { Write } from '../../src/node/raft/persistence.ts';
-import type { Currency, RaftStatus } from '../../src/node/raft/status.ts';
+import type { NodeFreshness, RaftStatus } from '../../src/node/raft/status.ts';
 import { decodeClusterIdentity } from '../../src/shared/cluster/cluster-identity.ts';
 
 /** Formats a node's output as transcript lines, using the Raft paper's terminology. */
@@ -64,7 +64,7 @@ export function peerLines(status: RaftStatus): string[] {
 
 /** Formats whether the node and its peers are up to date, followed by the node's alarms. */
 export function progressLines(id: string, status: RaftStatus): string[] {
-  const wordOf = ({ isCurrent }: Currency) => (isCurrent ? 'current' : 'behind');
+  const wordOf = ({ isCurrent }: NodeFreshness) => (isCurrent ? 'current' : 'behind');
   const peers = status.peers.map((peer) => `, ${peer.id} ${wordOf(peer)}`).join('');
   const alarms = diagnose(status).map(({ kind, message }) => `  ${kind}: ${message}`);
   return [`${id} ${status.role}, ${wordOf(status)}${peers}`, ...alarms];

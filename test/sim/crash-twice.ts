@@ -15,7 +15,7 @@ import { currentSystem, type System } from './system/system.ts';
 
 const limits = { powerFailuresPerPair: 5 } as const;
 
-async function firstLife({ storage }: OpenedStorage): Promise<void> {
+async function firstRun({ storage }: OpenedStorage): Promise<void> {
   const cluster = { id: '0123456789abcdef', version: clusterVersions.current };
   const hardState = { term: 1, votedFor: '', votedForAddress: '', cluster };
   const empty = { data: noBytes, extensions: noBytes, appendedAt: noBytes };
@@ -28,7 +28,7 @@ async function firstLife({ storage }: OpenedStorage): Promise<void> {
 }
 
 /** Runs a process that crashes after `syncs` syncs. Returns whether it finished first. */
-async function live(root: Directory, syncs: number, work = async (_: OpenedStorage) => {}) {
+async function runProcess(root: Directory, syncs: number, work = async (_: OpenedStorage) => {}) {
   const scheduler = new Scheduler();
   let left = syncs;
   let hasEnded = false;
@@ -58,14 +58,14 @@ async function live(root: Directory, syncs: number, work = async (_: OpenedStora
 await divertNode();
 const dice = diceOf(1, 'power');
 let pairs = 0;
-for (let first = 0; !(await live(new Directory(), first, firstLife)); first += 1) {
+for (let first = 0; !(await runProcess(new Directory(), first, firstRun)); first += 1) {
   for (let second = 0, hasStarted = false; !hasStarted; second += 1, pairs += 1) {
     for (let failure = 0; failure < limits.powerFailuresPerPair; failure += 1) {
       const root = new Directory();
-      await live(root, first, firstLife);
-      hasStarted = await live(root, second);
+      await runProcess(root, first, firstRun);
+      hasStarted = await runProcess(root, second);
       root.losePower(dice, () => {});
-      await live(root, Number.POSITIVE_INFINITY);
+      await runProcess(root, Number.POSITIVE_INFINITY);
     }
   }
 }

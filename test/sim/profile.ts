@@ -10,7 +10,7 @@ import {
   type FaultClassName,
   faultClasses,
   faultClassNames,
-  lastingFault,
+  persistentFault,
 } from './faults/fault-classes.ts';
 
 /** The parameters of a run, derived from its seed. */
@@ -101,8 +101,8 @@ export function profileOf(seed: number, minutes: number): Profile {
     // Trials need pre-vote, as in production. Without it, a fast candidate never waits for a voter with a slow disk.
     trials: preVote ? Math.ceil(minutes * 8) : 0,
   };
-  const hastens = sessions.watchers > 0 && diceOf(seed, 'snapshots').chance(0.3);
-  return hastens ? withEarlySnapshots(profile) : profile;
+  const usesEarlySnapshots = sessions.watchers > 0 && diceOf(seed, 'snapshots').chance(0.3);
+  return usesEarlySnapshots ? withEarlySnapshots(profile) : profile;
 }
 
 /**
@@ -141,7 +141,7 @@ function trialOf(trial: number, { seed, settings }: Profile): readonly Scheduled
   const dice = diceOf(seed, faultClass);
   return Array.from({ length: dice.pick([1, 1, 2, 2, 3]) }, (_, position) => {
     const timeMs = position * dice.magnitude(0.01, 4) * settings.electionTimeoutMs;
-    return { id: 0, faultClass, trial, timeMs, fault: lastingFault(dice) };
+    return { id: 0, faultClass, trial, timeMs, fault: persistentFault(dice) };
   });
 }
 

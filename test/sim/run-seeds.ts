@@ -15,7 +15,7 @@ export function seedsFrom(first: number, count: number): readonly number[] {
 /** Runs all seeds, stopping early if `onResult` returns 'enough'. */
 export async function runSeeds(
   range: SeedRange,
-  onResult: (result: RunResult) => 'goOn' | 'enough',
+  onResult: (result: RunResult) => 'continue' | 'enough',
 ): Promise<void> {
   const { seeds, minutes, jobs } = range;
   if (jobs > 1) {
@@ -45,7 +45,7 @@ export function withoutStacks(): () => void {
 export async function runInWorkers(
   worker: URL,
   { seeds, minutes, jobs }: SeedRange,
-  onResult: (result: RunResult) => 'goOn' | 'enough',
+  onResult: (result: RunResult) => 'continue' | 'enough',
 ): Promise<void> {
   const children: ChildProcess[] = [];
   const ends: Promise<void>[] = [];
@@ -56,7 +56,7 @@ export async function runInWorkers(
     });
     children.push(child);
     child.on('message', (result) => {
-      if (onResult(result as RunResult) === 'goOn') return;
+      if (onResult(result as RunResult) === 'continue') return;
       for (const one of children) one.kill();
     });
     ends.push(

@@ -1,10 +1,10 @@
 import type { Configuration, Server } from '../../src/node/raft/membership/configuration.ts';
 import { InvariantViolation } from '../../src/shared/invariant.ts';
 import { bootstrapWrite } from '../support/raft/raft-disk.ts';
+import { ClusterObserver } from './checkers/cluster-observer.ts';
 import { checkKeys } from './checkers/keys.ts';
 import { checkHistory } from './checkers/replayed-history.ts';
 import { Violation } from './checkers/violation.ts';
-import { Watch } from './checkers/watch.ts';
 import { BulkClient } from './clients/bulk-client.ts';
 import { ChangeWatcher } from './clients/change-watcher.ts';
 import { Client, type ClientOptions } from './clients/client.ts';
@@ -73,10 +73,10 @@ export async function run(
   const simulation = new Simulation(profile);
   let violation: Failure | undefined;
   try {
-    await simulation.disturb(faults);
-    await simulation.calmDown();
-    await simulation.holdTrials(faults);
-    await simulation.comeToRest();
+    await simulation.runSafetyPhase(faults);
+    await simulation.healAndRecover();
+    await simulation.runTrials(faults);
+    await simulation.quiesce();
     simulation.checkEnd();
   } catch (error) {
     violation = simulation.failureOf(error);
@@ -91,7 +91,7 @@ class Simulation {
   readonly #marks = new Marks();
   readonly #history = new History();
   readonly #machines: Machine[] = [];
-  readonly #watch: Watch;
+  readonly #watch: ClusterObserver;
   readonly #world: World;
   readonly #network: Network;
   readonly #operator: Operator;
@@ -106,7 +106,7 @@ class Simulation {
   constructor(profile: Profile) {
     this.#profile = profile;
     const { seed } = profile;
-    const watch = new Watch(() => this.#world);
+    const watch = new ClusterObserver(() => this.#world);
     const machines = this.#machines;
     const dice = {
       net: diceOf(seed, 'net'),
@@ -161,13 +161,13 @@ class Simulation {
   }
 
   /** The safety phase: no invariant may be violated, whatever happens. */
-  async disturb(faults: readonly ScheduledFault[]): Promise<void> {
+  async runSafetyPhase(faults: readonly ScheduledFault[]): Promise<void> {
     this.#schedule(faults.filter(({ trial }) => trial === undefined));
     await this.#scheduler.runUntil(this.#profile.safetyMs);
   }
 
   /** I19: heals all faults and checks that the cluster makes progress again. */
-  async calmDown(): Promise<void> {
+  async healAndRecover(): Promise<void> {
     this.#nemesis.stop();
     this.#heal();
     const { electionTimeoutMs } = this.#profile.settings;
@@ -186,27 +186,27 @@ class Simulation {
   }
 
   /** The liveness phase: each trial starts with a healthy cluster and injects faults that persist until it ends. */
-  async holdTrials(faults: readonly ScheduledFault[]): Promise<void> {
+  async runTrials(faults: readonly ScheduledFault[]): Promise<void> {
     const dice = diceOf(this.#profile.seed, 'trials');
     const parts = { world: this.#world, watch: this.#watch, machines: this.#machines, dice };
-    for (const [trial, lasting] of Map.groupBy(faults, (fault) => fault.trial)) {
+    for (const [trial, trialFaults] of Map.groupBy(faults, (fault) => fault.trial)) {
       if (trial === undefined) continue;
       const leader = await settle(parts);
-      this.#schedule(lasting);
-      await this.#runFor(Math.max(...lasting.map(({ timeMs }) => timeMs)) + 1);
+      this.#schedule(trialFaults);
+      await this.#runFor(Math.max(...trialFaults.map(({ timeMs }) => timeMs)) + 1);
       await runTrial(parts, leader);
       this.#heal();
     }
   }
 
-  async comeToRest(): Promise<void> {
+  async quiesce(): Promise<void> {
     const { electionTimeoutMs } = this.#profile.settings;
     await this.#runFor(electionTimeoutMs * limits.electionTimeoutsToConverge);
-    await this.#stayCalm(electionTimeoutMs * limits.electionTimeoutsUndisturbed);
+    await this.#checkStableLeader(electionTimeoutMs * limits.electionTimeoutsUndisturbed);
   }
 
   /** I11: a leader that all nodes can reach is never disrupted, in particular not by a removed server. */
-  async #stayCalm(durationMs: number): Promise<void> {
+  async #checkStableLeader(durationMs: number): Promise<void> {
     const before = this.#watch.leaderOf();
     await this.#runFor(durationMs);
     const after = this.#watch.leaderOf();
@@ -268,7 +268,7 @@ class Simulation {
       this.#scheduler.after(timeMs, () => {
         this.#trace.record(this.#scheduler.now, `fault ${fault.type}`, '', [id, 0]);
         this.#watch.lags.faultStruck(trial !== undefined);
-        this.#nemesis.strike(fault);
+        this.#nemesis.inject(fault);
       });
     }
   }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { diceOf } from './dice.ts';
 import { faultClasses, faultClassNames } from './faults/fault-classes.ts';
-import { blockedWays } from './network/partitions.ts';
+import { blockedLinks } from './network/partitions.ts';
 import { profileOf, scheduleOf } from './profile.ts';
-import { runApart } from './run-apart.ts';
+import { runInSubprocess } from './run-in-subprocess.ts';
 import { Scheduler } from './scheduler.ts';
 
 describe('the simulator', () => {
   it('finds no violations in the first seeds and is deterministic', async () => {
-    const { results, ...found } = await runApart([1, 2, 3, 4, 5, 2]);
+    const { results, ...found } = await runInSubprocess([1, 2, 3, 4, 5, 2]);
     expect(found).toMatchObject({ problems: [], seedsWithoutWrites: [] });
     expect(results[5]).toEqual(results[1]);
     expect(new Set(results.map(({ hash }) => hash)).size).toBe(5);
@@ -79,9 +79,9 @@ describe('Scheduler', () => {
   });
 });
 
-describe('blockedWays', () => {
-  const waysOf = (shape: Parameters<typeof blockedWays>[0]) =>
-    blockedWays(shape, { machines: [0, 1, 2, 3, 4], leader: 3, place: 0 })
+describe('blockedLinks', () => {
+  const waysOf = (shape: Parameters<typeof blockedLinks>[0]) =>
+    blockedLinks(shape, { machines: [0, 1, 2, 3, 4], leader: 3, place: 0 })
       .map(([from, to]) => `${from}${to}`)
       .sort();
 

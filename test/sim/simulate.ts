@@ -61,7 +61,7 @@ async function simulate(): Promise<number> {
   let first: RunResult | undefined;
   await runSeeds(range, (result) => {
     summary.add(result);
-    if (result.violation === undefined) return 'goOn';
+    if (result.violation === undefined) return 'continue';
     first = result;
     return 'enough';
   });

@@ -29,13 +29,13 @@ export function runWithStalls(seed: number, hours: number): StallsRun {
   for (const node of nodes) if (first !== undefined && node !== first) pool.join(node, first);
   pool.runUntil(() => pool.isConverged(), limits.convergeMs);
   let stalls = 0;
-  const stallSomebody = (): void => {
+  const stallRandomNode = (): void => {
     const node = nodes[Math.floor(random() * nodes.length)];
     if (node !== undefined) pool.stall(node, random() * limits.stallMsMax);
     stalls += 1;
-    pool.after(random() * limits.stallGapMsMax, stallSomebody);
+    pool.after(random() * limits.stallGapMsMax, stallRandomNode);
   };
-  stallSomebody();
+  stallRandomNode();
   const failures: PoolEvent[] = [];
   for (let minute = 0; minute * minuteMs < hours * hourMs; minute += 1) {
     pool.run(minuteMs);

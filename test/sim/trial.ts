@@ -1,8 +1,8 @@
 import { serverOf, votersOf } from '../../src/node/raft/membership/configuration.ts';
+import type { ClusterObserver } from './checkers/cluster-observer.ts';
 import { Liveness, type Situation } from './checkers/liveness.ts';
 import { Violation } from './checkers/violation.ts';
-import type { Watch } from './checkers/watch.ts';
-import { PatientWriter } from './clients/patient-writer.ts';
+import { LivenessWriter } from './clients/liveness-writer.ts';
 import type { Dice } from './dice.ts';
 import type { Machine } from './machine/machine.ts';
 import type { RunningProcess, World } from './world.ts';
@@ -11,13 +11,13 @@ const limits = {
   /** A trial runs for at least this many election timeouts, and until each writer has completed `successes` writes. */
   electionTimeouts: 12,
   successes: 4,
-  looksPerTimeout: 4,
+  pollsPerTimeout: 4,
   electionTimeoutsToSettle: 30,
 } as const;
 
 export interface TrialOptions {
   readonly world: World;
-  readonly watch: Watch;
+  readonly watch: ClusterObserver;
   readonly machines: readonly Machine[];
   readonly dice: Dice;
 }
@@ -30,12 +30,13 @@ export async function settle(options: TrialOptions): Promise<RunningProcess> {
   const { scheduler, profile } = options.world;
   const { electionTimeoutMs } = profile.settings;
   const endMs = scheduler.now + limits.electionTimeoutsToSettle * electionTimeoutMs;
-  const writer = new PatientWriter(options, 2);
+  const writer = new LivenessWriter(options, 2);
   while (scheduler.now < endMs) {
-    await scheduler.runUntil(scheduler.now + electionTimeoutMs / limits.looksPerTimeout);
+    await scheduler.runUntil(scheduler.now + electionTimeoutMs / limits.pollsPerTimeout);
     writer.retry();
     const leader = options.watch.leaderOf();
-    if (writer.successes === 2 && leader !== undefined && areLevel(leader, options)) return leader;
+    if (writer.successes === 2 && leader !== undefined && areCaughtUp(leader, options))
+      return leader;
   }
   throw new Violation(
     'I19',
@@ -44,7 +45,7 @@ export async function settle(options: TrialOptions): Promise<RunningProcess> {
 }
 
 /** Whether every member with an intact disk has acknowledged and applied the leader's entire log. */
-function areLevel(leader: RunningProcess, { machines }: TrialOptions): boolean {
+function areCaughtUp(leader: RunningProcess, { machines }: TrialOptions): boolean {
   const { lastIndex, peers, configuration } = leader.replica.status();
   return machines.every(({ id, condition, process }) => {
     if (condition === 'damaged' || serverOf(configuration, id) === undefined) return true;
@@ -61,12 +62,12 @@ export async function runTrial(options: TrialOptions, leader: RunningProcess): P
   const liveness = new Liveness(situationOf(options, leader), profile);
   // With a low limit on uncommitted bytes, the leader would legitimately reject a second writer.
   const count = uncommittedBytesMax < 100_000 ? 1 : dice.integer(1, 3);
-  const writers = Array.from({ length: count }, () => new PatientWriter(options));
+  const writers = Array.from({ length: count }, () => new LivenessWriter(options));
   const endMs = scheduler.now + limits.electionTimeouts * electionTimeoutMs;
-  const isOwed = ({ successes }: PatientWriter) =>
+  const needsMoreWrites = ({ successes }: LivenessWriter) =>
     liveness.canCommit && successes < limits.successes;
-  while (scheduler.now < endMs || writers.some(isOwed)) {
-    await scheduler.runUntil(scheduler.now + electionTimeoutMs / limits.looksPerTimeout);
+  while (scheduler.now < endMs || writers.some(needsMoreWrites)) {
+    await scheduler.runUntil(scheduler.now + electionTimeoutMs / limits.pollsPerTimeout);
     for (const writer of writers) {
       checkWriter(writer, liveness, watch);
       writer.retry();
@@ -79,7 +80,7 @@ export async function runTrial(options: TrialOptions, leader: RunningProcess): P
   else if (watch.leaderOf() !== leader) marks.hit('trialReplacedLeader');
 }
 
-function checkWriter(writer: PatientWriter, liveness: Liveness, watch: Watch): void {
+function checkWriter(writer: LivenessWriter, liveness: Liveness, watch: ClusterObserver): void {
   for (const wait of writer.waits) liveness.waited(wait);
   const { servedBy } = writer;
   if (servedBy && servedBy !== watch.leaderOf()) liveness.leaderChanged(servedBy.machine.id);

@@ -58,7 +58,7 @@ export interface DiskFaults {
 }
 
 /** The state that a node recovers from disk at startup. */
-export interface Found {
+export interface RecoveredState {
   readonly durable: DurableState;
   readonly store: Store;
 }
@@ -75,7 +75,7 @@ export interface SimMachine {
   readonly process: RunningProcess | undefined;
   readonly condition: Condition;
   /** Whether a fault has corrupted the disk, in which case the node may refuse to start. */
-  readonly isRotten: boolean;
+  readonly isCorrupted: boolean;
   readonly isBlank: boolean;
   readonly clusterVersion: number;
   lateTimersMs(): number;
@@ -148,7 +148,7 @@ export interface Connection {
 
 /** Receives every simulation event and throws a Violation if an invariant is broken. */
 export interface Observer {
-  started(machine: SimMachine, found: Found): void;
+  started(machine: SimMachine, found: RecoveredState): void;
   refusedToStart(machine: SimMachine, error: Error): void;
   /** Called when the machine's disk is wiped. */
   wiped(machine: SimMachine): void;

@@ -39,12 +39,12 @@ export function openNode(dir: string, nodeId = 'n1'): Promise<OpenedStorage> {
 
 /** Upgrades a data directory to the format that stores entries in segments, creating it if necessary. */
 export async function allowSegments(dir: string): Promise<void> {
-  await durableIn(dir);
+  await readDurableState(dir);
   await (await DirectoryFormat.of(nodeFileIn(dir))).raise(clusterVersions.segments);
 }
 
 /** Opens the storage, reads its durable state, and closes it. */
-export async function durableIn(dir: string): Promise<OpenedStorage['durable']> {
+export async function readDurableState(dir: string): Promise<OpenedStorage['durable']> {
   const { storage, durable } = await openNode(dir);
   await storage.close();
   return durable;

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { issueIdentity } from '../../src/pki/authority.ts';
 import { readAuthority, writeKeyedCertificate } from '../../src/pki/certificate-files.ts';
 import { builtInProfiles } from '../../src/pki/profiles.ts';
-import { damageNewestLog, refusal } from '../support/processes/broken-node.ts';
+import { corruptNewestLog, startExpectingFailure } from '../support/processes/broken-node.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 
 let home: string;
@@ -27,7 +27,7 @@ afterAll(async () => {
 it('the hint recovers the data after a hostname change', async () => {
   await node.end('SIGTERM');
   const certificate = await readFile(join(home, '.mokv', 'peer.pem'), 'utf8');
-  const { code, hint } = await refusal(node.with('--node-name', 'box-2'));
+  const { code, hint } = await startExpectingFailure(node.with('--node-name', 'box-2'));
   expect(code).toBe(78);
   const [flag = ''] = /--node-name \S+/.exec(hint) ?? [];
   node = node.with('--node-name', 'box-2').with(...flag.split(' '));
@@ -41,8 +41,8 @@ it("the hint restores a backup when the only node's log is corrupt", async () =>
   expect(await node.run(['snapshot', 'save', backup])).toMatchObject({ code: 0 });
   await node.end('SIGKILL');
   const data = join(home, '.mokv', 'data');
-  await damageNewestLog(join(data, 'log'));
-  const { code, hint } = await refusal(node);
+  await corruptNewestLog(join(data, 'log'));
+  const { code, hint } = await startExpectingFailure(node);
   expect(code).toBe(74);
   await rename(data, `${data}.damaged`);
   await node.start();
@@ -71,7 +71,7 @@ it('the hint renews an expired certificate for the same hosts, and a new address
 
 /** Runs the startup error's hint verbatim as a command. */
 async function followHint(): Promise<void> {
-  const { code, hint } = await refusal(node);
+  const { code, hint } = await startExpectingFailure(node);
   expect(code).toBe(78);
   const [program, ...words] = hint.split(' ');
   expect(program).toBe('mokv');

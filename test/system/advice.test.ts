@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { entryTypes } from '../../src/node/raft/entry.ts';
 import { openStorage } from '../../src/node/storage/open-storage.ts';
 import { until } from '../support/poll.ts';
-import { damageNewestLog, refusal } from '../support/processes/broken-node.ts';
+import { corruptNewestLog, startExpectingFailure } from '../support/processes/broken-node.ts';
 import type { CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
 import { startThreeNodes } from '../support/processes/node-clusters.ts';
 
@@ -48,29 +48,29 @@ describe('the suggested fix in a three-node cluster', () => {
     await nodeNamed('n3').end('SIGTERM');
     await copyFile(join(home, '.mokv', 'gossip.key'), join(home, 'other.key'));
     await nodeNamed('n3').start();
-    await isWell();
+    await expectHealthy();
   });
 
   it('rebuilds a founding member with a corrupt log', async () => {
     await write('b');
     const damaged = nodeNamed('n1');
     await damaged.end('SIGKILL');
-    await damageNewestLog(join(home, 'n1', 'log'));
-    const { code, hint } = await refusal(damaged);
+    await corruptNewestLog(join(home, 'n1', 'log'));
+    const { code, hint } = await startExpectingFailure(damaged);
     expect(code).toBe(74);
     await write('c');
     await rename(join(home, 'n1'), join(home, 'n1.damaged'));
     const [flags = ''] = /--bootstrap=false --start-join-addrs ADDR/.exec(hint) ?? [];
     const seed = `127.0.0.1:${nodeNamed('n2').ports.gossip}`;
     await restart('n1', flags.replace('ADDR', seed));
-    await isWell();
+    await expectHealthy();
   });
 
   it('rebuilds a node whose data has diverged', async () => {
     await write('d');
     await write('e');
     await nodeNamed('n2').end('SIGTERM');
-    await forgetLastCommand(join(home, 'n2'), 'n2');
+    await corruptLastCommand(join(home, 'n2'), 'n2');
     await nodeNamed('n2').start();
     const { remedy } = await finding('the data on n2 differs from n1, n3');
     const [save = '', start = ''] = remedy.split('; then ');
@@ -78,7 +78,7 @@ describe('the suggested fix in a three-node cluster', () => {
     await nodeNamed('n2').end('SIGTERM');
     await rm(join(home, 'n2'), { recursive: true });
     await restart('n2', flagsIn(start));
-    await isWell();
+    await expectHealthy();
     expect(await run(['snapshot', 'verify', join(home, 'n2.snap')])).toMatchObject({ code: 0 });
   });
 
@@ -91,7 +91,7 @@ describe('the suggested fix in a three-node cluster', () => {
   }
 
   /** Asserts that every node has every key and that `mokv doctor` reports no problems. */
-  async function isWell(): Promise<void> {
+  async function expectHealthy(): Promise<void> {
     await until('mokv doctor to be content', async () => {
       const { code } = await run(['doctor']);
       return code === 0 || undefined;
@@ -148,7 +148,7 @@ function flagsIn(advice: string): string {
 }
 
 /** Overwrites the last command in the log with the previous one, simulating a bug or hardware fault. */
-async function forgetLastCommand(dir: string, nodeId: string): Promise<void> {
+async function corruptLastCommand(dir: string, nodeId: string): Promise<void> {
   const { storage, durable } = await openStorage({
     ...{ dir, nodeId },
     onFailure: (error) => {

@@ -2,15 +2,15 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { clusterService, keysService, kvService } from '../../src/api/services.ts';
-import { type EndedCall, errorOfStatus, statusCodes } from '../../src/api/status.ts';
+import { errorFromStatus, type GrpcStatusError, statusCodes } from '../../src/api/status.ts';
 import { until } from '../support/poll.ts';
-import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
+import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
 import type { NodeProcess } from '../support/processes/mokv-process.ts';
 import { RawClient } from '../support/raw-client.ts';
 import { openStream, sendAll } from '../support/server/grpc-streams.ts';
 
 /** The status codes that a leader-unaware client may receive when the leader dies. */
-const honest: readonly number[] = [statusCodes.UNAVAILABLE, statusCodes.UNKNOWN];
+const failoverCodes: readonly number[] = [statusCodes.UNAVAILABLE, statusCodes.UNKNOWN];
 
 // The tests run in order, and each leaves three voters running.
 describe('a leader-unaware client', () => {
@@ -27,7 +27,7 @@ describe('a leader-unaware client', () => {
     await client.set('a', '1');
     const condition = { absent: true };
     const twice = { key: 'a', value: Buffer.from('2'), condition };
-    const refusal = errorOfStatus(
+    const refusal = errorFromStatus(
       await client.unary(kvService.set, twice).then(
         () => expect.fail(),
         (error) => error,
@@ -124,10 +124,10 @@ describe('a leader-unaware client', () => {
     await untilMore(writers);
     await Promise.all(writers.map((writer) => writer.stop()));
     const codes = writers.flatMap(({ failures }) => failures.map(({ code }) => code));
-    expect(codes.filter((code) => !honest.includes(code))).toEqual([]);
+    expect(codes.filter((code) => !failoverCodes.includes(code))).toEqual([]);
     // Each writer has at most one write in flight.
     expect(codes.length).toBeLessThanOrEqual(writers.length);
-    expect(await cluster.states()).toSatisfy(isOneState);
+    expect(await cluster.states()).toSatisfy(statesMatch);
   });
 
   it("keeps its own permissions and identity in the leader's audit log", async () => {
@@ -206,7 +206,7 @@ async function untilMore(writers: readonly Writer[]): Promise<void> {
 /** Sequentially writes keys through one node and reads each one back. */
 class Writer {
   written = 0;
-  readonly failures: EndedCall[] = [];
+  readonly failures: GrpcStatusError[] = [];
   readonly #client: RawClient;
   readonly #done: Promise<void>;
   #isStopped = false;
@@ -230,7 +230,7 @@ class Writer {
         this.written += 1;
         await this.#client.unary(kvService.get, { key });
       } catch (error) {
-        this.failures.push(error as EndedCall);
+        this.failures.push(error as GrpcStatusError);
       }
     }
   }

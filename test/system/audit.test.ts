@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../support/poll.ts';
 import { CommandProcess, mokv, NodeProcess } from '../support/processes/mokv-process.ts';
-import { createFurtherNode } from '../support/processes/node-clusters.ts';
+import { createAdditionalNode } from '../support/processes/node-clusters.ts';
 
 interface AuditLine {
   readonly actor: { readonly user?: string; readonly node?: string; readonly certificate?: object };
@@ -99,7 +99,7 @@ describe('a node without any configuration', () => {
   it('records the members that it adds', async () => {
     await node.start();
     const { gossip } = node.ports;
-    const joining = await createFurtherNode(home, 'n2');
+    const joining = await createAdditionalNode(home, 'n2');
     const second = joining.with('--start-join-addrs', `127.0.0.1:${gossip}`);
     try {
       await second.start();

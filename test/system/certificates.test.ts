@@ -124,14 +124,14 @@ describe('three nodes under steady writes', () => {
   }
 
   async function expectNoLoss(mark: string): Promise<void> {
-    await Promise.all(writers.map((writer) => writer.goOn(20)));
+    await Promise.all(writers.map((writer) => writer.waitForWrites(20)));
     expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
     await client.set('mark', mark);
     await watch.printed(mark);
   }
 
   /** Connects an HTTP/2 client that ignores GOAWAY. */
-  async function connectDeaf(certFile: string, keyFile: string): Promise<TLSSocket> {
+  async function connectIgnoringGoaway(certFile: string, keyFile: string): Promise<TLSSocket> {
     const [ca, cert, key] = await Promise.all(
       [file('ca.pem'), certFile, keyFile].map((one) => readFile(one)),
     );
@@ -198,7 +198,7 @@ describe('three nodes under steady writes', () => {
     };
     const outdated = new CommandProcess(['watch', 'mark'], { ...old, MOKV_ENDPOINTS: endpoints() });
     await outdated.printed('watching');
-    const deaf = await connectDeaf(old.MOKV_CERT, old.MOKV_KEY);
+    const lingering = await connectIgnoringGoaway(old.MOKV_CERT, old.MOKV_KEY);
     await deliver(...names);
     await mustRun('cert', 'rotate-ca', '--timeout', '30s');
     expect(await outdated.end()).toMatchObject({
@@ -211,7 +211,7 @@ describe('three nodes under steady writes', () => {
       ),
     );
     // By the time this client is disconnected, any old peer connections would have been closed too.
-    await closeOf(deaf);
+    await closeOf(lingering);
     await node(0).logged('is no longer trusted');
     for (const { log } of nodes) expect(log).not.toMatch(/the CA for \\"n\d/);
     await expectNoLoss('dropped');

@@ -20,35 +20,35 @@ beforeAll(async () => {
 
 afterAll(() => rm(root, { recursive: true }));
 
-type Spoil = (path: (name: string) => string) => Promise<unknown>;
+type BreakFiles = (path: (name: string) => string) => Promise<unknown>;
 
 const writing =
-  (name: string, text: string): Spoil =>
+  (name: string, text: string): BreakFiles =>
   (path) =>
     writeFile(path(name), text);
 const removing =
-  (name: string): Spoil =>
+  (name: string): BreakFiles =>
   (path) =>
     rm(path(name), { recursive: true });
 const withMode =
-  (name: string, mode: number): Spoil =>
+  (name: string, mode: number): BreakFiles =>
   (path) =>
     chmod(path(name), mode);
 const copying =
-  (from: string, to: string): Spoil =>
+  (from: string, to: string): BreakFiles =>
   (path) =>
     cp(path(from), path(to));
 
-interface Refusal {
+interface FailureCase {
   readonly keys?: Readonly<Record<string, string>>;
-  readonly spoil?: Spoil;
+  readonly spoil?: BreakFiles;
   /** The setting whose line the error must point to. */
   readonly blames: string;
   readonly says: string;
   readonly code?: number;
 }
 
-const refusals: readonly Refusal[] = [
+const failureCases: readonly FailureCase[] = [
   {
     keys: { founders: 'n1,n2,n3' },
     spoil: removing('server.pem'),
@@ -106,7 +106,7 @@ const refusals: readonly Refusal[] = [
 ];
 
 describe('serve --check-config fails like serve and changes nothing', () => {
-  it.for(refusals)('$blames (%#)', async (refusal) => {
+  it.for(failureCases)('$blames (%#)', async (refusal) => {
     const directory = await mkdtemp(join(root, 'case-'));
     await cp(used, directory, { recursive: true });
     await refusal.spoil?.((name) => join(directory, name));

@@ -29,7 +29,7 @@ describe('three nodes with token authentication', () => {
   let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
   let root: Client;
   let names = 0;
-  const shown: Record<string, { token?: string | undefined; user?: string }> = {};
+  const credentials: Record<string, { token?: string | undefined; user?: string }> = {};
   const pem = (name: string) => readFile(join(home, '.mokv', `${name}.pem`), 'utf8');
 
   async function tlsOf(user?: string) {
@@ -37,7 +37,7 @@ describe('three nodes with token authentication', () => {
     return { ca: await pem('ca'), ...own };
   }
 
-  async function connect(node: NodeProcess, { token, user }: (typeof shown)[string] = {}) {
+  async function connect(node: NodeProcess, { token, user }: (typeof credentials)[string] = {}) {
     return tokenClient(node.endpoint, await tlsOf(user), token);
   }
 
@@ -66,7 +66,7 @@ describe('three nodes with token authentication', () => {
     await call(root, accessService.removeSubject, { name: 'eve' });
     const revoked = await newToken();
     await call(root, accessService.revokeToken, { id: revoked?.token?.id ?? '' });
-    Object.assign(shown, {
+    Object.assign(credentials, {
       'a certificate': { user: 'bob' },
       'the certificate of a removed user': { user: 'eve' },
       'a token': { token: (await newToken())?.secret },
@@ -129,9 +129,9 @@ describe('three nodes with token authentication', () => {
     ['a log-in with an earlier password', 'UNAUTHENTICATED', 401],
     ['nothing', 'UNAUTHENTICATED', 401],
   ])('respond to %s with %s, on the leader and through followers', async (kind, code, status) => {
-    const { token, user } = shown[kind] ?? {};
+    const { token, user } = credentials[kind] ?? {};
     const ask = async (node: NodeProcess) => {
-      using client = await connect(node, shown[kind]);
+      using client = await connect(node, credentials[kind]);
       using http = new HttpClient('HTTP/1.1', `https://${node.endpoint}`, await tlsOf(user));
       const codes = [
         (await call(client, kvService.set, { key })).code,
@@ -152,7 +152,7 @@ describe('three nodes with token authentication', () => {
   });
 
   it('reject every write in a burst with an invalid token, with no unknown outcomes', async () => {
-    const env = { HOME: home, MOKV_TOKEN: `${shown['a revoked token']?.token}` };
+    const env = { HOME: home, MOKV_TOKEN: `${credentials['a revoked token']?.token}` };
     const stdin = `set ${key} 1\n`.repeat(40);
     const { stdout } = await mokv(['batch', '-e', nodes[0].endpoint], { env, stdin });
     expect(`${stdout}`.match(/^ERR \w+/gm)).toEqual(Array(40).fill('ERR UNAUTHENTICATED'));
@@ -160,7 +160,12 @@ describe('three nodes with token authentication', () => {
 
   it('admit only policy file users without a quorum, and keep tokens and logins across a crash', async () => {
     const [last, ...others] = nodes;
-    const kinds = [{ user: 'root' }, shown['a certificate'], shown['a token'], shown['a log-in']];
+    const kinds = [
+      { user: 'root' },
+      credentials['a certificate'],
+      credentials['a token'],
+      credentials['a log-in'],
+    ];
     const staleReads = () =>
       Promise.all(
         kinds.map(async (kind) => {
@@ -173,7 +178,7 @@ describe('three nodes with token authentication', () => {
           ).code;
         }),
       );
-    using watcher = await connect(last, shown['a token']);
+    using watcher = await connect(last, credentials['a token']);
     const watch = readAll(watcher, keysService.watch, { range: { prefix: 'app/' } });
     await Promise.all(others.map((node) => node.end('SIGKILL')));
     expect((await watch).code).toBe('UNAVAILABLE');

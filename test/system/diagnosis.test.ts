@@ -7,8 +7,8 @@ import { issueIdentity } from '../../src/pki/authority.ts';
 import { readAuthority, writeKeyedCertificate } from '../../src/pki/certificate-files.ts';
 import { builtInProfiles } from '../../src/pki/profiles.ts';
 import { runCommand } from '../support/cli/command-run.ts';
-import { damageValue, newestIn } from '../support/processes/broken-node.ts';
-import { type NodeProcess, presentProgram } from '../support/processes/mokv-process.ts';
+import { corruptValue, newestIn } from '../support/processes/broken-node.ts';
+import { currentProgram, type NodeProcess } from '../support/processes/mokv-process.ts';
 import { createGossipCluster } from '../support/processes/node-clusters.ts';
 import { PortForward } from '../support/processes/port-forward.ts';
 import { buildReleased, hasReleased } from '../support/processes/released-build.ts';
@@ -86,7 +86,7 @@ const situations: Situation[] = [
       await n3.run(['wait', '--applied', '1']);
       await n3.run(['raft', 'compact']);
       await restart(async () =>
-        damageValue(await newestIn(join(home, 'n3', 'snapshots'), '.snap')),
+        corruptValue(await newestIn(join(home, 'n3', 'snapshots'), '.snap')),
       );
     },
     code: 'contents-differ',
@@ -131,7 +131,7 @@ const situations: Situation[] = [
     cause: async ({ nodes }) => {
       for (const node of nodes.slice(0, 2)) {
         await node.end('SIGTERM');
-        node.program = presentProgram;
+        node.program = currentProgram;
         await node.start();
       }
     },
@@ -288,7 +288,7 @@ async function startCluster({ flags = [], release }: Setup = {}) {
     await rm(home, { recursive: true });
   });
   const n3 = nodes[2] as NodeProcess;
-  const program = release ? (await buildReleased(release, { parent: home })).path : presentProgram;
+  const program = release ? (await buildReleased(release, { parent: home })).path : currentProgram;
   for (const node of nodes) node.program = program;
   const run = (line: string, index = 0) =>
     runCommand(line.split(' '), { environment: { home, endpoints: nodes[index]?.endpoint } });

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../src/shared/net/listen.ts';
 import { until } from '../support/poll.ts';
 import { hasProgram } from '../support/prerequisites.ts';
-import { CommandProcess, mokv, presentProgram } from '../support/processes/mokv-process.ts';
+import { CommandProcess, currentProgram, mokv } from '../support/processes/mokv-process.ts';
 import { Terminal } from '../support/processes/terminal.ts';
 
 const hasTmux = hasProgram('tmux', 'tests of an embedded node at a terminal', '-V');
@@ -34,7 +34,7 @@ afterEach(async () => {
 });
 
 async function open(words: string[], variables = {}) {
-  const command = [process.execPath, presentProgram, ...words].join(' ');
+  const command = [process.execPath, currentProgram, ...words].join(' ');
   terminal = await Terminal.start(command, {
     columns: 80,
     rows: 24,

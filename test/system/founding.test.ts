@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../support/poll.ts';
-import { refusal } from '../support/processes/broken-node.ts';
+import { startExpectingFailure } from '../support/processes/broken-node.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { createThreeNodes } from '../support/processes/node-clusters.ts';
 
@@ -75,7 +75,7 @@ describe('a cluster of three nodes', () => {
       ...['--data-dir', join(home, 'copy'), '--rpc-port', `${ports.rpc}`],
       ...['--bind-addr', `127.0.0.1:${ports.gossip}`, '--metrics-port', `${ports.metrics}`],
     );
-    const { code, hint } = await refusal(copy);
+    const { code, hint } = await startExpectingFailure(copy);
     expect(code).toBe(78);
     expect(copy.log).toContain('has a copy of its data');
     expect(hint).toContain('to replace the other node, stop it first');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startGossipNode } from '../../src/node/gossip/gossip-node.ts';
-import { tagsOf } from '../../src/node/membership/reconciler.ts';
+import { buildGossipTags } from '../../src/node/membership/reconciler.ts';
 import { CapturedLog } from '../support/captured-log.ts';
 import { until } from '../support/poll.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
@@ -153,7 +153,7 @@ describe('three nodes that find each other by gossip', () => {
     const impostor = await startGossipNode({
       bindAddress: { host: '127.0.0.1', port: 0 },
       name: 'n6',
-      tags: tagsOf({ rpcAddress: nodes[2].endpoint, joinToken: 'abc' }, []),
+      tags: buildGossipTags({ rpcAddress: nodes[2].endpoint, joinToken: 'abc' }, []),
       keyFile: join(home, '.mokv', 'gossip.key'),
       seeds: [{ host: '127.0.0.1', port: nodes[0].ports.gossip }],
       snapshotFile: undefined,

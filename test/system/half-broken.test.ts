@@ -18,7 +18,7 @@ import { canSlowDisks, slowDisk } from '../support/processes/slow-disk.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
 const hangMs = 600_000;
-const patient = ['--timeout', '60s'];
+const longTimeout = ['--timeout', '60s'];
 
 describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
   it('do not make a single node step down', async (context) => {
@@ -28,7 +28,7 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
     const before = jsonOf(await run('status', '-j'));
     context.onTestFinished(await slowDisk(node.pid, 1200));
     for (const value of ['1', '2']) {
-      context.expect(await run('set', 'a', value, ...patient)).toMatchObject({ code: 0 });
+      context.expect(await run('set', 'a', value, ...longTimeout)).toMatchObject({ code: 0 });
     }
     context.expect(jsonOf(await run('status', '-j'))).toMatchObject({
       term: before.term,
@@ -40,23 +40,23 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
     const { nodes, run, leader } = await startCluster(context);
     const first = await leader();
     for (const node of nodes.values()) context.onTestFinished(await slowDisk(node.pid, 1500));
-    context.expect(await run(['set', 'a', '1', ...patient])).toMatchObject({ code: 0 });
+    context.expect(await run(['set', 'a', '1', ...longTimeout])).toMatchObject({ code: 0 });
     context.expect(await leader()).toBe(first);
     for (const node of nodes.values()) context.expect(await node.isReady()).toBe(true);
     await nodes.get(first)?.end('SIGKILL');
-    context.expect(await run(['set', 'a', '2', ...patient])).toMatchObject({ code: 0 });
+    context.expect(await run(['set', 'a', '2', ...longTimeout])).toMatchObject({ code: 0 });
   });
 
   it('depose a leader with a hung disk, which falls behind and reports why', async (context) => {
     const { expect } = context;
     const { nodes, run, leader } = await startCluster(context);
-    const sick = await leader();
-    const node = nodes.get(sick) as NodeProcess;
-    const mend = await slowDisk(node.pid, hangMs);
-    context.onTestFinished(mend);
-    expect(await run(['set', 'a', 'new', ...patient])).toMatchObject({ code: 0 });
+    const faulty = await leader();
+    const node = nodes.get(faulty) as NodeProcess;
+    const repair = await slowDisk(node.pid, hangMs);
+    context.onTestFinished(repair);
+    expect(await run(['set', 'a', 'new', ...longTimeout])).toMatchObject({ code: 0 });
     const next = await leader();
-    expect(next).not.toBe(sick);
+    expect(next).not.toBe(faulty);
 
     await node.logged(/"alarm":"disk-slow","reason":"a disk write has been pending for/);
     await until('it not to be ready', async () => !(await node.isReady()) || undefined);
@@ -65,8 +65,8 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
       'the leader to see it',
       async () => (await run(['node', 'ok-to-stop', next])).code || undefined,
     );
-    expect(await run(['node', 'ok-to-stop', sick])).toMatchObject({ code: 0 });
-    expect((await run(['doctor'])).stdout).toContain(`${sick}: a disk write has been pending`);
+    expect(await run(['node', 'ok-to-stop', faulty])).toMatchObject({ code: 0 });
+    expect((await run(['doctor'])).stdout).toContain(`${faulty}: a disk write has been pending`);
     expect(await run(['check'])).toMatchObject({
       code: 8,
       stdout: expect.stringContaining('2 of 3 voters current'),
@@ -84,7 +84,7 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
     });
     const after = await put();
 
-    await mend();
+    await repair();
     expect((await nextOfWatch()).result.events).toMatchObject([{ kv: { mod_revision: after } }]);
     await until('it to be ready', async () => (await node.isReady()) || undefined);
     expect(node.log.match(/"alarm":"disk-slow".*"alarm raised"/g)).toHaveLength(1);
@@ -100,8 +100,8 @@ it.runIf(hasLab).concurrent(
     // Disable segmentation offload, which would let packets of any size bypass the MTU.
     for (const machine of machines) await machine.ip('link set eth0 gso_max_segs 1');
     const { run, leader } = await startCluster(context, machines);
-    const sick = await leader();
-    const machine = machines[Number(sick[1]) - 1] as LabMachine;
+    const faulty = await leader();
+    const machine = machines[Number(faulty[1]) - 1] as LabMachine;
     await lab.limitPackets(machine, 1400);
 
     // Only a client on the leader's own machine can still send it a large value.
@@ -109,11 +109,11 @@ it.runIf(hasLab).concurrent(
     context.expect((await run([...large, '--timeout', '2s'], machine)).code).not.toBe(0);
     await until(
       'another leader',
-      async () => ![sick, undefined].includes(await leader()) || undefined,
+      async () => ![faulty, undefined].includes(await leader()) || undefined,
     );
     const next = machines[Number((await leader())[1]) - 1];
-    context.expect(await run([...large, ...patient], next)).toMatchObject({ code: 0 });
-    const cause = `${sick} receives heartbeats but no log entries`;
+    context.expect(await run([...large, ...longTimeout], next)).toMatchObject({ code: 0 });
+    const cause = `${faulty} receives heartbeats but no log entries`;
     await until(
       cause,
       async () => (await run(['doctor'], next)).stdout.includes(cause) || undefined,
@@ -148,7 +148,7 @@ it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurr
       return command;
     };
     const write = async (value: string, ...watches: readonly CommandProcess[]) => {
-      context.expect(await run(['set', 'w', value, ...patient])).toMatchObject({ code: 0 });
+      context.expect(await run(['set', 'w', value, ...longTimeout])).toMatchObject({ code: 0 });
       for (const one of watches) await one.printed(`w\t${value}\n`);
     };
 
@@ -215,7 +215,7 @@ async function startCluster(context: TestContext, machines: readonly LabMachine[
     'three voters',
     async () => (await run(['wait', '--nodes', '3'])).code === 0 || undefined,
   );
-  context.expect(await run(['set', 'a', '0', ...patient])).toMatchObject({ code: 0 });
+  context.expect(await run(['set', 'a', '0', ...longTimeout])).toMatchObject({ code: 0 });
   const leader = async (): Promise<string> => jsonOf(await run(['status', '-j'])).leader?.id;
   return { nodes, run, leader, env };
 }

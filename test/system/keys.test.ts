@@ -8,7 +8,7 @@ import { keysService, kvService } from '../../src/api/services.ts';
 import type { RequestId, WatchMessage } from '../../src/client/kv-api.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { until } from '../support/poll.ts';
-import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
+import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { RawClient } from '../support/raw-client.ts';
 
@@ -24,14 +24,14 @@ beforeAll(async () => {
 afterAll(() => cluster.end());
 
 /** Returns a key prefix that is unique to this test attempt. */
-function ownPrefix(): string {
+function uniquePrefix(): string {
   prefixes += 1;
   return `${prefixes}/`;
 }
 
 describe('keys with a TTL', () => {
   it('expire exactly once on all nodes despite a leader crash, and stay deleted', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     const watch = await ChangeRecorder.start(client, prefix);
     const keys = Array.from({ length: 100 }, (_, index) => `${prefix}${index}`);
     const sets = await Promise.all(keys.map((key) => client.set(key, text('x'), { ttlMs: 1500 })));
@@ -58,7 +58,7 @@ describe('keys with a TTL', () => {
   });
 
   it('are not served by any node after expiring during an outage', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     // Enough keys that the new leader needs several writes to delete them.
     const keys = Array.from({ length: 3000 }, (_, index) => `${prefix}${index}`);
     await Promise.all(keys.map((key) => client.set(key, text('x'), { ttlMs: 2000 })));
@@ -78,7 +78,7 @@ describe('keys with a TTL', () => {
 
 describe('leases', () => {
   it('survive leader changes and a full restart, and expire without keep-alives', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     const kept = await client.grantLease(15_000);
     const left = await client.grantLease(1500);
     await client.set(`${prefix}kept`, text('x'), { leaseId: kept.id });
@@ -101,13 +101,13 @@ describe('leases', () => {
 
 describe('transactions', () => {
   it('stay atomic when leaders are killed', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     const keys = ['a', 'b', 'c'].map((name) => prefix + name);
     const pace = new Pace();
     const wrong: unknown[] = [];
     const write = async (): Promise<number> => {
       let count = 0;
-      while (await pace.goesOn()) {
+      while (await pace.shouldContinue()) {
         count += 1;
         const value = text(`${count}`);
         const success = keys.map((key) => ({ type: 'set', key, value }) as const);
@@ -117,7 +117,7 @@ describe('transactions', () => {
     };
     const read = async (): Promise<number> => {
       let count = 0;
-      while (await pace.goesOn()) {
+      while (await pace.shouldContinue()) {
         const { entries } = await client.range({ prefix });
         const items = entries.filter((entry) => entry.type === 'item');
         const seen = new Set(items.map((item) => `${item.modRevision} ${textOf(item.value)}`));
@@ -139,12 +139,12 @@ describe('transactions', () => {
 
 describe('a watch', () => {
   it('delivers each acknowledged write once and in order across leader changes and restarts', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     const watch = await ChangeRecorder.start(client, prefix);
     const pace = new Pace();
     const acknowledged = new Map<number, string>();
     const write = async (writer: number): Promise<void> => {
-      for (let count = 1; await pace.goesOn(); count += 1) {
+      for (let count = 1; await pace.shouldContinue(); count += 1) {
         const key = `${prefix}${writer}`;
         if (count % 5 === 0) {
           const { revision, deleted } = await client.delete(key);
@@ -178,14 +178,14 @@ describe('a watch', () => {
 
 describe('a paginated range', () => {
   it('reads a single revision despite concurrent writes and leader changes', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     const accounts = 100;
     const keys = Array.from({ length: accounts }, (_, index) => `${prefix}${index}`);
     await client.import(keys.map((key) => ({ key, value: text('100') })));
     const pace = new Pace();
     const move = async (): Promise<number> => {
       let moved = 0;
-      for (; await pace.goesOn(); moved += 1) {
+      for (; await pace.shouldContinue(); moved += 1) {
         const [from, to] = [keys[moved % accounts] ?? '', keys[(moved * 7 + 1) % accounts] ?? ''];
         if (from !== to) await transfer(from, to);
       }
@@ -232,7 +232,7 @@ describe('a paginated range', () => {
 
 describe('an import', () => {
   it('sets all keys, optionally skips existing ones, and can be read back in full', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     const items = Array.from({ length: 3000 }, (_, index) => ({
       key: `${prefix}${String(index).padStart(4, '0')}`,
       value: text(`value ${index}`),
@@ -256,7 +256,7 @@ describe('an import', () => {
 // Keep this as the last test on the shared cluster: it writes 40 MiB that every later restart would have to load.
 describe('a write retried with the same request ID', () => {
   it('is applied once and returns the same result after a leader change, restarts and a snapshot', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     const requestId: RequestId = { client: prefix, sequence: 1 };
     const txnId: RequestId = { client: prefix, sequence: 2 };
     const set = () =>
@@ -300,7 +300,7 @@ describe('a write retried with the same request ID', () => {
     await expect(client.set(`${prefix}set`, text('2'), { requestId })).rejects.toMatchObject({
       code: 'ALREADY_EXISTS',
     });
-    expect(isOneState(await cluster.states())).toBe(true);
+    expect(statesMatch(await cluster.states())).toBe(true);
   });
 });
 
@@ -321,7 +321,7 @@ describe('a full store', () => {
     }
     expect([...(await raw.list()).keys()]).toEqual(['a', 'b']);
     await raw.unary(kvService.delete, { key: 'a' });
-    await raw.set('c', 'room');
+    await raw.set('c', 'waitForCapacity');
     expect([...(await raw.list()).keys()]).toEqual(['b', 'c']);
     raw.close();
     await node.end('SIGKILL');
@@ -354,19 +354,19 @@ function textOf(value: Uint8Array): string {
  */
 class Pace {
   #state: 'fast' | 'slow' | 'ended' = 'fast';
-  #turns = 0;
+  #iterations = 0;
 
   /** Called before each iteration. Returns false when the loop should stop. */
-  async goesOn(): Promise<boolean> {
+  async shouldContinue(): Promise<boolean> {
     if (this.#state === 'slow') await delay(50);
-    this.#turns += 1;
+    this.#iterations += 1;
     return this.#state !== 'ended';
   }
 
   async speedUp(): Promise<void> {
     this.#state = 'fast';
-    const target = this.#turns + 50;
-    await until('the loops to be at full speed', () => this.#turns >= target || undefined);
+    const target = this.#iterations + 50;
+    await until('the loops to be at full speed', () => this.#iterations >= target || undefined);
   }
 
   async changeLeader(): Promise<void> {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../support/poll.ts';
-import { refusal } from '../support/processes/broken-node.ts';
+import { startExpectingFailure } from '../support/processes/broken-node.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { createGossipCluster, untilVoters } from '../support/processes/node-clusters.ts';
 import { RawClient } from '../support/raw-client.ts';
@@ -66,12 +66,12 @@ it('serves a store above its budget, and fails with a one-line error if it canno
   );
   const tooSmall = { code: 78, hint: 'no data was lost; raise memory-max' };
   n2 = n2.with('--memory-max=256MiB');
-  expect(await refusal(n2)).toEqual(tooSmall);
+  expect(await startExpectingFailure(n2)).toEqual(tooSmall);
   await n1.logged('gossip member left');
   await n1.end('SIGKILL');
 
   n1 = n1.with('--memory-max=256MiB');
-  expect(await refusal(n1)).toEqual(tooSmall);
+  expect(await startExpectingFailure(n1)).toEqual(tooSmall);
   expect(n1.log).toMatch(/the data needs more than .* of memory, but this node has only 256.0 MiB/);
 
   n1 = await NodeProcess.create(

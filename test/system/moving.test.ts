@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../support/poll.ts';
-import { type CommandResult, mokv, presentProgram } from '../support/processes/mokv-process.ts';
+import { type CommandResult, currentProgram, mokv } from '../support/processes/mokv-process.ts';
 import { type LabMachine, NetworkLab } from '../support/processes/network-lab.ts';
 import { ProgramProcess } from '../support/processes/program-process.ts';
 
@@ -32,7 +32,7 @@ describe.runIf(hasLab)('three nodes whose IP addresses change', () => {
     start(seeds: readonly string[]): void {
       const pair = (end: string) => join(home, '.mokv', `${this.name}-peer${end}.pem`);
       this.spawn([
-        ...['/usr/bin/env', `HOME=${home}`, process.execPath, presentProgram, 'serve'],
+        ...['/usr/bin/env', `HOME=${home}`, process.execPath, currentProgram, 'serve'],
         ...['--node-name', this.name, '--data-dir', join(home, this.name)],
         ...['--bind-addr', '0.0.0.0:8401', '--founders', names.join(',')],
         ...['--start-join-addrs', seeds.map((host) => `${host}:8401`).join(',')],

@@ -8,9 +8,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../support/poll.ts';
 import {
   type CommandResult,
+  currentProgram,
   mokv,
   NodeProcess,
-  presentProgram,
 } from '../support/processes/mokv-process.ts';
 import { startThreeNodes } from '../support/processes/node-clusters.ts';
 import {
@@ -56,7 +56,7 @@ describe('the last of three nodes', () => {
     };
     expect(await data('info')).toMatchObject({ code: 2 });
     for (const node of nodes) await node.end('SIGKILL');
-    await readsAlone(last);
+    await expectOnlyStaleReads(last);
     const before = JSON.parse((await data('info', '-j')).stdout) as Info;
     const { stdout, stderr } = await data('recover', '-y', '-j');
     const recovered = JSON.parse(stdout) as Recovered;
@@ -102,7 +102,7 @@ describe('the last of three nodes', () => {
 });
 
 /** Asserts that the surviving node serves only stale reads before recovery. */
-async function readsAlone(node: NodeProcess): Promise<void> {
+async function expectOnlyStaleReads(node: NodeProcess): Promise<void> {
   node.spawn();
   const stale = ['get', 'a', '--consistency', 'stale', '-j'];
   const answer = await until('a stale answer', async () => {
@@ -173,7 +173,7 @@ describe.each(releasedCommits)('data written by %s', (commit) => {
       if (left === 0) child.kill('SIGKILL');
     });
     const words = ['data', 'recover', '-y', '--data-dir', dir];
-    const child = spawn(process.execPath, [presentProgram, ...words], { stdio: 'ignore' });
+    const child = spawn(process.execPath, [currentProgram, ...words], { stdio: 'ignore' });
     await once(child, 'close');
     watcher.close();
   }

@@ -6,7 +6,7 @@ import type { KeyRange } from '../../src/client/kv-api.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { MokvError } from '../../src/shared/errors.ts';
 import { until } from '../support/poll.ts';
-import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
+import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
 import { RawClient } from '../support/raw-client.ts';
 import { sendAll } from '../support/server/grpc-streams.ts';
 
@@ -22,14 +22,14 @@ beforeAll(async () => {
 afterAll(() => cluster.end());
 
 /** Returns a key prefix that is unique to this test attempt. */
-function ownPrefix(): string {
+function uniquePrefix(): string {
   prefixes += 1;
   return `${prefixes}/`;
 }
 
 describe('a snapshot restore', () => {
   it('replaces all data on all nodes at a single revision', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     await client.set(`${prefix}a`, text('before'));
     await client.set(`${prefix}ends`, text('x'), { ttlMs: 600_000 });
     const saved = await save();
@@ -45,13 +45,13 @@ describe('a snapshot restore', () => {
     ]);
     expect((await client.get(`${prefix}ends`)).expiresAtMs).toBeGreaterThan(Date.now());
     expect(await watching).toBe('COMPACTED');
-    expect(isOneState(await cluster.states())).toBe(true);
+    expect(statesMatch(await cluster.states())).toBe(true);
     const next = await client.set(`${prefix}c`, text('x'));
     expect(next.revision).toBe(answer.revision + 1);
   });
 
   it('rejects retries of earlier writes, and accepts the new writes of the same client', async () => {
-    const key = `${ownPrefix()}release`;
+    const key = `${uniquePrefix()}release`;
     const requestId = { client: 'deploy', sequence: 41 };
     await client.set(key, text('40'));
     const saved = await save();
@@ -69,7 +69,7 @@ describe('a snapshot restore', () => {
   });
 
   it('restores authors, counters and retained versions, which survive a full cluster crash', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     const key = `${prefix}n`;
     await client.retention.set(prefix, { versions: 100 });
     // This write is forwarded by a follower.
@@ -96,7 +96,7 @@ describe('a snapshot restore', () => {
       value: first.value,
       author: first.author,
     });
-    expect(isOneState(await cluster.states())).toBe(true);
+    expect(statesMatch(await cluster.states())).toBe(true);
   });
 
   it('brings back a removed user through a follower', async () => {
@@ -121,7 +121,7 @@ describe('a snapshot restore', () => {
   it.each(['the leader', 'all nodes'])(
     'leaves the store unchanged and discards staged keys after killing %s midway',
     async (who) => {
-      const prefix = ownPrefix();
+      const prefix = uniquePrefix();
       await client.set(`${prefix}a`, text('before'));
       const filler = Array.from({ length: 64 }, (_, index) => ({
         key: `${prefix}filler${index}`,
@@ -133,7 +133,7 @@ describe('a snapshot restore', () => {
       const last = await client.set(`${prefix}a`, text('after'));
       const size = await snapshotBytes();
       const { index: before } = await client.cluster.hash();
-      const { halfway, goOn, read } = halting(saved);
+      const { halfway, waitForWrites: goOn, read } = pauseHalfway(saved);
       // The client starts over after the kill. That fails here, so only the interrupted attempt could have an effect.
       const reads = [read()];
       const readOnce = () => {
@@ -150,7 +150,7 @@ describe('a snapshot restore', () => {
       const code = await restoring;
       expect(code).not.toBe('OK');
       expect(await contents(prefix)).toEqual([[`${prefix}a`, 'after', last.revision]]);
-      expect(isOneState(await cluster.states())).toBe(true);
+      expect(statesMatch(await cluster.states())).toBe(true);
       await until('the staged keys to be gone', async () => {
         await client.set(`${prefix}b`, text('x'));
         return (await snapshotBytes()) < size + 64 * 1024 || undefined;
@@ -159,7 +159,7 @@ describe('a snapshot restore', () => {
   );
 
   it('completes even if nodes write Raft snapshots midway and one restarts from its snapshot', async () => {
-    const prefix = ownPrefix();
+    const prefix = uniquePrefix();
     await client.import(
       Array.from({ length: 64 }, (_, index) => ({
         key: `${prefix}${index}`,
@@ -169,7 +169,7 @@ describe('a snapshot restore', () => {
     const saved = await save();
     await client.deleteRange({ prefix });
     const { index: before } = await client.cluster.hash();
-    const { halfway, goOn, read } = halting(saved);
+    const { halfway, waitForWrites: goOn, read } = pauseHalfway(saved);
     const restoring = client.cluster.restoreSnapshot({ read });
     await halfway;
     await untilStaged(before);
@@ -180,10 +180,10 @@ describe('a snapshot restore', () => {
     goOn();
     expect((await restoring).keys).toBeGreaterThanOrEqual(64);
     expect(await contents(prefix)).toHaveLength(64);
-    expect(isOneState(await cluster.states())).toBe(true);
+    expect(statesMatch(await cluster.states())).toBe(true);
     await cluster.restartAll();
     expect(await contents(prefix)).toHaveLength(64);
-    expect(isOneState(await cluster.states())).toBe(true);
+    expect(statesMatch(await cluster.states())).toBe(true);
   });
 
   async function save(): Promise<readonly Uint8Array[]> {
@@ -201,7 +201,7 @@ describe('a snapshot restore', () => {
 });
 
 /** Yields the first half of the data, then pauses until `goOn` is called. */
-function halting(data: readonly Uint8Array[]) {
+function pauseHalfway(data: readonly Uint8Array[]) {
   const halfway = Promise.withResolvers<void>();
   const goOn = Promise.withResolvers<void>();
   async function* read(): AsyncGenerator<Uint8Array> {
@@ -210,7 +210,7 @@ function halting(data: readonly Uint8Array[]) {
     await goOn.promise;
     yield* data.slice(data.length / 2);
   }
-  return { halfway: halfway.promise, goOn: goOn.resolve, read };
+  return { halfway: halfway.promise, waitForWrites: goOn.resolve, read };
 }
 
 /** Waits until several restore commands are in the log. */

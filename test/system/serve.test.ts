@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { damageNewestLog } from '../support/processes/broken-node.ts';
+import { corruptNewestLog } from '../support/processes/broken-node.ts';
 import {
   CommandProcess,
   type CommandResult,
@@ -160,7 +160,7 @@ describe('a failed start', () => {
     await node.start();
     for (const key of ['a', 'b', 'c']) await node.run(['set', key, 'x'.repeat(1000)]);
     await node.end('SIGKILL');
-    await damageNewestLog(join(home, '.mokv', 'data', 'log'));
+    await corruptNewestLog(join(home, '.mokv', 'data', 'log'));
     for (let attempt = 0; attempt < 2; attempt += 1) {
       const result = await serve();
       expect(result).toMatchObject({ code: 74, stdout: '' });

@@ -88,7 +88,7 @@ describe('a graceful shutdown', () => {
 });
 
 async function allGoOn(writers: readonly SteadyWriter[]): Promise<void> {
-  await Promise.all(writers.map((writer) => writer.goOn(10)));
+  await Promise.all(writers.map((writer) => writer.waitForWrites(10)));
 }
 
 /** Adds each written key to `keys` until the watch is canceled. */

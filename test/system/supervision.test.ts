@@ -8,7 +8,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import { findProcess, listProcesses } from '../../src/shared/processes/process-table.ts';
 import { freePorts } from '../support/free-port.ts';
 import { canRun, hasProgram } from '../support/prerequisites.ts';
-import { compileCache, NodeProcess, presentProgram } from '../support/processes/mokv-process.ts';
+import { compileCache, currentProgram, NodeProcess } from '../support/processes/mokv-process.ts';
 import { Terminal } from '../support/processes/terminal.ts';
 
 let node: NodeProcess;
@@ -45,7 +45,7 @@ beforeEach(async () => {
   save('log', '');
   save('logger.cjs', logger);
   save('job.sh', '#!/bin/sh\nnode logger.cjs\necho next step >> log\n');
-  save('mokv', `#!/bin/sh\nexec ${process.execPath} ${presentProgram} "$@"\n`);
+  save('mokv', `#!/bin/sh\nexec ${process.execPath} ${currentProgram} "$@"\n`);
   await set('1');
   onTestFinished(() => {
     for (const pid of pids().filter(isAlive)) {
@@ -356,7 +356,7 @@ describe.runIf(hasProgram('tmux', 'programs at a terminal', '-V'))('on a termina
     ['another launcher', (line: string) => `env -u _ nohup ${line} &`],
   ])('nohup from %s protects mokv and its program from a hangup', async (_name, wrap) => {
     const terminal = await openShell();
-    const line = `${process.execPath} ${presentProgram} lock ${name}-lock -- node logger.cjs`;
+    const line = `${process.execPath} ${currentProgram} lock ${name}-lock -- node logger.cjs`;
     await enter(terminal, wrap(line));
     await untilStarted();
     const shell = await terminal.pid();

@@ -4,7 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { durableIn, newDataDirectory, removeDataDirectories } from '../support/data-directory.ts';
+import {
+  newDataDirectory,
+  readDurableState,
+  removeDataDirectories,
+} from '../support/data-directory.ts';
 import { canRun } from '../support/prerequisites.ts';
 
 afterEach(removeDataDirectories);
@@ -52,5 +56,5 @@ it('does not acknowledge a partial write', async () => {
   const limited = ['-c', 'ulimit -f 2000; exec "$@"', 'sh', ...writeLog, dir];
   const { stdout, stderr } = spawnSync('sh', limited, { encoding: 'utf8' });
   expect([stdout, stderr]).toEqual(['vote\nappend\n', expect.stringContaining('EFBIG')]);
-  expect((await durableIn(dir)).entries).toHaveLength(2);
+  expect((await readDurableState(dir)).entries).toHaveLength(2);
 });

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startGossipNode } from '../../src/node/gossip/gossip-node.ts';
-import { tagsOf } from '../../src/node/membership/reconciler.ts';
+import { buildGossipTags } from '../../src/node/membership/reconciler.ts';
 import { CapturedLog } from '../support/captured-log.ts';
 import { until } from '../support/poll.ts';
 import { hasProgram } from '../support/prerequisites.ts';
@@ -283,7 +283,7 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     const stranger = await startGossipNode({
       bindAddress: { host: '127.0.0.1', port: 0 },
       name: 'n6',
-      tags: tagsOf({ rpcAddress: nodes[2].endpoint, joinToken: 'abc' }, []),
+      tags: buildGossipTags({ rpcAddress: nodes[2].endpoint, joinToken: 'abc' }, []),
       keyFile: join(home, '.mokv', 'gossip.key'),
       seeds: [{ host: '127.0.0.1', port: nodes[0].ports.gossip }],
       snapshotFile: undefined,

@@ -1,16 +1,16 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { snapshotData } from '../../src/api/snapshot-file.ts';
-import { errorOfStatus } from '../../src/api/status.ts';
+import { errorFromStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
 import { leaseMethods } from '../../src/node/server/etcd/lease-service.ts';
 import { electionTimeouts } from '../../src/shared/cluster/election-timeout.ts';
 import { seededRandom } from '../../src/shared/random.ts';
 import { until } from '../support/poll.ts';
-import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
+import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
 import { KeyLoad } from '../support/processes/key-load.ts';
-import { type NodeProcess, presentProgram } from '../support/processes/mokv-process.ts';
+import { currentProgram, type NodeProcess } from '../support/processes/mokv-process.ts';
 import {
   buildReleased,
   hasReleased,
@@ -92,14 +92,14 @@ function upgradesFrom(commit: string): void {
       });
       const upgradeMs = await load.longestWriteMs(async () => {
         for (let node = await nextToUpgrade(); node !== undefined; node = await nextToUpgrade()) {
-          await restart(node, presentProgram);
+          await restart(node, currentProgram);
         }
       });
       // A leadership transfer can be faster than scheduling noise, so use at least one election timeout as the
       // baseline.
       expect(upgradeMs / Math.max(stopMs, electionTimeouts.defaultMs)).toBeLessThan(electionSpread);
       await untilOneCluster();
-      expect(await cluster.states()).toSatisfy(isOneState);
+      expect(await cluster.states()).toSatisfy(statesMatch);
       await cluster.restartAll();
       await expectHealthyLoad();
       await expectUserState?.();
@@ -126,12 +126,12 @@ function upgradesFrom(commit: string): void {
       const expectUserState = hasUsers ? await createUserState(cluster, 'ann') : undefined;
       await load.start();
       const [, node, other] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-      await restart(node, presentProgram);
+      await restart(node, currentProgram);
       await cluster.makeLeader(node);
       await untilChanges(200);
       await cluster.compact(node);
       await restart(node, released.path);
-      await restart(other, presentProgram);
+      await restart(other, currentProgram);
       await cluster.makeLeader(node);
       await untilChanges(200);
       await expectHealthyLoad();
@@ -233,7 +233,7 @@ function upgradesFrom(commit: string): void {
     if (hasUsers) expect((await client.get('config')).version).toBe(3);
     else
       expect(result.stderr).toContain('only after all members have been upgraded to this release');
-    expect(await cluster.states()).toSatisfy(isOneState);
+    expect(await cluster.states()).toSatisfy(statesMatch);
   }
 
   /** The first release supports neither forwarding nor the etcd API. */
@@ -242,10 +242,12 @@ function upgradesFrom(commit: string): void {
       'redirects leader-unaware clients until the leader supports forwarding',
       async () => {
         const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-        for (const node of [first, second]) await restart(node, presentProgram);
+        for (const node of [first, second]) await restart(node, currentProgram);
         await cluster.makeLeader(old);
         const unaware = new RawClient(second.endpoint, cluster.home);
-        const refusal = await unaware.set('unaware', '1').then(() => expect.fail(), errorOfStatus);
+        const refusal = await unaware
+          .set('unaware', '1')
+          .then(() => expect.fail(), errorFromStatus);
         expect(refusal).toMatchObject({
           ...{ code: 'NOT_LEADER', metadata: { leader_id: 'n1', leader_addr: old.endpoint } },
         });
@@ -267,7 +269,7 @@ function upgradesFrom(commit: string): void {
         const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
         const { id: leaseId } = await client.grantLease(3_600_000);
         const { revision } = await client.set('leased', '1', { leaseId });
-        for (const node of [first, second]) await restart(node, presentProgram);
+        for (const node of [first, second]) await restart(node, currentProgram);
         const ofEtcd = new RawClient(second.endpoint, cluster.home);
         const put = () => ofEtcd.unary(kvMethods.put, { key: Buffer.of(0xff) }, 30_000);
         for (const leader of [old, first]) {
@@ -277,7 +279,7 @@ function upgradesFrom(commit: string): void {
         await expect(ofEtcd.set('long', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
           'not all cluster members',
         );
-        await restart(old, presentProgram);
+        await restart(old, currentProgram);
         await untilOneCluster();
         expect((await put()).header?.revision).toBe(revision + 1);
         expect(
@@ -295,7 +297,7 @@ function upgradesFrom(commit: string): void {
 
   /** Picks followers first and the leader last. */
   async function nextToUpgrade(): Promise<NodeProcess | undefined> {
-    const old = cluster.nodes.filter(({ program }) => program !== presentProgram);
+    const old = cluster.nodes.filter(({ program }) => program !== currentProgram);
     const leader = await cluster.leader();
     return old.find((node) => node !== leader) ?? old[0];
   }

@@ -75,15 +75,15 @@ export function endOfFlags(words: readonly string[]): number {
  * Returns an error message for `-h HOST` or `-e URL`. Both are other tools' syntax, which commander would silently
  * accept.
  */
-export function foreignUseOf(argv: readonly string[]): string | undefined {
-  if (namesHost(argv)) return '-h shows help; use -e to specify a server';
+export function findMisusedFlag(argv: readonly string[]): string | undefined {
+  if (hasRedisHostFlag(argv)) return '-h shows help; use -e to specify a server';
   const flags = argv.slice(0, endOfFlags(argv));
   const hasUrl = /(^|\0)(-e\0|--endpoints[\0=])https?:\/\/[^/]/.test(flags.join('\0'));
   return hasUrl ? 'an endpoint must be host:port, not a URL' : undefined;
 }
 
 /** Whether `-h` specifies a host, as in redis-cli, instead of requesting help. */
-export function namesHost(argv: readonly string[]): boolean {
+export function hasRedisHostFlag(argv: readonly string[]): boolean {
   const index = argv.indexOf('-h');
   if (index < 0 || index > endOfFlags(argv)) return false;
   const [host = '', next] = argv.slice(index + 1);
@@ -112,11 +112,13 @@ export function wantsJson(
   argv: readonly string[],
   environment: Pick<Environment, 'output'>,
 ): boolean {
-  return formatsOf(argv, environment).some((format) => format === 'json' || format === 'ndjson');
+  return requestedFormats(argv, environment).some(
+    (format) => format === 'json' || format === 'ndjson',
+  );
 }
 
 /** Returns the output formats requested by flags, falling back to MOKV_OUTPUT. */
-export function formatsOf(
+export function requestedFormats(
   argv: readonly string[],
   { output }: Pick<Environment, 'output'>,
 ): readonly (string | undefined)[] {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type CommandRun, commandContext } from '../../../test/support/cli/command-run.ts';
 import type { AddressOptions } from '../../client/contexts/resolve-connection.ts';
 import { type OutputOptions, withOptions } from '../command-context.ts';
-import { type ConfirmOptions, confirm, requireAnswer } from './confirm.ts';
+import { type ConfirmOptions, confirm, requireConfirmable } from './confirm.ts';
 
 let home: string;
 
@@ -62,7 +62,10 @@ it.each([
   [{ typed: 'y\n' }, { input: false }, 'deleting requires confirmation, but --no-input is set'],
 ] as const)('fails early if it cannot prompt: %j %j', (run, options, message) => {
   expect(() =>
-    requireAnswer(withOptions(commandContext([], run), { yes: false, ...options }), 'deleting'),
+    requireConfirmable(
+      withOptions(commandContext([], run), { yes: false, ...options }),
+      'deleting',
+    ),
   ).toThrow(message);
 });
 

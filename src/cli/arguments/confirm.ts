@@ -6,7 +6,7 @@ import {
 import { MokvError } from '../../shared/errors.ts';
 import { escapeBytes } from '../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
-import { colorLevel, paintFor } from '../output/color.ts';
+import { colorLevel, loadChalk } from '../output/color.ts';
 import { flag, type OptionsOf } from './flags.ts';
 
 export const confirmFlags = [
@@ -18,7 +18,10 @@ export const confirmFlags = [
 export type ConfirmOptions = OptionsOf<typeof confirmFlags>;
 
 /** Throws USAGE if the command needs confirmation but cannot prompt. Call this before doing any work. */
-export function requireAnswer({ stdin, options }: LocalRun<ConfirmOptions>, what: string): void {
+export function requireConfirmable(
+  { stdin, options }: LocalRun<ConfirmOptions>,
+  what: string,
+): void {
   const { yes, input } = options;
   if (yes || (stdin.isTTY && input)) return;
   const why = input ? 'stdin is not a terminal' : '--no-input is set';
@@ -47,7 +50,7 @@ export async function confirm(
 }
 
 async function productionPrompt(run: LocalRun, name: string): Promise<string> {
-  const paint = await paintFor(colorLevel(run.options, run.environment, run.stderr));
+  const paint = await loadChalk(colorLevel(run.options, run.environment, run.stderr));
   return paint.red(`This is a production cluster. Type ${name} to continue: `);
 }
 

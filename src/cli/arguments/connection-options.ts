@@ -12,10 +12,10 @@ import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { formatRtt } from '../../shared/text/quantity.ts';
-import { withoutSecrets } from '../../shared/text/secret-text.ts';
+import { redactSecrets } from '../../shared/text/secret-text.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import type { Declaration, Run } from '../command-context.ts';
-import { reworded } from '../errors.ts';
+import { wrapError } from '../errors.ts';
 import { durationOption, type OptionsOf } from './flags.ts';
 import type { noteFlag } from './write-options.ts';
 
@@ -86,15 +86,15 @@ async function withOpenClient<Result>(
   { monitoring = false }: Pick<ClientOptions, 'monitoring'> = {},
 ): Promise<Result> {
   const { environment, clients, options } = run;
-  const traceAloud = (attempt: AttemptTrace): void => {
+  const traceToStderr = (attempt: AttemptTrace): void => {
     clients?.trace?.(attempt);
-    run.stderr.write(traceLine(attempt));
+    run.stderr.write(formatTraceLine(attempt));
   };
   const open = async (): Promise<KvClient> =>
     openClient(await resolveConnection(environment, options), {
       // Don't route reads to the REPL's in-process node when flags target another cluster.
       home: (options.context ?? options.endpoints ?? options.addr) ? undefined : clients?.home,
-      trace: options.verbose ? traceAloud : clients?.trace,
+      trace: options.verbose ? traceToStderr : clients?.trace,
       // Disable pipelining when tracing. The trace logs each RPC, and pipelined commands share one streaming RPC, so
       // only the first would be logged.
       pipeline: clients?.trace === undefined,
@@ -105,7 +105,7 @@ async function withOpenClient<Result>(
     });
   let client: KvClient | undefined;
   try {
-    client = await (clients?.open(targetName(run, monitoring), open) ?? open());
+    client = await (clients?.open(poolKey(run, monitoring), open) ?? open());
     return await use(client);
   } catch (error) {
     throw await withConnectionHint(error, run);
@@ -134,12 +134,12 @@ async function withConnectionHint(
     isOtherCluster && clusterId !== undefined
       ? `fix the context's endpoints, or pin it to this cluster: mokv context test ${context.value} --pin`
       : noClusterHint(error, connection, environment);
-  return hint === undefined ? error : reworded(error, { hint });
+  return hint === undefined ? error : wrapError(error, { hint });
 }
 
 /** Returns the client pool key. Commands for the same cluster and user share a client. */
-function targetName({ environment, options }: Run, monitoring: boolean): string {
-  const both = [
+function poolKey({ environment, options }: Run, monitoring: boolean): string {
+  const settingNames = [
     'context',
     'endpoints',
     'cacert',
@@ -149,7 +149,7 @@ function targetName({ environment, options }: Run, monitoring: boolean): string 
     'serverName',
     'insecure',
   ] as const;
-  const values = both.map((name) => [environment[name], options[name]]);
+  const values = settingNames.map((name) => [environment[name], options[name]]);
   return JSON.stringify([values, options.addr, options.verbose, options.pin, monitoring]);
 }
 
@@ -180,8 +180,7 @@ async function openClient(
   return new KvClient(addresses, await readSecurity(connection), routing);
 }
 
-function traceLine({ server, ms, failure }: AttemptTrace): string {
-  const answer =
-    failure === undefined ? 'OK' : `${failure.code} ${withoutSecrets(failure.message)}`;
-  return `${escapeLine(`${server}: ${answer}`)} (${formatRtt(ms)})\n`;
+function formatTraceLine({ server, ms, failure }: AttemptTrace): string {
+  const result = failure === undefined ? 'OK' : `${failure.code} ${redactSecrets(failure.message)}`;
+  return `${escapeLine(`${server}: ${result}`)} (${formatRtt(ms)})\n`;
 }

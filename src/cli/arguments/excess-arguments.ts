@@ -1,26 +1,26 @@
 import type { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { reworded } from '../errors.ts';
-import { sortArguments } from './sort-arguments.ts';
+import { wrapError } from '../errors.ts';
+import { partitionArguments } from './partition-arguments.ts';
 
 /** Adds a hint to a "too many arguments" error. `rest` holds the arguments after the command name. */
 export function withExcessHint(error: MokvError, name: string, rest: readonly string[]): MokvError {
   if (errnoCodeOf(error.cause) !== 'commander.excessArguments') return error;
   const hint = hintFor(name, rest);
-  return hint === undefined ? error : reworded(error, { hint });
+  return hint === undefined ? error : wrapError(error, { hint });
 }
 
 function hintFor(name: string, rest: readonly string[]): string | undefined {
   switch (name) {
     case 'set':
-      return valueHint(sortArguments(rest, []).operands);
+      return valueHint(partitionArguments(rest, []).operands);
     case 'cd':
     case 'ls':
     case 'tree':
       return folderHint(name, rest);
     case 'repl':
-      return scriptHint(sortArguments(rest, ['--continue']).operands);
+      return scriptHint(partitionArguments(rest, ['--continue']).operands);
     default:
       return undefined;
   }
@@ -34,7 +34,7 @@ function valueHint([key = '', ...words]: readonly string[]): string | undefined 
 }
 
 function folderHint(name: string, rest: readonly string[]): string | undefined {
-  const { operands, flags } = sortArguments(rest, ['-f', '-l']);
+  const { operands, flags } = partitionArguments(rest, ['-f', '-l']);
   if (operands.length < 2) return undefined;
   const line = [name, ...flags.keys(), shellWord(operands.join(' '))].join(' ');
   return `put a name with spaces in quotes: ${line}`;

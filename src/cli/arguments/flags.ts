@@ -1,5 +1,5 @@
 import { Argument, InvalidArgumentError, Option } from 'commander';
-import { millisecondsOf } from '../../shared/text/quantity.ts';
+import { durationToMs } from '../../shared/text/quantity.ts';
 
 /**
  * Parses a flag or argument value. Throws InvalidArgumentError, which commander prefixes with the flag or argument
@@ -65,15 +65,15 @@ type UnparsedValue<Usage> = Usage extends `${string}...${string}`
 
 export function flag<Usage extends string>(
   usage: Usage,
-  meaning: string,
+  description: string,
 ): Flag<Usage, UnparsedValue<Usage>>;
 export function flag<Usage extends string, Value>(
   usage: Usage,
-  meaning: string,
+  description: string,
   parse: Parser<Value>,
 ): Flag<Usage, Value>;
-export function flag(usage: string, meaning: string, parse?: Parser): Option {
-  const option = new Option(usage, meaning);
+export function flag(usage: string, description: string, parse?: Parser): Option {
+  const option = new Option(usage, description);
   return parse ? option.argParser(parse) : option;
 }
 
@@ -87,8 +87,8 @@ export function repeatable(text: string, earlier: readonly string[] = []): strin
   return [...earlier, text];
 }
 
-export function argument(name: string, meaning: string, parse?: Parser): Argument {
-  const declared = new Argument(name, meaning);
+export function argument(name: string, description: string, parse?: Parser): Argument {
+  const declared = new Argument(name, description);
   return parse ? declared.argParser(parse) : declared;
 }
 
@@ -96,18 +96,18 @@ const dayMs = 86_400_000;
 
 /** Parses `500ms`, `5s`, `1.5m` or `1h30m` to milliseconds: more than 0 and at most one day. */
 export function parseDuration(text: string): number {
-  const durationMs = millisecondsOf(text);
+  const durationMs = durationToMs(text);
   if (durationMs > 0 && durationMs <= dayMs) return durationMs;
   throw new InvalidArgumentError('Expected a duration such as 500ms, 5s or 1m, up to 24h.');
 }
 
 export function parseDurationOrZero(text: string): number {
-  return millisecondsOf(text) === 0 || text === '0' ? 0 : parseDuration(text);
+  return durationToMs(text) === 0 || text === '0' ? 0 : parseDuration(text);
 }
 
 /** Parses a TTL to whole milliseconds. Unlike other durations, a TTL may be up to ten years. */
 export function parseTtl(text: string): number {
-  const ttlMs = millisecondsOf(text);
+  const ttlMs = durationToMs(text);
   if (ttlMs >= 1 && ttlMs <= 3650 * dayMs) return Math.round(ttlMs);
   throw new InvalidArgumentError('Expected a duration such as 30s, 10m, 1h or 30d.');
 }
@@ -128,11 +128,11 @@ export function numberUpTo(max: number): Parser<number> {
 /** Creates a duration flag that parses to milliseconds. The help shows the default with its unit, such as `5s`. */
 export function durationOption<Name extends string>(
   name: Name,
-  meaning: string,
-  byDefault: string,
+  description: string,
+  defaultText: string,
 ): Flag<`${Name} <duration>`, number> & { defaultValue: number } {
-  return flag(`${name} <duration>`, meaning, parseDuration).default(
-    parseDuration(byDefault),
-    byDefault,
+  return flag(`${name} <duration>`, description, parseDuration).default(
+    parseDuration(defaultText),
+    defaultText,
   );
 }

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { jsonRecordsIn, readJsonRecords } from './json-records.ts';
+import { readJsonRecords, splitJsonRecords } from './json-records.ts';
 
 it('finds the same objects in every layout', () => {
   const text = fc.string({ unit: fc.constantFrom(...'"\\{}[],#\na') });
@@ -11,7 +11,7 @@ it('finds the same objects in every layout', () => {
   fc.assert(
     fc.property(records, fc.constantFrom(0, 2), (all, indent) => {
       const write = (value: unknown) => JSON.stringify(value, undefined, indent);
-      const read = (json: string) => [...jsonRecordsIn(json)].map((one) => JSON.parse(one.text));
+      const read = (json: string) => [...splitJsonRecords(json)].map((one) => JSON.parse(one.text));
       expect(read(all.map(write).join('\n'))).toEqual(all);
       expect(read(write(all))).toEqual(all);
       expect(read(write({ header: {}, kvs: all, count: 1 }))).toEqual([
@@ -51,11 +51,11 @@ it.each([
   ],
   ['{}\n{"a":"1}\n{"b":"2"}\n', 'line 2: unterminated string'],
 ])('refuses %j', (text, message) => {
-  expect(() => [...jsonRecordsIn(text)]).toThrow(message);
+  expect(() => [...splitJsonRecords(text)]).toThrow(message);
 });
 
 it('rejects an endlessly nested object', () => {
-  expect(() => [...jsonRecordsIn(`{"a":${'{'.repeat(1_000_001)}`)]).toThrow(
+  expect(() => [...splitJsonRecords(`{"a":${'{'.repeat(1_000_001)}`)]).toThrow(
     'within 1000000 lines and tokens',
   );
 });

@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { JsonScanner } from '../../shared/formats/json-scanner.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
-import { type InputContext, type InputLine, linesOf } from './read-input.ts';
+import { type InputContext, type InputLine, readLineBatches } from './read-input.ts';
 
 const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;
 
@@ -22,13 +22,13 @@ export async function* readJsonRecords(
   file: string,
 ): AsyncGenerator<JsonRecord, void, void> {
   const splitter = new RecordSplitter();
-  for await (const pieces of linesOf(context, file, { isInPieces: true })) {
+  for await (const pieces of readLineBatches(context, file, { isInPieces: true })) {
     for (const piece of pieces) for (const record of splitter.push(piece)) yield record;
   }
   splitter.finish();
 }
 
-export function* jsonRecordsIn(text: string): Generator<JsonRecord, void, void> {
+export function* splitJsonRecords(text: string): Generator<JsonRecord, void, void> {
   const splitter = new RecordSplitter();
   for (const [line] of text.matchAll(/[^\n]*\n|[^\n]+/g)) yield* splitter.push(line);
   splitter.finish();
@@ -49,7 +49,7 @@ interface OpenRecord {
 class RecordSplitter {
   #number = 1;
   #record: OpenRecord | undefined;
-  #list: { readonly number: number; readonly around: OpenRecord | undefined } | undefined;
+  #list: { readonly number: number; readonly enclosing: OpenRecord | undefined } | undefined;
   /** An incomplete string literal that continues in the next chunk of input. */
   #rest = '';
 
@@ -66,16 +66,16 @@ class RecordSplitter {
         yield { number: record.number, text: record.text, isInArray: this.#list !== undefined };
       }
     }
-    if (endsLine && this.#rest !== '') throw wrong(this.#number, 'unterminated string');
+    if (endsLine && this.#rest !== '') throw lineError(this.#number, 'unterminated string');
     if ((this.#record?.text.length ?? 0) + this.#rest.length > limits.recordCharsMax) {
-      throw this.#endless(`within ${limits.recordCharsMax} characters`);
+      throw this.#unclosedError(`within ${limits.recordCharsMax} characters`);
     }
     if (endsLine) this.#number += 1;
   }
 
   finish(): void {
     if (this.#record ?? this.#list)
-      throw this.#endless('before the end of the file, which may be truncated');
+      throw this.#unclosedError('before the end of the file, which may be truncated');
   }
 
   /** Consumes the next token between records and returns the offset after it. */
@@ -85,11 +85,11 @@ class RecordSplitter {
     const character = text.charAt(at);
     if (character === '' || character === '#' || text.startsWith('//', at)) return text.length;
     if (character === '[' && this.#list === undefined) {
-      this.#list = { number: this.#number, around: undefined };
+      this.#list = { number: this.#number, enclosing: undefined };
       return at + 1;
     }
     if (character === ']' && this.#list !== undefined) {
-      this.#record = this.#list.around;
+      this.#record = this.#list.enclosing;
       this.#list = undefined;
       return this.#record ? at : at + 1;
     }
@@ -126,21 +126,21 @@ class RecordSplitter {
   #countPart(record: OpenRecord): void {
     record.parts += 1;
     if (record.parts > sizes.recordPartsMax)
-      throw this.#endless(`within ${sizes.recordPartsMax} lines and tokens`);
+      throw this.#unclosedError(`within ${sizes.recordPartsMax} lines and tokens`);
   }
 
   #opensList(record: OpenRecord, latest: string): boolean {
     if (this.#list !== undefined || record.depth !== 1) return false;
     if (!/"kvs"\s*:\s*\[$/.test(record.text.slice(-100) + latest.slice(-100))) return false;
     if (/"key"\s*:/.test(record.text + latest)) return false;
-    this.#list = { number: this.#number, around: record };
+    this.#list = { number: this.#number, enclosing: record };
     this.#record = undefined;
     return true;
   }
 
-  #endless(where: string): MokvError {
+  #unclosedError(where: string): MokvError {
     const number = (this.#record ?? this.#list)?.number ?? this.#number;
-    return wrong(
+    return lineError(
       number,
       `the ${this.#record ? 'object' : 'array'} that starts here is not closed ${where}`,
     );
@@ -152,6 +152,6 @@ function isWholeObject(line: string): boolean {
   return /^\{[^"{}[]*(?:"[^"\\]*"[^"{}[]*){0,100}\}\r?\n$/.test(line);
 }
 
-function wrong(number: number, what: string): MokvError {
+function lineError(number: number, what: string): MokvError {
   return new MokvError('USAGE', `line ${number}: ${what}`);
 }

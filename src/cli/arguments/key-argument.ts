@@ -35,7 +35,7 @@ export function checkValueSize(key: string, sizeBytes: number): void {
 }
 
 /** The range that contains only this key. */
-export function onlyKey(key: string): KeyRange {
+export function singleKeyRange(key: string): KeyRange {
   return { start: key, end: `${key}\0` };
 }
 
@@ -45,7 +45,7 @@ export function underPrefix(prefix: string): KeyRange {
 }
 
 /** Describes a range, as in `under "cfg/"` or `from "a" before "b"`. */
-export function rangeText({ prefix, start, end }: KeyRange): string {
+export function describeKeyRange({ prefix, start, end }: KeyRange): string {
   const parts = [
     ...(prefix === undefined ? [] : [`under ${quoted(prefix)}`]),
     ...(start === undefined ? [] : [`from ${quoted(start)}`]),

@@ -10,7 +10,7 @@ import {
 } from 'yaml';
 import { MokvError } from '../../shared/errors.ts';
 import { withoutJsonComments } from '../../shared/formats/json.ts';
-import type { TextPlace } from '../../shared/formats/text.ts';
+import type { TextPosition } from '../../shared/formats/text.ts';
 import { type ParsedYaml, parseYamlDocument, parseYamlStream } from '../../shared/formats/yaml.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
@@ -54,14 +54,14 @@ const options = { schema: 'failsafe', stringKeys: true, uniqueKeys: false } as c
  * Parses YAML or JSON and rejects constructs that are almost certainly mistakes. `what` identifies the document in
  * errors.
  */
-export function parseYaml(given: string, what: string): YamlContent {
-  const text = withoutJsonComments(given);
-  const wrong = errorFactory(what);
-  const { document, placeOf } = parseYamlDocument(text, options, wrong);
-  const reader = new NodeReader(text, placeOf, wrong, ({ value, style }, offset) => {
+export function parseYaml(input: string, what: string): YamlContent {
+  const text = withoutJsonComments(input);
+  const createError = errorFactory(what);
+  const { document, positionOf } = parseYamlDocument(text, options, createError);
+  const reader = new NodeReader(text, positionOf, createError, ({ value, style }, offset) => {
     if (style !== 'null') return style === 'blank' || style === 'swallowed' ? null : value;
-    throw wrong(
-      placeOf(offset),
+    throw createError(
+      positionOf(offset),
       `${value} is not a valid value here; omit it, or quote it to use it as a string`,
     );
   });
@@ -70,18 +70,18 @@ export function parseYaml(given: string, what: string): YamlContent {
 
 /** Like `parseYaml` for the documents that `select` picks, but every scalar is a `YamlScalar`. */
 export function parseYamlDocuments(
-  given: string,
+  input: string,
   select: (all: readonly ParsedYaml[]) => readonly ParsedYaml[],
 ): { readonly documents: readonly unknown[]; readonly notes: readonly string[] } {
-  const text = withoutJsonComments(given);
-  const wrong = errorFactory('the document');
-  const all = parseYamlStream(text, options, wrong);
-  const reader = new NodeReader(text, all[0].placeOf, wrong, (scalar) => scalar);
+  const text = withoutJsonComments(input);
+  const createError = errorFactory('the document');
+  const all = parseYamlStream(text, options, createError);
+  const reader = new NodeReader(text, all[0].positionOf, createError, (scalar) => scalar);
   const documents = select(all).map(({ document }) => reader.read(document.contents));
   return { documents, notes: reader.finish() };
 }
 
-function errorFactory(what: string): (place: TextPlace, why: string) => MokvError {
+function errorFactory(what: string): (place: TextPosition, why: string) => MokvError {
   return ({ line, col }, why) =>
     new MokvError('USAGE', `${what} is malformed at line ${line}, column ${col}: ${why}`);
 }
@@ -101,8 +101,8 @@ interface Anchored {
 
 class NodeReader {
   readonly #text: string;
-  readonly #placeOf: ParsedYaml['placeOf'];
-  readonly #wrong: (place: TextPlace, why: string) => MokvError;
+  readonly #placeOf: ParsedYaml['positionOf'];
+  readonly #createError: (place: TextPosition, why: string) => MokvError;
   readonly #anchors = new Map<string, Anchored>();
   readonly #unused = new Set<Anchored>();
   readonly #convert: ScalarConverter;
@@ -111,14 +111,14 @@ class NodeReader {
 
   constructor(
     text: string,
-    placeOf: ParsedYaml['placeOf'],
-    wrong: (place: TextPlace, why: string) => MokvError,
+    placeOf: ParsedYaml['positionOf'],
+    createError: (place: TextPosition, why: string) => MokvError,
     convert: ScalarConverter,
   ) {
     this.#convert = convert;
     this.#text = text;
     this.#placeOf = placeOf;
-    this.#wrong = wrong;
+    this.#createError = createError;
   }
 
   read(node: ParsedNode | null): unknown {
@@ -141,7 +141,7 @@ class NodeReader {
     for (const { node } of this.#unused) {
       if (!/^([|>][+-]?\s*)?$/.test(this.#sourceOf(node)) && /^[\w.-]+$/.test(node.anchor ?? ''))
         continue;
-      this.#refuse(node, 'a leading & defines an anchor; put the string in quotes');
+      this.#reject(node, 'a leading & defines an anchor; put the string in quotes');
     }
     const [first] = this.#unused;
     if (first === undefined) return [];
@@ -153,26 +153,26 @@ class NodeReader {
   }
 
   #valueOf(node: ParsedNode): unknown {
-    if (isMap(node)) return this.#mapOf(node);
+    if (isMap(node)) return this.#readMap(node);
     if (isSeq(node)) return node.items.map((item) => this.#readValue(item, node.flow === true));
     if (isAlias(node)) {
       const anchored = this.#anchors.get(node.source);
       if (anchored === undefined) {
-        this.#refuse(node, 'undefined alias; put a string that begins with * in quotes');
+        this.#reject(node, 'undefined alias; put a string that begins with * in quotes');
       }
       this.#unused.delete(anchored);
       this.#chars += anchored.chars;
       this.#nodes += anchored.nodes;
       if (this.#chars > limits.charsMax || this.#nodes > limits.nodesMax)
-        this.#refuse(node, 'aliases make the document too large');
+        this.#reject(node, 'aliases make the document too large');
       return anchored.value;
     }
-    this.#doubt(node, doubtAboutTag(node));
+    this.#rejectIf(node, findTagError(node));
     const text = String(node.value);
     this.#chars += text.length + 1;
     const scalar =
       node.tag === 'tag:yaml.org,2002:binary'
-        ? new YamlScalar(this.#bytesOf(node), 'string')
+        ? new YamlScalar(this.#decodeBinary(node), 'string')
         : new YamlScalar(text, this.#styleOf(node, text));
     return this.#convert(scalar, node.range[0]);
   }
@@ -196,12 +196,12 @@ class NodeReader {
   }
 
   #nameOf(key: ParsedNode): string {
-    if (!isScalar(key)) this.#refuse(key, 'a key must be a string');
+    if (!isScalar(key)) this.#reject(key, 'a key must be a string');
     if (key.anchor !== undefined) this.read(key);
     return String(key.value ?? '');
   }
 
-  #mapOf({ items, flow = false }: YAMLMap.Parsed): object {
+  #readMap({ items, flow = false }: YAMLMap.Parsed): object {
     const entries = new Map<string, unknown>();
     const merged: [string, unknown][][] = [];
     const isAssignments =
@@ -209,9 +209,9 @@ class NodeReader {
     for (const { key, value } of items) {
       const name = this.#nameOf(key);
       this.#chars += name.length;
-      if (isBare(key)) this.#doubt(key, doubtAboutKey(this.#sourceOf(key), isAssignments));
-      if (entries.has(name)) this.#refuse(key, `duplicate key ${quoted(name)}`);
-      if (value === null) this.#refuse(key, `expected a colon and a value after ${quoted(name)}`);
+      if (isBare(key)) this.#rejectIf(key, findKeyError(this.#sourceOf(key), isAssignments));
+      if (entries.has(name)) this.#reject(key, `duplicate key ${quoted(name)}`);
+      if (value === null) this.#reject(key, `expected a colon and a value after ${quoted(name)}`);
       const content = this.#readValue(value, flow);
       if (name === '<<' && isBare(key) && !isText(content)) {
         merged.push(this.#mergedEntries(key, content));
@@ -228,43 +228,43 @@ class NodeReader {
       .flatMap((map) =>
         isYamlMap(map)
           ? Object.entries(map)
-          : this.#refuse(key, '<< can only merge maps, as in <<: *base'),
+          : this.#reject(key, '<< can only merge maps, as in <<: *base'),
       );
   }
 
   #readValue(node: ParsedNode, isInBraces: boolean): unknown {
-    if (isBare(node)) this.#doubt(node, this.#doubtAboutValue(node, isInBraces));
+    if (isBare(node)) this.#rejectIf(node, this.#findValueError(node, isInBraces));
     return this.read(node);
   }
 
-  #bytesOf(node: Scalar.Parsed): Buffer {
+  #decodeBinary(node: Scalar.Parsed): Buffer {
     const text = node.source.replaceAll(/\s/g, '');
     const bytes = Buffer.from(text, 'base64');
     if (bytes.toString('base64') !== text)
-      this.#refuse(node, 'the !!binary value is not valid Base64');
+      this.#reject(node, 'the !!binary value is not valid Base64');
     return bytes;
   }
 
-  #doubtAboutValue(scalar: Scalar.Parsed, isInBraces: boolean): string | undefined {
+  #findValueError(scalar: Scalar.Parsed, isInBraces: boolean): string | undefined {
     const source = this.#sourceOf(scalar);
     if (source === '' && /^#[^\s#]/.test(this.#commentAfter(scalar))) {
       return 'a value that begins with # is a comment; put it in quotes';
     }
     const endsLine = /[\r\n]/.test(this.#text.charAt(scalar.range[1]));
     const comment = isInBraces && endsLine ? /\s\/[/*]/ : /\n[ \t]*\/[/*]\s/;
-    return comment.test(source) ? noComment : undefined;
+    return comment.test(source) ? commentSyntaxMessage : undefined;
   }
 
   #sourceOf({ range }: ParsedNode): string {
     return this.#text.slice(range[0], range[1]);
   }
 
-  #doubt(node: ParsedNode, why: string | undefined): void {
-    if (why !== undefined) this.#refuse(node, why);
+  #rejectIf(node: ParsedNode, why: string | undefined): void {
+    if (why !== undefined) this.#reject(node, why);
   }
 
-  #refuse({ range }: ParsedNode, why: string): never {
-    throw this.#wrong(this.#placeOf(range[0]), why);
+  #reject({ range }: ParsedNode, why: string): never {
+    throw this.#createError(this.#placeOf(range[0]), why);
   }
 }
 
@@ -277,14 +277,14 @@ function isText(content: unknown): boolean {
   return content instanceof YamlScalar ? content.style !== 'null' : typeof content === 'string';
 }
 
-function doubtAboutTag({ tag }: Scalar): string | undefined {
+function findTagError({ tag }: Scalar): string | undefined {
   if (tag === undefined || /^tag:yaml.org,2002:(str|int|float|bool|null|binary)$/.test(tag))
     return undefined;
   const name = tag.replace('tag:yaml.org,2002:', '!!');
   return `the tag ${name} is not supported; put a string that begins with ! in quotes`;
 }
 
-const noComment = 'YAML comments start with #; put the text in quotes if it is a string';
+const commentSyntaxMessage = 'YAML comments start with #; put the text in quotes if it is a string';
 
 /** Matches a .env, INI, TOML or Java properties line, which parses as YAML if its value contains ": ". */
 const assignment = /^(export\s+)?[\w.-]+\s*=/;
@@ -304,19 +304,19 @@ function looksLikeVariable(source: string): boolean {
  * Returns an error message if an unquoted key is probably a mistake. `isAssignments` is true if the enclosing map has
  * several keys and all of them contain =.
  */
-function doubtAboutKey(source: string, isAssignments: boolean): string | undefined {
+function findKeyError(source: string, isAssignments: boolean): string | undefined {
   if (source === '') return 'missing key before the colon';
-  if (/^(\/[/*]|;)\S*\s|^\/\*.*\*\/.*"/.test(source)) return noComment;
-  const quoteIt = `put ${quoted(source)} in quotes if it is the key`;
+  if (/^(\/[/*]|;)\S*\s|^\/\*.*\*\/.*"/.test(source)) return commentSyntaxMessage;
+  const quoteHint = `put ${quoted(source)} in quotes if it is the key`;
   if (assignment.test(source) && !nameWithEquals.test(source)) {
     const isSure =
       /["']|\s=|^export\s/.test(source) || (!isAssignments && looksLikeVariable(source));
-    if (isSure) return `YAML uses NAME: value, not NAME=value; ${quoteIt}`;
+    if (isSure) return `YAML uses NAME: value, not NAME=value; ${quoteHint}`;
   }
-  if (source.includes('\n')) return `the key spans multiple lines; ${quoteIt}`;
+  if (source.includes('\n')) return `the key spans multiple lines; ${quoteHint}`;
   if (/^[“”„‘’].*[“”‘’]$|^[^"\s]+(?<!\d)"$/.test(source))
-    return `the key has curly or unbalanced quotes; ${quoteIt}`;
+    return `the key has curly or unbalanced quotes; ${quoteHint}`;
   return /^[\u200B\u2060\uFEFF]|[\u200B\u2060\uFEFF]$/.test(source)
-    ? `the key contains an invisible character; ${quoteIt}`
+    ? `the key contains an invisible character; ${quoteHint}`
     : undefined;
 }

@@ -6,12 +6,12 @@ import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { TextDecoder } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
-import { failedTo, fileErrorOf } from '../../shared/files/file-error.ts';
+import { failedTo, toFileError } from '../../shared/files/file-error.ts';
 import {
   decodeLines,
   decodeText,
-  encodingOf,
-  refuseDatabaseOfEtcd,
+  detectEncoding,
+  rejectEtcdDatabase,
   withLineFeeds,
 } from '../../shared/formats/text.ts';
 import { limits as storeLimits } from '../../shared/keys/size-limits.ts';
@@ -46,11 +46,11 @@ export async function* readLines(
   let parts = 0;
   let quote: string | undefined;
   let text = '';
-  for await (const lines of linesOf(context, file)) {
+  for await (const lines of readLineBatches(context, file)) {
     for (const line of lines) {
       text += line;
       parts += 1;
-      checkOpenCommand(text.length, parts);
+      checkMultilineCommand(text.length, parts);
       quote = line.endsWith('\r') ? openQuote(`${quote ?? ''}${line}`) : undefined;
       if (quote !== undefined) continue;
       if (isContent(text)) yield { number, text: text.replace(/\r?\n$|\r$/, '') };
@@ -63,7 +63,7 @@ export async function* readLines(
 }
 
 /** Limits the size of a batch or script command that spans several lines because of an open quote or a backslash. */
-export function checkOpenCommand(chars: number, lines: number): void {
+export function checkMultilineCommand(chars: number, lines: number): void {
   if (chars <= limits.documentCharsMax && lines <= storeLimits.recordPartsMax) return;
   throw new MokvError(
     'USAGE',
@@ -72,12 +72,12 @@ export function checkOpenCommand(chars: number, lines: number): void {
 }
 
 /** Decodes a file or stdin and yields the complete lines in each chunk, including line terminators. */
-export function linesOf(
+export function readLineBatches(
   context: InputContext,
   file: string | undefined,
   how: { readonly isInPieces?: boolean } = {},
 ): AsyncIterable<readonly string[]> {
-  return decodeLines(bytesOf(context, file), { name: nameOf(file), code: 'USAGE', ...how });
+  return decodeLines(streamBytes(context, file), { name: nameOf(file), code: 'USAGE', ...how });
 }
 
 /** Reads a whole file, or stdin if the file is `-` or undefined. */
@@ -98,10 +98,10 @@ export async function readChunks(
   const chunks: Uint8Array[] = [];
   let decoder: TextDecoder | undefined;
   let chars = 0;
-  for await (const chunk of bytesOf(context, file)) {
+  for await (const chunk of streamBytes(context, file)) {
     const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
-    if (decoder === undefined) refuseDatabaseOfEtcd(bytes, { name: nameOf(file), code: 'USAGE' });
-    decoder ??= new TextDecoder(encodingOf(bytes));
+    if (decoder === undefined) rejectEtcdDatabase(bytes, { name: nameOf(file), code: 'USAGE' });
+    decoder ??= new TextDecoder(detectEncoding(bytes));
     chars += decoder.decode(bytes, { stream: true }).length;
     if (chars > charsMax)
       throw new MokvError('USAGE', `${nameOf(file)} is longer than ${charsMax} characters`);
@@ -134,21 +134,21 @@ function isContent(line: string): boolean {
   return !/^\s*(#|$)/.test(line);
 }
 
-async function* bytesOf(
+async function* streamBytes(
   context: InputContext,
   file: string | undefined,
 ): AsyncGenerator<string | Uint8Array, void, void> {
   const stream =
     file === undefined || file === '-' ? stdinOf(context, file) : createReadStream(file);
   try {
-    yield* chunksOf(stream, context.signal);
+    yield* streamChunks(stream, context.signal);
   } catch (error) {
-    throw fileErrorOf(error, 'read', nameOf(file));
+    throw toFileError(error, 'read', nameOf(file));
   }
 }
 
 /** Yields the chunks of a stream. Throws CANCELLED when the command is interrupted. */
-async function* chunksOf(
+async function* streamChunks(
   stream: Readable,
   signal: AbortSignal,
 ): AsyncGenerator<string | Uint8Array, void, void> {
@@ -186,7 +186,7 @@ export interface ValueInput {
 export async function readValue(source: InputContext, input: ValueInput): Promise<Uint8Array> {
   const bytes = await rawValue(source, input);
   const value = input.isBase64 ? decodeBase64(bytes) : bytes;
-  if (value.length > storeLimits.valueBytesMax) throw valueTooLong();
+  if (value.length > storeLimits.valueBytesMax) throw valueTooLongError();
   return value;
 }
 
@@ -214,12 +214,12 @@ async function readFileValue(file: string, signal: AbortSignal): Promise<Buffer>
     return await collect(createReadStream(file), signal);
   } catch (error) {
     if (error instanceof MokvError) throw error;
-    throw unreadable(file, error);
+    throw unreadableFileError(file, error);
   }
 }
 
-function unreadable(file: string, error: unknown): MokvError {
-  const { message } = fileErrorOf(error, 'read', file);
+function unreadableFileError(file: string, error: unknown): MokvError {
+  const { message } = toFileError(error, 'read', file);
   return new MokvError('USAGE', message, {
     hint: `a value that starts with @ is read from a file; for literal text, use @@${file}`,
     cause: error,
@@ -230,17 +230,17 @@ function unreadable(file: string, error: unknown): MokvError {
 async function collect(stream: Readable, signal: AbortSignal): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
-  for await (const chunk of chunksOf(stream, signal)) {
+  for await (const chunk of streamChunks(stream, signal)) {
     const bytes = Buffer.from(chunk);
     sizeBytes += bytes.length;
-    if (sizeBytes > 2 * storeLimits.valueBytesMax) throw valueTooLong();
+    if (sizeBytes > 2 * storeLimits.valueBytesMax) throw valueTooLongError();
     chunks.push(bytes);
   }
   return Buffer.concat(chunks);
 }
 
 function decodeBase64(bytes: Buffer): Buffer {
-  const compact = textOf(bytes).replace(/\s/g, '');
+  const compact = decodeOrReplace(bytes).replace(/\s/g, '');
   if (/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/.test(compact)) {
     return Buffer.from(compact, 'base64');
   }
@@ -250,7 +250,7 @@ function decodeBase64(bytes: Buffer): Buffer {
 }
 
 /** Decodes the bytes as text. On failure, returns U+FFFD so that Base64 validation fails. */
-function textOf(bytes: Buffer): string {
+function decodeOrReplace(bytes: Buffer): string {
   try {
     return decodeText(bytes, 'the value');
   } catch {
@@ -258,7 +258,7 @@ function textOf(bytes: Buffer): string {
   }
 }
 
-function valueTooLong(): MokvError {
+function valueTooLongError(): MokvError {
   return new MokvError('USAGE', 'the value is too long', {
     hint: `values are limited to ${storeLimits.valueBytesMax} bytes`,
   });

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { closest, distance } from 'fastest-levenshtein';
 import { quoted } from '../../shared/text/quoted.ts';
-import { type CommandContext, shownCommands } from '../command-context.ts';
+import { type CommandContext, visibleCommands } from '../command-context.ts';
 
 /** Reports a missing or unknown subcommand as an error that lists or suggests valid subcommands. */
-export function refuseUnknownSubcommand(group: Command): void {
+export function rejectUnknownSubcommand(group: Command): void {
   group.allowExcessArguments().action(() => group.error(unknownSubcommand(group).join('\n')));
 }
 
@@ -27,7 +27,7 @@ function pathOf(group: Command): string {
 
 /** Returns the command that the user probably meant, or undefined if none is similar. */
 export function nearestCommand(context: CommandContext, word: string): string | undefined {
-  const names = shownCommands(context).flatMap((entry) => [entry.name, ...(entry.aliases ?? [])]);
+  const names = visibleCommands(context).flatMap((entry) => [entry.name, ...(entry.aliases ?? [])]);
   const swapped = names.find((name) => sortedLetters(name) === sortedLetters(word));
   if (swapped !== undefined) return swapped;
   const nearest = closest(word, names);

@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from 'commander';
 import type { Compare, Condition, RequestId } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { counterOf } from '../../shared/keys/counter.ts';
-import { requestIdOf } from '../../shared/keys/request-id.ts';
+import { parseCounter } from '../../shared/keys/counter.ts';
+import { splitRequestId } from '../../shared/keys/request-id.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { flag, parseWholeNumber } from './flags.ts';
@@ -40,7 +40,7 @@ export function isAtRevision(key: string, revision: number): Compare {
 }
 
 /** Returns "OK rev 48213", or "OK" for a Go mökv server, which has no revisions. */
-export function doneText(revision: number): string {
+export function formatWriteResult(revision: number): string {
   return revision === 0 ? 'OK' : `OK rev ${revision}`;
 }
 
@@ -48,7 +48,7 @@ export function doneText(revision: number): string {
 const clientBytesMax = 64;
 
 export function parseRequestId(text: string): RequestId {
-  const id = requestIdOf(text);
+  const id = splitRequestId(text);
   if (text !== '' && Buffer.byteLength(id.client) <= clientBytesMax) return id;
   throw new InvalidArgumentError(
     `Expected CLIENT/NUMBER or a name of at most ${clientBytesMax} bytes.`,
@@ -56,8 +56,8 @@ export function parseRequestId(text: string): RequestId {
 }
 
 /** Parses the amount to increment by. Throws USAGE if it is invalid. */
-export function incrementOf(text = '1'): bigint {
-  const by = counterOf(text.replace(/^\+(?=\d)/, ''));
+export function parseIncrement(text = '1'): bigint {
+  const by = parseCounter(text.replace(/^\+(?=\d)/, ''));
   if (by === undefined) throw new MokvError('USAGE', `${quoted(text)} is not a 64-bit integer`);
   return by;
 }

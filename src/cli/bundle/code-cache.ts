@@ -66,7 +66,7 @@ export class CodeCache {
     this.#timer = undefined;
     // If V8's flags have changed since startup, the next process would reject the bytecode.
     if (!this.#hasMissed || engineId() !== this.#engine) return;
-    const unfinished = join(this.#directory, `${process.pid}.tmp`);
+    const tempFile = join(this.#directory, `${process.pid}.tmp`);
     try {
       if (isInForeignHome(this.#directory)) return;
       mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
@@ -74,13 +74,13 @@ export class CodeCache {
         const bytecode = script.createCachedData();
         const checksum = Buffer.alloc(limits.checksumBytes);
         checksum.writeUInt32BE(crc32(bytecode, sourceChecksum));
-        writeFileSync(unfinished, Buffer.concat([bytecode, checksum]), { mode: 0o600, flag: 'wx' });
-        renameSync(unfinished, file);
+        writeFileSync(tempFile, Buffer.concat([bytecode, checksum]), { mode: 0o600, flag: 'wx' });
+        renameSync(tempFile, file);
       }
     } catch {
       // Saving is best-effort (the disk may be full or read-only). Just remove the temporary file.
       try {
-        rmSync(unfinished);
+        rmSync(tempFile);
       } catch {
         // The temporary file was never created.
       }
@@ -100,7 +100,7 @@ function isInForeignHome(directory: string): boolean {
 /** Reads cached bytecode and verifies its checksum. V8 only checks the source length and would run corrupt bytecode. */
 function readIntact(file: string, sourceChecksum: number): Buffer | undefined {
   try {
-    const content = readOwn(file);
+    const content = readTrustedFile(file);
     const bytecode = content.subarray(0, -limits.checksumBytes);
     const isIntact = content.readUInt32BE(bytecode.length) === crc32(bytecode, sourceChecksum);
     return isIntact ? bytecode : undefined;
@@ -110,7 +110,7 @@ function readIntact(file: string, sourceChecksum: number): Buffer | undefined {
 }
 
 /** Reads the file only if no other user can write to it, since a writer could run code as the current user. */
-function readOwn(file: string): Buffer {
+function readTrustedFile(file: string): Buffer {
   const descriptor = openSync(file, 'r');
   try {
     const { uid, mode } = fstatSync(descriptor);

@@ -12,7 +12,7 @@ const addon = 'classic-level.node';
 
 export function start(): Promise<never> {
   // `process.exit` hangs if a thread is stuck in file I/O. To exit anyway, a node re-executes this binary with the exit
-  // code in argv[0] (src/cli/nodes/serve/leave-threads.ts).
+  // code in argv[0] (src/cli/nodes/serve/abandon-threads.ts).
   const [, exitCode] = /^mokv-exit-(\d+)$/.exec(process.argv0) ?? [];
   if (exitCode !== undefined) process.exit(Number(exitCode));
   // classic-level.cjs calls this in place of searching node_modules.
@@ -30,11 +30,11 @@ export function start(): Promise<never> {
 function loadLevelDbAddon(): unknown {
   const bytes = Buffer.from(getAsset(addon));
   const installed = join(dirname(process.execPath), '../lib/mokv', addon);
-  if (holds(installed, bytes)) return dlopen(installed);
+  if (hasContent(installed, bytes)) return dlopen(installed);
   try {
     return dlopenCopy(bytes);
   } catch (error) {
-    throw cannotLoad(installed, error);
+    throw addonLoadError(installed, error);
   }
 }
 
@@ -48,14 +48,14 @@ function dlopenCopy(bytes: Buffer): unknown {
   }
 }
 
-function cannotLoad(installed: string, cause: unknown): MokvError {
+function addonLoadError(installed: string, cause: unknown): MokvError {
   return new MokvError('CONFIG', `cannot load LevelDB from ${tmpdir()}: ${messageOf(cause)}`, {
     hint: `set TMPDIR to a directory that allows execution, or install ${installed} from the archive`,
     cause,
   });
 }
 
-function holds(path: string, bytes: Buffer): boolean {
+function hasContent(path: string, bytes: Buffer): boolean {
   try {
     return readFileSync(path).equals(bytes);
   } catch {

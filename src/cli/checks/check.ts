@@ -79,7 +79,8 @@ export const command = defineCommand({
 async function checkCluster(run: Run<typeof flags>): Promise<void> {
   const format = run.options.format ?? (isJson(run.options.output) ? 'json' : 'text');
   const view = await withClient(run, gatherView).catch(async (error: unknown) => {
-    if (format === 'nagios' && error instanceof MokvError) throw await failedPlugin(run, error);
+    if (format === 'nagios' && error instanceof MokvError)
+      throw await reportNagiosFailure(run, error);
     throw error;
   });
   const assessment = assess({ ...view, certWarnMs: run.options.certWarn });
@@ -95,16 +96,19 @@ async function checkCluster(run: Run<typeof flags>): Promise<void> {
   if (format === 'text') for (const { what } of unlisted) await printNote(run, what);
   if (format === 'nagios') throw new ReportedExit(rankOf(state));
   if (state === 'ok') return;
-  const wrong = checks.filter((check) => check.state !== 'ok');
-  throw new MokvError('UNHEALTHY', wrong.map(({ text }) => text).join('; '), {
-    hint: wrong.every(({ name }) => name === 'backup')
+  const failed = checks.filter((check) => check.state !== 'ok');
+  throw new MokvError('UNHEALTHY', failed.map(({ text }) => text).join('; '), {
+    hint: failed.every(({ name }) => name === 'backup')
       ? "run 'mokv events' to see the backup attempts"
       : "run 'mokv doctor' for suggested fixes",
   });
 }
 
 /** Reports an error to Nagios: CRITICAL if the cluster is unreachable, otherwise UNKNOWN (e.g. permission denied). */
-async function failedPlugin({ stdout }: CommandContext, error: MokvError): Promise<ReportedExit> {
+async function reportNagiosFailure(
+  { stdout }: CommandContext,
+  error: MokvError,
+): Promise<ReportedExit> {
   const [state, exitCode] = unreachableCodes.includes(error.code)
     ? ['CRITICAL', 2]
     : ['UNKNOWN', 3];
@@ -117,20 +121,20 @@ type CheckFormat = Exclude<(typeof checkFormats)[number], 'json'>;
 export function renderChecks(checks: readonly Check[], format: CheckFormat): string {
   switch (format) {
     case 'text':
-      return checks.map(textLine).join('');
+      return checks.map(formatCheckLine).join('');
     case 'nagios':
-      return nagiosLine(checks);
+      return formatNagiosLine(checks);
     case 'prometheus':
-      return prometheusText(checks);
+      return formatPrometheus(checks);
   }
 }
 
-function textLine({ name, state, text }: Check): string {
+function formatCheckLine({ name, state, text }: Check): string {
   return `${escapeLine(`${state.padEnd(8)}  ${name}: ${text}`)}\n`;
 }
 
 /** Formats a Nagios status line: the problems, a pipe character, and then the performance data. */
-function nagiosLine(checks: readonly Check[]): string {
+function formatNagiosLine(checks: readonly Check[]): string {
   const state = worstOf(checks);
   const shown = state === 'ok' ? checks : checks.filter((check) => check.state !== 'ok');
   const worstFirst = shown.toSorted((a, b) => rankOf(b.state) - rankOf(a.state));
@@ -140,7 +144,7 @@ function nagiosLine(checks: readonly Check[]): string {
 }
 
 /** Formats the checks for the Prometheus node exporter's textfile collector. */
-function prometheusText(checks: readonly Check[]): string {
+function formatPrometheus(checks: readonly Check[]): string {
   const family = (name: string, help: string, numberOf: (check: Check) => number): string => {
     const samples = checks.map((check) => `${name}{check="${check.name}"} ${numberOf(check)}\n`);
     return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${samples.join('')}`;

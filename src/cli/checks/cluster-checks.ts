@@ -1,13 +1,13 @@
+import { describeCertificateUse, formatTimeLeft } from '../../client/health/active-certificates.ts';
 import type { Assessment } from '../../client/health/assess.ts';
-import { formatLeft, nameOfUse } from '../../client/health/certificates-in-force.ts';
-import { isLeaderOutOfReach, outOfReach } from '../../client/health/cluster-view.ts';
+import { isLeaderUnreachable, unreachableFromClient } from '../../client/health/cluster-view.ts';
 import { agreementOnRules } from '../../client/health/findings/access.ts';
 import { newestBackup } from '../../client/health/findings/backups.ts';
 import { memberCertificates } from '../../client/health/findings/certificates.ts';
 import { healthyVotersText, quorumSeverity } from '../../client/health/quorum.ts';
 import { ownState } from '../../client/health/states.ts';
 import { countsAs } from '../../shared/cluster/member-state.ts';
-import { count, entriesText, formatContact } from '../../shared/text/quantity.ts';
+import { count, entriesText, formatShortDuration } from '../../shared/text/quantity.ts';
 
 /** From best to worst; the index is the exit code of a Nagios plugin. */
 export const checkStates = ['ok', 'warning', 'critical'] as const;
@@ -42,7 +42,7 @@ type Input = Assessment & Thresholds;
 const measurements: Record<string, (input: Input) => Measurement | undefined> = {
   leader: (input) => ({
     text: `${input.status.leaderId} is leader in term ${input.status.term}`,
-    value: Number(input.status.role === 'leader' || isLeaderOutOfReach(input)),
+    value: Number(input.status.role === 'leader' || isLeaderUnreachable(input)),
   }),
   quorum: measureQuorum,
   voters: ({ quorum: { voters: value }, voters: wanted = 0 }) =>
@@ -93,7 +93,7 @@ function findingsOf({ findings }: Assessment, name: string): Assessment['finding
 
 function measureQuorum(input: Input): Measurement {
   const { healthy: value, needed } = input.quorum;
-  if (isLeaderOutOfReach(input)) return { state: 'warning', text: 'quorum status unknown', value };
+  if (isLeaderUnreachable(input)) return { state: 'warning', text: 'quorum status unknown', value };
   const text = `${healthyVotersText(input.quorum)}, ${needed} needed`;
   return { state: quorumSeverity(input.quorum) ?? 'ok', text, value };
 }
@@ -120,11 +120,11 @@ function measureContact({ status: { role, peers }, maxContact }: Input): Measure
   const silent = peers.flatMap(({ id, lastContactMs }) => {
     if (lastContactMs == null) return `${id} has never responded`;
     return lastContactMs > maxContact
-      ? `${id} has not responded for ${formatContact(lastContactMs)}`
+      ? `${id} has not responded for ${formatShortDuration(lastContactMs)}`
       : [];
   });
   if (silent.length > 0) return { state: 'warning', text: silent.join('; '), value };
-  return { text: `last contact ${formatContact(value)} ago`, value };
+  return { text: `last contact ${formatShortDuration(value)} ago`, value };
 }
 
 /** Reports the earliest certificate that is due for renewal, or else the next one to expire. */
@@ -133,8 +133,8 @@ function measureCertificates(input: Input): Measurement {
   const first = all.find(({ isExpiring }) => isExpiring) ?? all[0];
   if (first === undefined) return { text: 'no certificates found', value: 0 };
   const leftMs = first.expiryMs - input.now;
-  const what = first.use === 'server' ? 'certificate' : nameOfUse(first.use);
-  const text = `earliest ${what} (${first.id}) expires in ${formatLeft(leftMs)}`;
+  const what = first.use === 'server' ? 'certificate' : describeCertificateUse(first.use);
+  const text = `earliest ${what} (${first.id}) expires in ${formatTimeLeft(leftMs)}`;
   return { text, value: Math.floor(leftMs / 86_400_000) };
 }
 
@@ -147,7 +147,7 @@ function measureReadiness(input: Input): Measurement {
   const value = nodes.size - unready.length;
   if (unready.length > 0)
     return { state: 'warning', text: `not ready: ${unready.join(', ')}`, value };
-  const others = outOfReach(input).filter((id) => !nodes.has(id));
+  const others = unreachableFromClient(input).filter((id) => !nodes.has(id));
   const unchecked = others.length === 0 ? '' : `; not checked from here: ${others.join(', ')}`;
   return { text: `${count(value, 'node')} ready${unchecked}`, value };
 }

@@ -10,10 +10,10 @@ import {
   onTestFinished,
 } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let server: FakeServer;

@@ -1,34 +1,34 @@
 import { gatherView } from '../../client/administration/gather-view.ts';
-import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
+import { systemCa } from '../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { assess, findingRecord } from '../../client/health/assess.ts';
 import type { ClusterView } from '../../client/health/cluster-view.ts';
 import type { Finding, Observations } from '../../client/health/finding.ts';
 import { toleranceText } from '../../client/health/quorum.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { answersOf, callEach } from '../cluster/call-nodes.ts';
+import { callEach, successesOf } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
 
-const limits = { answerMs: 1000 } as const;
+const limits = { responseTimeoutMs: 1000 } as const;
 
 export const command = defineCommand({
   sentence: 'Diagnose cluster problems and suggest fixes, most severe first.',
   examples: ['mokv doctor', 'mokv doctor -j', 'mokv doctor -q || page-oncall'],
   exitCodes: [0, 2, 5, 6, 8],
   schema: ({ z, findingsSchema }) => z.object({ healthy: z.boolean(), findings: findingsSchema }),
-  action: examine,
+  action: diagnose,
 });
 
-async function examine(run: Run): Promise<void> {
+async function diagnose(run: Run): Promise<void> {
   const { security } = await resolveConnection(run.environment, run.options);
-  const isBehindProxy = security.type === 'token' && security.cacert.value === publicAuthorities;
+  const isBehindProxy = security.type === 'token' && security.cacert.value === systemCa;
   const observed = await withClient(run, async (client, call) =>
     inspect(client, await gatherView(client, call), call.signal),
   );
@@ -55,14 +55,17 @@ async function inspect(
   signal: AbortSignal | undefined,
 ): Promise<Observations> {
   const { status, nodes } = view;
-  const call = () => ({ deadline: Date.now() + scaled(limits.answerMs, status), signal });
+  const call = () => ({
+    deadline: Date.now() + scaleTimeout(limits.responseTimeoutMs, status),
+    signal,
+  });
   const targets = status.servers.flatMap(({ id, addr }) =>
     id && addr && nodes.has(id) ? { id, at: parseEndpoint(addr) } : [],
   );
   const withData = targets.filter(({ id }) => !nodes.get(id)?.blank);
   const [hashes, identities] = await Promise.all([
     callEach(withData, ({ at }) => cluster.hash({ index: status.appliedIndex }, { ...call(), at })),
-    callEach(targets, ({ at }) => access.whoAmI({ ...call(), at })).then(answersOf),
+    callEach(targets, ({ at }) => access.whoAmI({ ...call(), at })).then(successesOf),
   ]);
   // Check for the admin permission first. Otherwise, every run by a user with only `observe` would record a denied call
   // in the log and the audit log.
@@ -73,7 +76,7 @@ async function inspect(
   const listed = mayList ? await access.listSubjects(call()).catch(ignoreMokvError) : undefined;
   return {
     ...view,
-    hashes: new Map(answersOf(hashes).map(({ id, answer }) => [id, answer.appliedHash])),
+    hashes: new Map(successesOf(hashes).map(({ id, answer }) => [id, answer.appliedHash])),
     tokenAuth: new Map(identities.map(({ id, answer }) => [id, answer.takesTokens])),
     tokens: listed?.subjects.flatMap(({ tokens }) => tokens ?? []) ?? [],
   };

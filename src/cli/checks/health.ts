@@ -5,7 +5,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { gatherView } from '../../client/administration/gather-view.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
-import { outOfReach } from '../../client/health/cluster-view.ts';
+import { unreachableFromClient } from '../../client/health/cluster-view.ts';
 import { describeState, ownState } from '../../client/health/states.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
@@ -14,7 +14,7 @@ import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
-import { everyNode, type NodeTarget } from '../cluster/call-nodes.ts';
+import { listNodes, type NodeTarget } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { listFormats, printListing, printNote } from '../output/output.ts';
@@ -85,14 +85,14 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
     options.http === undefined
       ? await withClient(run, (client, call) =>
           Promise.all([
-            healthOfEach(client, options, call),
+            checkNodes(client, options, call),
             options.all ? gatherView(client, call).then(assess) : undefined,
           ]),
         )
-      : [[await healthOverHttp(options.http, Math.min(options.timeout, limits.nodeMs))]];
+      : [[await probeOverHttp(options.http, Math.min(options.timeout, limits.nodeMs))]];
   const findings = assessment?.findings.map(findingRecord);
-  const isWell = ({ live, ready }: NodeHealth): boolean => (options.live ? live : ready);
-  const unwell = healths.filter((health) => !isWell(health));
+  const isHealthy = ({ live, ready }: NodeHealth): boolean => (options.live ? live : ready);
+  const unhealthy = healths.filter((health) => !isHealthy(health));
   if (!options.quiet) {
     await printListing(run, {
       items: healths,
@@ -105,23 +105,23 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
         health.problem ?? '',
       ],
       record: (health) => health,
-      document: (nodes) => ({ healthy: unwell.length === 0, nodes, findings }),
+      document: (nodes) => ({ healthy: unhealthy.length === 0, nodes, findings }),
     });
   }
   if (assessment) for (const { what } of causesOf(assessment)) await printNote(run, what);
-  for (const id of assessment ? outOfReach(assessment) : []) {
+  for (const id of assessment ? unreachableFromClient(assessment) : []) {
     await printNote(run, `${id} is reachable from the leader, but not from this client`);
   }
-  if (unwell.length === 0) return;
+  if (unhealthy.length === 0) return;
   const what = options.live ? 'not live' : 'not ready';
-  const names = unwell.map(({ id }) => id).join(', ');
-  throw new MokvError('UNHEALTHY', `${count(unwell.length, 'node')} ${what}: ${names}`, {
+  const names = unhealthy.map(({ id }) => id).join(', ');
+  throw new MokvError('UNHEALTHY', `${count(unhealthy.length, 'node')} ${what}: ${names}`, {
     hint: "run 'mokv doctor' to diagnose the problem",
   });
 }
 
 /** Probes /readyz and /livez as Kubernetes does. Intended for containers without curl. */
-async function healthOverHttp(addr: string, timeoutMs: number): Promise<NodeHealth> {
+async function probeOverHttp(addr: string, timeoutMs: number): Promise<NodeHealth> {
   const at = parseHostPort(addr);
   if (at === undefined) {
     throw new MokvError('USAGE', `--http: invalid address ${quoted(addr)}`, {
@@ -146,22 +146,25 @@ async function healthOverHttp(addr: string, timeoutMs: number): Promise<NodeHeal
   return { id: addr, addr, live, ready: problem === null, ...unknown, problem, reason: null };
 }
 
-async function healthOfEach(
+async function checkNodes(
   { cluster }: KvClient,
   { all }: OptionsOf<typeof flags>,
   call: CallLimits,
 ): Promise<NodeHealth[]> {
   const targets = all
-    ? await everyNode(cluster, call)
+    ? await listNodes(cluster, call)
     : cluster.endpoints.map((at): NodeTarget => ({ id: formatHostPort(at), at }));
   const deadline = Math.min(call.deadline, Date.now() + limits.nodeMs);
   const healths = targets.map(async (target) =>
-    healthOf(target, await orFailure(cluster.status({ ...call, deadline, at: target.at }))),
+    toNodeHealth(target, await orFailure(cluster.status({ ...call, deadline, at: target.at }))),
   );
   return Promise.all(healths);
 }
 
-function healthOf({ id, at }: NodeTarget, status: mokv.v1.StatusResponse | MokvError): NodeHealth {
+function toNodeHealth(
+  { id, at }: NodeTarget,
+  status: mokv.v1.StatusResponse | MokvError,
+): NodeHealth {
   const addr = formatHostPort(at);
   if (status instanceof MokvError) {
     const { code, message: problem } = status;

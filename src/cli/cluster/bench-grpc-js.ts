@@ -7,13 +7,13 @@ import {
   Metadata,
 } from '@grpc/grpc-js';
 import { kvService, type Method } from '../../api/services.ts';
-import { errorOfStatus } from '../../api/status.ts';
+import { errorFromStatus } from '../../api/status.ts';
 import { readSecurity, type TlsSecurity, tlsOptions } from '../../client/connection/credentials.ts';
 import type { ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
 import '../../grpc-js/index.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
-import { orFailure, reworded, unreachableCodes } from '../errors.ts';
+import { orFailure, unreachableCodes, wrapError } from '../errors.ts';
 import type { Driver } from './bench-load.ts';
 
 const limits = {
@@ -60,11 +60,11 @@ export class GrpcJsDriver implements Driver, Disposable {
             ...serverNameOptions(endpoints, security),
           });
     const driver = new GrpcJsDriver(client, limit);
-    const answer = await orFailure(driver.get(key));
-    if (!(answer instanceof MokvError && unreachableCodes.includes(answer.code))) return driver;
+    const result = await orFailure(driver.get(key));
+    if (!(result instanceof MokvError && unreachableCodes.includes(result.code))) return driver;
     driver[Symbol.dispose]();
-    throw reworded(answer, {
-      message: `grpc-js cannot reach the cluster: ${answer.message}`,
+    throw wrapError(result, {
+      message: `grpc-js cannot reach the cluster: ${result.message}`,
       hint: 'if the server certificates do not include the name server.mokv.internal, pass --server-name',
     });
   }
@@ -101,7 +101,7 @@ export class GrpcJsDriver implements Driver, Disposable {
         (error, response) => {
           this.#inFlight.delete(call);
           if (error === null) resolve(response);
-          else setTimeout(reject, limits.pauseAfterFailureMs, errorOfStatus(error));
+          else setTimeout(reject, limits.pauseAfterFailureMs, errorFromStatus(error));
         },
       );
       this.#inFlight.add(call);

@@ -2,7 +2,7 @@ import { createHistogram } from 'node:perf_hooks';
 import { describe, expect, it } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { benchText } from './bench.ts';
+import { formatBenchReport } from './bench.ts';
 import { type Load, prepareKeys, runLoad } from './bench-load.ts';
 
 const load: Load = {
@@ -68,7 +68,7 @@ it('is shown with throughput, latencies and errors', async () => {
   for (const us of [400, 800, 12_000]) reads.record(us);
   const errors = new Map([['UNAVAILABLE' as const, 2]]);
   const result = { elapsedMs: 1500, reads, writes: createHistogram(), errors };
-  expect(benchText(load, result)).toBe(
+  expect(formatBenchReport(load, result)).toBe(
     '2 clients, 5 keys, values of 3 B, 50 % reads, 1.5s\n' +
       '     COUNT  PER SECOND  p50     p90   p99   p99.9  MAX\n' +
       'get  3      2           0.80ms  12ms  12ms  12ms   12ms\n' +

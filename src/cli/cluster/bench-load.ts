@@ -6,7 +6,7 @@ import { orFailure } from '../errors.ts';
 
 const limits = {
   /** Number of concurrent writes while populating the keys before the measurement. */
-  preparing: 64,
+  prepareConcurrency: 64,
 } as const;
 
 export interface Load {
@@ -54,7 +54,7 @@ export async function prepareKeys(
       onOperation();
     }
   };
-  await Promise.all(Array.from({ length: Math.min(limits.preparing, load.keys) }, writer));
+  await Promise.all(Array.from({ length: Math.min(limits.prepareConcurrency, load.keys) }, writer));
 }
 
 /** Reads and writes random keys until the duration elapses or `signal` aborts. Counts failures instead of throwing. */
@@ -70,20 +70,20 @@ export async function runLoad(
   const value = randomBytes(load.valueBytes);
   const begunMs = performance.now();
   const endMs = begunMs + load.durationMs;
-  const one = async (): Promise<void> => {
+  const runOperation = async (): Promise<void> => {
     const key = keyOf(load, Math.floor(Math.random() * load.keys));
     const isRead = Math.random() < load.readShare;
     const startedMs = performance.now();
     const call = isRead ? driver.get(key, { signal }) : driver.set(key, value, { signal });
-    const answer = await orFailure<unknown>(call);
-    const took = (performance.now() - startedMs) * 1000;
-    if (!(answer instanceof MokvError))
-      (isRead ? reads : writes).record(Math.max(Math.round(took), 1));
-    else if (!signal.aborted) errors.set(answer.code, (errors.get(answer.code) ?? 0) + 1);
+    const result = await orFailure<unknown>(call);
+    const latencyUs = (performance.now() - startedMs) * 1000;
+    if (!(result instanceof MokvError))
+      (isRead ? reads : writes).record(Math.max(Math.round(latencyUs), 1));
+    else if (!signal.aborted) errors.set(result.code, (errors.get(result.code) ?? 0) + 1);
     onOperation();
   };
   const loop = async (): Promise<void> => {
-    while (performance.now() < endMs && !signal.aborted) await one();
+    while (performance.now() < endMs && !signal.aborted) await runOperation();
   };
   await Promise.all(Array.from({ length: load.clients }, loop));
   return { elapsedMs: performance.now() - begunMs, reads, writes, errors };

@@ -6,7 +6,7 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import { confirm, confirmFlags, requireConfirmable } from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { durationOption, flag, numberUpTo, type OptionsOf } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
@@ -96,11 +96,11 @@ async function bench(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const { production } = await resolveConnection(run.environment, options);
   if (production) {
-    requireAnswer(run, 'benchmarking a production cluster');
+    requireConfirmable(run, 'benchmarking a production cluster');
     const seconds = options.duration / 1000;
     await confirm(run, `Benchmark this cluster for ${seconds}s?`);
   }
-  const load = loadOf(options);
+  const load = buildLoad(options);
   const result = await withClient(run, async (client) => {
     // Try one write outside the try block: if it is rejected, there is nothing to clean up.
     await orFailure(client.set(keyOf(load, 0), '', { signal: run.signal }), ['OUTCOME_UNKNOWN']);
@@ -119,7 +119,8 @@ async function bench(run: Run<typeof flags>): Promise<void> {
     });
   }
   await printResult(run, {
-    text: (options.driver === 'mokv' ? '' : `${options.driver}, `) + benchText(load, result),
+    text:
+      (options.driver === 'mokv' ? '' : `${options.driver}, `) + formatBenchReport(load, result),
     record: { driver: options.driver, ...benchRecord(load, result) },
   });
 }
@@ -146,15 +147,15 @@ async function openGrpcJs(run: Run, load: Load): Promise<Driver & Disposable> {
 /** Deletes the benchmark keys. Ignores interrupts, but times out if the cluster has no leader. */
 async function cleanUp(run: Run, client: KvClient, { prefix }: Load): Promise<void> {
   const call = { deadline: Date.now() + limits.cleanUpMs, patienceMs: run.options.timeout };
-  const answer = await orFailure(client.deleteRange({ prefix }, call));
-  if (!(answer instanceof MokvError)) return;
-  const remedy = `mokv delete --prefix ${shellWord(prefix)}`;
+  const result = await orFailure(client.deleteRange({ prefix }, call));
+  if (!(result instanceof MokvError)) return;
+  const deleteCommand = `mokv delete --prefix ${shellWord(prefix)}`;
   await writeLines(run.stderr, [
-    `failed to delete the benchmark keys: ${answer.message}; run: ${remedy}`,
+    `failed to delete the benchmark keys: ${result.message}; run: ${deleteCommand}`,
   ]);
 }
 
-function loadOf({
+function buildLoad({
   prefix,
   keys,
   valueSize,
@@ -180,7 +181,7 @@ const quantiles = [
 ] as const;
 
 /** Formats the throughput and latency report. */
-export function benchText(load: Load, result: LoadResult): string {
+export function formatBenchReport(load: Load, result: LoadResult): string {
   const { clients, keys, valueBytes, readShare } = load;
   const rows = rowsOf(result).map(([name, histogram]) => [
     name,

@@ -8,7 +8,7 @@ import { type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { LocalRun, Run } from '../command-context.ts';
-import { orFailure, reworded } from '../errors.ts';
+import { orFailure, wrapError } from '../errors.ts';
 import { isJson, printJsonList, writeLines } from '../output/output.ts';
 
 /** A node targeted by a command. */
@@ -18,12 +18,15 @@ export interface NodeTarget {
 }
 
 /** The result of a call to one of several nodes. */
-export type NodeOutcome<Answer> =
-  | { readonly type: 'answer'; readonly id: string; readonly answer: Answer }
+export type NodeOutcome<Result> =
+  | { readonly type: 'answer'; readonly id: string; readonly answer: Result }
   | { readonly type: 'failure'; readonly id: string; readonly failure: MokvError };
 
 /** Sends a request to the node at `call.at`. */
-type Ask<Answer> = (client: KvClient, call: CallLimits & Pick<NodeTarget, 'at'>) => Promise<Answer>;
+type NodeRequest<Result> = (
+  client: KvClient,
+  call: CallLimits & Pick<NodeTarget, 'at'>,
+) => Promise<Result>;
 
 /** One node's result: the text printed after its name, and its fields for JSON output. */
 export interface NodeReport {
@@ -34,20 +37,23 @@ export interface NodeReport {
 export const allFlag = flag('--all', 'apply to all nodes in the cluster');
 
 /** Calls the node with the given ID, or any available node if `id` is undefined. */
-export function askNode<Answer>(
+export function callNode<Result>(
   run: Run,
   id: string | undefined,
-  ask: (client: KvClient, call: NodeCallOptions) => Promise<Answer>,
-): Promise<Answer> {
+  request: (client: KvClient, call: NodeCallOptions) => Promise<Result>,
+): Promise<Result> {
   return withClient(run, async (client, call) => {
-    const node = id === undefined ? undefined : await nodeNamed(client.cluster, id, call);
-    return ask(client, { ...call, at: node?.at });
+    const node = id === undefined ? undefined : await resolveNode(client.cluster, id, call);
+    return request(client, { ...call, at: node?.at });
   });
 }
 
-export function askEveryNode<Answer>(run: Run, ask: Ask<Answer>): Promise<NodeOutcome<Answer>[]> {
+export function callEveryNode<Result>(
+  run: Run,
+  request: NodeRequest<Result>,
+): Promise<NodeOutcome<Result>[]> {
   return withClient(run, async (client, call) =>
-    callEach(await everyNode(client.cluster, call), ({ at }) => ask(client, { ...call, at })),
+    callEach(await listNodes(client.cluster, call), ({ at }) => request(client, { ...call, at })),
   );
 }
 
@@ -58,40 +64,42 @@ export function askEveryNode<Answer>(run: Run, ask: Ask<Answer>): Promise<NodeOu
 export async function actOnNodes(
   run: Run<Partial<OptionsOf<typeof allFlag>>>,
   id: string | undefined,
-  act: Ask<NodeReport>,
+  act: NodeRequest<NodeReport>,
 ): Promise<void> {
   if (run.options.all) {
-    if (id === undefined) return printOutcomes(run, await askEveryNode(run, act));
+    if (id === undefined) return printOutcomes(run, await callEveryNode(run, act));
     throw new MokvError('USAGE', `cannot specify both a node (${id}) and --all`, {
       hint: 'specify either a node or --all',
     });
   }
   const outcome = await withClient(run, async (client, call) => {
     const { cluster } = client;
-    const node = await (id === undefined ? onlyNode(cluster, call) : nodeNamed(cluster, id, call));
-    return outcomeOf(node.id, act(client, { ...call, at: node.at }));
+    const node = await (id === undefined
+      ? onlyNode(cluster, call)
+      : resolveNode(cluster, id, call));
+    return settleNodeCall(node.id, act(client, { ...call, at: node.at }));
   });
   await printOutcomes(run, [outcome]);
 }
 
 /** Returns all nodes in the Raft configuration. */
-export async function everyNode(cluster: ClusterClient, call: CallLimits): Promise<NodeTarget[]> {
+export async function listNodes(cluster: ClusterClient, call: CallLimits): Promise<NodeTarget[]> {
   const { servers } = await cluster.status(call);
   return servers.map(({ id, addr }) => ({ id: id ?? '', at: parseEndpoint(addr ?? '') }));
 }
 
 /** Throws NOT_FOUND if the Raft configuration has no node with this name. */
-export async function nodeNamed(
+export async function resolveNode(
   cluster: ClusterClient,
   id: string,
   call: CallLimits,
 ): Promise<NodeTarget> {
   const { servers } = await cluster.status(call);
-  return { id, at: parseEndpoint(memberNamed(id, servers).addr ?? '') };
+  return { id, at: parseEndpoint(requireMember(id, servers).addr ?? '') };
 }
 
 /** Finds a member by ID, or throws NOT_FOUND with the list of valid IDs. */
-export function memberNamed<Member extends { readonly id?: string | null }>(
+export function requireMember<Member extends { readonly id?: string | null }>(
   id: string,
   members: readonly Member[],
 ): Member {
@@ -105,24 +113,24 @@ async function onlyNode(cluster: ClusterClient, call: CallLimits): Promise<NodeT
 }
 
 /** Calls all targets concurrently and waits for every result. */
-export function callEach<Target extends NodeTarget, Answer>(
+export function callEach<Target extends NodeTarget, Result>(
   targets: readonly Target[],
-  call: (target: Target) => Promise<Answer>,
-): Promise<NodeOutcome<Answer>[]> {
-  return Promise.all(targets.map((target) => outcomeOf(target.id, call(target))));
+  call: (target: Target) => Promise<Result>,
+): Promise<NodeOutcome<Result>[]> {
+  return Promise.all(targets.map((target) => settleNodeCall(target.id, call(target))));
 }
 
-export async function outcomeOf<Answer>(
+export async function settleNodeCall<Result>(
   id: string,
-  call: Promise<Answer>,
-): Promise<NodeOutcome<Answer>> {
+  call: Promise<Result>,
+): Promise<NodeOutcome<Result>> {
   const answer = await orFailure(call);
   return answer instanceof MokvError
     ? { type: 'failure', id, failure: answer }
     : { type: 'answer', id, answer };
 }
 
-export function answersOf<Answer>(outcomes: readonly NodeOutcome<Answer>[]) {
+export function successesOf<Result>(outcomes: readonly NodeOutcome<Result>[]) {
   return outcomes.filter((outcome) => outcome.type === 'answer');
 }
 
@@ -135,7 +143,7 @@ export async function printOutcomes(
   run: LocalRun,
   outcomes: readonly NodeOutcome<NodeReport>[],
 ): Promise<void> {
-  const lines = answersOf(outcomes).map(({ id, answer }) => `${id}: ${answer.text}`);
+  const lines = successesOf(outcomes).map(({ id, answer }) => `${id}: ${answer.text}`);
   if (isJson(run.options.output)) await printJsonList(run, 'nodes', outcomes.map(outcomeRecord));
   else if (!run.options.quiet) await writeLines(run.stdout, lines);
   throwFailure(outcomes);
@@ -153,5 +161,5 @@ export function throwFailure(outcomes: readonly NodeOutcome<unknown>[]): void {
   if (first === undefined) return;
   const names = others.map(({ id }) => id).join(', ');
   const rest = names && `; also failed on ${names}`;
-  throw reworded(first.failure, { message: `${first.id}: ${first.failure.message}${rest}` });
+  throw wrapError(first.failure, { message: `${first.id}: ${first.failure.message}${rest}` });
 }

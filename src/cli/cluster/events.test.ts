@@ -1,12 +1,12 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { encodeEvent } from '../../shared/events/event-codec.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let first: FakeServer;

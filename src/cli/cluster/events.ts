@@ -3,19 +3,19 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
+import { parseSince } from '../arguments/as-of-options.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
-import { parseSince } from '../arguments/past-options.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { printData, writeLines } from '../output/output.ts';
 import {
-  answersOf,
   callEach,
-  everyNode,
   failuresOf,
+  listNodes,
   type NodeTarget,
-  nodeNamed,
+  resolveNode,
+  successesOf,
   throwFailure,
 } from './call-nodes.ts';
 
@@ -69,9 +69,11 @@ async function printEvents(run: Run<typeof flags>): Promise<void> {
   await withClient(run, async ({ cluster }, call) => {
     const { node } = options;
     const targets =
-      node === undefined ? await everyNode(cluster, call) : [await nodeNamed(cluster, node, call)];
-    const outcomes = await callEach(targets, ({ at }) => pastOf(cluster, { ...call, at }));
-    const answers = answersOf(outcomes);
+      node === undefined
+        ? await listNodes(cluster, call)
+        : [await resolveNode(cluster, node, call)];
+    const outcomes = await callEach(targets, ({ at }) => fetchPastEvents(cluster, { ...call, at }));
+    const answers = successesOf(outcomes);
     if (answers.length === 0) throwFailure(outcomes);
     for (const { id, failure } of failuresOf(outcomes)) {
       await note(run, `cannot get events from ${id}: ${failure.message}`);
@@ -84,7 +86,10 @@ async function printEvents(run: Run<typeof flags>): Promise<void> {
   });
 }
 
-async function pastOf(cluster: ClusterClient, call: NodeCallOptions): Promise<ClusterEvent[]> {
+async function fetchPastEvents(
+  cluster: ClusterClient,
+  call: NodeCallOptions,
+): Promise<ClusterEvent[]> {
   const events: ClusterEvent[] = [];
   for await (const event of cluster.events({}, call)) events.push(event);
   return events;
@@ -114,12 +119,12 @@ async function followNode(
 ): Promise<void> {
   const { signal } = run;
   let last = printed;
-  let isLost = false;
+  let isDisconnected = false;
   const follow = async (): Promise<undefined> => {
     // Cursors reset when a node restarts, so after a disconnect fetch all events and deduplicate by time.
-    const after = isLost ? 0 : (last?.cursor ?? 0);
+    const after = isDisconnected ? 0 : (last?.cursor ?? 0);
     for await (const event of cluster.events({ after, follow: true }, { at, signal })) {
-      isLost = false;
+      isDisconnected = false;
       if (last !== undefined && !isNewer(event, last)) continue;
       last = event;
       await printEvent(run, event);
@@ -128,8 +133,8 @@ async function followNode(
   for (;;) {
     const reason =
       (await orFailure(follow(), transientCodes))?.message ?? 'the node closed the stream';
-    if (!isLost) await note(run, `lost connection to ${id}: ${reason}; retrying`);
-    isLost = true;
+    if (!isDisconnected) await note(run, `lost connection to ${id}: ${reason}; retrying`);
+    isDisconnected = true;
     await delay(limits.retryMs, undefined, { signal });
   }
 }

@@ -6,7 +6,7 @@ import type { CallOptions } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import { confirm, confirmFlags, requireConfirmable } from '../arguments/confirm.ts';
 import { withTransferClient } from '../arguments/connection-options.ts';
 import { argument, flag } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
@@ -49,7 +49,7 @@ _CACERT, _CERT, _KEY, _USER and _PASSWORD.`,
       keys_before: z.number(),
       dry_run: z.boolean(),
     }),
-  action: moveFromEtcd,
+  action: migrateFromEtcd,
 });
 
 /** The destination cluster. */
@@ -58,9 +58,12 @@ interface Target {
   readonly call: CallOptions;
 }
 
-async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefined): Promise<void> {
+async function migrateFromEtcd(
+  run: Run<typeof flags>,
+  endpoints: string | undefined,
+): Promise<void> {
   const { allowWrites, dryRun = false, yes } = run.options;
-  const access = accessOf(run, endpoints);
+  const access = resolveEtcdAccess(run, endpoints);
   // Import lazily so that help and completion, which load this file, don't load grpc-js.
   const { EtcdClient } = await import('../../client/etcd/etcd-client.ts');
   using connection = await EtcdClient.open(access);
@@ -69,7 +72,7 @@ async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefine
     const { keys: present } = await cluster.leaderStatus(call);
     await checkTarget(target);
     if (present > 0 && !dryRun) {
-      requireAnswer(run, `replacing the ${count(present, 'key')} in this cluster`);
+      requireConfirmable(run, `replacing the ${count(present, 'key')} in this cluster`);
       await confirm(
         run,
         `Replace the ${count(present, 'key')} in this cluster with the keys from etcd?`,
@@ -84,7 +87,8 @@ async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefine
       const backup = new EtcdBackup(etcd);
       yield* backup.data(progress.add);
       leases = backup.leases;
-      if (mustStayEmpty && (await cluster.leaderStatus(call)).keys > 0) throw writtenMeanwhile();
+      if (mustStayEmpty && (await cluster.leaderStatus(call)).keys > 0)
+        throw concurrentWriteError();
     }).finally(progress.end);
     const copied = `${count(keys, 'key')} and ${count(leases, 'lease')} of etcd's revision ${etcd.revision}`;
     await printResult(run, {
@@ -105,7 +109,7 @@ async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefine
     await printNote(run, "etcd users are not copied; create them with 'mokv user add'");
 }
 
-function accessOf(run: Run<typeof flags>, given: string | undefined): EtcdAccess {
+function resolveEtcdAccess(run: Run<typeof flags>, given: string | undefined): EtcdAccess {
   const { environment, options, signal } = run;
   const { etcdCacert, etcdCert: cert, etcdKey: key, etcdUser } = { ...environment, ...options };
   const endpoints = given ?? environment.etcdEndpoints;
@@ -123,14 +127,14 @@ function accessOf(run: Run<typeof flags>, given: string | undefined): EtcdAccess
     endpoints: endpoints.split(','),
     cacert: etcdCacert,
     identity: cert && key ? { cert, key } : undefined,
-    user: etcdUser === undefined ? undefined : userOf(etcdUser, environment.etcdPassword),
+    user: etcdUser === undefined ? undefined : parseEtcdUser(etcdUser, environment.etcdPassword),
     patienceMs: options.timeout,
     signal,
   };
 }
 
 /** As in etcdctl, the user name may contain a colon if the password is supplied separately. */
-function userOf(user: string, password: string | undefined): EtcdAccess['user'] {
+function parseEtcdUser(user: string, password: string | undefined): EtcdAccess['user'] {
   if (password !== undefined) return { name: user, password };
   const colon = user.indexOf(':');
   if (colon !== -1) return { name: user.slice(0, colon), password: user.slice(colon + 1) };
@@ -175,7 +179,7 @@ async function restore(
   }
 }
 
-function writtenMeanwhile(): MokvError {
+function concurrentWriteError(): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
     'the destination cluster was written to during the copy',

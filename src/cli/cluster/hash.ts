@@ -7,11 +7,11 @@ import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { listFormats, printListing } from '../output/output.ts';
 import {
-  answersOf,
   callEach,
-  everyNode,
   failuresOf,
+  listNodes,
   type NodeOutcome,
+  successesOf,
   throwFailure,
 } from './call-nodes.ts';
 
@@ -70,11 +70,11 @@ type Hash = mokv.v1.HashResponse;
 async function printHashes(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const outcomes = await withClient(run, ({ cluster }, call) =>
-    options.all ? hashOfAll(cluster, options, call) : hashOfOne(cluster, options, call),
+    options.all ? hashAllNodes(cluster, options, call) : hashOneNode(cluster, options, call),
   );
-  const hashes = answersOf(outcomes).map(({ answer }) => answer);
+  const hashes = successesOf(outcomes).map(({ answer }) => answer);
   if (hashes.length === 0) throwFailure(outcomes);
-  const verdict = verdictOf(hashes);
+  const mismatch = findMismatch(hashes);
   if (!options.quiet) {
     await printListing(run, {
       items: hashes,
@@ -87,20 +87,20 @@ async function printHashes(run: Run<typeof flags>): Promise<void> {
         hash.contentsHash || '-',
       ],
       record: hashRecord,
-      document: (nodes) => ({ equal: verdict === undefined, nodes }),
+      document: (nodes) => ({ equal: mismatch === undefined, nodes }),
     });
   }
-  if (verdict !== undefined) throw verdict;
-  const [silent] = failuresOf(outcomes);
-  if (silent === undefined) return;
-  const { id, failure } = silent;
+  if (mismatch !== undefined) throw mismatch;
+  const [firstFailure] = failuresOf(outcomes);
+  if (firstFailure === undefined) return;
+  const { id, failure } = firstFailure;
   throw new MokvError('UNHEALTHY', `${id} could not be compared: ${failure.message}`, {
     hint: failure.hint,
     cause: failure,
   });
 }
 
-async function hashOfOne(
+async function hashOneNode(
   cluster: ClusterClient,
   { atIndex = 0, contents = false }: OptionsOf<typeof flags>,
   call: CallLimits,
@@ -109,18 +109,18 @@ async function hashOfOne(
   return [{ type: 'answer', id: answer.nodeId, answer }];
 }
 
-async function hashOfAll(
+async function hashAllNodes(
   cluster: ClusterClient,
   { atIndex, contents = false }: OptionsOf<typeof flags>,
   call: CallLimits,
 ): Promise<NodeOutcome<Hash>[]> {
-  const targets = await everyNode(cluster, call);
+  const targets = await listNodes(cluster, call);
   for (let attempt = 1; ; attempt += 1) {
     const index = atIndex ?? (await cluster.leaderStatus(call)).commitIndex;
     const outcomes = await callEach(targets, ({ at }) =>
       cluster.hash({ index, contents }, { ...call, at }),
     );
-    const isDone = !contents || areComparable(answersOf(outcomes).map(({ answer }) => answer));
+    const isDone = !contents || areComparable(successesOf(outcomes).map(({ answer }) => answer));
     if (isDone || attempt === limits.contentsAttempts) return outcomes;
   }
 }
@@ -133,7 +133,7 @@ const divergedHint =
   "run 'mokv doctor' to see which nodes to rebuild; back up each node first: mokv -e HOST:PORT snapshot save FILE";
 
 /** Returns an error that describes the mismatch, or undefined if all hashes are equal. */
-function verdictOf(hashes: readonly Hash[]): MokvError | undefined {
+function findMismatch(hashes: readonly Hash[]): MokvError | undefined {
   const at = hashes[0]?.index ?? 0;
   if (new Set(hashes.map(({ appliedHash }) => appliedHash)).size > 1) {
     return new MokvError('UNHEALTHY', `the nodes have diverged: they differ at index ${at}`, {

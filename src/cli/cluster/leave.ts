@@ -1,8 +1,13 @@
-import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import {
+  type ConfirmOptions,
+  confirm,
+  confirmFlags,
+  requireConfirmable,
+} from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
-import { removalText } from './member/preview-change.ts';
+import { describeRemoval } from './member/preview-change.ts';
 
 export const command = defineCommand({
   sentence: 'Permanently remove a node from the cluster and gossip pool, and stop it.',
@@ -16,11 +21,12 @@ export const command = defineCommand({
 
 /** Removes the member through the leader first, which rejects the request if the cluster would lose quorum. */
 async function leave(run: Run<ConfirmOptions>): Promise<void> {
-  requireAnswer(run, 'leaving the cluster');
+  requireConfirmable(run, 'leaving the cluster');
   const status = await withClient(run, ({ cluster }, call) => cluster.statusOfOnly(call));
   const id = status.nodeId;
   const server = status.servers.find((one) => one.id === id);
-  const consequence = server === undefined ? `${id} is not a member` : removalText(status, server);
+  const consequence =
+    server === undefined ? `${id} is not a member` : describeRemoval(status, server);
   await confirm(run, `${consequence}. Remove and stop ${id}?`);
   // Start a new deadline, because the user may have spent a long time at the prompt.
   await withClient(run, async ({ cluster, gossip }, call) => {

@@ -1,12 +1,12 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { mokv } from '../../api/gen/messages.js';
-import { raftRecord, raftScreen } from './raft.ts';
+import { formatRaftInfo, raftRecord } from './raft.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let first: FakeServer;
@@ -100,9 +100,9 @@ const leader = mokv.v1.StatusResponse.create({
   ].map((peer) => mokv.v1.PeerProgress.create(peer)),
 });
 
-describe('raftScreen', () => {
+describe('formatRaftInfo', () => {
   it("shows a leader and each peer's progress", () => {
-    expect(raftScreen(leader)).toMatchInlineSnapshot(`
+    expect(formatRaftInfo(leader)).toMatchInlineSnapshot(`
       "node:     n1 (leader), term 7
       leader:   n1 at 10.0.0.1:8400
       index:    commit 120, applied 119, last 121
@@ -123,7 +123,7 @@ describe('raftScreen', () => {
       term: 8,
       snapshotIndex: 0,
     });
-    expect(raftScreen(candidate)).toMatchInlineSnapshot(`
+    expect(formatRaftInfo(candidate)).toMatchInlineSnapshot(`
       "node:     n\\x0a2 (candidate), term 8
       leader:   none
       index:    commit 0, applied 0, last 0

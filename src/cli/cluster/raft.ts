@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { countVoters, quorumRecord, quorumText } from '../../client/health/quorum.ts';
-import { formatBytes, formatContact } from '../../shared/text/quantity.ts';
+import { formatBytes, formatShortDuration } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../arguments/flags.ts';
@@ -8,7 +8,7 @@ import { defineCommand, type GroupDeclaration, type Run } from '../command-conte
 import { formatTable } from '../output/format-table.ts';
 import { fieldLines, listFormats, printListing, printResult } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
-import { actOnNodes, allFlag, askNode } from './call-nodes.ts';
+import { actOnNodes, allFlag, callNode } from './call-nodes.ts';
 
 const tailFlags = [
   flag('-n, --last <n>', 'number of entries, up to 1000', parseWholeNumber).default(20),
@@ -67,12 +67,12 @@ async function printRaftInfo(run: Run, id?: string): Promise<void> {
   const status = await withClient(run, ({ cluster }, call) =>
     id === undefined ? cluster.leaderStatus(call) : cluster.statusOf(id, call),
   );
-  await printResult(run, { text: raftScreen(status), record: raftRecord(status) });
+  await printResult(run, { text: formatRaftInfo(status), record: raftRecord(status) });
 }
 
 /** Lists the newest entries of a log with their type and size, without their contents. */
 async function tailRaftLog(run: Run<typeof tailFlags>, id?: string): Promise<void> {
-  const { entries, firstIndex } = await askNode(run, id, ({ cluster }, call) =>
+  const { entries, firstIndex } = await callNode(run, id, ({ cluster }, call) =>
     cluster.raftLog(run.options.last, call),
   );
   await printListing(run, {
@@ -125,7 +125,7 @@ function entryRecord(entry: mokv.v1.IRaftLogEntry): object {
 }
 
 /** Formats a node's Raft state. Peer progress is only available on the leader. */
-export function raftScreen(status: mokv.v1.StatusResponse): string {
+export function formatRaftInfo(status: mokv.v1.StatusResponse): string {
   const { nodeId, role, term, leaderId, leaderAddr, snapshotIndex } = status;
   const lines = fieldLines({
     node: `${nodeId} (${role}), term ${term}`,
@@ -146,7 +146,7 @@ function peersTable(peers: readonly mokv.v1.IPeerProgress[]): string {
     `${peer.matchIndex ?? 0}`,
     `${peer.nextIndex ?? 0}`,
     `${peer.inFlight ?? 0}`,
-    peer.lastContactMs == null ? 'never' : formatContact(peer.lastContactMs),
+    peer.lastContactMs == null ? 'never' : formatShortDuration(peer.lastContactMs),
   ]);
   return `\n${formatTable(['PEER', 'STATE', 'MATCH', 'NEXT', 'IN FLIGHT', 'CONTACT'], rows)}`;
 }

@@ -3,10 +3,15 @@ import { MokvError } from '../../shared/errors.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
 import { count, formatBytes, formatTtl } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import {
+  type ConfirmOptions,
+  confirm,
+  confirmFlags,
+  requireConfirmable,
+} from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, numberUpTo, parseTtl } from '../arguments/flags.ts';
-import { checkKey, onlyKey, underPrefix } from '../arguments/key-argument.ts';
+import { checkKey, singleKeyRange, underPrefix } from '../arguments/key-argument.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
 import {
   listFormats,
@@ -143,7 +148,7 @@ async function warnOfWildcard(run: Run, text: string): Promise<void> {
 
 async function list(run: Run): Promise<void> {
   await printListing(run, {
-    items: await rulesOf(run),
+    items: await fetchRules(run),
     columns: ['PREFIX', 'VERSIONS', 'DELETED-FOR', 'SINCE-REV', 'SIZE'],
     cells: ({ prefix, versions, deletedMs, sinceRevision, bytes }) => [
       prefix || '""',
@@ -166,8 +171,8 @@ async function list(run: Run): Promise<void> {
 }
 
 async function remove(run: Run<ConfirmOptions>, prefix: string): Promise<void> {
-  requireAnswer(run, 'removing a rule');
-  const rule = (await rulesOf(run)).find((one) => one.prefix === prefix);
+  requireConfirmable(run, 'removing a rule');
+  const rule = (await fetchRules(run)).find((one) => one.prefix === prefix);
   if (rule === undefined) {
     throw new MokvError('NOT_FOUND', `no retention rule found for ${quoted(prefix)}`, {
       hint: "run 'mokv retention list' to see the rules",
@@ -194,8 +199,8 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
   const [range, subject] =
     key === undefined
       ? [underPrefix(prefix ?? ''), keysText(prefix ?? '')]
-      : [onlyKey(checkKey(key)), quoted(key)];
-  requireAnswer(run, 'purging');
+      : [singleKeyRange(checkKey(key)), quoted(key)];
+  requireConfirmable(run, 'purging');
   await confirm(
     run,
     `Erase all previous values of ${subject}, and compact the history of all keys up to the last erased value?`,
@@ -226,7 +231,7 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
   );
 }
 
-function rulesOf(run: Run): Promise<readonly RetentionRule[]> {
+function fetchRules(run: Run): Promise<readonly RetentionRule[]> {
   return withClient(run, (client, call) => client.retention.list(call));
 }
 

@@ -12,8 +12,10 @@ import type { SchemaParts } from '../output/schema-parts.ts';
 
 export const replaceFileFlag = flag('--force', 'overwrite an existing file');
 
-/** Opens a snapshot, passes its parts to `take`, and returns the result of `take`. */
-type SnapshotSource = <Result>(take: (parts: SnapshotParts) => Promise<Result>) => Promise<Result>;
+/** Opens a snapshot, passes its parts to `consume`, and returns the result of `consume`. */
+type SnapshotSource = <Result>(
+  consume: (parts: SnapshotParts) => Promise<Result>,
+) => Promise<Result>;
 
 export async function saveParts(
   run: LocalRun<typeof replaceFileFlag>,
@@ -48,7 +50,7 @@ async function saveToStdout(run: LocalRun, source: SnapshotSource): Promise<void
 async function saveWithProgress<Result>(
   run: LocalRun,
   source: SnapshotSource,
-  take: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
+  consume: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
 ): Promise<{ readonly origin: SnapshotOrigin; readonly result: Result }> {
   let started: { readonly origin: SnapshotOrigin; readonly progress: Progress } | undefined;
   const onRecords = (origin: SnapshotOrigin, records: number): void => {
@@ -61,7 +63,7 @@ async function saveWithProgress<Result>(
     started.progress.set(records);
   };
   try {
-    const result = await source((parts) => take(snapshotBytes(parts, onRecords)));
+    const result = await source((parts) => consume(snapshotBytes(parts, onRecords)));
     invariant(started !== undefined, 'a snapshot must contain at least a header');
     return { origin: started.origin, result };
   } finally {

@@ -6,10 +6,10 @@ import {
   snapshotData,
 } from '../../api/snapshot-file.ts';
 import { originRecord } from '../../api/snapshot-head.ts';
-import { startingOver } from '../../client/start-over.ts';
+import { runWithRestarts } from '../../client/start-over.ts';
 import { count, formatBytes } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import { confirm, confirmFlags, requireConfirmable } from '../arguments/confirm.ts';
 import { withTransferClient } from '../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
 import { withSpooledStdin } from '../arguments/read-input.ts';
@@ -20,7 +20,7 @@ import {
   type LocalRun,
   type Run,
 } from '../command-context.ts';
-import { hasCode, reworded } from '../errors.ts';
+import { hasCode, wrapError } from '../errors.ts';
 import { fieldLines, printNote, printResult, printWarning } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
@@ -105,19 +105,20 @@ export const command: GroupDeclaration = {
   },
 };
 
-const whatComesBack = 'removed users, revoked tokens and old passwords become valid again';
+const restoredCredentialsWarning =
+  'removed users, revoked tokens and old passwords become valid again';
 
 function saveSnapshot(run: Run<typeof replaceFileFlag>, file: string): Promise<void> {
-  return saveParts(run, file, (take) =>
+  return saveParts(run, file, (consume) =>
     withTransferClient(run, ({ cluster }, call) => {
       // A save to stdout can't be retried, because the partial output has already been written.
-      if (file === '-') return take(cluster.saveSnapshot(call));
-      return startingOver((begun) => take(notifying(cluster.saveSnapshot(call), begun)));
+      if (file === '-') return consume(cluster.saveSnapshot(call));
+      return runWithRestarts((started) => consume(tapParts(cluster.saveSnapshot(call), started)));
     }),
   );
 }
 
-async function* notifying<Part>(
+async function* tapParts<Part>(
   parts: AsyncIterable<Part>,
   onPart: () => void,
 ): AsyncIterable<Part> {
@@ -129,15 +130,15 @@ async function* notifying<Part>(
 
 /** Throws UNHEALTHY if the file is corrupt. */
 async function verifySnapshot(run: LocalRun, file: string): Promise<void> {
-  const contents = await withFile(run, file, (path) => examined(run, path));
+  const contents = await withFile(run, file, (path) => verifySnapshotFile(run, path));
   await printResult(run, {
-    text: escapeLine(`OK: ${file === '-' ? 'stdin' : file} has ${summaryOf(contents)}`),
+    text: escapeLine(`OK: ${file === '-' ? 'stdin' : file} has ${describeSnapshot(contents)}`),
     record: contentsRecord(contents),
   });
 }
 
 async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
-  const contents = await withFile(run, file, (path) => examined(run, path));
+  const contents = await withFile(run, file, (path) => verifySnapshotFile(run, path));
   const { origin, fileBytes, keyBytes, valueBytes, expiringKeys } = contents;
   const lines = fieldLines({
     from: `${origin.nodeId}, mokv ${origin.version}`,
@@ -148,7 +149,7 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
     ...(contents.keptBytes > 0 && {
       kept: `${formatBytes(contents.keptBytes)} of rules and earlier versions`,
     }),
-    ...(hasUsers(contents) && { access: usersOf(contents) }),
+    ...(hasUsers(contents) && { access: describeUsers(contents) }),
     size: `keys ${formatBytes(keyBytes)}, values ${formatBytes(valueBytes)}`,
     file: formatBytes(fileBytes),
   });
@@ -157,9 +158,9 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
 
 /** Verifies the whole file before prompting the user or sending any data. */
 async function restoreSnapshot(run: Run<typeof restoreFlags>, file: string): Promise<void> {
-  if (!run.options.dryRun) requireAnswer(run, 'replacing all keys');
+  if (!run.options.dryRun) requireConfirmable(run, 'replacing all keys');
   await withFile(run, file, async (path) => {
-    const contents = await examined(run, path);
+    const contents = await verifySnapshotFile(run, path);
     if (run.options.withUsers && !hasUsers(contents)) throw noUsersToRestore();
     if (!run.options.dryRun && !run.options.yes) await confirmRestore(run, contents);
     await restore(run, path, contents);
@@ -175,12 +176,12 @@ async function confirmRestore(
   );
   const now = `all ${count(keys, 'key')} at revision ${revision}`;
   const users = run.options.withUsers
-    ? `, and all users and roles with ${usersOf(contents)} (${whatComesBack})`
+    ? `, and all users and roles with ${describeUsers(contents)} (${restoredCredentialsWarning})`
     : '';
   const risk = run.options.discardExisting
     ? 'The store is emptied first, and stays empty if the restore fails. '
     : '';
-  await confirm(run, `${risk}Replace ${now} with ${summaryOf(contents)}${users}?`);
+  await confirm(run, `${risk}Replace ${now} with ${describeSnapshot(contents)}${users}?`);
 }
 
 async function restore(
@@ -200,16 +201,16 @@ async function restore(
     }
   }
   const snapshot = { read, digest: contents.digest, size: contents.size };
-  const answer = await withTransferClient(run, ({ cluster }, call) =>
+  const response = await withTransferClient(run, ({ cluster }, call) =>
     cluster.restoreSnapshot(snapshot, { ...call, dryRun, withUsers, discardExisting }),
   ).finally(() => progress.end());
-  const { revision, keys, keysBefore } = answer;
+  const { revision, keys, keysBefore } = response;
   const text = dryRun
     ? `would replace ${count(keysBefore, 'key')} by ${count(keys, 'key')} of revision ${contents.origin.revision}`
     : `OK rev ${revision}: ${count(keys, 'key')} in place of ${keysBefore}`;
   const record = { rev: revision, keys, keys_before: keysBefore, dry_run: dryRun };
   await printRestored(run, contents, { lines: [text], record });
-  if (!answer.keepsVersions) {
+  if (!response.keepsVersions) {
     await printWarning(
       run,
       'key versions and creation order can be restored only after all members have been upgraded to this release',
@@ -224,7 +225,7 @@ export async function printRestored(
   result: { readonly lines: readonly string[]; readonly record: object },
 ): Promise<void> {
   const { dryRun, withUsers } = run.options;
-  const users = usersOf(contents);
+  const users = describeUsers(contents);
   if (!withUsers) {
     await printResult(run, result);
     if (hasUsers(contents))
@@ -237,14 +238,14 @@ export async function printRestored(
     lines: [first, line, ...others],
     record: { ...result.record, ...usersRecord(contents) },
   });
-  await printWarning(run, whatComesBack);
+  await printWarning(run, restoredCredentialsWarning);
 }
 
 function hasUsers({ users, roles }: SnapshotContents): boolean {
   return users + roles > 0;
 }
 
-function usersOf({ users, roles }: SnapshotContents): string {
+function describeUsers({ users, roles }: SnapshotContents): string {
   return `${count(users, 'user')} and ${count(roles, 'role')}`;
 }
 
@@ -258,12 +259,12 @@ export function usersSchema(z: SchemaParts['z'], when: string) {
 }
 
 /** Reads and verifies a snapshot file. Maps CORRUPT to UNHEALTHY, because here a corrupt file is a failed check. */
-export async function examined(run: LocalRun, path: string): Promise<SnapshotContents> {
+export async function verifySnapshotFile(run: LocalRun, path: string): Promise<SnapshotContents> {
   const progress = createProgress(run, { label: 'reading', unit: 'bytes' });
   try {
     return await readSnapshotFile(path, (bytes) => progress.add(bytes));
   } catch (error) {
-    throw hasCode(error, 'CORRUPT') ? reworded(error, { code: 'UNHEALTHY' }) : error;
+    throw hasCode(error, 'CORRUPT') ? wrapError(error, { code: 'UNHEALTHY' }) : error;
   } finally {
     progress.end();
   }
@@ -280,7 +281,7 @@ export function withFile<Result>(
     : use(file);
 }
 
-export function summaryOf({ origin }: SnapshotContents): string {
+export function describeSnapshot({ origin }: SnapshotContents): string {
   const date = new Date(origin.timeMs).toISOString();
   return `${count(origin.keys, 'key')} of revision ${origin.revision}, taken from ${origin.nodeId} on ${date}`;
 }

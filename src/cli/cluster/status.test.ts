@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
 import { assess } from '../../client/health/assess.ts';
-import { statusRecord, statusScreen } from './status.ts';
+import { formatStatus, statusRecord } from './status.ts';
 
 const now = Date.UTC(2026, 0, 1);
 const dayMs = 86_400_000;
@@ -35,7 +35,7 @@ const healthy: mokv.v1.IStatusResponse = {
   operationsPerSecond: 1200,
 };
 
-describe('statusScreen', () => {
+describe('formatStatus', () => {
   it('shows a healthy cluster', () => {
     expect(screenOf({})).toMatchInlineSnapshot(`
       "node:        n2 (follower), mokv 0.1.0, up 3d4h
@@ -142,7 +142,7 @@ describe('statusScreen', () => {
 
   it('does not report all voters as reachable without a leader', () => {
     const status = mokv.v1.StatusResponse.create({ ...healthy, leaderContactMs: 10 });
-    const leaderless = statusScreen(status, assessed(status));
+    const leaderless = formatStatus(status, assessed(status));
     expect(leaderless.split('\n')[4]).toBe(
       'quorum:      3 voters, needs 2, failure tolerance unknown',
     );
@@ -168,7 +168,7 @@ it('shows the alarms of the node', () => {
     ...healthy,
     alarms: [{ ...alarm, sinceMs: now }],
   });
-  expect(statusScreen(status, assessed(status))).toContain('\nalarm:       ! torn\n');
+  expect(formatStatus(status, assessed(status))).toContain('\nalarm:       ! torn\n');
   expect(statusRecord(status, assessed(status))).toMatchObject({
     alarms: [{ ...alarm, subject: null, since_ms: now }],
   });
@@ -183,7 +183,7 @@ it('shows the age of the latest backup, and nodes whose backup failed', () => {
     failingNodes: ['n3'],
   };
   const status = mokv.v1.StatusResponse.create({ ...healthy, backup });
-  const lines = statusScreen(status, assessed(status)).split('\n');
+  const lines = formatStatus(status, assessed(status)).split('\n');
   expect(lines.filter((line) => line.startsWith('backup'))).toEqual([
     'backup:      ! last backup 2h0m ago by n2, expected every 1h0m',
     'backup:      ! backup-command exited with code 1',
@@ -287,9 +287,9 @@ it('has the same numbers in JSON', () => {
   `);
 });
 
-function screenOf(changes: mokv.v1.IStatusResponse, leader = wellLeader(changes)): string {
+function screenOf(changes: mokv.v1.IStatusResponse, leader = healthyLeader(changes)): string {
   const status = mokv.v1.StatusResponse.create({ ...healthy, ...changes });
-  return statusScreen(status, assessed(leader ?? status));
+  return formatStatus(status, assessed(leader ?? status));
 }
 
 function assessed(status: mokv.v1.StatusResponse) {
@@ -297,7 +297,7 @@ function assessed(status: mokv.v1.StatusResponse) {
 }
 
 /** Returns a leader that can reach every member. */
-function wellLeader({ leaderId, servers }: mokv.v1.IStatusResponse) {
+function healthyLeader({ leaderId, servers }: mokv.v1.IStatusResponse) {
   return leaderId === '' ? undefined : leaderOf(servers ?? healthy.servers ?? [], () => 10);
 }
 

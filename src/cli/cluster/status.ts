@@ -1,24 +1,24 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { gatherView } from '../../client/administration/gather-view.ts';
-import { type Assessment, assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import {
-  certificatesInForce,
-  formatLeft,
-  refusedFiles,
-} from '../../client/health/certificates-in-force.ts';
+  activeCertificates,
+  formatTimeLeft,
+  rejectedTlsFiles,
+} from '../../client/health/active-certificates.ts';
+import { type Assessment, assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import { backupAge } from '../../client/health/findings/backups.ts';
 import { roleOf } from '../../client/health/members.ts';
 import { quorumRecord, toleranceText } from '../../client/health/quorum.ts';
 import { describeState, ownState } from '../../client/health/states.ts';
 import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import type { MemberState } from '../../shared/cluster/member-state.ts';
-import { endsSoon } from '../../shared/net/certificate-validity.ts';
+import { expiresSoon } from '../../shared/net/certificate-validity.ts';
 import {
   count,
   formatAge,
   formatBytes,
-  formatContact,
   formatDate,
+  formatShortDuration,
 } from '../../shared/text/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
@@ -40,7 +40,7 @@ async function printStatus(run: Run): Promise<void> {
   const view = await withClient(run, gatherView);
   const assessment = assess(view);
   await printResult(run, {
-    text: statusScreen(view.first, assessment),
+    text: formatStatus(view.first, assessment),
     record: statusRecord(view.first, assessment),
   });
 }
@@ -48,10 +48,10 @@ async function printStatus(run: Run): Promise<void> {
 const dayMs = 86_400_000;
 
 /** Formats a node's status and its cluster's health. */
-export function statusScreen(status: mokv.v1.StatusResponse, assessment: Assessment): string {
+export function formatStatus(status: mokv.v1.StatusResponse, assessment: Assessment): string {
   const { now } = assessment;
   const { leaderId, leaderAddr } = status;
-  const refusals = refusedFiles(status).map(
+  const rejections = rejectedTlsFiles(status).map(
     ({ use, reason }) => `! new ${use} files were rejected: ${reason}`,
   );
   const lines = fieldLines({
@@ -65,7 +65,7 @@ export function statusScreen(status: mokv.v1.StatusResponse, assessment: Assessm
     store: storeText(status),
     load: `${status.operationsPerSecond} ops/s, memory ${formatBytes(status.rssBytes)}`,
     ...usageFields(status),
-    certificate: [certificateText(status, now), ...refusals],
+    certificate: [certificateText(status, now), ...rejections],
     backup: backupTexts(status, now),
     cluster: status.clusterId || 'without an id yet',
     server: status.servers.map((server) => serverText(server, assessment)),
@@ -112,13 +112,13 @@ export function statusRecord(status: mokv.v1.StatusResponse, assessment: Assessm
     },
     ...usageRecord(status),
     certificate_expiry_ms: status.certificateExpiryMs,
-    certificates: certificatesInForce(status).map(({ use, subject, validFromMs, expiryMs }) => ({
+    certificates: activeCertificates(status).map(({ use, subject, validFromMs, expiryMs }) => ({
       use,
       subject,
       valid_from_ms: validFromMs,
       expiry_ms: expiryMs,
     })),
-    refused_files: refusedFiles(status),
+    refused_files: rejectedTlsFiles(status),
     backup: status.backup ? backupRecord(status.backup) : null,
     alarms: status.alarms.map(({ kind, subject, severity, message, remedy, sinceMs }) => ({
       kind,
@@ -157,17 +157,17 @@ function stateText(status: mokv.v1.StatusResponse): string {
   if (state === 'healthy') return 'ready';
   if (state === 'drained') return '! drained';
   if (state === 'behind' && lagMs != null) {
-    return `! not ready, ${formatContact(lagMs)} behind the leader`;
+    return `! not ready, ${formatShortDuration(lagMs)} behind the leader`;
   }
   if (state !== 'no-leader') return `! not ready, ${describeState('it', state)}`;
-  const contact = leaderContactMs == null ? 'never' : `${formatContact(leaderContactMs)} ago`;
+  const contact = leaderContactMs == null ? 'never' : `${formatShortDuration(leaderContactMs)} ago`;
   return `! not ready, last leader contact: ${contact}`;
 }
 
 function storeText(status: mokv.v1.StatusResponse): string {
   const { keys, storeBytes, storeBytesMax, revision } = status;
-  const most = storeBytesMax === 0 ? '' : ` of ${formatBytes(storeBytesMax)}`;
-  return `${count(keys, 'key')}, ${formatBytes(storeBytes)}${most}, revision ${revision}`;
+  const limit = storeBytesMax === 0 ? '' : ` of ${formatBytes(storeBytesMax)}`;
+  return `${count(keys, 'key')}, ${formatBytes(storeBytes)}${limit}, revision ${revision}`;
 }
 
 function logText(status: mokv.v1.StatusResponse): string {
@@ -181,17 +181,17 @@ function logText(status: mokv.v1.StatusResponse): string {
  * unlabeled if it is the server certificate.
  */
 function certificateText(status: mokv.v1.StatusResponse, now: number): string {
-  const all = certificatesInForce(status);
-  const first = all.find((one) => endsSoon(one, now)) ?? all[0];
+  const all = activeCertificates(status);
+  const first = all.find((one) => expiresSoon(one, now)) ?? all[0];
   if (first === undefined) return 'none';
   const others = all
     .filter((one) => one !== first)
-    .map(({ use, expiryMs }) => `${use} ${formatLeft(expiryMs - now)}`);
+    .map(({ use, expiryMs }) => `${use} ${formatTimeLeft(expiryMs - now)}`);
   const date = formatDate(first.expiryMs);
   const leftMs = first.expiryMs - now;
   const left = leftMs < dayMs ? formatAge(leftMs) : count(Math.floor(leftMs / dayMs), 'day');
   return [
-    endsSoon(first, now) ? '! ' : '',
+    expiresSoon(first, now) ? '! ' : '',
     first.use === 'server' ? '' : `${first.use} `,
     leftMs < 0 ? `expired on ${date}` : `expires in ${left}, on ${date}`,
     others.length === 0 ? '' : ` (${others.join(', ')})`,

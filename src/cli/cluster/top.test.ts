@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { charsetOf, topMode } from './top.ts';
+import { detectCharset, topMode } from './top.ts';
 
 const atTerminal = {
   environment: { term: 'xterm', screenReader: undefined },
@@ -31,5 +31,5 @@ it.each([
   [{}, 'ascii'],
 ] as const)('with %j it draws in %s', (locale, charset) => {
   const none = { lcAll: undefined, lcCtype: undefined, lang: undefined };
-  expect(charsetOf({ ...none, ...locale })).toBe(charset);
+  expect(detectCharset({ ...none, ...locale })).toBe(charset);
 });

@@ -10,11 +10,11 @@ import { initialState } from '../../tui/state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../../tui/state/store.ts';
 import { noSubscriptions, subscriptionsOf } from '../../tui/state/subscriptions.ts';
 import {
+  awaitFirstResponse,
   printBatch,
   printChanges,
   printOnce,
   type TextOptions,
-  whenAnswered,
 } from '../../tui/text/run-text.ts';
 import { withMonitoringClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf, parseDuration } from '../arguments/flags.ts';
@@ -30,8 +30,8 @@ const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
 const flags = [
   flag('--once', 'print the dashboard once and exit').conflicts(['batch', 'count']),
   flag('-b, --batch', 'print one line per interval'),
-  flag('-n, --count <number>', 'exit after this many lines', countOf),
-  flag('-d, --interval <seconds>', 'refresh interval, e.g. 2 or 500ms', intervalOf).default(
+  flag('-n, --count <number>', 'exit after this many lines', parseCount),
+  flag('-d, --interval <seconds>', 'refresh interval, e.g. 2 or 500ms', parseInterval).default(
     2000,
     '2s',
   ),
@@ -62,14 +62,14 @@ export const command = defineCommand({
   action: runTop,
 });
 
-function countOf(text: string): number {
+function parseCount(text: string): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1 && Number.isSafeInteger(count)) return count;
   throw new InvalidArgumentError('Expected a positive integer.');
 }
 
 /** Parses the refresh interval. A bare number means seconds, as in top(1). */
-function intervalOf(text: string): number {
+function parseInterval(text: string): number {
   const ms = /^\d+(\.\d+)?$/.test(text) ? Number(text) * 1000 : parseDuration(text);
   if (ms >= limits.intervalMsMin && ms <= limits.intervalMsMax) return ms;
   throw new InvalidArgumentError(
@@ -88,22 +88,22 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
   if (mode === 'screen') await import('../../tui/run-screen.tsx');
   const store = await createStore(run, mode);
   await withMonitoringClient(run, async (client) => {
-    const ending = new AbortController();
-    const signal = AbortSignal.any([run.signal, ending.signal]);
+    const shutdown = new AbortController();
+    const signal = AbortSignal.any([run.signal, shutdown.signal]);
     const source = new LiveSource({
       client,
       store,
       subscriptionsOf: mode === 'screen' ? subscriptionsOf : () => noSubscriptions,
     });
-    const filling = source.run(signal);
+    const polling = source.run(signal);
     const showing = show(run, mode, { store, source, signal });
     try {
-      await Promise.race([filling, showing]);
+      await Promise.race([polling, showing]);
     } finally {
-      ending.abort();
+      shutdown.abort();
       // Wait for the dashboard to close, since an editor that it launched may still be using the terminal.
       if (mode === 'screen') await Promise.allSettled([showing]);
-      await filling;
+      await polling;
     }
   });
   if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
@@ -119,13 +119,14 @@ async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<Dashb
   const connection = await resolveConnection(environment, options);
   const isDev = run.dashboardHost?.type === 'dev' || connection.endpoints.source === devSource;
   // In text modes, fall back to the endpoint as the cluster name, because scripts parse it from the first line.
-  const unnamed = mode === 'screen' ? (isDev ? 'dev' : '') : (connection.endpoints.value[0] ?? '');
+  const fallbackName =
+    mode === 'screen' ? (isDev ? 'dev' : '') : (connection.endpoints.value[0] ?? '');
   return createDashboardStore(
     initialState({
       setup: {
-        clusterName: shownContext(connection) ?? unnamed,
+        clusterName: shownContext(connection) ?? fallbackName,
         isProduction: connection.production,
-        charset: options.ascii ? 'ascii' : charsetOf(environment),
+        charset: options.ascii ? 'ascii' : detectCharset(environment),
         host: run.dashboardHost?.type,
       },
       nowMs: Date.now(),
@@ -152,15 +153,15 @@ async function show(run: Run<typeof flags>, mode: TopMode, dashboard: Dashboard)
     isTerminal: run.stdout.isTTY === true,
     print: (chunk) => write(run.stdout, chunk),
   };
-  await firstAnswer(text, timeout);
+  await waitForFirstResponse(text, timeout);
   if (mode === 'once') return printOnce(text, run.stdout.columns ?? defaultColumns);
   if (mode === 'changes') return printChanges(text);
   return printBatch(text, { count, header: quiet ? 'hidden' : 'shown' });
 }
 
 /** Waits for the first response. Rejects on timeout or if permission is denied. */
-async function firstAnswer(text: TextOptions, timeoutMs: number): Promise<void> {
-  if (!(await whenAnswered(text, timeoutMs))) throw unreachable(text.store);
+async function waitForFirstResponse(text: TextOptions, timeoutMs: number): Promise<void> {
+  if (!(await awaitFirstResponse(text, timeoutMs))) throw unreachableError(text.store);
   const { failure, latest } = text.store.getState().cluster;
   if (failure?.type === 'denied' && latest === undefined) {
     throw new MokvError('PERMISSION_DENIED', failure.message);
@@ -170,7 +171,7 @@ async function firstAnswer(text: TextOptions, timeoutMs: number): Promise<void> 
 /** Width of piped output, enough to show every column. */
 const defaultColumns = 160;
 
-function unreachable(store: DashboardStore): MokvError {
+function unreachableError(store: DashboardStore): MokvError {
   const { connection } = store.getState();
   const stale = connection.type === 'stale' ? connection : undefined;
   const reason = stale?.reason ?? 'timed out waiting for a response';
@@ -231,7 +232,7 @@ export function topMode(
 }
 
 /** Detects the charset with libc's precedence: LC_ALL, then LC_CTYPE, then LANG. Defaults to ASCII. */
-export function charsetOf({
+export function detectCharset({
   lcAll,
   lcCtype,
   lang,

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let server: FakeServer;

@@ -16,7 +16,7 @@ import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
-import { hasCode, orFailure, reworded, unreachableCodes } from '../errors.ts';
+import { hasCode, orFailure, unreachableCodes, wrapError } from '../errors.ts';
 import { printResult } from '../output/output.ts';
 
 const limits = {
@@ -71,7 +71,7 @@ async function wait(run: Run<typeof flags>): Promise<void> {
   }
   const startedAt = Date.now();
   const given = options[condition] === true ? '' : ` ${options[condition]}`;
-  const waiting: Waiting = {
+  const waiting: WaitLimits = {
     deadline: startedAt + options.timeout,
     signal: run.signal,
     text: `${options.timeout / 1000}s of waiting for --${condition}${given}`,
@@ -79,17 +79,15 @@ async function wait(run: Run<typeof flags>): Promise<void> {
   await resolveConnection(run.environment, options);
   // Resolve the connection settings on every attempt, because `mokv dev` registers its endpoints only once its cluster
   // is ready.
-  await repeat(waiting, ['CONFIG'], async () =>
+  await retryUntilDeadline(waiting, ['CONFIG'], async () =>
     checkDefaultFiles((await resolveConnection(run.environment, options)).security),
   );
   await withClient(run, (client) =>
-    repeat(waiting, unreachableCodes, (call) => checkCondition(client, options, call)).catch(
-      async (error: unknown) => {
-        throw options.ready && hasCode(error, 'UNHEALTHY')
-          ? await withReasons(client, error)
-          : error;
-      },
-    ),
+    retryUntilDeadline(waiting, unreachableCodes, (call) =>
+      checkCondition(client, options, call),
+    ).catch(async (error: unknown) => {
+      throw options.ready && hasCode(error, 'UNHEALTHY') ? await withReasons(client, error) : error;
+    }),
   );
   const waitedMs = Date.now() - startedAt;
   await printResult(run, { text: 'OK', record: { waited_ms: waitedMs } });
@@ -125,13 +123,13 @@ function isMissing(path: string): boolean {
  * permission, so Status is called only once, after the wait has failed.
  */
 async function withReasons({ cluster }: KvClient, error: MokvError): Promise<MokvError> {
-  const answers = cluster.endpoints.map((at) =>
+  const statuses = cluster.endpoints.map((at) =>
     cluster.status({ at, timeoutMs: limits.pollMs }).catch(ignoreMokvError),
   );
-  const reasons = (await Promise.all(answers)).flatMap((node) =>
+  const reasons = (await Promise.all(statuses)).flatMap((node) =>
     node?.ready === false ? describeState(node.nodeId, ownState(node)) : [],
   );
-  return reworded(error, { message: [error.message, ...reasons].join('; ') });
+  return wrapError(error, { message: [error.message, ...reasons].join('; ') });
 }
 
 /** Rejects if the condition is not yet met. */
@@ -160,8 +158,8 @@ async function checkApplied(
 }
 
 async function checkKey(client: KvClient, key: string, call: CallLimits): Promise<void> {
-  const answer = await orFailure(client.get(key, call), ['NOT_FOUND']);
-  if (answer instanceof MokvError) throw reworded(answer, { code: 'UNAVAILABLE' });
+  const result = await orFailure(client.get(key, call), ['NOT_FOUND']);
+  if (result instanceof MokvError) throw wrapError(result, { code: 'UNAVAILABLE' });
 }
 
 /** Rejects unless at least `wanted` voters are healthy and alive in gossip. Drained voters are included. */
@@ -170,27 +168,27 @@ async function checkNodes(client: KvClient, wanted: number, call: CallLimits): P
   const { status, members, problems } = assessment;
   // Don't trust an attempt that reached its deadline: a member that did not respond may still be replaying its log, so
   // the caller must retry with a longer timeout. The 2 ms margin allows for timers that fire 1 ms early.
-  const isCutShort = Date.now() + 2 >= call.deadline;
+  const hasTimedOut = Date.now() + 2 >= call.deadline;
   const alive = members.filter(
     (one) => isVoter(one) && countsAs('healthy', one.state) && one.gossip === 'alive',
   );
-  if (status.role === 'leader' && !isCutShort && alive.length >= wanted) return;
+  if (status.role === 'leader' && !hasTimedOut && alive.length >= wanted) return;
   const summary = `${alive.length} of ${wanted} voters are alive: ${idsOf(alive).join(', ')}`;
   const causes = [...problems.filter(({ check }) => check === 'leader'), ...causesOf(assessment)];
   const message = [summary, ...new Set(causes.map(({ what }) => what))].join('; ');
-  const code = isCutShort ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE';
+  const code = hasTimedOut ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE';
   throw new MokvError(code, message, { hint: "run 'mokv member list' to see all members" });
 }
 
-interface Waiting extends CallLimits {
+interface WaitLimits extends CallLimits {
   /** Describes the timeout and the condition, for the error message. */
   readonly text: string;
 }
 
 /** Retries `probe` until it succeeds. At the deadline, throws UNHEALTHY with the last failure. */
-async function repeat(
-  { deadline, signal, text }: Waiting,
-  passing: readonly ErrorCode[],
+async function retryUntilDeadline(
+  { deadline, signal, text }: WaitLimits,
+  retryableCodes: readonly ErrorCode[],
   probe: (call: CallLimits) => Promise<unknown>,
 ): Promise<void> {
   let timeouts = 0;
@@ -198,12 +196,12 @@ async function repeat(
   for (;;) {
     const attemptMs = backoffMs(limits.attempt, timeouts);
     const attempt = { deadline: Math.min(deadline, Date.now() + attemptMs), signal };
-    const failure = await orFailure(probe(attempt), passing);
+    const failure = await orFailure(probe(attempt), retryableCodes);
     if (!(failure instanceof MokvError)) return;
-    const isLate = failure.code === 'DEADLINE_EXCEEDED';
-    if (isLate) timeouts += 1;
+    const isTimeout = failure.code === 'DEADLINE_EXCEEDED';
+    if (isTimeout) timeouts += 1;
     // Keep the previous, more informative error if this attempt was cut short by the overall deadline.
-    if (cause === undefined || !isLate || attempt.deadline < deadline) cause = failure;
+    if (cause === undefined || !isTimeout || attempt.deadline < deadline) cause = failure;
     if (Date.now() + limits.pollMs >= deadline) {
       throw new MokvError('UNHEALTHY', `timed out after ${text}: ${cause.message}`, {
         hint: cause.hint,

@@ -2,19 +2,19 @@ import { realpath, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { type Document, parseDocument } from 'yaml';
-import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
+import { systemCa } from '../../client/contexts/connection-environment.ts';
 import { contextFilePath, readContextText } from '../../client/contexts/context-file.ts';
 import {
   isContextName,
   parseContexts,
   type SavedContexts,
 } from '../../client/contexts/parse-contexts.ts';
-import { contextNamed } from '../../client/contexts/resolve-connection.ts';
+import { getContext } from '../../client/contexts/resolve-connection.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { splitEndpoints } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { refuseSecret } from '../../shared/text/secret-text.ts';
+import { rejectSecret } from '../../shared/text/secret-text.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
@@ -44,12 +44,12 @@ export async function addContext(
 ): Promise<void> {
   checkName(name);
   const { endpoints, cacert, cert, key, tokenFile, serverName, insecure, production } = run.options;
-  refuseSecret(tokenFile ?? '', '--token-file');
-  if (insecure) refuseIdentity(run.options);
+  rejectSecret(tokenFile ?? '', '--token-file');
+  if (insecure) rejectTlsFlags(run.options);
   const file = (path: string | undefined) => (path === undefined ? undefined : resolve(path));
   const fields = {
     endpoints,
-    cacert: tokenFile && cacert === publicAuthorities ? cacert : file(cacert),
+    cacert: tokenFile && cacert === systemCa ? cacert : file(cacert),
     cert: file(cert),
     key: file(key),
     tokenFile: file(tokenFile),
@@ -58,7 +58,7 @@ export async function addContext(
     production,
   };
   await changeContexts(run.environment, (document, saved) => {
-    if (!run.options.force) refuseIfThere(saved, name);
+    if (!run.options.force) rejectExistingContext(saved, name);
     const given = Object.entries(fields).filter(([, value]) => value !== undefined);
     document.setIn(['contexts', name], document.createNode(Object.fromEntries(given)));
     if (saved.current === undefined) document.setIn(['current'], name);
@@ -68,7 +68,7 @@ export async function addContext(
 
 export async function useContext(run: LocalRun, name: string): Promise<void> {
   await changeContexts(run.environment, (document, saved) => {
-    contextNamed(saved, name);
+    getContext(saved, name);
     document.setIn(['current'], name);
   });
   await printResult(run, { text: 'OK', record: { name } });
@@ -76,7 +76,7 @@ export async function useContext(run: LocalRun, name: string): Promise<void> {
 
 export async function removeContext(run: LocalRun, name: string): Promise<void> {
   await changeContexts(run.environment, (document, saved) => {
-    contextNamed(saved, name);
+    getContext(saved, name);
     document.deleteIn(['contexts', name]);
     if (saved.current === name) document.deleteIn(['current']);
   });
@@ -86,8 +86,8 @@ export async function removeContext(run: LocalRun, name: string): Promise<void> 
 export async function renameContext(run: LocalRun, from: string, to: string): Promise<void> {
   checkName(to);
   await changeContexts(run.environment, (document, saved) => {
-    contextNamed(saved, from);
-    refuseIfThere(saved, to);
+    getContext(saved, from);
+    rejectExistingContext(saved, to);
     const fields = document.getIn(['contexts', from], true);
     document.deleteIn(['contexts', from]);
     document.setIn(['contexts', to], fields);
@@ -102,7 +102,7 @@ export function checkName(name: string): void {
   throw new MokvError('USAGE', `invalid context name ${quoted(name)}: must be ${expected}`);
 }
 
-function refuseIdentity({
+function rejectTlsFlags({
   cacert,
   cert,
   key,
@@ -116,7 +116,7 @@ function refuseIdentity({
   });
 }
 
-function refuseIfThere({ contexts }: SavedContexts, name: string): void {
+function rejectExistingContext({ contexts }: SavedContexts, name: string): void {
   if (!Object.hasOwn(contexts, name)) return;
   throw new MokvError('ALREADY_EXISTS', `context ${quoted(name)} already exists`, {
     hint: "use 'mokv context add --force' to overwrite it",
@@ -140,7 +140,7 @@ export async function pinContext(
     });
   }
   await changeContexts(environment, (document, saved) => {
-    contextNamed(saved, name);
+    getContext(saved, name);
     document.setIn(['contexts', name, 'cluster'], clusterId);
   });
   // Close the REPL's pooled clients, which are still pinned to the previous cluster.
@@ -163,18 +163,18 @@ export async function changeContexts(
   const document = parseDocument(text);
   change(document, saved);
   const changed = document.toString();
-  const kept = filesOf(parseContexts(changed, place));
+  const kept = referencedFiles(parseContexts(changed, place));
   await makePrivateDirectory(dirname(path));
   // Follow symlinks, since the file may live in a dotfiles repository.
   const target = await realpath(path).catch(() => path);
   await writeNewFile({ path: target, text: changed, access: 'private', ifPresent: 'replace' });
-  for (const file of filesOf(saved)) {
+  for (const file of referencedFiles(saved)) {
     const isImported = dirname(file) === importDirectory(environment);
     if (isImported && !kept.includes(file)) await rm(file, { force: true });
   }
 }
 
-function filesOf({ contexts }: SavedContexts): string[] {
+function referencedFiles({ contexts }: SavedContexts): string[] {
   return Object.values(contexts)
     .flatMap(({ cacert, cert, key, tokenFile }) => [cacert, cert, key, tokenFile])
     .filter((file) => file !== undefined);

@@ -2,22 +2,22 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { credentialsOf, tokenCredentialsOf } from '../../client/connection/credentials.ts';
+import { createCredentials, createTokenCredentials } from '../../client/connection/credentials.ts';
 import { type Access, parseAccess } from '../../client/contexts/access-file.ts';
-import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
+import { systemCa } from '../../client/contexts/connection-environment.ts';
 import { readContexts } from '../../client/contexts/context-file.ts';
 import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
-import { tokenEnding } from '../../client/contexts/parse-contexts.ts';
+import { tokenSuffix } from '../../client/contexts/parse-contexts.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { refuseSecret } from '../../shared/text/secret-text.ts';
+import { rejectSecret } from '../../shared/text/secret-text.ts';
 import { flag } from '../arguments/flags.ts';
 import { readDocument } from '../arguments/read-input.ts';
 import type { LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import { reworded } from '../errors.ts';
+import { wrapError } from '../errors.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
 
@@ -32,11 +32,11 @@ export async function importContext(
   file: string,
 ): Promise<void> {
   const { environment, options } = run;
-  refuseSecret(file, 'the argument');
+  rejectSecret(file, 'the argument');
   const from = file === '-' ? 'stdin' : file;
   const text = await readDocument(run, file).catch((error: unknown) => {
     if (!(error instanceof MokvError && isMissingFile(error))) throw error;
-    throw reworded(error, {
+    throw wrapError(error, {
       hint: "an administrator creates an access file with 'mokv user add NAME --out FILE'",
     });
   });
@@ -92,9 +92,9 @@ function hasDefaultCluster(environment: Environment): boolean {
 /** Validates the credential now, instead of letting every later command fail. */
 function checkCredential({ ca: pem, cert = '', key = '', token }: Access, from: string): void {
   const names = { cacert: from, cert: from, key: from, token: from };
-  const ca = pem === undefined ? publicAuthorities : Buffer.from(pem);
-  if (token !== undefined) tokenCredentialsOf({ ca, token: Buffer.from(token) }, names);
-  else credentialsOf({ ca, cert: Buffer.from(cert), key: Buffer.from(key) }, names);
+  const ca = pem === undefined ? systemCa : Buffer.from(pem);
+  if (token !== undefined) createTokenCredentials({ ca, token: Buffer.from(token) }, names);
+  else createCredentials({ ca, cert: Buffer.from(cert), key: Buffer.from(key) }, names);
 }
 
 /**
@@ -110,17 +110,17 @@ async function saveContext(
   // Add a random suffix, because a renamed or replaced context may still have files under this name.
   const base = join(directory, `${name}-${randomBytes(4).toString('hex')}`);
   const written: string[] = [];
-  const save = async (ending: string, text: string | undefined): Promise<string | undefined> => {
+  const save = async (suffix: string, text: string | undefined): Promise<string | undefined> => {
     if (text === undefined) return undefined;
-    const path = base + ending;
+    const path = base + suffix;
     await writeNewFile({ path, text, access: 'private', ifPresent: 'refuse' });
     written.push(path);
     return path;
   };
   try {
     const files = {
-      cacert: (await save('-ca.pem', ca)) ?? publicAuthorities,
-      cert: (await save('.pem', cert)) ?? (await save(tokenEnding, token)),
+      cacert: (await save('-ca.pem', ca)) ?? systemCa,
+      cert: (await save('.pem', cert)) ?? (await save(tokenSuffix, token)),
       key: await save('-key.pem', key),
     };
     await changeContexts(environment, (document) => {

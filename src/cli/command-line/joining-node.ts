@@ -53,7 +53,9 @@ export async function joiningNodeFlags(
           hosts: [localHost],
         })),
   };
-  const entries = Object.entries(flags).filter(([key]) => fixed.has(key) || !isGiven(key));
+  const entries = Object.entries(flags).filter(
+    ([key]) => fixed.has(key) || !isSetInEnvironment(key),
+  );
   return Object.fromEntries(entries);
 }
 
@@ -68,7 +70,9 @@ async function securityFlags(
   names: NodeNames,
 ): Promise<Readonly<Record<string, string>>> {
   const home = dirname(caFile);
-  const ownFiles = isGiven('peer-tls-cert-file') ? {} : await issueFiles(directory, home, names);
+  const ownFiles = isSetInEnvironment('peer-tls-cert-file')
+    ? {}
+    : await issueFiles(directory, home, names);
   return {
     'acl-model-file': join(home, 'model.conf'),
     'acl-policy-file': join(home, 'policy.csv'),
@@ -120,7 +124,7 @@ async function issueFiles(
 }
 
 /** Whether a MOKV_* variable sets this configuration key. */
-function isGiven(key: string): boolean {
+function isSetInEnvironment(key: string): boolean {
   const variable = `MOKV_${key.replaceAll('-', '_').toUpperCase()}`;
   return Boolean(configVariables()[variable]);
 }

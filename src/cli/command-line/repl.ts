@@ -34,12 +34,12 @@ async function repl(run: Run<typeof flags>): Promise<void> {
     ...(await shellEnvironment(run.environment, run.options)),
     ...(isTimeoutGiven ? { timeout: `${run.options.timeout}ms` } : {}),
   };
-  const { commands, continue: continues = false, join: address } = run.options;
-  const inside = { ...run, environment };
+  const { commands, continue: continueOnError = false, join: address } = run.options;
+  const replRun = { ...run, environment };
   if (address !== undefined) {
     const { joinCluster } = await import('./join-cluster.ts');
-    return joinCluster(inside, address, { commands, continues });
+    return joinCluster(replRun, address, { commands, continueOnError });
   }
-  const exit = await runShell(inside, { commands, continues });
+  const exit = await runShell(replRun, { commands, continueOnError });
   if (exit !== 0) throw new ReportedExit(exit);
 }

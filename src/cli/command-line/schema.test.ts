@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
-import { shownCommands } from '../command-context.ts';
+import { visibleCommands } from '../command-context.ts';
 import { findSchema } from '../command-line/schema.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 
 const context = commandContext();
-const program = await loadProgram(context, shownCommands(context));
+const program = await loadProgram(context, visibleCommands(context));
 const withJson = commandPaths(program)
   .filter(([, command]) =>
     command.options.some(

@@ -38,7 +38,8 @@ async function printSchema(run: LocalRun<typeof flags>, words: string[]): Promis
     return;
   }
   const found = await findSchema(run, words);
-  if (found === undefined || found.path !== words.join(' ')) throw await noSchema(run, words);
+  if (found === undefined || found.path !== words.join(' '))
+    throw await schemaNotFoundError(run, words);
   const format = options.lines ? 'ndjson' : 'json';
   // Input mode allows additional properties, which later versions may add.
   const schema = schemaParts.z.toJSONSchema(found.schema[format] ?? found.schema.json, {
@@ -49,11 +50,14 @@ async function printSchema(run: LocalRun<typeof flags>, words: string[]): Promis
 }
 
 async function commandsWithSchema({ commands }: CommandContext): Promise<string[]> {
-  const all = await Promise.all(commands.map(schemasOf));
+  const all = await Promise.all(commands.map(loadSchemas));
   return all.flat().map(({ path }) => path);
 }
 
-async function noSchema(context: CommandContext, words: readonly string[]): Promise<MokvError> {
+async function schemaNotFoundError(
+  context: CommandContext,
+  words: readonly string[],
+): Promise<MokvError> {
   const paths = await commandsWithSchema(context);
   const below = paths.filter((path) => path.startsWith(`${words.join(' ')} `));
   return new MokvError('NOT_FOUND', `no schema found for ${quoted(words.join(' '))}`, {
@@ -79,18 +83,18 @@ export async function findSchema(
   const entry = findCommand(context, name);
   if (entry === undefined) return undefined;
   const line = [entry.name, ...rest, ''].join(' ');
-  return (await schemasOf(entry)).find(({ path }) => line.startsWith(`${path} `));
+  return (await loadSchemas(entry)).find(({ path }) => line.startsWith(`${path} `));
 }
 
 /** Returns the schemas of a command and its subcommands. */
-async function schemasOf({ name, load }: CommandEntry): Promise<NamedSchema[]> {
-  return schemasIn(name, (await load()).command);
+async function loadSchemas({ name, load }: CommandEntry): Promise<NamedSchema[]> {
+  return collectSchemas(name, (await load()).command);
 }
 
-function schemasIn(path: string, command: Declaration | GroupDeclaration): NamedSchema[] {
+function collectSchemas(path: string, command: Declaration | GroupDeclaration): NamedSchema[] {
   if ('subcommands' in command) {
     const subcommands = Object.entries(command.subcommands);
-    return subcommands.flatMap(([name, one]) => schemasIn(`${path} ${name}`, one));
+    return subcommands.flatMap(([name, one]) => collectSchemas(`${path} ${name}`, one));
   }
   const schema = command.schema?.(schemaParts);
   return schema ? [{ path, schema: 'json' in schema ? schema : { json: schema } }] : [];

@@ -1,7 +1,7 @@
 import { readContexts } from '../../client/contexts/context-file.ts';
 import type { SavedContext } from '../../client/contexts/parse-contexts.ts';
 import {
-  contextNamed,
+  getContext,
   type ResolvedConnection,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
@@ -34,7 +34,7 @@ export async function listContexts(run: LocalRun): Promise<void> {
       production ? 'production' : '',
     ],
     name: ([name]) => name,
-    record: ([name, saved]) => recordOf(name, saved, current),
+    record: ([name, saved]) => toContextRecord(name, saved, current),
     document: (records) => ({ contexts: records }),
   });
 }
@@ -47,8 +47,8 @@ export async function showContext(
   const inUse = (await resolveConnection(run.environment, run.options)).context.value;
   if (given.options.resolved || inUse === undefined) return showResolved(run);
   const saved = await readContexts(run.environment);
-  const record = recordOf(inUse, contextNamed(saved, inUse), saved.current);
-  await printResult(run, { text: textOf(Object.entries(record)), record });
+  const record = toContextRecord(inUse, getContext(saved, inUse), saved.current);
+  await printResult(run, { text: formatRows(Object.entries(record)), record });
 }
 
 /** Treats the name argument as if it were passed with --context. */
@@ -69,7 +69,7 @@ async function showResolved(run: Run): Promise<void> {
       source: name === undefined ? 'default' : `context ${name}`,
     },
     endpoints,
-    ...rowsOfSecurity(security),
+    ...securityRows(security),
     timeout_ms: {
       value: run.options.timeout,
       source: timeoutSources[run.options.timeoutSource ?? ''] ?? 'default',
@@ -80,10 +80,10 @@ async function showResolved(run: Run): Promise<void> {
     value,
     source,
   ]);
-  await printResult(run, { text: textOf(lines), record: rows });
+  await printResult(run, { text: formatRows(lines), record: rows });
 }
 
-function rowsOfSecurity(security: ResolvedConnection['security']) {
+function securityRows(security: ResolvedConnection['security']) {
   if (security.type === 'insecure') {
     const none = { value: null, source: security.source };
     const insecure = { value: true, source: security.source };
@@ -104,15 +104,15 @@ export async function testContext(given: Run, name?: string): Promise<void> {
   const status = await withClient(run, (client, call) =>
     client.cluster.status(call).catch((error: unknown) => {
       if (options.pin || !hasCode(error, 'PERMISSION_DENIED')) throw error;
-      return statusForAnyUser(client, call);
+      return unprivilegedStatus(client, call);
     }),
   );
   const { clusterId } = status;
   if (options.pin) await pinContext(run, used.value, clusterId);
   const leader = status.leaderId === '' ? 'no leader' : `${status.leaderId} leads`;
-  const tied = options.pin ? `; ${used.value} stays with cluster ${clusterId}` : '';
+  const pinned = options.pin ? `; ${used.value} stays with cluster ${clusterId}` : '';
   await printResult(run, {
-    text: escapeLine(`OK ${status.nodeId} answers, ${leader}${tied}`),
+    text: escapeLine(`OK ${status.nodeId} answers, ${leader}${pinned}`),
     record: {
       context: used.value ?? null,
       production,
@@ -125,13 +125,13 @@ export async function testContext(given: Run, name?: string): Promise<void> {
 }
 
 /** Fallback for users without the observe permission, who can't see the version or the cluster ID. */
-async function statusForAnyUser(client: KvClient, call: CallOptions) {
+async function unprivilegedStatus(client: KvClient, call: CallOptions) {
   const leaderId = (await client.getServers(call)).find(({ isLeader }) => isLeader)?.id ?? '';
   const { nodeId } = await client.access.whoAmI(call);
   return { nodeId, leaderId, version: '', clusterId: '' };
 }
 
-function recordOf(name: string, saved: SavedContext, current: string | undefined) {
+function toContextRecord(name: string, saved: SavedContext, current: string | undefined) {
   const { endpoints, cacert, cert, key, serverName, insecure, cluster, production } = saved;
   return {
     name,
@@ -148,11 +148,11 @@ function recordOf(name: string, saved: SavedContext, current: string | undefined
   };
 }
 
-function textOf(rows: readonly (readonly unknown[])[]): string {
-  return rows.map((row) => row.map(cellOf).map(escapeLine).join('\t')).join('\n');
+function formatRows(rows: readonly (readonly unknown[])[]): string {
+  return rows.map((row) => row.map(formatCell).map(escapeLine).join('\t')).join('\n');
 }
 
-function cellOf(value: unknown): string {
+function formatCell(value: unknown): string {
   if (value === null) return '-';
   return Array.isArray(value) ? value.join(',') : String(value);
 }

@@ -1,12 +1,12 @@
 import { Command, type Option } from 'commander';
 import { addConnectionFlags } from '../arguments/connection-options.ts';
 import { placeholderOf } from '../arguments/flags.ts';
-import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
+import { type CommandContext, findCommand, visibleCommands } from '../command-context.ts';
 import { topics } from '../help-topics.ts';
 import { outputFormats } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { loadProgram } from '../program.ts';
-import { type Candidate, type Completion, valuesOf } from './completion-values.ts';
+import { type Candidate, type Completion, completeValue } from './completion-values.ts';
 
 /** Completes the last word of a command line, which may be empty. `words` start after `mokv`. */
 export async function completeWords(
@@ -55,7 +55,7 @@ async function advance(
   word: string,
 ): Promise<Position> {
   const { pending, given, command } = position;
-  if (pending !== undefined && takes(pending, word)) {
+  if (pending !== undefined && consumesWord(pending, word)) {
     return {
       ...position,
       pending: undefined,
@@ -69,16 +69,16 @@ async function advance(
   }
   const child = command === undefined ? undefined : await childOf(context, command, word);
   if (child !== undefined) return { ...position, command: child, argumentCount: 0 };
-  const isLost = command !== undefined && isGroup(command);
+  const isUnknownCommand = command !== undefined && isGroup(command);
   return {
     ...position,
-    command: isLost ? undefined : command,
+    command: isUnknownCommand ? undefined : command,
     argumentCount: position.argumentCount + 1,
   };
 }
 
 /** Whether `word` is the option's value. An option with an optional value doesn't consume a following flag. */
-function takes(option: Option, word: string): boolean {
+function consumesWord(option: Option, word: string): boolean {
   return option.required || !word.startsWith('-');
 }
 
@@ -96,7 +96,7 @@ function advanceByFlag(position: Position, word: string): Position {
 function rootCommand(context: CommandContext): Command {
   const root = new Command('mokv').helpCommand(false);
   addConnectionFlags(addOutputOptions(root, outputFormats), {});
-  for (const { name, summary } of shownCommands(context)) root.command(name).summary(summary);
+  for (const { name, summary } of visibleCommands(context)) root.command(name).summary(summary);
   const help = root.command('help').summary('Show help for a command or topic');
   help.argument('[topic]');
   return root;
@@ -123,15 +123,18 @@ async function candidatesAt(
   current: string,
 ): Promise<Completion> {
   if (command === undefined) return { candidates: [], next: 'done' };
-  if (pending !== undefined && takes(pending, current)) {
-    return valuesOf(context, given, { ...subjectOf(pending), current });
+  if (pending !== undefined && consumesWord(pending, current)) {
+    return completeValue(context, given, { ...completionTargetOf(pending), current });
   }
   if (current.startsWith('-') && !isLiteral) {
     const [flag = '', ...rest] = current.split('=');
     const option = command.options.find(({ long, short }) => long === flag || short === flag);
-    if (rest.length === 0 || option === undefined) return flagsOf(command, given);
+    if (rest.length === 0 || option === undefined) return completeFlags(command, given);
     const value = rest.join('=');
-    const found = await valuesOf(context, given, { ...subjectOf(option), current: value });
+    const found = await completeValue(context, given, {
+      ...completionTargetOf(option),
+      current: value,
+    });
     return { ...found, candidates: found.candidates.map((one) => withFlag(one, flag)) };
   }
   if (isGroup(command)) return { candidates: childrenOf(command), next: 'done' };
@@ -140,12 +143,15 @@ async function candidatesAt(
   const argument = registered[argumentCount] ?? (last?.variadic ? last : undefined);
   if (argument === undefined) return { candidates: [], next: 'done' };
   if (command.name() === 'help') return { candidates: helpCandidates(context), next: 'done' };
-  const subject = { name: argument.name(), choices: argument.argChoices ?? [], current };
-  return valuesOf(context, given, subject);
+  const target = { name: argument.name(), choices: argument.argChoices ?? [], current };
+  return completeValue(context, given, target);
 }
 
 /** Derives what to complete from the flag's placeholder, such as `file` in `--cacert <file>`. */
-function subjectOf(option: Option): { readonly name: string; readonly choices: readonly string[] } {
+function completionTargetOf(option: Option): {
+  readonly name: string;
+  readonly choices: readonly string[];
+} {
   const name = placeholderOf(option);
   // A positional `<name>` is always a node name, but a flag's `<name>` can be anything, so don't complete it.
   return { name: name === 'name' ? '' : name, choices: option.argChoices ?? [] };
@@ -155,7 +161,7 @@ function withFlag({ word, description }: Candidate, flag: string): Candidate {
   return { word: `${flag}=${word}`, description };
 }
 
-function flagsOf(command: Command, given: Readonly<Record<string, string>>): Completion {
+function completeFlags(command: Command, given: Readonly<Record<string, string>>): Completion {
   const options = command.options.filter((one) => !one.hidden && !(one.attributeName() in given));
   const candidates = [
     ...options.map((one) => ({ word: one.long ?? one.short ?? '', description: one.description })),
@@ -170,7 +176,7 @@ function childrenOf(command: Command): Candidate[] {
 
 function helpCandidates(context: CommandContext): Candidate[] {
   return [
-    ...shownCommands(context).map(({ name, summary }) => ({ word: name, description: summary })),
+    ...visibleCommands(context).map(({ name, summary }) => ({ word: name, description: summary })),
     ...Object.entries(topics).map(([word, description]) => ({ word, description })),
   ];
 }

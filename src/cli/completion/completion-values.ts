@@ -6,7 +6,7 @@ import { escapeLine } from '../../terminal/escape-control.ts';
 import { pathTo, splitPath } from '../../terminal/key-path.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { underPrefix } from '../arguments/key-argument.ts';
-import { type CommandContext, shownCommands, withOptions } from '../command-context.ts';
+import { type CommandContext, visibleCommands, withOptions } from '../command-context.ts';
 
 const limits = {
   /** Timeout for fetching completions from the cluster. */
@@ -15,7 +15,7 @@ const limits = {
    * The fetch timeout in the REPL. It can be longer because the REPL limits how long the user waits, and reuses the
    * connection for the next completion.
    */
-  clusterInShellMs: 2000,
+  clusterInReplMs: 2000,
   keysMax: 50,
 } as const;
 
@@ -24,7 +24,7 @@ export interface Candidate {
   readonly description: string;
 }
 
-interface Subject {
+interface CompletionTarget {
   /** The argument's placeholder without brackets, which determines the candidates. */
   readonly name: string;
   readonly choices: readonly string[];
@@ -42,12 +42,12 @@ export interface Completion {
  * Completes the value of an argument or flag. `given` holds the flags before the cursor, which may select a different
  * cluster.
  */
-export async function valuesOf(
+export async function completeValue(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
-  { name, choices, current }: Subject,
+  { name, choices, current }: CompletionTarget,
 ): Promise<Completion> {
-  if (choices.length > 0) return listed(choices);
+  if (choices.length > 0) return toCompletion(choices);
   switch (name) {
     case 'key':
     case 'keys':
@@ -61,17 +61,17 @@ export async function valuesOf(
     }
     case 'name':
     case 'node':
-      return listed(await askCluster(context, given, nodeNames));
+      return toCompletion(await queryCluster(context, given, nodeNames));
     case 'user':
     case 'role':
     case 'token-id':
-      return listed(
-        await askCluster(context, given, (client, call) => accessNames(client, call, name)),
+      return toCompletion(
+        await queryCluster(context, given, (client, call) => accessNames(client, call, name)),
       );
     case 'context':
-      return listed(await contextNames(context));
+      return toCompletion(await contextNames(context));
     case 'command':
-      return listed(shownCommands(context).map((entry) => entry.name));
+      return toCompletion(visibleCommands(context).map((entry) => entry.name));
     case 'file':
     case 'files':
     case 'path':
@@ -79,11 +79,11 @@ export async function valuesOf(
     case 'directory':
       return { candidates: [], next: 'files' };
     default:
-      return listed([]);
+      return toCompletion([]);
   }
 }
 
-function listed(words: readonly string[]): Completion {
+function toCompletion(words: readonly string[]): Completion {
   return { candidates: words.map((word) => ({ word, description: '' })), next: 'done' };
 }
 
@@ -92,13 +92,16 @@ async function keysUnder(
   given: Readonly<Record<string, string>>,
   typed: string,
 ): Promise<Completion> {
-  if (context.environment.completeKeys === 'off') return listed([]);
-  const keys = await askCluster(context, given, (client, call) =>
+  if (context.environment.completeKeys === 'off') return toCompletion([]);
+  const keys = await queryCluster(context, given, (client, call) =>
     context.folder === undefined
       ? completeKeys(client, typed, call)
       : completePaths(client, context.folder.prefix, typed, call),
   );
-  return { ...listed(keys), next: keys.some((key) => key.endsWith('/')) ? 'nospace' : 'done' };
+  return {
+    ...toCompletion(keys),
+    next: keys.some((key) => key.endsWith('/')) ? 'nospace' : 'done',
+  };
 }
 
 async function nodeNames({ cluster }: KvClient, call: CallLimits): Promise<string[]> {
@@ -121,16 +124,16 @@ async function accessNames(
 }
 
 /** Fetches candidates from the cluster. Ignores errors, which would garble the line that the user is typing. */
-async function askCluster(
+async function queryCluster(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
-  ask: (client: KvClient, call: CallLimits) => Promise<string[]>,
+  query: (client: KvClient, call: CallLimits) => Promise<string[]>,
 ): Promise<string[]> {
-  const timeout = context.clients === undefined ? limits.clusterMs : limits.clusterInShellMs;
+  const timeout = context.clients === undefined ? limits.clusterMs : limits.clusterInReplMs;
   try {
     // Start the deadline after loading the client, which alone can exceed the timeout on a busy machine.
     return await withClient(withOptions(context, { ...given, timeout }), (client, { signal }) =>
-      ask(client, { deadline: Date.now() + timeout, signal }),
+      query(client, { deadline: Date.now() + timeout, signal }),
     );
   } catch {
     return [];

@@ -3,15 +3,15 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { pages } from '../../../test/support/manual/samples.ts';
-import { shownCommands } from '../command-context.ts';
+import { visibleCommands } from '../command-context.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const context = commandContext();
-const commands = new Map(commandPaths(await loadProgram(context, shownCommands(context))));
+const commands = new Map(commandPaths(await loadProgram(context, visibleCommands(context))));
 
 /** Finds quoted command lines that start with mokv and splits them at shell operators. */
-function advisedIn(file: string): string[] {
+function findSuggestedCommands(file: string): string[] {
   const text = readFileSync(`${root}/${file}`, 'utf8');
   const quoted = file.endsWith('.md')
     ? /`mokv ([^`]+)`/g
@@ -20,7 +20,7 @@ function advisedIn(file: string): string[] {
 }
 
 /** Returns undefined if the command and its flags exist. */
-function flawOf(advised: string): string | undefined {
+function validateCommand(advised: string): string | undefined {
   // Flags may precede the command, and --config-file alone implies serve.
   const words = advised
     .replace(/^-e \S+ /, '')
@@ -42,8 +42,8 @@ function flawOf(advised: string): string | undefined {
 it('every command mentioned in a hint or the manual is valid', () => {
   const sources = globSync('src/**/*.ts', { cwd: root });
   const advised = [...pages, ...sources.filter((file) => !file.endsWith('.test.ts'))]
-    .flatMap(advisedIn)
+    .flatMap(findSuggestedCommands)
     .filter((words) => !/^(COMMAND|help)( |$)/.test(words));
   expect(advised.length).toBeGreaterThan(30);
-  expect(advised.flatMap((one) => flawOf(one) ?? [])).toEqual([]);
+  expect(advised.flatMap((one) => validateCommand(one) ?? [])).toEqual([]);
 });

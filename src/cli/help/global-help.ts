@@ -1,17 +1,17 @@
-import { sortArguments } from '../arguments/sort-arguments.ts';
+import { partitionArguments } from '../arguments/partition-arguments.ts';
 import {
   type CommandContext,
   type CommandEntry,
   findCommand,
   type OutputOptions,
-  shownCommands,
+  visibleCommands,
 } from '../command-context.ts';
 import { topicNames, topics } from '../help-topics.ts';
-import { colorLevel, paintFor } from '../output/color.ts';
+import { colorLevel, loadChalk } from '../output/color.ts';
 import { type Row, twoColumns, wrappedColumns } from './layout.ts';
 
 /** Usage lines for the most common commands. */
-const daily = [
+const commonCommands = [
   'dev [--top]',
   'serve [--top]',
   'set KEY VALUE',
@@ -30,12 +30,12 @@ const groups = ['Keys', 'Cluster', 'Node', 'Command line'] as const;
 /** Renders `mokv help`. It must fit an 80x24 terminal, so that the common commands don't scroll out of view. */
 export async function globalHelp(context: CommandContext): Promise<string> {
   const { argv, environment, stdout } = context;
-  const color = sortArguments(argv, ['--color=']).flags.get('--color');
+  const color = partitionArguments(argv, ['--color=']).flags.get('--color');
   const options: OutputOptions = color === 'never' || color === 'always' ? { color } : {};
-  const paint = await paintFor(colorLevel(options, environment, stdout));
-  const entries = daily.map((usage) => findCommand(context, usage.replace(/ .*/, '')));
-  const first = daily.map((usage, index): Row => [usage, entries[index]?.summary ?? '']);
-  const others = namesByGroup(shownCommands(context).filter((entry) => !entries.includes(entry)));
+  const paint = await loadChalk(colorLevel(options, environment, stdout));
+  const entries = commonCommands.map((usage) => findCommand(context, usage.replace(/ .*/, '')));
+  const first = commonCommands.map((usage, index): Row => [usage, entries[index]?.summary ?? '']);
+  const others = namesByGroup(visibleCommands(context).filter((entry) => !entries.includes(entry)));
   const more = `mokv help --all; mokv COMMAND -h (summary) or --help (complete); mokv help ${topicNames().join(', ')}`;
   const top = twoColumns(first, '  ').replace(/(?<=^ {2})\w+/gm, (name) => paint.bold.cyan(name));
   const rest = wrappedColumns([...others, ['More help', more]], stdout.columns);

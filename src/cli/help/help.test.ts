@@ -3,12 +3,12 @@ import type { Command, Option } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
 import { configKeyNames, configKeys } from '../../node/config/config-keys.ts';
-import { shownCommands } from '../command-context.ts';
+import { visibleCommands } from '../command-context.ts';
 import { topicNames } from '../help-topics.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 
 const context = commandContext();
-const program = await loadProgram(context, shownCommands(context));
+const program = await loadProgram(context, visibleCommands(context));
 const paths = commandPaths(program).map(([path]) => path);
 
 /** The one command whose golden file has the full help. The other golden files omit the shared flags. */

@@ -10,8 +10,8 @@ export function twoColumns(rows: readonly Row[], indent = ''): string {
 export function wrappedColumns(rows: readonly Row[], columns?: number): string {
   // Some terminals, such as serial consoles, report 0 columns.
   const width = columns || 80;
-  const room = Math.max(width - Math.max(...rows.map(([left]) => left.length)) - 3, 20);
-  const line = new RegExp(`\\S(?:.{0,${room - 1}}(?= |$)|\\S*)`, 'g');
+  const rightWidth = Math.max(width - Math.max(...rows.map(([left]) => left.length)) - 3, 20);
+  const line = new RegExp(`\\S(?:.{0,${rightWidth - 1}}(?= |$)|\\S*)`, 'g');
   return twoColumns(
     rows.flatMap(([left, right]) =>
       (right.match(line) ?? []).map((part, index): Row => [index === 0 ? left : '', part]),

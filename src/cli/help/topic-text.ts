@@ -3,7 +3,7 @@ import { addConnectionFlags } from '../arguments/connection-options.ts';
 import { type VariableKey, variableNames } from '../environment.ts';
 import { exitCodeMeanings } from '../exit-codes.ts';
 import { type TopicName, topics } from '../help-topics.ts';
-import { lineInShell, translate } from '../other-tools/translate.ts';
+import { formatReplLine, translate } from '../other-tools/translate.ts';
 import { outputFormats } from '../output/output.ts';
 import { type Row, twoColumns } from './layout.ts';
 
@@ -228,10 +228,10 @@ get a --prefix --keys-only; del a --prefix; watch a --rev 7; endpoint health
 endpoint status; kv get -recurse a/; kv put k v; kv delete -recurse a/; members
 user get u; user grant-role u r; kubectl get nodes; describe k; config get-contexts`.split(/; |\n/);
 
-function translated(line: string): readonly [typed: string, meant: string] {
+function toTranslationRow(line: string): readonly [typed: string, meant: string] {
   const words = line.split(' ');
   const translation = translate(words) ?? { words };
-  return [`${translation.caveat === undefined ? ' ' : '!'} ${line}`, lineInShell(translation)];
+  return [`${translation.caveat === undefined ? ' ' : '!'} ${line}`, formatReplLine(translation)];
 }
 
 const otherTools = `The REPL ('mokv repl') accepts other tools' commands that have an exact mokv
@@ -239,7 +239,7 @@ equivalent, and shows the command it ran. Commands marked ! are destructive or
 behave differently, so mokv only suggests the equivalent. Outside the REPL, it
 always suggests the equivalent instead of running it.
 
-${block(foreignLines.map(translated))}
+${block(foreignLines.map(toTranslationRow))}
 GET, SET, DEL, EXISTS, TTL, COPY, RENAME, WATCH and put are mokv's own commands:
 a missing key is an error, RENAME replaces a key only with --overwrite, COPY
 preserves the TTL only with --keep-ttl, WATCH prints changes, and 'del a b'

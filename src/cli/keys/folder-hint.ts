@@ -35,8 +35,8 @@ export async function folderHint(
       const words = [command, keyToPaste(context, prefix), rest].filter(Boolean);
       return `${quoted(prefix)} is a folder; try: mokv ${words.join(' ')}`;
     }
-    const ofSlash = await slashHint(context, client, read, key);
-    if (ofSlash !== undefined) return ofSlash;
+    const slashSuggestion = await slashHint(context, client, read, key);
+    if (slashSuggestion !== undefined) return slashSuggestion;
   }
   return undefined;
 }
@@ -50,6 +50,6 @@ export function showsHints({ options }: LocalRun): boolean {
  * Selects which missing keys to check for an "is a folder" hint, in commands where missing keys are routine. In
  * non-interactive use, only names that end in `/` are checked, to save requests.
  */
-export function mayBeFolders(run: LocalRun, keys: readonly string[]): readonly string[] {
+export function folderCandidates(run: LocalRun, keys: readonly string[]): readonly string[] {
   return showsHints(run) ? keys.filter((key) => run.stderr.isTTY || key.endsWith('/')) : [];
 }

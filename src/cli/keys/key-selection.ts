@@ -11,9 +11,9 @@ import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
-import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
+import { checkKey, describeKeyRange, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
-import { type Place, pathHere } from './key-to-paste.ts';
+import { type FolderContext, relativeKeyPath } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';
 
 /** A key range with an optional pattern filter. `matching` is passed to the client as options. */
@@ -22,7 +22,7 @@ export interface Selection {
   readonly matching: { readonly match?: string; readonly ignoreCase?: boolean };
 }
 
-/** The positional argument for commands that use `selectionOf`. */
+/** The positional argument for commands that use `parsePrefixSelection`. */
 export const prefixArgument = argument('[prefix]', 'only include keys with this prefix');
 
 export const matchFlags = [
@@ -30,15 +30,15 @@ export const matchFlags = [
   flag('-i, --ignore-case', 'make --match case-insensitive'),
 ];
 
-export function selectionFlags(prefixMeaning: string) {
-  return [flag('--prefix [prefix]', prefixMeaning), ...matchFlags];
+export function selectionFlags(prefixDescription: string) {
+  return [flag('--prefix [prefix]', prefixDescription), ...matchFlags];
 }
 
 /** A bare --prefix sets `prefix` to true, which treats the argument as the prefix, as in etcdctl. */
 export type SelectionOptions = OptionsOf<ReturnType<typeof selectionFlags>>;
 
 /** Parses the selection for a command whose argument is a prefix. */
-export function selectionOf(
+export function parsePrefixSelection(
   argument: string | undefined,
   options: Partial<SelectionOptions>,
 ): Selection {
@@ -67,7 +67,7 @@ export function selectionOf(
 }
 
 /** Parses the selection for a command whose arguments are keys. Returns undefined if no selection flags are set. */
-export function selectionInsteadOf(
+export function parseKeySelection(
   keys: readonly string[],
   options: SelectionOptions,
 ): Selection | undefined {
@@ -79,7 +79,7 @@ export function selectionInsteadOf(
       hint: 'specify a key, or use --prefix or --match',
     });
   }
-  const selection = selectionOf(prefix === true ? keys[0] : undefined, options);
+  const selection = parsePrefixSelection(prefix === true ? keys[0] : undefined, options);
   if (keys.length <= (prefix === true ? 1 : 0)) return selection;
   throw new MokvError(
     'USAGE',
@@ -88,7 +88,10 @@ export function selectionInsteadOf(
 }
 
 /** Returns a predicate that applies the selection on the client side. */
-export function keyTest({ range: { prefix = '' }, matching }: Selection): (key: string) => boolean {
+export function createKeyFilter({
+  range: { prefix = '' },
+  matching,
+}: Selection): (key: string) => boolean {
   const matches = compilePattern(matching.match ?? '*', matching);
   return (key) => key.startsWith(prefix) && matches(key);
 }
@@ -100,42 +103,51 @@ export function watchedRange({ range, matching }: Selection): KeyRange {
 }
 
 /** Describes a selection, as in `under "cfg/" matching "*.json"`. */
-export function selectionText({ range, matching: { match } }: Selection): string {
-  if (match === undefined) return rangeText(range);
-  const where = range.prefix === undefined ? '' : `${rangeText(range)} `;
+export function describeSelection({ range, matching: { match } }: Selection): string {
+  if (match === undefined) return describeKeyRange(range);
+  const where = range.prefix === undefined ? '' : `${describeKeyRange(range)} `;
   return `${where}matching ${quoted(match)}`;
 }
 
 /** Suggests --match if a missing key or prefix looks like a pattern. */
-export function patternHint(place: Place, command: string, text: string): string | undefined {
-  const path = pathHere(place, text);
+export function patternHint(
+  place: FolderContext,
+  command: string,
+  text: string,
+): string | undefined {
+  const path = relativeKeyPath(place, text);
   if (!hasPatternCharacters(path)) return undefined;
   return `to match a pattern: mokv ${command} --match ${shellWord(path)}`;
 }
 
-/** Creates the NOT_FOUND error for explicitly named keys. `ofFolder` is the result of `folderHint`. */
+/** Creates the NOT_FOUND error for explicitly named keys. `folderSuggestion` is the result of `folderHint`. */
 export function keysNotFound(
-  place: Place,
+  place: FolderContext,
   command: string,
   keys: readonly string[],
-  ofFolder?: string,
+  folderSuggestion?: string,
 ): MokvError {
-  const names = `${keys.length === 1 ? 'key' : 'keys'} ${samplesText(keys)}`;
-  const hint = ofFolder ?? keys.map((key) => patternHint(place, command, key)).find(Boolean);
+  const names = `${keys.length === 1 ? 'key' : 'keys'} ${formatKeySamples(keys)}`;
+  const hint =
+    folderSuggestion ?? keys.map((key) => patternHint(place, command, key)).find(Boolean);
   return new MokvError('NOT_FOUND', `${names} not found`, { hint });
 }
 
 /** Creates the NOT_FOUND error for a selection that matches no keys. */
-export function noneSelected(place: Place, command: string, selection: Selection): MokvError {
+export function emptySelectionError(
+  place: FolderContext,
+  command: string,
+  selection: Selection,
+): MokvError {
   const { match } = selection.matching;
   const hint =
     match === undefined
       ? patternHint(place, command, selection.range.prefix ?? '')
-      : partHint(place, match);
-  return new MokvError('NOT_FOUND', `no keys found ${selectionText(selection)}`, { hint });
+      : substringHint(place, match);
+  return new MokvError('NOT_FOUND', `no keys found ${describeSelection(selection)}`, { hint });
 }
 
-function partHint(place: Place, match: string): string | undefined {
+function substringHint(place: FolderContext, match: string): string | undefined {
   if (hasPatternCharacters(match)) return undefined;
   const folder = place.folder?.prefix ?? '';
   const pattern = match.startsWith(folder) ? `*${match.slice(folder.length)}*` : `~/*${match}*`;
@@ -143,7 +155,7 @@ function partHint(place: Place, match: string): string | undefined {
 }
 
 /** Whether the command is run interactively, rather than by a script that relies on the exit code. */
-export function isAttended({ stdin, stderr }: CommandContext): boolean {
+export function isInteractiveRun({ stdin, stderr }: CommandContext): boolean {
   return stdin.isTTY === true && stderr.isTTY === true;
 }
 
@@ -151,7 +163,7 @@ export function isAttended({ stdin, stderr }: CommandContext): boolean {
 export const samplesMax = 3;
 
 /** Formats the first few of `total` keys for a message. */
-export function samplesText(keys: readonly string[], total: number = keys.length): string {
+export function formatKeySamples(keys: readonly string[], total: number = keys.length): string {
   const shown = keys.slice(0, samplesMax).map(quoted);
   return (total > shown.length ? [...shown, '…'] : shown).join(', ');
 }
@@ -169,13 +181,13 @@ export class KeyTally {
   /** Returns a note such as `2 keys ("a", "b") skipped`, or undefined if no keys were added. */
   note(what: string): string | undefined {
     if (this.count === 0) return undefined;
-    return `${keysText(this.#samples, this.count)} ${what}`;
+    return `${formatKeyCount(this.#samples, this.count)} ${what}`;
   }
 }
 
 /** Formats a count with examples, e.g. `5 keys ("a", "b", "c", …)`. */
-export function keysText(keys: readonly string[], total: number = keys.length): string {
-  return `${count(total, 'key')} (${samplesText(keys, total)})`;
+export function formatKeyCount(keys: readonly string[], total: number = keys.length): string {
+  return `${count(total, 'key')} (${formatKeySamples(keys, total)})`;
 }
 
 /**
@@ -199,19 +211,23 @@ export async function isMeantAsPattern(
 }
 
 /** Throws USAGE if the positional argument appears to be a pattern. A --prefix value is always literal. */
-export async function refusePattern(
-  place: Place,
+export async function rejectPattern(
+  place: FolderContext,
   client: KvClient,
   read: ReadOptions,
   { command, argument = '' }: { readonly command: string; readonly argument: string | undefined },
 ): Promise<void> {
   if (await isMeantAsPattern(client, argument, { prefix: argument }, read)) {
-    throw patternAsPrefix(place, command, argument);
+    throw patternAsPrefixError(place, command, argument);
   }
 }
 
-export function patternAsPrefix(place: Place, command: string, text: string): MokvError {
+export function patternAsPrefixError(
+  place: FolderContext,
+  command: string,
+  text: string,
+): MokvError {
   return new MokvError('USAGE', `no keys start with the literal prefix ${quoted(text)}`, {
-    hint: `${patternHint(place, command, text)}; for a literal prefix: --prefix ${shellWord(pathHere(place, text))}`,
+    hint: `${patternHint(place, command, text)}; for a literal prefix: --prefix ${shellWord(relativeKeyPath(place, text))}`,
   });
 }

@@ -1,8 +1,8 @@
 import type { ItemRead, KeyRange, MatchOptions, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import { onlyKey } from '../arguments/key-argument.ts';
+import { singleKeyRange } from '../arguments/key-argument.ts';
 
-const limits = { readsAtOnce: 32 } as const;
+const limits = { concurrentReads: 32 } as const;
 
 /** Reads all keys at the revision of the first read. Missing keys are returned as undefined. */
 export async function readKeys(
@@ -14,7 +14,7 @@ export async function readKeys(
   const first = await client.find(key, read);
   if (keys.length === 1) return [first];
   // A not-found response carries no revision, so get one from a count and reread the key at that revision.
-  const { revision } = first ?? (await client.count(onlyKey(key), read));
+  const { revision } = first ?? (await client.count(singleKeyRange(key), read));
   if (first === undefined && revision === 0) return keys.map(() => undefined);
   const items: (ItemRead | undefined)[] = first ? [first] : [];
   const rest = keys.slice(items.length);
@@ -27,11 +27,11 @@ export async function* findEach(
   client: KvClient,
   keys: readonly string[],
   read: ReadOptions,
-  atOnce: number = limits.readsAtOnce,
+  concurrency: number = limits.concurrentReads,
 ): AsyncGenerator<ItemRead | undefined, void, void> {
-  for (let start = 0; start < keys.length; start += atOnce) {
+  for (let start = 0; start < keys.length; start += concurrency) {
     yield* await Promise.all(
-      keys.slice(start, start + atOnce).map((key) => client.find(key, read)),
+      keys.slice(start, start + concurrency).map((key) => client.find(key, read)),
     );
   }
 }

@@ -3,10 +3,10 @@ import { escapeLine } from '../../terminal/escape-control.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { LocalRun, OutputOptions } from '../command-context.ts';
+import type { AlignedRows } from '../output/interactive-output.ts';
 import { BufferedOutput, isJson, write, writeRaw } from '../output/output.ts';
-import type { AlignedRows } from '../output/shown-output.ts';
 import { renderValue, type StoredKey, screenOf, valueLine } from '../output/value-output.ts';
-import { LeftOutKeys, whyNoArgument } from './left-out-keys.ts';
+import { SkippedKeys, unsafeArgumentReason } from './skipped-keys.ts';
 
 export const recordFormats = ['plain', 'json', 'ndjson', 'raw'] as const;
 
@@ -22,7 +22,7 @@ export type RecordOptions = Partial<OptionsOf<typeof recordFlags>> & OutputOptio
  * Returns true if stdout is a terminal and no format was requested, so output may include details that scripts don't
  * expect.
  */
-export function isForPerson({ stdout, options }: LocalRun<RecordOptions>): boolean {
+export function isHumanOutput({ stdout, options }: LocalRun<RecordOptions>): boolean {
   return stdout.isTTY === true && options.output === undefined && !options.null;
 }
 
@@ -39,7 +39,7 @@ export interface KeyRecord extends StoredKey {
 
 /** Prints one record per key as JSON, aligned columns or tab-separated fields. */
 export class RecordPrinter {
-  readonly leftOut: LeftOutKeys;
+  readonly skipped: SkippedKeys;
   /** Number of records added, including skipped ones. */
   count = 0;
   readonly #run: LocalRun<RecordOptions>;
@@ -47,7 +47,7 @@ export class RecordPrinter {
   #rows: AlignedRows | undefined;
 
   constructor(run: LocalRun<RecordOptions>) {
-    this.leftOut = new LeftOutKeys(run);
+    this.skipped = new SkippedKeys(run);
     this.#run = run;
     const isRaw = run.options.output === 'raw' || run.options.null;
     this.#lines = new BufferedOutput(run.stdout, isRaw ? writeRaw : write);
@@ -59,14 +59,17 @@ export class RecordPrinter {
     if (isJson(options.output)) return this.#lines.add(`${jsonText(record.json())}\n`);
     const screen = screenOf(stdout, options);
     if (screen && record.row && !options.null) {
-      this.#rows ??= new (await import('../output/shown-output.ts')).AlignedRows(screen, signal);
+      this.#rows ??= new (await import('../output/interactive-output.ts')).AlignedRows(
+        screen,
+        signal,
+      );
       return this.#rows.add(...record.row());
     }
     if (stdout.isTTY && options.output !== 'raw')
       return this.#addLine(record, escapeLine(record.key));
-    const why = whyUnfit(record, options);
+    const why = unsafeRecordReason(record, options);
     if (why === undefined) return this.#addLine(record, record.key);
-    await this.leftOut.add(record.key, why, 'use -o json to print all keys');
+    await this.skipped.add(record.key, why, 'use -o json to print all keys');
   }
 
   /** Call this in `finally` so buffered records are still printed after a failure. */
@@ -84,11 +87,11 @@ export class RecordPrinter {
 }
 
 /** Returns the reason a script would misparse this record's raw bytes, if any. */
-function whyUnfit(record: KeyRecord, options: RecordOptions): string | undefined {
+function unsafeRecordReason(record: KeyRecord, options: RecordOptions): string | undefined {
   const { key, before, after } = record;
   if (!options.null && key.includes('\n')) return 'contains a newline';
   if ((before ?? after) !== undefined && key.includes('\t')) return 'contains a tab';
   const isExactValue = after instanceof Uint8Array && !options.base64 && !options.hex;
   if (options.null && isExactValue && after.includes(0)) return 'has a NUL byte in its value';
-  return whyNoArgument(record);
+  return unsafeArgumentReason(record);
 }

@@ -1,8 +1,8 @@
 import type { KeyRange, RestrictionListener } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { rangeText } from '../arguments/key-argument.ts';
+import { describeKeyRange } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
-import { messageLines } from '../output/output.ts';
+import { formatStderrMessage } from '../output/output.ts';
 
 // Range reads omit keys that the user has no permission to read. Commands that need a complete result use these
 // listeners to warn or fail when keys may have been omitted.
@@ -16,7 +16,7 @@ export function warnIfRestricted(
   let hasWarned = false;
   return {
     onRestricted: () => {
-      if (!hasWarned) stderr.write(messageLines(restrictionText(range, consequence)));
+      if (!hasWarned) stderr.write(formatStderrMessage(restrictionText(range, consequence)));
       hasWarned = true;
     },
   };
@@ -41,5 +41,5 @@ export function noteIfRestricted(context: CommandContext, range: KeyRange): Rest
 }
 
 function restrictionText(range: KeyRange, consequence: string): string {
-  return `you have permission to read only some of the keys ${rangeText(range)}, so ${consequence}`;
+  return `you have permission to read only some of the keys ${describeKeyRange(range)}, so ${consequence}`;
 }

@@ -1,9 +1,9 @@
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { wordToPaste } from '../../shared/text/shell-word.ts';
+import { quoteOrPlaceholder } from '../../shared/text/shell-word.ts';
 import { asFolder } from '../../terminal/key-path.ts';
-import { onlyKey } from '../arguments/key-argument.ts';
+import { singleKeyRange } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { keyToPaste } from './key-to-paste.ts';
@@ -22,7 +22,7 @@ export async function slashHint(
   if (context.folder === undefined && !context.stderr.isTTY) return undefined;
   if (name === '' || name === '/') return undefined;
   const other = name.startsWith('/') ? name.slice(1) : `/${name}`;
-  for (const range of [onlyKey(other), { prefix: asFolder(other) }]) {
+  for (const range of [singleKeyRange(other), { prefix: asFolder(other) }]) {
     if ((await orFailure(hasKey(client, range, read))) === true)
       return existsHint(context, other, range.prefix ?? other);
   }
@@ -38,12 +38,12 @@ export async function twinKeyHint(
 ): Promise<string | undefined> {
   if (!/^\/./s.test(key)) return undefined;
   const twin = key.slice(1);
-  const exists = (await orFailure(hasKey(client, onlyKey(twin), read))) === true;
+  const exists = (await orFailure(hasKey(client, singleKeyRange(twin), read))) === true;
   return exists ? existsHint(context, twin, twin) : undefined;
 }
 
 function existsHint(context: CommandContext, name: string, found: string): string {
   const needsRoot = context.folder?.prefix && !name.startsWith('/');
-  const path = needsRoot ? wordToPaste(`~/${name}`, '~/NAME') : keyToPaste(context, name);
+  const path = needsRoot ? quoteOrPlaceholder(`~/${name}`, '~/NAME') : keyToPaste(context, name);
   return `a leading / is part of the key; for ${quoted(found)}, write ${path}`;
 }

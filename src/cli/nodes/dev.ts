@@ -14,32 +14,37 @@ import { ReportedExit } from '../exit-codes.ts';
 import { printData, write } from '../output/output.ts';
 import { withStatusLine } from '../output/progress.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
-import { announce, endpointsOf, exportsText, withdraw } from './dev/connection.ts';
+import {
+  endpointsOf,
+  formatExports,
+  registerCluster,
+  unregisterCluster,
+} from './dev/connection.ts';
 import { DevNodes } from './dev/dev-nodes.ts';
 import {
   configFileOf,
   type DevNode,
-  isAnyServed,
+  isAnyListening,
   portsPerNode,
   prepareDevCluster,
 } from './dev/prepare-cluster.ts';
-import { untilReady, whileAllRun } from './dev/wait-until-ready.ts';
+import { waitUntilReady, whileAllRun } from './dev/wait-until-ready.ts';
 import { openDashboard, openRepl, requireTerminal } from './foreground.ts';
 import { rootFilesIn } from './root-files.ts';
 
 const limits = { nodesMax: 7 } as const;
 
-interface Place {
+interface Workspace {
   readonly directory: string;
   readonly isTemporary: boolean;
 }
 
 interface RunningCluster {
-  readonly place: Place;
+  readonly workspace: Workspace;
   readonly nodes: readonly DevNode[];
   readonly processes: DevNodes['processes'];
   /** Whether other mokv commands find this cluster without environment variables. */
-  readonly isFound: boolean;
+  readonly isDiscoverable: boolean;
 }
 
 const flags = [
@@ -102,19 +107,19 @@ function parsePort(text: string): number {
 
 async function dev(run: LocalRun<typeof flags>): Promise<void> {
   if (run.options.top) requireTerminal(run, 'dev');
-  const place = await placeOf(run.options);
-  const children = new DevNodes(place.directory);
+  const workspace = await createWorkspace(run.options);
+  const children = new DevNodes(workspace.directory);
   const { processes } = children;
   // A second Ctrl-C or a closed stdout skips the `finally` block below, so also clean up on exit.
-  const endAtOnce = (): void => {
+  const cleanUpOnExit = (): void => {
     children.killAll();
-    withdraw(run);
-    removeIfTemporary(place);
+    unregisterCluster(run);
+    removeIfTemporary(workspace);
   };
-  process.once('exit', endAtOnce);
+  process.once('exit', cleanUpOnExit);
   let ready: readonly DevNode[] = [];
   try {
-    const { directory } = place;
+    const { directory } = workspace;
     const { port: basePort, tokens } = run.options;
     const nodes = await prepareDevCluster({
       directory,
@@ -124,42 +129,45 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
     });
     for (const { name } of nodes) children.spawn(name);
     await withStatusLine(run, `starting ${count(nodes.length, 'node')}`, () =>
-      whileAllRun(processes, untilReady(run, directory, nodes)),
+      whileAllRun(processes, waitUntilReady(run, directory, nodes)),
     );
     ready = nodes;
-    const isFound = await announce(run, directory, nodes);
-    const cluster = { place, nodes, processes, isFound };
+    const isDiscoverable = await registerCluster(run, directory, nodes);
+    const cluster = { workspace: workspace, nodes, processes, isDiscoverable: isDiscoverable };
     if (run.options.top || run.options.repl) return await runForeground(run, cluster, children);
     await printCluster(run, cluster);
-    await untilOver(run, directory, processes);
+    await monitorNodes(run, directory, processes);
   } finally {
-    withdraw(run);
+    unregisterCluster(run);
     await withStatusLine(run, 'stopping the nodes', () => children.close());
     // Keep the data if a node that the user restarted manually is still using it.
-    if (!place.isTemporary || !(await isAnyServed(ready))) removeIfTemporary(place);
+    if (!workspace.isTemporary || !(await isAnyListening(ready))) removeIfTemporary(workspace);
     else
-      await write(run.stderr, `a node is still running; keeping its data in ${place.directory}\n`);
-    process.off('exit', endAtOnce);
+      await write(
+        run.stderr,
+        `a node is still running; keeping its data in ${workspace.directory}\n`,
+      );
+    process.off('exit', cleanUpOnExit);
   }
 }
 
-async function placeOf({ keep }: OptionsOf<typeof flags>): Promise<Place> {
+async function createWorkspace({ keep }: OptionsOf<typeof flags>): Promise<Workspace> {
   if (keep !== undefined) return { directory: resolve(keep), isTemporary: false };
   return { directory: await mkdtemp(join(tmpdir(), 'mokv-dev-')), isTemporary: true };
 }
 
-function removeIfTemporary({ directory, isTemporary }: Place): void {
+function removeIfTemporary({ directory, isTemporary }: Workspace): void {
   if (isTemporary) rmSync(directory, { recursive: true, force: true });
 }
 
 async function printCluster(
   run: LocalRun<typeof flags>,
-  { place, nodes, processes, isFound }: RunningCluster,
+  { workspace, nodes, processes, isDiscoverable }: RunningCluster,
 ): Promise<void> {
-  const { directory, isTemporary } = place;
+  const { directory, isTemporary } = workspace;
   const { cacert, cert, key } = rootFilesIn(directory);
   const endpoints = endpointsOf(nodes).join(',');
-  const text = exportsText(directory, nodes);
+  const text = formatExports(directory, nodes);
   const started = nodes.map((node) => ({ ...node, pid: processes.get(node.name)?.pid }));
   const record = { directory, endpoints, cacert, cert, key, nodes: started };
   await printData(run, { text, record });
@@ -168,7 +176,7 @@ async function printCluster(
   const end = isTemporary
     ? 'stops the nodes and deletes their data'
     : 'stops the nodes and keeps their data';
-  const next = isFound
+  const next = isDiscoverable
     ? `try '${programOf(run)} status'`
     : 'export the printed variables to connect';
   await write(
@@ -180,13 +188,13 @@ async function printCluster(
 /** Runs the dashboard or the REPL until the user quits. */
 async function runForeground(
   run: LocalRun<typeof flags>,
-  { place: { directory }, nodes, isFound }: RunningCluster,
+  { workspace: { directory }, nodes, isDiscoverable }: RunningCluster,
   children: DevNodes,
 ): Promise<void> {
   const path = join(directory, 'env');
-  const text = `${exportsText(directory, nodes)}\n`;
+  const text = `${formatExports(directory, nodes)}\n`;
   await writeNewFile({ path, text, access: 'public', ifPresent: 'replace', isTemporary: true });
-  const elsewhere = isFound
+  const elsewhere = isDiscoverable
     ? `You can also connect from other terminals. Logs: ${directory}`
     : `In other terminals, first run: . ${shellWord(path)}`;
   // Ignore the user's environment variables and current context, which may point to another cluster.
@@ -213,7 +221,7 @@ async function runForeground(
 }
 
 /** Reports each node that exits. Rejects when all have exited. */
-async function untilOver(
+async function monitorNodes(
   context: CommandContext,
   directory: string,
   processes: DevNodes['processes'],
@@ -225,10 +233,10 @@ async function untilOver(
     const again = `${programOf(context)} serve --config-file ${shellWord(configFileOf(directory, name))}`;
     await write(stderr, `${name} ${description}; start it again with: ${again}\n`);
   });
-  const allEnded = Promise.all(reports).then(() => {
+  const allExited = Promise.all(reports).then(() => {
     if (!signal.aborted) throw new MokvError('UNAVAILABLE', 'all nodes have exited');
   });
-  await Promise.race([whenAborted(signal), allEnded]);
+  await Promise.race([whenAborted(signal), allExited]);
 }
 
 function programOf({ environment }: CommandContext): string {

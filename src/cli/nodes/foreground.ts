@@ -35,5 +35,5 @@ export async function openRepl(
   home?: HostPort,
 ): Promise<number> {
   if (showsProgress(context, options)) await writeLines(context.stderr, welcome);
-  return runShell(context, { commands: undefined, continues: false, ...(home && { home }) });
+  return runShell(context, { commands: undefined, continueOnError: false, ...(home && { home }) });
 }

@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { formatBytes, formatDays } from '../../shared/text/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { argument, flag, parseWholeNumber } from '../arguments/flags.ts';
-import { askNode } from '../cluster/call-nodes.ts';
+import { callNode } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { fieldLines, printResult } from '../output/output.ts';
 
@@ -42,7 +42,7 @@ export const infoCommand = defineCommand({
 
 async function printNodeInfo(run: Run<typeof flags>, id?: string): Promise<void> {
   const { log = 0 } = run.options;
-  const info = await askNode(run, id, ({ cluster }, call) => cluster.nodeInfo(log, call));
+  const info = await callNode(run, id, ({ cluster }, call) => cluster.nodeInfo(log, call));
   await printResult(run, { lines: infoLines(info, Date.now()), record: nodeInfoRecord(info) });
 }
 

@@ -138,8 +138,8 @@ function reloadNodes(run: Run<typeof allFlag>, id?: string): Promise<void> {
 
 function setLogLevels(run: Run<typeof logLevelFlags>, level?: string): Promise<void> {
   return actOnNodes(run, run.options.node, async ({ cluster }, call) => {
-    const inForce = await cluster.setLogLevel(level, call);
-    return { text: inForce, record: { log_level: inForce } };
+    const activeLevel = await cluster.setLogLevel(level, call);
+    return { text: activeLevel, record: { log_level: activeLevel } };
   });
 }
 

@@ -11,9 +11,9 @@ import { flag } from '../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import type { NodeFlags } from './child-node.ts';
+import { abandonThreadsAtExit } from './serve/abandon-threads.ts';
 import { logFileOf, reportFailure, reportStart, stopRequested } from './serve/attached.ts';
 import { checkConfig } from './serve/check-config.ts';
-import { leaveThreadsAtExit } from './serve/leave-threads.ts';
 import { loadNodeConfig } from './serve/node-config.ts';
 import { runNode, unlessStopped } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
@@ -109,7 +109,7 @@ async function serveUntilStopped(
 ): Promise<void> {
   // Install the handler before reading any file, so that a SIGHUP during startup is not lost.
   const sighup = new SighupHandler();
-  leaveThreadsAtExit();
+  abandonThreadsAtExit();
   const loaded = await unlessStopped(run.signal, loadNodeConfig(run, flags));
   const { attached } = run.options;
   const logFile = attached === undefined ? undefined : logFileOf(loaded, attached);

@@ -20,7 +20,7 @@ export class SighupHandler {
   #reload: (() => Promise<void>) | undefined;
 
   constructor() {
-    process.on('SIGHUP', this.#note);
+    process.on('SIGHUP', this.#onSignal);
   }
 
   follow(reload: () => Promise<void>): void {
@@ -29,10 +29,10 @@ export class SighupHandler {
   }
 
   close(): void {
-    process.off('SIGHUP', this.#note);
+    process.off('SIGHUP', this.#onSignal);
   }
 
-  readonly #note = (): void => {
+  readonly #onSignal = (): void => {
     this.#isDue = true;
     void this.#run();
   };

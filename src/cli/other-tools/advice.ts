@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { commandIndex, flagLength, namesHost, withFlags } from '../arguments/argv.ts';
+import { commandIndex, flagLength, hasRedisHostFlag, withFlags } from '../arguments/argv.ts';
 import { type CommandContext, findCommand } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { commandPaths, loadProgram } from '../program.ts';
@@ -9,10 +9,10 @@ import { withLowerCaseNames } from './letter-case.ts';
 import {
   findForeign,
   foreignCommands,
-  lineOf,
+  formatCommandLine,
   overviewHint,
+  suggestionError,
   translate,
-  writeItAs,
 } from './translate.ts';
 
 const tools = ['redis-cli', 'valkey-cli', 'etcdctl', 'consul', 'kubectl'];
@@ -29,14 +29,17 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
   const tool = tools.find((name) => name === context.argv[0]);
   const argv = translateValues(context.argv.slice(tool === undefined ? 0 : 1));
   const { words, flags, reason } = translateFlags(argv, await ownFlags(context, argv));
-  const start = startOf(context, words);
+  const start = findCommandIndex(context, words);
   const typed = start < words.length ? words.slice(start) : [impliedCommand(words)];
   const leading = words.slice(0, start).filter((word) => word !== '--scan');
   const named = await withLowerCaseNames(context, typed);
   const line = withFlags(named, [...leading, ...flags]);
-  const translation = translationOf(tool, line);
+  const translation = translateLine(tool, line);
   if (translation !== undefined) {
-    return writeItAs(`mokv ${lineOf(translation.words)}`, translation.caveat ?? reason ?? message);
+    return suggestionError(
+      `mokv ${formatCommandLine(translation.words)}`,
+      translation.caveat ?? reason ?? message,
+    );
   }
   const [name = ''] = line;
   if (tool === 'kubectl' || (name !== 'help' && findCommand(context, name) === undefined)) {
@@ -48,7 +51,7 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
     start > commandIndex(words) ? 'command flags must come after the command name' : message;
   const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
   if (isSame && reason === undefined && why === message) return undefined;
-  return writeItAs(`mokv ${lineOf(line)}`, reason ?? why);
+  return suggestionError(`mokv ${formatCommandLine(line)}`, reason ?? why);
 }
 
 /** With no command, redis-cli runs a scan if --scan is set and otherwise starts its REPL. */
@@ -61,7 +64,7 @@ function isForeignGroup(word: string): boolean {
   return [...foreignCommands.keys()].some((name) => name.startsWith(`${word} `));
 }
 
-function translationOf(tool: string | undefined, line: readonly string[]): Translation | undefined {
+function translateLine(tool: string | undefined, line: readonly string[]): Translation | undefined {
   if (line[0] === 'help') return translate(withFlags(line.slice(1), ['--help']));
   return (tool === undefined ? undefined : translate([tool, ...line])) ?? translate(line);
 }
@@ -70,13 +73,13 @@ function translationOf(tool: string | undefined, line: readonly string[]): Trans
  * Returns the index of the command name. A word after a flag is treated as the flag's value unless it is a known
  * command.
  */
-function startOf(context: CommandContext, words: readonly string[]): number {
+function findCommandIndex(context: CommandContext, words: readonly string[]): number {
   const index = commandIndex(words);
   const rest = words.slice(index);
   const isCommand = findCommand(context, rest[0]?.toLowerCase() ?? '') ?? findForeign(rest);
   if (isCommand || index === 0 || rest.length < 2 || isComplete(words[index - 1] ?? ''))
     return index;
-  return index + 1 + startOf(context, rest.slice(1));
+  return index + 1 + findCommandIndex(context, rest.slice(1));
 }
 
 /** Returns false if the word is a flag that may still need a value. */
@@ -89,7 +92,7 @@ async function ownFlags(context: CommandContext, argv: readonly string[]): Promi
   const entries = argv.flatMap((word) => findCommand(context, word) ?? []).slice(0, 1);
   const commands = commandPaths(await loadProgram(context, entries));
   const options = commands.flatMap(([, command]) => command.options);
-  const isHost = namesHost(argv) || argv.indexOf('-h') === commandIndex(argv) - 1;
+  const isHost = hasRedisHostFlag(argv) || argv.indexOf('-h') === commandIndex(argv) - 1;
   const help = isHost ? [] : ['-h'];
   return [...help, ...options.flatMap(({ short = '', long = '' }) => [short, long])];
 }

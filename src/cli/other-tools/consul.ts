@@ -24,7 +24,7 @@ export const consulCommands: ForeignCommands = {
     flags: ['-base64', '-cas', '-modify-index='],
     // `@file` and `-` work the same in Consul and mokv. Consul treats a missing value as empty.
     translate: ([key = '', value = ''], flags) => {
-      const own = [...(flags.has('-base64') ? ['--base64'] : []), ...conditionOf(flags)];
+      const own = [...(flags.has('-base64') ? ['--base64'] : []), ...translateCas(flags)];
       const isLiteral = key.startsWith('-') || /^-./.test(value);
       return isLiteral ? command('set', [key, value], own) : { words: ['set', key, value, ...own] };
     },
@@ -63,7 +63,7 @@ function get(key: readonly string[], flags: Flags): Translation {
 
 function deleteKey(key: readonly string[], flags: Flags): Translation {
   if (flags.has('-recurse')) return deleteAllUnder(key[0] ?? '');
-  const condition = conditionOf(flags);
+  const condition = translateCas(flags);
   if (condition.includes('--if-absent')) {
     throw new MokvError('USAGE', 'delete with -cas requires a positive -modify-index');
   }
@@ -71,7 +71,7 @@ function deleteKey(key: readonly string[], flags: Flags): Translation {
 }
 
 /** In Consul, check-and-set with index 0 (the default) requires that the key doesn't exist. */
-function conditionOf(flags: Flags): readonly string[] {
+function translateCas(flags: Flags): readonly string[] {
   const index = flags.get('-modify-index') ?? '0';
   if (!flags.has('-cas')) {
     if (index === '0') return [];

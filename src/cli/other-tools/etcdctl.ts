@@ -4,17 +4,17 @@ import {
   type ForeignCommand,
   type ForeignCommands,
   flagWith,
-  missing,
   renamed,
   similar,
   type Translation,
+  unsupported,
   usersHint,
   withCaveat,
 } from './foreign-command.ts';
 
-const isRange = 'etcdctl treats two keys as a range, but mokv treats them as individual keys';
+const rangeCaveat = 'etcdctl treats two keys as a range, but mokv treats them as individual keys';
 
-const noPassword =
+const passwordCaveat =
   "passwords cannot be passed as arguments: 'mokv user passwd NAME' prompts or reads stdin";
 
 const listFlags = ['--keys-only', '--count-only', '--from-key', '--limit=', '--order='];
@@ -23,9 +23,9 @@ const get: ForeignCommand = {
   flags: [...listFlags, '--prefix', '--print-value-only'],
   translate: ([key = '', end], flags) => {
     if (flags.size === (flags.has('--prefix') ? 1 : 0)) return undefined;
-    if (flags.has('--prefix')) return listed(key === '' ? [] : ['--prefix', key], flags);
-    if (end !== undefined) return listed(['--from', key, '--to', end], flags);
-    if (flags.has('--from-key')) return listed(key === '' ? [] : ['--from', key], flags);
+    if (flags.has('--prefix')) return translateList(key === '' ? [] : ['--prefix', key], flags);
+    if (end !== undefined) return translateList(['--from', key, '--to', end], flags);
+    if (flags.has('--from-key')) return translateList(key === '' ? [] : ['--from', key], flags);
     return flags.has('--print-value-only') ? command('get', [key]) : undefined;
   },
 };
@@ -61,11 +61,13 @@ export const etcdctlCommands: ForeignCommands = {
     translate: ([from = '', to], flags) =>
       to === undefined
         ? undefined
-        : { caveat: isRange, ...listed(['--from', from, '--to', to], flags) },
+        : { caveat: rangeCaveat, ...translateList(['--from', from, '--to', to], flags) },
   },
   'etcdctl del': {
     translate: (keys) =>
-      keys.length === 2 ? { ...command('delete', keys, ['--range']), caveat: isRange } : undefined,
+      keys.length === 2
+        ? { ...command('delete', keys, ['--range']), caveat: rangeCaveat }
+        : undefined,
   },
   'endpoint health': {
     usage: '',
@@ -81,7 +83,7 @@ export const etcdctlCommands: ForeignCommands = {
     '<name>',
     'this transfers leadership; specify the target by node name',
   ),
-  ...missing(
+  ...unsupported(
     'compaction, defrag',
     'nodes compact old revisions and reclaim space automatically',
     "to compact a node's log immediately, run 'mokv raft compact'",
@@ -98,7 +100,7 @@ export const etcdctlCommands: ForeignCommands = {
 
       return {
         ...command('user add', [user]),
-        ...(password !== undefined && { caveat: noPassword }),
+        ...(password !== undefined && { caveat: passwordCaveat }),
       };
     },
   },
@@ -106,7 +108,7 @@ export const etcdctlCommands: ForeignCommands = {
     flags: ['--interactive=', '--remove'],
     translate: ([user = '', password], flags) =>
       password !== undefined || flags.has('--interactive')
-        ? { ...command('user passwd', [user]), caveat: noPassword }
+        ? { ...command('user passwd', [user]), caveat: passwordCaveat }
         : undefined,
   },
   'role get': renamed('role show', '<role>'),
@@ -114,8 +116,8 @@ export const etcdctlCommands: ForeignCommands = {
   'role grant-permission': {
     usage: '<role> <read|write|readwrite> <key>',
     flags: ['--prefix', '--prefix=true'],
-    translate: ([role = '', right = '', key = ''], flags) => ({
-      ...command('role grant', [role], rightFlags(right, key, flags)),
+    translate: ([role = '', permission = '', key = ''], flags) => ({
+      ...command('role grant', [role], permissionFlags(permission, key, flags)),
       caveat: 'a key that ends in / or * is treated as a prefix',
     }),
   },
@@ -123,11 +125,11 @@ export const etcdctlCommands: ForeignCommands = {
     usage: '<role> <key>',
     flags: ['--prefix', '--prefix=true'],
     translate: ([role = '', key = ''], flags) => ({
-      ...command('role revoke', [role], rightFlags('readwrite', key, flags)),
+      ...command('role revoke', [role], permissionFlags('readwrite', key, flags)),
       caveat: 'specify only permissions that the role has',
     }),
   },
-  ...missing(
+  ...unsupported(
     'auth enable, auth disable, auth status',
     "permissions are always enforced; enable passwords with the node's client-auth setting",
     usersHint,
@@ -142,12 +144,16 @@ function roleChange(verb: string): ForeignCommand {
   };
 }
 
-function rightFlags(right: string, key: string, flags: ReadonlyMap<string, string>): string[] {
+function permissionFlags(
+  permission: string,
+  key: string,
+  flags: ReadonlyMap<string, string>,
+): string[] {
   const keys = flags.size > 0 ? `${key}*` : key;
-  return ['read', 'write'].flatMap((one) => (right.includes(one) ? [`--${one}`, keys] : []));
+  return ['read', 'write'].flatMap((one) => (permission.includes(one) ? [`--${one}`, keys] : []));
 }
 
-function listed(range: readonly string[], flags: ReadonlyMap<string, string>): Translation {
+function translateList(range: readonly string[], flags: ReadonlyMap<string, string>): Translation {
   if (flags.has('--count-only')) {
     return range[0] === '--from'
       ? {

@@ -64,7 +64,7 @@ export function similar(line: string, caveat: string): ForeignCommand {
 }
 
 /** Defines commands that have no mokv equivalent. `names` is a comma-separated list. */
-export function missing(names: string, reason: string, hint: string): ForeignCommands {
+export function unsupported(names: string, reason: string, hint: string): ForeignCommands {
   const translate = (): never => {
     throw new MokvError('USAGE', reason, { hint });
   };

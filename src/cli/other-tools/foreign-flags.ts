@@ -14,7 +14,7 @@ interface ForeignFlag {
   readonly hasValue: boolean;
   readonly translate: (value: string) => readonly string[];
   /** Why the flag is dropped instead of translated. */
-  readonly loss?: string;
+  readonly dropReason?: string;
 }
 
 const hostFlags = ['-h', '--host', '--hostname'];
@@ -24,7 +24,7 @@ const foreignFlags = new Map<string, ForeignFlag>([
   ...valued([...hostFlags, ...portFlags, '--dial-timeout'], () => []),
   ...valued(['-u', '--url', '-s', '--server', '--endpoint', '-http-addr'], (urls) => [
     '-e',
-    addressesIn(urls),
+    extractAddresses(urls),
   ]),
   ...renamed(['--ca', '--ca-file', '-ca-file', '--certificate-authority'], '--cacert'),
   ...renamed(['--cert-file', '-client-cert', '--client-certificate'], '--cert'),
@@ -33,19 +33,19 @@ const foreignFlags = new Map<string, ForeignFlag>([
   ...renamed(['--command-timeout', '--request-timeout'], '--timeout'),
   ...renamed(['--pattern'], '--match'),
   ...valued(['-t'], (seconds) => ['--timeout', `${seconds}s`]),
-  ...lost(
+  ...dropped(
     ['-a', '--user', '--pass', '--password', '-token', '--token'],
     'authenticate with a certificate or MOKV_TOKEN',
   ),
-  ...lost(['-n', '--namespace'], 'mokv has a single keyspace'),
-  ['--tls', { hasValue: false, translate: () => [], loss: 'TLS is the default' }],
+  ...dropped(['-n', '--namespace'], 'mokv has a single keyspace'),
+  ['--tls', { hasValue: false, translate: () => [], dropReason: 'TLS is the default' }],
   ['-stale', { hasValue: false, translate: () => ['--consistency', 'stale'] }],
   [
     '--insecure-skip-tls-verify',
     {
       hasValue: false,
       translate: () => [],
-      loss: 'server certificates are always verified against --cacert',
+      dropReason: 'server certificates are always verified against --cacert',
     },
   ],
 ]);
@@ -67,12 +67,12 @@ export function translateFlags(argv: readonly string[], own: readonly string[]):
   const givenFor = (names: readonly string[]) =>
     names.map((name) => given.get(name)?.[1]).find(Boolean);
   const flags = [...given.values()].flatMap(([{ translate }, value]) => translate(value));
-  const losses = new Set([...given.values()].flatMap(([{ loss }]) => loss ?? []));
+  const dropReasons = new Set([...given.values()].flatMap(([{ dropReason }]) => dropReason ?? []));
   const names = [...given.keys()].join(', ');
   return {
     words: [...words, ...rest],
     flags: [...endpointFlag(givenFor(hostFlags), givenFor(portFlags)), ...flags],
-    reason: given.size === 0 ? undefined : [`unknown option ${names}`, ...losses].join('; '),
+    reason: given.size === 0 ? undefined : [`unknown option ${names}`, ...dropReasons].join('; '),
   };
 }
 
@@ -93,7 +93,7 @@ export function translateValues(argv: readonly string[]): readonly string[] {
     .flatMap((word) => /^(--endpoints|--consistency)=(.*)/s.exec(word)?.slice(1) ?? word);
   const translated = words.map((word, index) => {
     if (words[index - 1] === '--consistency') return consistencies.get(word) ?? word;
-    return ['-e', '--endpoints'].includes(words[index - 1] ?? '') ? addressesIn(word) : word;
+    return ['-e', '--endpoints'].includes(words[index - 1] ?? '') ? extractAddresses(word) : word;
   });
   return translated.join() === words.join() ? argv : [...translated, ...argv.slice(end)];
 }
@@ -104,7 +104,7 @@ const consistencies = new Map([
 ]);
 
 /** Strips the scheme, credentials and path from each URL in a comma-separated list. */
-function addressesIn(urls: string): string {
+function extractAddresses(urls: string): string {
   return urls.replaceAll(/(?<=^|,)\w+:\/\/(?:[^,]*@)?([^,/]+)[^,]*/g, '$1');
 }
 
@@ -127,6 +127,6 @@ function renamed(names: readonly string[], flag: string): [string, ForeignFlag][
   return valued(names, (value) => [flag, value]);
 }
 
-function lost(names: readonly string[], loss: string): [string, ForeignFlag][] {
-  return names.map((name) => [name, { hasValue: true, translate: () => [], loss }]);
+function dropped(names: readonly string[], dropReason: string): [string, ForeignFlag][] {
+  return names.map((name) => [name, { hasValue: true, translate: () => [], dropReason }]);
 }

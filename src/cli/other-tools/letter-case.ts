@@ -5,7 +5,7 @@ import {
   findCommand,
   type GroupDeclaration,
 } from '../command-context.ts';
-import { topicNamed } from '../help-topics.ts';
+import { findTopic } from '../help-topics.ts';
 
 /** Lowercases command and subcommand names, leaving keys and values unchanged. */
 export async function withLowerCaseNames(
@@ -24,7 +24,7 @@ async function nameCount(
   words: readonly string[],
 ): Promise<number> {
   const [first = '', ...rest] = words;
-  if (first === 'help') return 1 + (topicNamed(rest[0]) ? 1 : await nameCount(context, rest));
+  if (first === 'help') return 1 + (findTopic(rest[0]) ? 1 : await nameCount(context, rest));
   const entry = findCommand(context, first);
   if (entry === undefined) return 0;
   const paths = subcommandsOf((await entry.load()).command);

@@ -1,17 +1,17 @@
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { joinCommands } from '../../terminal/shell-words.ts';
-import { incrementOf } from '../arguments/write-options.ts';
+import { parseIncrement } from '../arguments/write-options.ts';
 import {
   command,
   deleteAllUnder,
   type ForeignCommand,
   type ForeignCommands,
   flagWith,
-  missing,
   renamed,
   similar,
   type Translation,
+  unsupported,
   usersHint,
   withCaveat,
 } from './foreign-command.ts';
@@ -42,7 +42,7 @@ export const redisCommands: ForeignCommands = {
   getset: renamed('set', '<key> <value>', ['--prev']),
   setex: setWithTtl('s'),
   psetex: setWithTtl('ms'),
-  mset: { usage: '<key> <value> [key value...]', translate: setTogether },
+  mset: { usage: '<key> <value> [key value...]', translate: translateMset },
   incrby: renamed('incr', '<key> <number>'),
   decr: { usage: '<key>', translate: decrement },
   decrby: { usage: '<key> <number>', translate: decrement },
@@ -88,29 +88,37 @@ export const redisCommands: ForeignCommands = {
   save,
   bgsave: save,
 
-  ...missing(
+  ...unsupported(
     'append, incrbyfloat',
     'only integer increments are supported',
     "read with 'get KEY --meta -j', then write with 'set KEY VALUE --if-rev N'",
   ),
-  ...missing(
+  ...unsupported(
     'hset, hget, hgetall, hdel, lpush, rpush, lpop, rpop, lrange, sadd, smembers, zadd, zrange',
     'hashes, lists and sets are not supported: all values are byte strings',
     "use one key per field, e.g. 'set user/7/name Ada' and 'list user/7/ --values'",
   ),
-  ...missing(
+  ...unsupported(
     'expireat, pexpireat',
     'absolute expiry times are not supported',
     "specify a duration, e.g. 'ttl KEY --set 30m'",
   ),
-  ...missing('msetnx', 'conditions on several keys need a transaction', "see 'mokv txn --help'"),
-  ...missing('select', 'mokv has a single keyspace', 'use a prefix such as app1/ as a namespace'),
-  ...missing(
+  ...unsupported(
+    'msetnx',
+    'conditions on several keys need a transaction',
+    "see 'mokv txn --help'",
+  ),
+  ...unsupported(
+    'select',
+    'mokv has a single keyspace',
+    'use a prefix such as app1/ as a namespace',
+  ),
+  ...unsupported(
     'move',
     'cannot move a key to another database: mokv has a single keyspace',
     "to rename a key, use 'rename KEY NEW-KEY'",
   ),
-  ...missing('auth', 'authenticate with a certificate or a token', usersHint),
+  ...unsupported('auth', 'authenticate with a certificate or a token', usersHint),
 };
 
 function scan(operands: readonly string[]): Translation {
@@ -123,34 +131,34 @@ function scan(operands: readonly string[]): Translation {
 }
 
 function decrement([key = '', by]: readonly string[]): Translation {
-  return command('incr', [key, `${-incrementOf(by)}`]);
+  return command('incr', [key, `${-parseIncrement(by)}`]);
 }
 
 function setWithTtl(unit: Unit): ForeignCommand {
   return {
-    usage: `<key> <${nameOf(unit)}> <value>`,
+    usage: `<key> <${unitName(unit)}> <value>`,
     translate: ([key = '', time, value = '']) =>
-      command('set', [key, value], ['--ttl', durationOf(time, unit)]),
+      command('set', [key, value], ['--ttl', toDuration(time, unit)]),
   };
 }
 
 function expire(unit: Unit): ForeignCommand {
   return {
-    usage: `<key> <${nameOf(unit)}>`,
+    usage: `<key> <${unitName(unit)}>`,
     translate: ([key = '', time = '']) =>
       /^(0+|-\d+)$/.test(time)
         ? { ...command('delete', [key]), caveat: 'a zero or negative TTL deletes the key' }
-        : command('ttl', [key], ['--set', durationOf(time, unit)]),
+        : command('ttl', [key], ['--set', toDuration(time, unit)]),
   };
 }
 
 /** Maps Redis SET options to mokv flags. `next` consumes the option's argument. */
 const setOptions = new Map<string, (next: () => string | undefined) => readonly string[]>([
-  ['ex', (next) => ['--ttl', durationOf(next(), 's')]],
-  ['px', (next) => ['--ttl', durationOf(next(), 'ms')]],
+  ['ex', (next) => ['--ttl', toDuration(next(), 's')]],
+  ['px', (next) => ['--ttl', toDuration(next(), 'ms')]],
   ['keepttl', () => ['--keep-ttl']],
   ['nx', () => ['--if-absent']],
-  ['ifeq', (next) => ['--if-value', next() ?? refuseOption('IFEQ without a value')]],
+  ['ifeq', (next) => ['--if-value', next() ?? rejectOption('IFEQ without a value')]],
   ['get', () => ['--prev']],
 ]);
 
@@ -160,19 +168,19 @@ function setWithOptions([key = '', value = '', ...options]: readonly string[]):
   if (!/^([ep]x(at)?|[nx]x|keepttl|ifeq|get)$/i.test(options[0] ?? '')) return undefined;
   const flags: string[] = [];
   for (let option = options.shift(); option !== undefined; option = options.shift()) {
-    const flagsOf = setOptions.get(option.toLowerCase()) ?? refuseOption(quoted(option));
+    const flagsOf = setOptions.get(option.toLowerCase()) ?? rejectOption(quoted(option));
     flags.push(...flagsOf(() => options.shift()));
   }
   return command('set', [key, value], flags);
 }
 
-function refuseOption(option: string): never {
+function rejectOption(option: string): never {
   throw new MokvError('USAGE', `set does not support ${option}`, {
     hint: 'supported options are EX, PX, NX, IFEQ, GET and KEEPTTL; use --if-rev N to update only an existing key',
   });
 }
 
-function setTogether(operands: readonly string[]): Translation {
+function translateMset(operands: readonly string[]): Translation {
   if (operands.length % 2 !== 0) {
     throw new MokvError('USAGE', `missing value for key ${quoted(operands.at(-1) ?? '')}`);
   }
@@ -185,15 +193,15 @@ function transaction(commands: readonly Translation[]): Translation {
   return { words: ['repl', '-c', joinCommands([['multi'], ...operations, ['exec']])], operations };
 }
 
-function durationOf(count: string | undefined, unit: Unit): string {
+function toDuration(count: string | undefined, unit: Unit): string {
   if (/^[1-9]\d*$/.test(count ?? '')) return `${count}${unit}`;
   const given = count === undefined ? 'nothing' : quoted(count);
   throw new MokvError(
     'USAGE',
-    `invalid TTL: expected a positive number of ${nameOf(unit)}, got ${given}`,
+    `invalid TTL: expected a positive number of ${unitName(unit)}, got ${given}`,
   );
 }
 
-function nameOf(unit: Unit): string {
+function unitName(unit: Unit): string {
   return unit === 's' ? 'seconds' : 'milliseconds';
 }

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { splitText, wordsOf } from '../../terminal/shell-words.ts';
-import { findCommand, shownCommands } from '../command-context.ts';
+import { findCommand, visibleCommands } from '../command-context.ts';
 import { commandPaths, loadProgram } from '../program.ts';
-import { foreignCommands, lineInShell, operandsIn, translate } from './translate.ts';
+import { foreignCommands, formatReplLine, parseOperands, translate } from './translate.ts';
 
 const context = commandContext();
 
@@ -15,7 +15,7 @@ function split(line: string): string[] {
 /** Returns the translated REPL command, prefixed with `!` if it is only suggested rather than run. */
 function shown(line: string): string | undefined {
   const translation = translate(split(line));
-  return translation && `${translation.caveat ? '! ' : ''}${lineInShell(translation)}`;
+  return translation && `${translation.caveat ? '! ' : ''}${formatReplLine(translation)}`;
 }
 
 const translations = [
@@ -69,21 +69,21 @@ function everyTranslation(): (readonly string[])[] {
 describe('translate', () => {
   it('produces only commands that mokv can parse', async () => {
     const meant = new Map(everyTranslation().map((words) => [words.join(' '), words]));
-    const flaws: string[] = [];
+    const errors: string[] = [];
     for (const [line, words] of meant) {
       const program = await loadProgram(
         context,
-        shownCommands(context).filter(({ name }) => name === words[0]),
+        visibleCommands(context).filter(({ name }) => name === words[0]),
       );
       for (const [, command] of commandPaths(program)) command.action(() => undefined);
       await program.parseAsync(words, { from: 'user' }).catch((error) => {
         // Ignore operand count errors, which come from the user's input rather than the translation.
         if (!/missingArgument|excessArguments/.test(error.code))
-          flaws.push(`${line}: ${error.message}`);
+          errors.push(`${line}: ${error.message}`);
       });
     }
     expect(meant.size).toBeGreaterThan(100);
-    expect(flaws).toEqual([]);
+    expect(errors).toEqual([]);
   });
 
   it.each(translations)('%s is %s', (line, meant) => {
@@ -122,21 +122,21 @@ describe('translate', () => {
   it('maps only to existing commands and flags, and shadows no mokv command', async () => {
     const withUsage = [...foreignCommands].filter(([, { usage }]) => usage !== undefined);
     const samples = withUsage.map(([name, { usage = '' }]) => {
-      const required = operandsIn(usage).filter((operand) => operand.startsWith('<'));
+      const required = parseOperands(usage).filter((operand) => operand.startsWith('<'));
       return [name, ...required.map(() => '1')].join(' ');
     });
     const lines = [...samples, ...translations.map(([line]) => line)];
     const meant = lines.map((line) => translate(split(line))?.words ?? []);
-    const entries = shownCommands(context).filter(({ name }) =>
+    const entries = visibleCommands(context).filter(({ name }) =>
       meant.some(([one]) => one === name),
     );
     const commands = commandPaths(await loadProgram(context, entries));
-    const flaws = meant.filter((words) => {
+    const errors = meant.filter((words) => {
       const named = commands.findLast(([path]) => `${words.join(' ')} `.startsWith(`${path} `));
       const known = named?.[1].options.map(({ long }) => long);
       return !known || words.some((word) => /^--./.test(word) && !known.includes(word));
     });
-    expect(flaws).toEqual([]);
+    expect(errors).toEqual([]);
     const hidden = withUsage.filter(([name]) => !name.includes(' ') && findCommand(context, name));
     expect(hidden).toEqual([]);
   });

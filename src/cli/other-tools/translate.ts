@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { withFlags } from '../arguments/argv.ts';
-import { sortArguments } from '../arguments/sort-arguments.ts';
+import { partitionArguments } from '../arguments/partition-arguments.ts';
 import { consulCommands } from './consul.ts';
 import { etcdctlCommands } from './etcdctl.ts';
 import type { ForeignCommand, Translation } from './foreign-command.ts';
@@ -23,7 +23,7 @@ const limits = { nameWordsMax: 3 } as const;
 
 export const overviewHint = "see 'mokv help other-tools' for a list of equivalent commands";
 
-interface Named {
+interface ForeignMatch {
   readonly name: string;
   readonly foreign: ForeignCommand;
   /** The arguments after the command name. */
@@ -31,7 +31,7 @@ interface Named {
 }
 
 /** Finds the longest foreign command name at the start of `words`, ignoring case. */
-export function findForeign(words: readonly string[]): Named | undefined {
+export function findForeign(words: readonly string[]): ForeignMatch | undefined {
   for (let length = Math.min(limits.nameWordsMax, words.length); length > 0; length -= 1) {
     const name = words.slice(0, length).join(' ').toLowerCase();
     const foreign = foreignCommands.get(name);
@@ -48,7 +48,7 @@ export function translate(words: readonly string[]): Translation | undefined {
   const found = findForeign(words);
   if (found === undefined) return undefined;
   const { name, foreign, rest } = found;
-  const { operands, flags, others } = sortArguments(rest, foreign.flags ?? []);
+  const { operands, flags, others } = partitionArguments(rest, foreign.flags ?? []);
   if (foreign.usage !== undefined) checkCount(name, foreign.usage, operands.length);
   const translation = foreign.translate(operands, flags);
   if (translation === undefined) return undefined;
@@ -61,19 +61,19 @@ export function translate(words: readonly string[]): Translation | undefined {
 }
 
 /** Splits a usage string into its operands. */
-export function operandsIn(usage: string): readonly string[] {
+export function parseOperands(usage: string): readonly string[] {
   return usage.match(/<.*?>|\[.*?\]/g) ?? [];
 }
 
 function checkCount(name: string, usage: string, count: number): void {
-  const operands = operandsIn(usage);
+  const operands = parseOperands(usage);
   const least = operands.filter((operand) => operand.startsWith('<')).length;
   if (count >= least && (count <= operands.length || usage.includes('...'))) return;
   throw new MokvError('USAGE', `${name} takes ${usage || 'no arguments'}`, { hint: overviewHint });
 }
 
 /** Quotes and joins words so that a POSIX shell and the REPL parse them identically. */
-export function lineOf(words: readonly string[]): string {
+export function formatCommandLine(words: readonly string[]): string {
   return words.map(shellWord).join(' ');
 }
 
@@ -81,12 +81,12 @@ export function lineOf(words: readonly string[]): string {
  * Formats a translated command as REPL input. A transaction is written directly, without the `repl -c` wrapper that it
  * needs in a shell.
  */
-export function lineInShell({ words, operations }: Translation): string {
-  if (operations === undefined) return lineOf(words);
-  return ['multi', ...operations.map(lineOf), 'exec'].join('; ');
+export function formatReplLine({ words, operations }: Translation): string {
+  if (operations === undefined) return formatCommandLine(words);
+  return ['multi', ...operations.map(formatCommandLine), 'exec'].join('; ');
 }
 
 /** Creates an error that suggests a command instead of running it. */
-export function writeItAs(line: string, reason: string): MokvError {
+export function suggestionError(line: string, reason: string): MokvError {
   return new MokvError('USAGE', reason, { hint: `write it as: ${line}` });
 }

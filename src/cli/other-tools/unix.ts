@@ -1,4 +1,4 @@
-import { command, type ForeignCommands, missing, withCaveat } from './foreign-command.ts';
+import { command, type ForeignCommands, unsupported, withCaveat } from './foreign-command.ts';
 
 /** Unix file commands that users are likely to try after seeing `cd` and `ls`. */
 export const unixCommands: ForeignCommands = {
@@ -14,7 +14,7 @@ export const unixCommands: ForeignCommands = {
       };
     },
   },
-  ...missing(
+  ...unsupported(
     'mkdir',
     'folders are implicit: a folder exists as long as it contains keys',
     "use 'set FOLDER/KEY VALUE'; in the REPL, 'cd -f FOLDER' enters an empty folder",

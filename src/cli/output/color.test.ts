@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
 import type { OutputOptions } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import { colorLevel, paintFor } from './color.ts';
+import { colorLevel, loadChalk } from './color.ts';
 
 interface Place extends Partial<Environment> {
   readonly isTerminal: boolean;
@@ -31,5 +31,5 @@ it.each<[string, OutputOptions, Place, number]>([
   const context = commandContext([], { environment, isTerminal });
   const found = colorLevel(options, context.environment, context.stdout);
   expect(found).toBe(level);
-  expect((await paintFor(found)).bold('x')).toBe(level === 0 ? 'x' : '\x1b[1mx\x1b[22m');
+  expect((await loadChalk(found)).bold('x')).toBe(level === 0 ? 'x' : '\x1b[1mx\x1b[22m');
 });

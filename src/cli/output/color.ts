@@ -22,7 +22,7 @@ export function colorLevel(
 }
 
 /** Returns a chalk instance with a fixed level, because chalk's own detection ignores NO_COLOR. */
-export async function paintFor(level: ColorSupportLevel): Promise<ChalkInstance> {
+export async function loadChalk(level: ColorSupportLevel): Promise<ChalkInstance> {
   const { Chalk } = await import('chalk');
   return new Chalk({ level });
 }

@@ -72,14 +72,14 @@ export async function printNote(run: LocalRun, note: string, hint?: string): Pro
 /** Like printNote, but also prints when the output is JSON. */
 export async function printWarning(run: LocalRun, warning: string, hint?: string): Promise<void> {
   if (!run.options.quiet)
-    await write(run.stderr, messageLines(warning, hint, run.environment.program));
+    await write(run.stderr, formatStderrMessage(warning, hint, run.environment.program));
 }
 
 /**
  * Formats an error or note for stderr. Replaces "mokv" in the hint with `program`, so that the suggested command works
  * when mokv is not on PATH.
  */
-export function messageLines(message: string, hint?: string, program = 'mokv'): string {
+export function formatStderrMessage(message: string, hint?: string, program = 'mokv'): string {
   const runnable = hint?.replaceAll(/(?<='|: )mokv(?= [a-z-])/g, () => shellWord(program));
   const hintLine = runnable === undefined ? '' : `hint: ${escapeLine(runnable)}\n`;
   return `mokv: ${escapeLine(message)}\n${hintLine}`;
@@ -141,7 +141,7 @@ async function render<Item>(listing: Listing<Item>, format: OutputFormat): Promi
 }
 
 /** The size at which BufferedOutput flushes. */
-const pieceBytes = 32 * 1024;
+const flushThresholdBytes = 32 * 1024;
 
 /** Collects small pieces of output and writes them together, because a system call for each key is slow. */
 export class BufferedOutput {
@@ -161,7 +161,7 @@ export class BufferedOutput {
     if (typeof piece === 'string') this.#text += piece;
     else this.#allPieces().push(piece);
     this.#sizeBytes += piece.length;
-    if (this.#sizeBytes >= pieceBytes) await this.flush();
+    if (this.#sizeBytes >= flushThresholdBytes) await this.flush();
   }
 
   /** Writes the buffered output. Call it in `finally`, so that output produced before a failure isn't lost. */

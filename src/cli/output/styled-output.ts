@@ -2,7 +2,7 @@ import type { ChalkInstance } from 'chalk';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { type Line, type Span, type Style, styles } from '../../terminal/styled-text.ts';
 import type { LocalRun } from '../command-context.ts';
-import { colorLevel, paintFor } from './color.ts';
+import { colorLevel, loadChalk } from './color.ts';
 import { writeRaw } from './output.ts';
 import { screenOf } from './value-output.ts';
 
@@ -16,7 +16,7 @@ export async function writeStyledLines(
   );
   const screen = screenOf(stdout, options);
   if (screen) return screen.show(escaped);
-  const paint = await paintFor(colorLevel(options, environment, stdout));
+  const paint = await loadChalk(colorLevel(options, environment, stdout));
   await writeRaw(stdout, paintLines(escaped, paint));
 }
 

@@ -1,11 +1,11 @@
 import type { Item } from '../../client/kv-api.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
-import { formatContact } from '../../shared/text/quantity.ts';
+import { formatShortDuration } from '../../shared/text/quantity.ts';
 import { escapeBytes } from '../../terminal/escape-control.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
 import type { OutputOptions, OutputStream } from '../command-context.ts';
+import type { ShellScreen } from './interactive-output.ts';
 import { writeRaw } from './output.ts';
-import type { ShellScreen } from './shown-output.ts';
 
 export interface ValueOutputOptions extends OutputOptions {
   readonly base64?: boolean | undefined;
@@ -33,7 +33,7 @@ export async function printValue(
 ): Promise<void> {
   const screen = screenOf(stdout, options);
   if (screen !== undefined) {
-    const { showValue } = await import('./shown-output.ts');
+    const { showValue } = await import('./interactive-output.ts');
     return showValue(screen, value);
   }
   const rendered = renderValue(value, options, stdout);
@@ -62,7 +62,7 @@ export type ItemMeta = Omit<Item, 'key' | 'value'>;
 /** Formats when a key expires: "never", "in 59.2s" or "with lease 12". */
 export function expiryText({ remainingMs, leaseId }: ItemMeta): string {
   if (leaseId !== 0) return `with lease ${leaseId}`;
-  return remainingMs === undefined ? 'never' : `in ${formatContact(remainingMs)}`;
+  return remainingMs === undefined ? 'never' : `in ${formatShortDuration(remainingMs)}`;
 }
 
 export interface StoredKey {

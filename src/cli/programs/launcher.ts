@@ -4,11 +4,11 @@ import { isatty } from 'node:tty';
 import { dispositionOf, findProcess } from '../../shared/processes/process-table.ts';
 import type { CommandContext } from '../command-context.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
-import { messageLines } from '../output/output.ts';
+import { formatStderrMessage } from '../output/output.ts';
+import { type InterceptedSignal, interceptSignal } from './intercept-signal.ts';
 import { isUnderNohup } from './nohup.ts';
 import { Program, type ProgramOptions } from './program.ts';
 import { SignalWitness } from './signal-witness.ts';
-import { type TakenSignal, takeSignal } from './take-signal.ts';
 import { Watchdog } from './watchdog.ts';
 
 /** Signals that mokv forwards without exiting, since programs use them for actions such as reloading. */
@@ -36,7 +36,7 @@ export class Launcher {
   readonly #witness = new SignalWitness({
     isInOwnGroup: this.#sharesTerminal || this.#isUnderNohup,
   });
-  readonly #taken = new Map<NodeJS.Signals, TakenSignal>();
+  readonly #intercepted = new Map<NodeJS.Signals, InterceptedSignal>();
   #main: Program | undefined;
   #restoreTerminal: (() => void) | undefined;
 
@@ -56,17 +56,17 @@ export class Launcher {
       sharesTerminal: this.#sharesTerminal && options.output === undefined,
       witness: this.#witness,
       watchdog: this.#watchdog,
-      onCtrlC: (wasKilledByIt) => {
-        this.#taken.get('SIGINT')?.callPrevious();
-        if (wasKilledByIt && this.#main) process.once('exit', dieOfCtrlC);
+      onCtrlC: (wasKilledBySigint) => {
+        this.#intercepted.get('SIGINT')?.callPrevious();
+        if (wasKilledBySigint && this.#main) process.once('exit', reraiseSigint);
       },
-      report: (message, hint) => this.#context.stderr.write(messageLines(message, hint)),
+      report: (message, hint) => this.#context.stderr.write(formatStderrMessage(message, hint)),
     });
   }
 
   /** Starts the main program. From then on, signals sent to mokv are forwarded to it, including after restarts. */
   startMain(options: Omit<ProgramOptions, 'interruption'>): Program {
-    if (this.#taken.size === 0) this.#takeSignals();
+    if (this.#intercepted.size === 0) this.#interceptSignals();
     this.#restoreTerminal?.();
     this.#restoreTerminal ??= saveTerminalModes();
     this.#main = this.start({ ...options, interruption: this.#context.signal });
@@ -74,36 +74,36 @@ export class Launcher {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const taken of this.#taken.values()) taken.restore();
+    for (const intercepted of this.#intercepted.values()) intercepted.restore();
     await Promise.all([this.#witness.close(), this.#watchdog.close()]);
   }
 
-  #takeSignals(): void {
-    const take = (name: NodeJS.Signals, handle: () => Promise<void>): void =>
-      void this.#taken.set(
+  #interceptSignals(): void {
+    const intercept = (name: NodeJS.Signals, handle: () => Promise<void>): void =>
+      void this.#intercepted.set(
         name,
-        takeSignal(name, () => void handle()),
+        interceptSignal(name, () => void handle()),
       );
     for (const name of [...relayedSignals, ...(this.#sharesTerminal ? [] : jobControlSignals)]) {
-      take(name, () => this.#relay(name));
+      intercept(name, () => this.#relay(name));
     }
     if (!this.#sharesTerminal) return;
-    take('SIGINT', async () => {
+    intercept('SIGINT', async () => {
       const isCtrlC = await this.#witness.hasSeen('SIGINT');
-      if (!(isCtrlC && this.#main?.isRunning)) this.#taken.get('SIGINT')?.callPrevious();
+      if (!(isCtrlC && this.#main?.isRunning)) this.#intercepted.get('SIGINT')?.callPrevious();
     });
   }
 
   async #relay(name: NodeJS.Signals): Promise<void> {
     const program = this.#main;
     if (name === 'SIGHUP' || name === 'SIGQUIT') program?.expectExit();
-    const wentToOthers = await this.#witness.hasSeen(name);
+    const wasBroadcast = await this.#witness.hasSeen(name);
     const info = program?.info;
     if (name === 'SIGHUP' && this.#isUnderNohup) {
       // Under nohup, ignore a real hangup, which goes to the whole group. Forward a SIGHUP sent only to mokv as a
       // reload, if the program handles it.
-      if (wentToOthers || dispositionOf(info, name) === 'default') return;
-    } else if (wentToOthers && this.#witness.recipients()(info)) return;
+      if (wasBroadcast || dispositionOf(info, name) === 'default') return;
+    } else if (wasBroadcast && this.#witness.recipients()(info)) return;
     program?.signal(name);
   }
 }
@@ -112,7 +112,7 @@ export class Launcher {
  * Re-raises SIGINT, because a calling script only stops on Ctrl-C if its command was killed by the signal. `$?` is 130
  * either way.
  */
-function dieOfCtrlC(exitCode: number): void {
+function reraiseSigint(exitCode: number): void {
   if (exitCode !== exitCodeOfSignal('SIGINT')) return;
   process.removeAllListeners('SIGINT');
   process.kill(process.pid, 'SIGINT');

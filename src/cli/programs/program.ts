@@ -2,7 +2,7 @@ import { addAbortListener } from 'node:events';
 import { findProcess, type ProcessInfo } from '../../shared/processes/process-table.ts';
 import { markEnvironment, ProcessTree } from '../../shared/processes/process-tree.ts';
 import { formatTtl } from '../../shared/text/quantity.ts';
-import { variablesOfChild } from '../environment.ts';
+import { childEnvironment } from '../environment.ts';
 import { type Child, type ChildOptions, signalOf, startChild } from './run-child.ts';
 import type { SignalWitness } from './signal-witness.ts';
 import type { Watchdog } from './watchdog.ts';
@@ -33,7 +33,7 @@ export interface Supervision {
   readonly witness: SignalWitness;
   readonly watchdog: Watchdog;
   /** Called when the program has exited after a Ctrl-C. */
-  readonly onCtrlC: (wasKilledByIt: boolean) => void;
+  readonly onCtrlC: (wasKilledBySigint: boolean) => void;
   readonly report: (message: string, hint?: string) => void;
 }
 
@@ -58,7 +58,7 @@ export class Program {
   constructor(options: ProgramOptions, supervision: Supervision) {
     this.#options = options;
     this.#supervision = supervision;
-    const { env, mark } = markEnvironment(variablesOfChild(options.variables ?? {}));
+    const { env, mark } = markEnvironment(childEnvironment(options.variables ?? {}));
     const isGroupLeader = !supervision.sharesTerminal;
     this.#child = startChild({ ...options, variables: env }, isGroupLeader);
     const { pid } = this.#child.process;

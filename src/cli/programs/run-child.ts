@@ -7,7 +7,7 @@ import { isatty } from 'node:tty';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { variablesOfChild } from '../environment.ts';
+import { childEnvironment } from '../environment.ts';
 import { isStdinNull } from './nohup.ts';
 
 export interface ChildOptions {
@@ -54,14 +54,14 @@ export function startChild(options: ChildOptions, detached = false): Child {
   // `spawn` throws some errors synchronously and emits others as events.
   try {
     const child = spawn(program, args, {
-      env: variablesOfChild(variables),
+      env: childEnvironment(variables),
       stdio: [input === undefined ? sharedStdin() : 'pipe', printed, printed],
       detached,
     });
     connectStreams(child, options);
-    return { process: child, exitCode: exitCodeOf(child, program) };
+    return { process: child, exitCode: waitForExit(child, program) };
   } catch (error) {
-    throw cannotRun(program, error);
+    throw spawnError(program, error);
   }
 }
 
@@ -89,12 +89,12 @@ function connectStreams(
   stderr?.pipe(output.stderr, { end: false });
 }
 
-async function exitCodeOf(child: ChildProcess, program: string): Promise<number> {
+async function waitForExit(child: ChildProcess, program: string): Promise<number> {
   try {
     const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals | null];
     return code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
   } catch (error) {
-    throw cannotRun(program, error);
+    throw spawnError(program, error);
   }
 }
 
@@ -104,7 +104,7 @@ const reasons: Readonly<Record<string, string>> = {
   EACCES: 'it is not executable',
 };
 
-function cannotRun(program: string, error: unknown): MokvError {
+function spawnError(program: string, error: unknown): MokvError {
   const code = errnoCodeOf(error) ?? '';
   const why =
     code === 'ENOENT' && program.includes('/') && existsSync(program)

@@ -5,13 +5,13 @@ import { HelperShell } from './helper-shell.ts';
 
 const limits = {
   /** Time to wait for a signal to reach other processes, since systemd and `timeout` signal mokv first. */
-  othersMs: 30,
+  broadcastDelayMs: 30,
   /**
    * If the helper process received a signal more than this long before mokv did, the two signals are considered
    * unrelated.
    */
   sameSignalMs: 500,
-  answerMs: 2000,
+  replyTimeoutMs: 2000,
 } as const;
 
 const terminalSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT', 'SIGWINCH'];
@@ -54,15 +54,15 @@ export class SignalWitness {
   /** Resolves when the helper shell has installed its traps and reported every signal it has received so far. */
   async sync(): Promise<void> {
     if (!this.#isRunning) return;
-    const answer = new Promise<void>((resolve) => this.#waiting.push(resolve));
+    const reply = new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#shell.writeLine('');
-    await within(limits.answerMs, answer);
+    await within(limits.replyTimeoutMs, reply);
   }
 
   /** Whether the signal that mokv just received was also sent to other processes. */
   async hasSeen(signal: NodeJS.Signals): Promise<boolean> {
     const receivedAt = performance.now();
-    await delay(limits.othersMs);
+    await delay(limits.broadcastDelayMs);
     await this.sync();
     if (!this.#isRunning) return this.#isInOwnGroup && terminalSignals.includes(signal);
     const isSeen = this.lastSeenAt(signal) > receivedAt - limits.sameSignalMs;

@@ -2,7 +2,7 @@ import { isSea } from 'node:sea';
 import { ProcessTree, type TreeRoot } from '../../shared/processes/process-tree.ts';
 import { argument } from '../arguments/flags.ts';
 import { defineCommand } from '../command-context.ts';
-import { variablesOfChild } from '../environment.ts';
+import { childEnvironment } from '../environment.ts';
 import { HelperShell } from './helper-shell.ts';
 
 interface GuardedTree extends TreeRoot {
@@ -23,7 +23,7 @@ export class Watchdog {
   readonly #trees = new Set<GuardedTree>();
   readonly #shell = new HelperShell(script, {
     detached: true,
-    env: variablesOfChild({ RUNTIME: process.execPath, ENTRY: isSea() ? '' : process.argv[1] }),
+    env: childEnvironment({ RUNTIME: process.execPath, ENTRY: isSea() ? '' : process.argv[1] }),
   });
 
   guard(tree: GuardedTree): Disposable {

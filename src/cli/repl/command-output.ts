@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createWriteStream, fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
-import { failedTo, fileErrorOf } from '../../shared/files/file-error.ts';
+import { failedTo, toFileError } from '../../shared/files/file-error.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { writeRaw } from '../output/output.ts';
 import type { Pipe } from './pipe.ts';
@@ -9,7 +9,7 @@ import type { Pipe } from './pipe.ts';
 type Streams = Pick<CommandContext, 'stdout' | 'stderr'>;
 
 /** Bytes that terminate an output record: newline, or NUL with the -0 flag. */
-const recordEnds: readonly (number | undefined)[] = [0x0a, 0];
+const recordTerminators: readonly (number | undefined)[] = [0x0a, 0];
 
 /** Routes REPL command output to the program after a `|`, the `.output` file, or the screen. */
 export class ShellOutput {
@@ -46,7 +46,7 @@ export class ShellOutput {
   }
 
   /** Redirects output to the pipe while `work` runs. */
-  async into(pipe: Pipe, work: () => Promise<number>): Promise<number> {
+  async redirectTo(pipe: Pipe, work: () => Promise<number>): Promise<number> {
     const output = new SeparatedOutput({ stdout: pipe.input, stderr: this.#stderr });
     this.#pipe = { ...pipe, output };
     try {
@@ -76,7 +76,7 @@ export class ShellOutput {
     const file = this.#file;
     if (file?.output.failure === undefined) return;
     this.closeFile();
-    throw fileErrorOf(file.output.failure, 'write', file.path);
+    throw toFileError(file.output.failure, 'write', file.path);
   }
 }
 
@@ -96,7 +96,7 @@ class SeparatedOutput {
 
   constructor({ stdout, stderr }: Streams) {
     this.#streams = { stdout, stderr };
-    this.#isMixed = stdout.isTTY === true || (fileOf(stdout) ?? 1) === (fileOf(stderr) ?? 2);
+    this.#isMixed = stdout.isTTY === true || (fileIdOf(stdout) ?? 1) === (fileIdOf(stderr) ?? 2);
   }
 
   /** The error that made stdout unwritable, if any. */
@@ -113,7 +113,7 @@ class SeparatedOutput {
     const data: OutputStream = streamLike(stdout, async (chunk) => {
       if (this.#unfinished !== data && !this.#isUnfinishedRaw) await this.endLine();
       this.#isUnfinishedRaw = isRaw;
-      this.#unfinished = recordEnds.includes(chunk.at(-1)) ? undefined : data;
+      this.#unfinished = recordTerminators.includes(chunk.at(-1)) ? undefined : data;
       await this.#write(chunk);
     });
     const messages = streamLike(stderr, async (chunk) => {
@@ -151,7 +151,7 @@ class SeparatedOutput {
 }
 
 /** Buffers a command's output until earlier commands have finished printing. */
-export class HeldOutput {
+export class BufferedOutput {
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
   readonly #pieces: (readonly [target: keyof Streams, chunk: Buffer])[] = [];
@@ -169,17 +169,17 @@ export class HeldOutput {
 /**
  * Creates a stream with the same TTY properties as `target`. It is unbuffered, so awaiting a write waits for delivery.
  */
-function streamLike(target: OutputStream, take: (chunk: Buffer) => Promise<void>): OutputStream {
+function streamLike(target: OutputStream, onChunk: (chunk: Buffer) => Promise<void>): OutputStream {
   const stream = new Writable({
     highWaterMark: 0,
-    write: (chunk: Buffer, _encoding, done) => void take(chunk).then(() => done(), done),
+    write: (chunk: Buffer, _encoding, done) => void onChunk(chunk).then(() => done(), done),
   });
   const { isTTY = false, columns = 80 } = target;
   return Object.assign(stream, { isTTY, columns });
 }
 
 /** Identifies the file or pipe behind a stream by device and inode. */
-function fileOf(stream: OutputStream): string | undefined {
+function fileIdOf(stream: OutputStream): string | undefined {
   if (!('fd' in stream) || typeof stream.fd !== 'number') return undefined;
   const { dev, ino } = fstatSync(stream.fd);
   return `${dev}:${ino}`;

@@ -1,14 +1,14 @@
 import { within } from '../../shared/async/within.ts';
 import type { LineCompletion } from '../../terminal/command-shell.ts';
 import { quoteWord, splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
-import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
+import { type CommandContext, findCommand, visibleCommands } from '../command-context.ts';
 import { completeWords } from '../completion/complete-words.ts';
 import { subcommandsOf, withLowerCaseNames } from '../other-tools/letter-case.ts';
-import { findForeign, foreignCommands, operandsIn } from '../other-tools/translate.ts';
+import { findForeign, foreignCommands, parseOperands } from '../other-tools/translate.ts';
 import { filesStartingWith } from './complete-files.ts';
 import { dotCommandNames } from './dot-commands.ts';
 import { settingChoices, settingNames } from './settings.ts';
-import { transactionMarks } from './transaction.ts';
+import { transactionKeywords } from './transaction.ts';
 
 const limits = { candidatesMs: 150 } as const;
 
@@ -47,7 +47,7 @@ async function candidatesFor(
 ): Promise<readonly string[]> {
   const first = before[0]?.toLowerCase();
   if (first === undefined && current.startsWith('.')) {
-    return inCaseOf(
+    return matchTypedCase(
       current,
       dotCommandNames.map((name) => `.${name}`),
     );
@@ -57,7 +57,7 @@ async function candidatesFor(
   const words = await withLowerCaseNames(context, before);
   const { foreign, rest = [] } = findForeign(words) ?? {};
   if (foreign?.usage !== undefined) {
-    const operands = operandsIn(foreign.usage);
+    const operands = parseOperands(foreign.usage);
     const operand = operands[rest.length] ?? operands.find((one) => one === '<key...>') ?? '';
     return /key|prefix|pattern/.test(operand) ? commandCandidates(context, ['get', current]) : [];
   }
@@ -65,8 +65,8 @@ async function candidatesFor(
   if (current.startsWith('-') || names === undefined) {
     return commandCandidates(context, [...words, current]);
   }
-  const own = inCaseOf(current, names);
-  return own.length > 0 ? own : inCaseOf(current, foreignNamesAfter(words));
+  const own = matchTypedCase(current, names);
+  return own.length > 0 ? own : matchTypedCase(current, foreignNamesAfter(words));
 }
 
 async function dotCandidates(
@@ -87,8 +87,8 @@ async function namesAfter(
 ): Promise<readonly string[] | undefined> {
   const [first, ...rest] = words;
   if (first === undefined) {
-    const commands = shownCommands(context).map(({ name }) => name);
-    return [...commands, ...transactionMarks, 'help', 'clear', 'quit'];
+    const commands = visibleCommands(context).map(({ name }) => name);
+    return [...commands, ...transactionKeywords, 'help', 'clear', 'quit'];
   }
   const entry = findCommand(context, first);
   if (entry === undefined) return foreignNamesAfter(words).length > 0 ? [] : undefined;
@@ -111,7 +111,7 @@ function foreignNamesAfter(words: readonly string[]): readonly string[] {
 }
 
 /** Returns the names that start with `current`, converted to the letter case that the user is typing. */
-function inCaseOf(current: string, names: readonly string[]): readonly string[] {
+function matchTypedCase(current: string, names: readonly string[]): readonly string[] {
   const isUpper = current !== current.toLowerCase() && current === current.toUpperCase();
   return names
     .filter((name) => name.startsWith(current.toLowerCase()))

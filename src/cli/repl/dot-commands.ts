@@ -6,7 +6,7 @@ import { escapeLine } from '../../terminal/escape-control.ts';
 import { type Row, twoColumns } from '../help/layout.ts';
 import { write } from '../output/output.ts';
 import type { Session } from './session.ts';
-import { applySetting, settingChoices, settingMeanings, settingNames } from './settings.ts';
+import { applySetting, settingChoices, settingDescriptions, settingNames } from './settings.ts';
 
 /** A session with functions that run other commands in it. Both functions return the exit code. */
 export interface Shell {
@@ -30,7 +30,7 @@ const settingCommands = Object.fromEntries(
       applySetting(session.settings, [word, ...words.map((one) => one.toLowerCase())]);
       await session.options.saveSettings?.();
     };
-    return [word, { usage, meaning: settingMeanings[name], run }];
+    return [word, { usage, meaning: settingDescriptions[name], run }];
   }),
 );
 
@@ -65,7 +65,7 @@ const dotCommands: Readonly<Record<string, DotCommand>> = {
   quit: {
     usage: '.quit',
     meaning: 'exit (same as Ctrl-D)',
-    run: async ({ session }) => session.leave(),
+    run: async ({ session }) => session.requestExit(),
   },
 };
 
@@ -102,7 +102,9 @@ export async function runDotCommand(shell: Shell, words: readonly string[]): Pro
 
 async function help(shell: Shell, words: readonly string[]): Promise<number> {
   if (words.length > 0) return shell.runCommand(['help', ...words]);
-  const rows = Object.values(dotCommands).map(({ usage, meaning }): Row => [usage, meaning]);
+  const rows = Object.values(dotCommands).map(
+    ({ usage, meaning: description }): Row => [usage, description],
+  );
   await write(
     shell.session.context.stdout,
     `${twoColumns(rows, '  ')}

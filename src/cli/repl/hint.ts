@@ -5,7 +5,7 @@ import { splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
 import { type CommandContext, findCommand } from '../command-context.ts';
 import { positionAfter } from '../completion/complete-words.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
-import { findForeign, lineInShell, operandsIn, translate } from '../other-tools/translate.ts';
+import { findForeign, formatReplLine, parseOperands, translate } from '../other-tools/translate.ts';
 import { dotCommandArguments } from './dot-commands.ts';
 
 /** Returns the inline hint shown at the end of a line, such as " <key> [value]", or an empty string. */
@@ -29,11 +29,11 @@ function dotArgumentsAfter([name = '', ...rest]: readonly string[]): string {
 function foreignHint(words: readonly string[]): string | undefined {
   try {
     const translation = translate(words);
-    return translation && `= ${escapeLine(lineInShell(translation))}`;
+    return translation && `= ${escapeLine(formatReplLine(translation))}`;
   } catch (error) {
     if (!(error instanceof MokvError)) throw error;
     const { foreign, rest = [] } = findForeign(words) ?? {};
-    return operandsIn(foreign?.usage ?? '')
+    return parseOperands(foreign?.usage ?? '')
       .slice(rest.length)
       .join(' ');
   }

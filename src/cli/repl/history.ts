@@ -42,7 +42,7 @@ export class History {
 
   /** Adds an entry. A multiline entry is joined into one line. */
   async add(text: string): Promise<void> {
-    const entry = onOneLine(text);
+    const entry = toSingleLine(text);
     if (entry.trim() === '' || entry === this.#entries[0]) return;
     this.#entries.unshift(entry);
     this.#entries.splice(limits.entriesMax);
@@ -80,7 +80,7 @@ async function readEntries(path: string): Promise<string[]> {
   return kept;
 }
 
-function onOneLine(text: string): string {
+function toSingleLine(text: string): string {
   if (!text.includes('\n')) return text;
   // Drop any pipe: once the lines are joined, it would pass all later commands to /bin/sh.
   const end = splitTyped(text).commands.flat().at(-1)?.end ?? 0;
@@ -104,9 +104,11 @@ function mayBeSaved(entry: string): boolean {
  */
 function hasPassword(words: readonly string[]): boolean {
   const flag = /^(--secret|-a|--user|--(new-user-)?pass(word)?|--?token)(=|$)/;
-  const ofUser = /(^| )user (passwd \S+ [^-]|add [^-]\S*(:| [^-]))/;
+  const userCommand = /(^| )user (passwd \S+ [^-]|add [^-]\S*(:| [^-]))/;
   return (
-    words[0] === 'auth' || ofUser.test(words.join(' ')) || words.some((word) => flag.test(word))
+    words[0] === 'auth' ||
+    userCommand.test(words.join(' ')) ||
+    words.some((word) => flag.test(word))
   );
 }
 

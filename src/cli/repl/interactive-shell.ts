@@ -11,7 +11,7 @@ import type { History } from './history.ts';
 import { runTyped } from './interpreter.ts';
 import { LineEditor } from './line-editor.ts';
 import { fitsWindow, runPager } from './pager.ts';
-import { promptText, type ServerLink, ServerLinkMonitor } from './prompt.ts';
+import { formatPrompt, type ServerLink, ServerLinkMonitor } from './prompt.ts';
 import type { Session } from './session.ts';
 import { shownContext } from './shell-environment.ts';
 import { type Keyboard, TerminalInput } from './terminal-input.ts';
@@ -19,7 +19,7 @@ import type { TerminalOutput } from './terminal-output.ts';
 
 const limits = {
   /** How long the first prompt waits for the node name. If the name arrives later, the prompt is updated. */
-  firstAnswerMs: 1000,
+  firstResponseMs: 1000,
 } as const;
 
 const continuationPrompt = '... ';
@@ -42,9 +42,9 @@ export class InteractiveShell {
   readonly #options: InteractiveShellOptions;
   readonly #input: TerminalInput;
   readonly #editor: LineEditor;
-  readonly #watch: ServerLinkMonitor;
+  readonly #monitor: ServerLinkMonitor;
   readonly #pasted = new PastedText();
-  readonly #over = Promise.withResolvers<void>();
+  readonly #exited = Promise.withResolvers<void>();
   readonly #lines: string[] = [];
   /** The lines entered so far of a multiline command with an unterminated quote. */
   #unfinished = '';
@@ -52,37 +52,37 @@ export class InteractiveShell {
   #running: AbortController | undefined;
   /** The stdin of the command that is waiting for input. */
   #waitingInput: PromptedInput | undefined;
-  #askedAt = 0;
+  #promptedAt = 0;
 
   constructor(options: InteractiveShellOptions) {
     const { session, input, output } = options;
     this.#options = options;
     this.#input = new TerminalInput(input, {
-      paste: (text) => this.#editor.insert(this.#pasted.shown(text)),
+      paste: (text) => this.#editor.insert(this.#pasted.add(text)),
       interrupt: () => this.#interrupt(),
     });
     this.#editor = new LineEditor(this.#input, output, {
-      line: (text) => this.#take(text),
+      line: (text) => this.#onLine(text),
       interrupt: () => this.#interrupt(),
-      close: () => this.#leave(),
+      close: () => this.#exit(),
       complete: (line) => completeLine(session.context, this.#unfinished + line),
       hint: async (line) => (this.#showsHints ? hintFor(session.context, line) : ''),
     });
-    this.#watch = new ServerLinkMonitor(session, (now, before) => this.#linkChanged(now, before));
+    this.#monitor = new ServerLinkMonitor(session, (now, before) => this.#linkChanged(now, before));
   }
 
   /** Resolves when the user exits or the signal is aborted. */
   async run(): Promise<void> {
     const { output, history, signal } = this.#options;
-    const leave = (): void => this.#leave();
+    const leave = (): void => this.#exit();
     signal.addEventListener('abort', leave, { once: true });
     this.#editor.history = history.entries;
-    await within(limits.firstAnswerMs, this.#watch.refresh());
+    await within(limits.firstResponseMs, this.#monitor.refresh());
     output.write(bracketedPaste.on);
     this.#prompt();
-    await this.#over.promise;
+    await this.#exited.promise;
     signal.removeEventListener('abort', leave);
-    this.#watch.close();
+    this.#monitor.close();
     this.#editor.close();
     this.#input.stopReading();
     output.write(signal.aborted ? `${bracketedPaste.off}\n` : bracketedPaste.off);
@@ -92,7 +92,7 @@ export class InteractiveShell {
   requestLine(input: PromptedInput): void {
     const { screen } = this.#options;
     this.#waitingInput = input;
-    this.#askedAt = performance.now();
+    this.#promptedAt = performance.now();
     this.#editor.promptOver(screen.lastLine);
     this.#input.release();
   }
@@ -106,7 +106,7 @@ export class InteractiveShell {
     try {
       return await work();
     } finally {
-      if (!session.isOver) {
+      if (!session.isExiting) {
         this.#input.resumeReading();
         output.write(bracketedPaste.on);
         for (const redraw of redraws) output.on('resize', redraw);
@@ -133,7 +133,7 @@ export class InteractiveShell {
     this.#editor.clearScreen();
   }
 
-  #take(text: string): void {
+  #onLine(text: string): void {
     const { history, screen } = this.#options;
     // readline has added the raw line to its own history, so replace that list with ours.
     this.#editor.history = history.entries;
@@ -151,7 +151,8 @@ export class InteractiveShell {
   #endWaiting(): PromptedInput | undefined {
     const input = this.#waitingInput;
     this.#waitingInput = undefined;
-    if (input !== undefined) this.#options.session.awayMs += performance.now() - this.#askedAt;
+    if (input !== undefined)
+      this.#options.session.userWaitMs += performance.now() - this.#promptedAt;
     return input;
   }
 
@@ -159,13 +160,13 @@ export class InteractiveShell {
     this.#input.hold();
     for (;;) {
       const line = this.#lines.shift();
-      if (line === undefined || this.#options.session.isOver) break;
+      if (line === undefined || this.#options.session.isExiting) break;
       const text = this.#unfinished + this.#pasted.expand(line);
       const { open } = splitTyped(text);
       this.#unfinished = open === undefined ? '' : `${text}\n`;
       if (open === undefined) await this.#runEntry(text);
     }
-    if (this.#options.session.isOver) return this.#leave();
+    if (this.#options.session.isExiting) return this.#exit();
     this.#prompt();
     this.#input.release();
   }
@@ -182,7 +183,7 @@ export class InteractiveShell {
     this.#waitingInput = undefined;
     screen.freshLine();
     screen.forgetLastLine();
-    void this.#watch.refresh();
+    void this.#monitor.refresh();
   }
 
   /** Ctrl-C stops the running commands, or abandons the typed line. */
@@ -210,12 +211,12 @@ export class InteractiveShell {
     const { session, paint } = this.#options;
     if (this.#unfinished !== '') return continuationPrompt;
     const { production } = session.connection;
-    const text = promptText({
+    const text = formatPrompt({
       context: shownContext(session.connection),
       production,
       readOnly: session.settings.readonly === 'on',
       isInTransaction: session.isInTransaction,
-      link: this.#watch.link,
+      link: this.#monitor.link,
       folder: session.prefix,
     });
     return production ? paint.red(text) : paint.cyan(text);
@@ -227,10 +228,10 @@ export class InteractiveShell {
   }
 
   #linkChanged(now: ServerLink, before: ServerLink): void {
-    if (this.#running !== undefined || this.#options.session.isOver) return;
-    const isBack = now.type === 'connected' && before.type === 'lost';
-    if (isBack) this.#editor.printAbove(`reconnected to ${now.node}\n`);
-    const { failure } = this.#watch;
+    if (this.#running !== undefined || this.#options.session.isExiting) return;
+    const isReconnected = now.type === 'connected' && before.type === 'lost';
+    if (isReconnected) this.#editor.printAbove(`reconnected to ${now.node}\n`);
+    const { failure } = this.#monitor;
     if (now.type === 'lost' && before.type === 'unknown' && failure !== undefined) {
       const { environment } = this.#options.session.context;
       this.#editor.printAbove(
@@ -240,11 +241,11 @@ export class InteractiveShell {
     this.#editor.changePrompt(this.#promptText());
   }
 
-  #leave(): void {
-    this.#options.session.leave();
+  #exit(): void {
+    this.#options.session.requestExit();
     this.#running?.abort('SIGTERM');
     this.#endWaiting()?.answer(undefined);
-    this.#over.resolve();
+    this.#exited.resolve();
   }
 }
 

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { MokvError } from '../../shared/errors.ts';
-import { formatContact, formatRtt } from '../../shared/text/quantity.ts';
+import { formatRtt, formatShortDuration } from '../../shared/text/quantity.ts';
 import {
   hasBareJson,
   hasShellCharacter,
@@ -13,7 +13,7 @@ import { exitCodeOfSignal } from '../exit-codes.ts';
 import { write } from '../output/output.ts';
 import { reportError } from '../report-error.ts';
 import { run } from '../run.ts';
-import { HeldOutput } from './command-output.ts';
+import { BufferedOutput } from './command-output.ts';
 import { asDotCommand, runDotCommand, type Shell } from './dot-commands.ts';
 import { type Pipe, pipeAtTerminal, runPipe } from './pipe.ts';
 import { runCommand } from './run-command.ts';
@@ -60,16 +60,16 @@ export async function runTyped(
       });
     }
     const exit = await runInSequence(session, words.slice(0, -1), signal);
-    return exit !== 0 || session.isOver ? exit : runPiped(session, words.slice(-1), pipe);
+    return exit !== 0 || session.isExiting ? exit : runPiped(session, words.slice(-1), pipe);
   });
 }
 
 function runPiped(session: Session, commands: Commands, script: string): Promise<number> {
-  session.refuseIfReadOnly(`| ${script}`);
+  session.rejectIfReadOnly(`| ${script}`);
   const { terminal, context: screen } = session.options;
   const { context } = session;
   const feed = async (pipe: Pipe): Promise<number> => {
-    const exit = await session.output.into(pipe, () =>
+    const exit = await session.output.redirectTo(pipe, () =>
       runInSequence(session, commands, pipe.signal),
     );
     return exit === exitCodeOfSignal('SIGINT') && !pipe.signal.aborted ? 0 : exit;
@@ -82,37 +82,37 @@ function runPiped(session: Session, commands: Commands, script: string): Promise
 export async function runScriptText(
   session: Session,
   chunks: ScriptText,
-  continues: boolean,
+  continueOnError: boolean,
 ): Promise<number> {
   return runScript(chunks, {
     run: (commands, masked) =>
       rejectShellSyntax(session.options.context, masked, 'script').then(
         () => runInSequence(session, commands, session.signal),
         (error: unknown) => {
-          session.noteNotRun(commands);
+          session.recordSkipped(commands);
           return fail(session, error);
         },
       ),
-    runTogether: (commands) => attempt(session, () => runTogether(session, commands)),
+    runConcurrently: (commands) => attempt(session, () => runConcurrently(session, commands)),
     keyOf: (words) => keyOf(session, words),
     report: (error) => reportError(error, session.context),
     stopped: (line) => write(session.context.stderr, `stopped at line ${line}\n`),
-    isOver: () => session.isOver,
-    continues,
+    isExiting: () => session.isExiting,
+    continueOnError,
   });
 }
 
-async function runTogether(session: Session, commands: Commands): Promise<number> {
+async function runConcurrently(session: Session, commands: Commands): Promise<number> {
   const { context } = session;
   const runs = commands.map(async ([name = '', ...rest]) => {
-    const output = new HeldOutput(context);
+    const output = new BufferedOutput(context);
     const { stdout, stderr } = output;
     const argv = [name.toLowerCase(), ...rest];
     return { output, exit: await run({ ...context, stdout, stderr, argv }) };
   });
-  const ended = await Promise.all(runs);
-  for (const { output } of ended) await output.flush(session.context);
-  return ended.find(({ exit }) => exit !== 0)?.exit ?? 0;
+  const results = await Promise.all(runs);
+  for (const { output } of results) await output.flush(session.context);
+  return results.find(({ exit }) => exit !== 0)?.exit ?? 0;
 }
 
 /**
@@ -127,8 +127,9 @@ function keyOf(session: Session, words: readonly string[]): string | undefined {
   const [first = '', key, ...rest] = words;
   const name = findCommand(session.options.context, first.toLowerCase())?.name;
   const isSimple = words.every((word) => !word.startsWith('-')) && !hasShellCharacter(key ?? '');
-  const isOne = (name === 'set' && rest.length === 1) || (name === 'get' && rest.length === 0);
-  return isSimple && isOne ? key : undefined;
+  const isSingleKey =
+    (name === 'set' && rest.length === 1) || (name === 'get' && rest.length === 0);
+  return isSimple && isSingleKey ? key : undefined;
 }
 
 /** Runs commands in sequence until one fails or `signal` is aborted, and returns the exit code. */
@@ -141,8 +142,8 @@ async function runInSequence(
   let exit = 0;
   for (const [at, words] of commands.entries()) {
     exit = await runWords(session, words);
-    if (exit !== 0) session.noteNotRun(commands.slice(at));
-    if (exit !== 0 || session.isOver) break;
+    if (exit !== 0) session.recordSkipped(commands.slice(at));
+    if (exit !== 0 || session.isExiting) break;
   }
   if (session.options.isInteractive) await session.output.endLine();
   return exit;
@@ -156,23 +157,23 @@ async function runWords(
   const [first = '', ...rest] = words;
   if (first === 'mokv' && rest.length > 0) return runWords(session, rest, isRepeated);
   if (/^[1-9]\d*$/.test(first) && rest.length > 0) return repeat(session, Number(first), rest);
-  const startedAt = performance.now() - session.awayMs;
+  const startedAt = performance.now() - session.userWaitMs;
   const dotWords = asDotCommand(words);
   const exit = await attempt(session, () =>
     dotWords === undefined
       ? runCommand(session, words, isRepeated)
-      : runDotCommand(shellOf(session), dotWords),
+      : runDotCommand(createShell(session), dotWords),
   );
-  const elapsedMs = performance.now() - session.awayMs - startedAt;
+  const elapsedMs = performance.now() - session.userWaitMs - startedAt;
   const isSlow =
     session.options.isInteractive && !session.output.pipe && elapsedMs >= limits.slowMs;
   if (isSlow || session.settings.timing === 'on') {
-    await write(session.context.stderr, `(${elapsedText(elapsedMs)})\n`);
+    await write(session.context.stderr, `(${formatElapsed(elapsedMs)})\n`);
   }
   return exit;
 }
 
-function shellOf(session: Session): Shell {
+function createShell(session: Session): Shell {
   return {
     session,
     runCommand: (words) => runCommand(session, words),
@@ -189,8 +190,8 @@ async function repeat(session: Session, count: number, words: readonly string[])
       session.context,
     );
   }
-  for (let turn = 0; turn < count; turn += 1) {
-    const exit = await runWords(session, words, turn > 0);
+  for (let iteration = 0; iteration < count; iteration += 1) {
+    const exit = await runWords(session, words, iteration > 0);
     if (exit !== 0) return exit;
   }
   return 0;
@@ -200,7 +201,7 @@ async function repeat(session: Session, count: number, words: readonly string[])
 async function attempt(session: Session, command: () => Promise<number>): Promise<number> {
   try {
     if (session.output.isClosed) {
-      session.leave();
+      session.requestExit();
       throw new MokvError('CANCELLED', 'stdout was closed: the remaining commands did not run');
     }
     const exit = await command();
@@ -218,6 +219,6 @@ function fail(session: Session, error: unknown): Promise<number> {
   return reportError(error, session.context);
 }
 
-function elapsedText(ms: number): string {
-  return ms < 1000 ? formatRtt(ms) : formatContact(ms);
+function formatElapsed(ms: number): string {
+  return ms < 1000 ? formatRtt(ms) : formatShortDuration(ms);
 }

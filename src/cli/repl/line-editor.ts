@@ -35,7 +35,7 @@ export class LineEditor {
   readonly #output: OutputStream;
   readonly #events: LineEditorEvents;
   #isSearching = false;
-  #hintTurn = 0;
+  #hintGeneration = 0;
 
   constructor(input: TerminalInput, output: OutputStream, events: LineEditorEvents) {
     this.#output = output;
@@ -121,19 +121,19 @@ export class LineEditor {
   }
 
   #clearHint(): void {
-    this.#hintTurn += 1;
+    this.#hintGeneration += 1;
     if (!this.#isSearching && this.#isAtEnd()) this.#output.write('\x1b[J');
   }
 
   async #showHint(): Promise<void> {
-    const turn = this.#hintTurn;
+    const generation = this.#hintGeneration;
     const { line } = this.#server;
     if (this.#isSearching || line === '' || !this.#isAtEnd()) return;
     const hint = await this.#events.hint(line);
-    const room = (this.#output.columns ?? 80) - this.#server.getCursorPos().cols - 1;
+    const freeColumns = (this.#output.columns ?? 80) - this.#server.getCursorPos().cols - 1;
     // Replace non-ASCII characters, because moving the cursor back assumes one column per character.
-    const shown = hint.replace(/[^ -~]/gu, '?').slice(0, Math.max(room, 0));
-    if (shown === '' || turn !== this.#hintTurn) return;
+    const shown = hint.replace(/[^ -~]/gu, '?').slice(0, Math.max(freeColumns, 0));
+    if (shown === '' || generation !== this.#hintGeneration) return;
     this.#output.write(`\x1b[2m${shown}\x1b[22m\x1b[${shown.length}D`);
   }
 

@@ -2,10 +2,10 @@ import { Readable } from 'node:stream';
 import { MokvError } from '../../shared/errors.ts';
 
 /** Creates a stdin that fails when read. An empty stream would be mistaken for an empty value. */
-export function noInput(why: string, hint = 'specify a value or a file'): Readable {
+export function noInput(message: string, hint = 'specify a value or a file'): Readable {
   return new Readable({
     read() {
-      this.destroy(new MokvError('USAGE', why, { hint }));
+      this.destroy(new MokvError('USAGE', message, { hint }));
     },
   });
 }

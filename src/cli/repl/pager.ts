@@ -1,16 +1,18 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expandTabs, widthOf } from '../../terminal/terminal-text.ts';
-import { formatsOf } from '../arguments/argv.ts';
+import { requestedFormats } from '../arguments/argv.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
+import { withCtrlCIntercepted } from '../programs/intercept-signal.ts';
 import { runChild } from '../programs/run-child.ts';
-import { takingCtrlC } from '../programs/take-signal.ts';
 
 const pagedCommands = 'get list ls tree history ttl diff export events schema help'.split(' ');
 
 /** Whether a command's output should be paged: it is text, may be long, and is not an endless stream. */
 export function isPaged(name: string, { argv, environment }: CommandContext): boolean {
   const follows = name === 'events' && argv.some((word) => /^(-[a-z]*f|--follow)/.test(word));
-  return pagedCommands.includes(name) && !follows && !formatsOf(argv, environment).includes('raw');
+  return (
+    pagedCommands.includes(name) && !follows && !requestedFormats(argv, environment).includes('raw')
+  );
 }
 
 /** Whether the text fits in the window with one row left for the prompt. */
@@ -36,7 +38,7 @@ export async function runPager(
   const pager = environment.pager ?? 'command -v less >/dev/null || exit 127; exec less';
   // Configure less as git does: show colors (R) and leave the last page on the screen (X).
   const script = `trap : INT; export LESS="-R \${LESS--FX}"; ${pager}`;
-  const exit = await takingCtrlC(() =>
+  const exit = await withCtrlCIntercepted(() =>
     runChild({ words: ['/bin/sh', '-c', script], input }, signal),
   );
   return exit !== 126 && exit !== 127;

@@ -1,9 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { variableNames } from '../../client/contexts/connection-environment.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
+import { withCtrlCIntercepted } from '../programs/intercept-signal.ts';
 import { Launcher } from '../programs/launcher.ts';
 import { runChild } from '../programs/run-child.ts';
-import { takingCtrlC } from '../programs/take-signal.ts';
 
 /** The write end of a pipe to the program after a `|`. */
 export interface Pipe {
@@ -26,7 +26,7 @@ export function pipeAtTerminal(
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
   // The trap makes sh wait for a program that survives Ctrl-C, such as less.
-  return takingCtrlC(
+  return withCtrlCIntercepted(
     () => runPipe({ ...context, signal }, `trap : INT; ${script}`, feed),
     () => stop.abort('SIGINT'),
   );

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
-import { linkTo, type PromptState, promptText, type ServerLink } from './prompt.ts';
+import { formatPrompt, type PromptState, type ServerLink, toServerLink } from './prompt.ts';
 
 const leader: ServerLink = { type: 'connected', node: 'n1', role: 'leader', leaderId: 'n1' };
 
@@ -20,7 +20,7 @@ describe('the prompt', () => {
   ])('%j is %j', (state, prompt) => {
     const none = { context: undefined, production: false, readOnly: false };
     const whole = { ...none, isInTransaction: false, link: leader };
-    expect(promptText({ ...whole, ...state })).toBe(prompt);
+    expect(formatPrompt({ ...whole, ...state })).toBe(prompt);
   });
 
   it.each([
@@ -35,6 +35,11 @@ describe('the prompt', () => {
       leaderId: 'n2',
       servers: [{ id: 'n1', voter }],
     });
-    expect(linkTo(status)).toEqual({ type: 'connected', node: 'n1', role: shown, leaderId: 'n2' });
+    expect(toServerLink(status)).toEqual({
+      type: 'connected',
+      node: 'n1',
+      role: shown,
+      leaderId: 'n2',
+    });
   });
 });

@@ -35,18 +35,18 @@ export interface PromptState {
 }
 
 /** Derives the connection state from a server's status response. */
-export function linkTo(status: mokv.v1.StatusResponse): ServerLink {
+export function toServerLink(status: mokv.v1.StatusResponse): ServerLink {
   const { nodeId, leaderId, servers, role } = status;
   const isVoter = servers.find(({ id }) => id === nodeId)?.voter ?? false;
   return {
     type: 'connected',
     node: nodeId,
-    role: isVoter ? roleNamed(role) : 'non-voter',
+    role: isVoter ? parseRole(role) : 'non-voter',
     leaderId,
   };
 }
 
-function roleNamed(role: string): NodeRole {
+function parseRole(role: string): NodeRole {
   return role === 'leader' || role === 'candidate' ? role : 'follower';
 }
 
@@ -54,7 +54,7 @@ function roleNamed(role: string): NodeRole {
  * Formats a prompt such as "prod n1* RO config/> ": the context, the connected node (starred if it is the leader), the
  * access mode, and the current folder.
  */
-export function promptText(state: PromptState): string {
+export function formatPrompt(state: PromptState): string {
   const { context, production, readOnly, isInTransaction, link, folder } = state;
   const access = readOnly ? ['RO'] : production ? ['RW'] : [];
   const transaction = isInTransaction ? ['(TXN)'] : [];
@@ -136,21 +136,23 @@ export class ServerLinkMonitor {
     const options = { timeout: limits.statusMs };
     const run = { ...this.#session.context, signal: this.#closed.signal, options };
     try {
-      const status = await withClient(run, (client, call) => this.#statusOf(client.cluster, call));
-      return linkTo(status);
+      const status = await withClient(run, (client, call) =>
+        this.#fetchStatus(client.cluster, call),
+      );
+      return toServerLink(status);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
       this.#failure = error;
       if (error.code === 'PERMISSION_DENIED') this.#denied = connection;
-      const mayNotAsk = error.code === 'PERMISSION_DENIED' || error.code === 'UNIMPLEMENTED';
-      return { type: mayNotAsk ? 'unknown' : 'lost' };
+      const isStatusRejected = error.code === 'PERMISSION_DENIED' || error.code === 'UNIMPLEMENTED';
+      return { type: isStatusRejected ? 'unknown' : 'lost' };
     }
   }
 
   /** Tries the endpoint that last responded, then the other endpoints, then any server known to the client. */
-  async #statusOf(cluster: ClusterClient, call: CallLimits): Promise<mokv.v1.StatusResponse> {
+  async #fetchStatus(cluster: ClusterClient, call: CallLimits): Promise<mokv.v1.StatusResponse> {
     const endpoints = this.#session.connection.endpoints.value.map(parseEndpoint);
-    for (let turn = 0; turn < endpoints.length; turn += 1) {
+    for (let attempt = 0; attempt < endpoints.length; attempt += 1) {
       const at = endpoints[this.#endpoint % endpoints.length];
       const deadline = Math.min(call.deadline, Date.now() + limits.endpointMs);
       try {

@@ -2,10 +2,10 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { commandIndex, splitCommandLine, withFlags } from '../arguments/argv.ts';
-import { asksForHelp, type CommandContext, findCommand, mayChange } from '../command-context.ts';
-import { lineAtRoot } from '../keys/key-to-paste.ts';
+import { type CommandContext, findCommand, isHelpRequest, mayChange } from '../command-context.ts';
+import { commandAtRoot } from '../keys/key-to-paste.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
-import { lineInShell, translate, writeItAs } from '../other-tools/translate.ts';
+import { formatReplLine, suggestionError, translate } from '../other-tools/translate.ts';
 import { write } from '../output/output.ts';
 import { run } from '../run.ts';
 import { isFolderCommand } from './folders/folder-commands.ts';
@@ -28,15 +28,15 @@ export async function runCommand(
   const words = await withLowerCaseNames({ commands: session.commands }, typed);
   const start = commandIndex(words);
   const translation = translate(withFlags(words.slice(start), words.slice(0, start)));
-  if (translation === undefined) return runOwn(session, await withListForLs(words));
-  const line = lineInShell(translation);
+  if (translation === undefined) return runNative(session, await withListForLs(words));
+  const line = formatReplLine(translation);
   if (translation.caveat !== undefined) {
-    const shown = translation.isForAllKeys ? lineAtRoot(session.context, line) : line;
-    throw writeItAs(shown, translation.caveat);
+    const shown = translation.isForAllKeys ? commandAtRoot(session.context, line) : line;
+    throw suggestionError(shown, translation.caveat);
   }
   if (!isRepeated) await write(session.context.stderr, `= ${escapeLine(line)}\n`);
-  if (translation.operations === undefined) return runOwn(session, translation.words);
-  session.refuseIfReadOnly(words[start] ?? '');
+  if (translation.operations === undefined) return runNative(session, translation.words);
+  session.rejectIfReadOnly(words[start] ?? '');
   await session.transactions.run(session.context, translation.operations);
   return 0;
 }
@@ -48,17 +48,17 @@ async function withListForLs(words: readonly string[]): Promise<readonly string[
   return isList ? words.with(at, 'list') : words;
 }
 
-async function runOwn(session: Session, words: readonly string[]): Promise<number> {
+async function runNative(session: Session, words: readonly string[]): Promise<number> {
   const context = session.contextFor(words);
   const { commands } = session;
   if (/^(help|\?|--help|-h|help (multi|exec|discard))$/i.test(words.join(' '))) {
     await write(context.stdout, shellHelp(context));
     return 0;
   }
-  if (asksForHelp(words)) return runNamed(session, 'help', { ...context, commands, argv: words });
+  if (isHelpRequest(words)) return runNamed(session, 'help', { ...context, commands, argv: words });
   const { name = '' } = splitCommandLine(words);
   const entry = findCommand({ commands }, name);
-  if (entry !== undefined && !session.offers(entry)) {
+  if (entry !== undefined && !session.supports(entry)) {
     throw new MokvError('USAGE', `command ${quoted(name)} is not available in the REPL`, {
       hint: `run 'mokv ${name}' from your shell`,
     });
@@ -68,8 +68,8 @@ async function runOwn(session: Session, words: readonly string[]): Promise<numbe
   if (isFolderCommand(entry))
     return runNamed(session, name, { ...context, folder: session.folder, argv: words });
   const isChange = session.transactions.commitsChanges(words) || mayChange(context, words);
-  if (isChange) session.refuseIfReadOnly(name);
-  if (await session.transactions.take(context, words)) return 0;
+  if (isChange) session.rejectIfReadOnly(name);
+  if (await session.transactions.handle(context, words)) return 0;
   // Cancel a read when the pipe's consumer (such as head) exits early. Writes run to completion.
   const signal =
     session.output.pipe && !isChange
@@ -96,7 +96,7 @@ async function runNamed(session: Session, name: string, context: CommandContext)
         }),
       )
     : await terminal.lend(() => run(context));
-  session.awayMs += performance.now() - awayAt;
+  session.userWaitMs += performance.now() - awayAt;
   return exit;
 }
 
@@ -110,7 +110,7 @@ function runTop(session: Session, context: CommandContext): Promise<number> {
   const lend = async (show: () => Promise<void>): Promise<void> => {
     const openedAt = performance.now();
     await terminal.lend(() => show().then(() => 0));
-    session.awayMs += performance.now() - openedAt;
+    session.userWaitMs += performance.now() - openedAt;
   };
   return run({ ...context, argv, dashboardHost: { type: 'repl', lend } });
 }

@@ -6,7 +6,7 @@ import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
-import { colorLevel, paintFor } from '../output/color.ts';
+import { colorLevel, loadChalk } from '../output/color.ts';
 import { reportError } from '../report-error.ts';
 import { History, historyPath } from './history.ts';
 import { InteractiveShell, PromptedInput } from './interactive-shell.ts';
@@ -22,7 +22,7 @@ export async function runInteractive(
   home: HostPort | undefined,
 ): Promise<number> {
   const { environment, signal } = outer;
-  const paint = await paintFor(colorLevel({}, environment, outer.stdout));
+  const paint = await loadChalk(colorLevel({}, environment, outer.stdout));
   const screen = new TerminalOutput(outer.stdout, outer.stderr, paint);
   const connection = await resolveConnection(environment, {});
   const context: CommandContext = {

@@ -33,10 +33,10 @@ const limits = {
 /** The dashboard's REPL session. It cannot switch clusters or take over the terminal. */
 class DashboardSession extends Session {
   /** Ignores `exit`, because the session lasts as long as the dashboard. */
-  override leave(): void {}
+  override requestExit(): void {}
 
-  override offers(entry: CommandEntry): boolean {
-    return entry.name !== 'top' && super.offers(entry);
+  override supports(entry: CommandEntry): boolean {
+    return entry.name !== 'top' && super.supports(entry);
   }
 
   override async useContext(): Promise<void> {
@@ -46,7 +46,7 @@ class DashboardSession extends Session {
   }
 }
 
-function refuseExec(words: readonly string[]): void {
+function rejectExec(words: readonly string[]): void {
   if (!words.some((word) => /^--exec(=|$)/.test(word))) return;
   throw new MokvError('USAGE', '--exec requires its own terminal');
 }
@@ -103,10 +103,10 @@ class ConsoleShell implements CommandShell {
           hint: this.#terminal?.readOnlyHint,
         });
       },
-      checkCommand: refuseExec,
+      checkCommand: rejectExec,
     });
     this.commands = ['mokv', ...this.#session.commands.map(({ name }) => name)];
-    this.#stopConnecting = connectAhead(this.#session.context);
+    this.#stopConnecting = preconnect(this.#session.context);
   }
 
   async run(line: string, terminal: LineTerminal): Promise<number> {
@@ -182,7 +182,7 @@ class ConsoleShell implements CommandShell {
  * Connects early so that the client's load balancer discovers the nodes before the first command.
  * @returns a function that cancels the call.
  */
-function connectAhead(context: CommandContext): () => Promise<unknown> {
+function preconnect(context: CommandContext): () => Promise<unknown> {
   const stop = new AbortController();
   const options = { timeout: limits.connectMs };
   // Ignore errors here. A command that hits the same error will report it.
@@ -210,7 +210,7 @@ class LineStream extends Writable implements OutputStream {
   readonly #terminal: () => LineTerminal | undefined;
   readonly #tone: Tone;
   readonly #decoder = new StringDecoder('utf8');
-  #begun = '';
+  #partialLine = '';
 
   constructor(terminal: () => LineTerminal | undefined, tone: Tone) {
     super();
@@ -228,13 +228,14 @@ class LineStream extends Writable implements OutputStream {
 
   /** Flushes a final line that has no trailing newline. */
   endLine(): void {
-    if (this.#begun !== '') this.#terminal()?.onLine(plain(expandTabs(this.#begun), this.#tone));
-    this.#begun = '';
+    if (this.#partialLine !== '')
+      this.#terminal()?.onLine(plain(expandTabs(this.#partialLine), this.#tone));
+    this.#partialLine = '';
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
-    const lines = (this.#begun + this.#decoder.write(chunk)).split('\n');
-    this.#begun = lines.pop() ?? '';
+    const lines = (this.#partialLine + this.#decoder.write(chunk)).split('\n');
+    this.#partialLine = lines.pop() ?? '';
     for (const line of lines) this.#terminal()?.onLine(plain(expandTabs(line), this.#tone));
     done();
   }

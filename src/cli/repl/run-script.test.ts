@@ -46,12 +46,12 @@ async function linesRun(chunks: Parameters<typeof runScript>[0]): Promise<unknow
       ran.push(commands);
       return 0;
     },
-    runTogether: async () => 0,
+    runConcurrently: async () => 0,
     keyOf: () => undefined,
     report: async () => 2,
     stopped: async () => undefined,
-    isOver: () => false,
-    continues: false,
+    isExiting: () => false,
+    continueOnError: false,
   });
   return ran;
 }

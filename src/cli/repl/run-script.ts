@@ -1,14 +1,14 @@
 import { MokvError } from '../../shared/errors.ts';
 import { decodeLines } from '../../shared/formats/text.ts';
 import { maskedWordsOf, type SplitText, splitText, wordsOf } from '../../terminal/shell-words.ts';
-import { checkOpenCommand } from '../arguments/read-input.ts';
+import { checkMultilineCommand } from '../arguments/read-input.ts';
 
 /** Script text, in chunks with arbitrary boundaries. */
 export type ScriptText = AsyncIterable<string | Uint8Array> | Iterable<string>;
 
 const limits = {
   /** Maximum number of concurrent commands. */
-  togetherMax: 64,
+  concurrencyMax: 64,
 } as const;
 
 interface ScriptRun {
@@ -18,7 +18,7 @@ interface ScriptRun {
     masked: ScriptEntry['masked'],
   ) => Promise<number>;
   /** Runs commands concurrently, prints their output in order, and returns the first nonzero exit code. */
-  readonly runTogether: (commands: readonly (readonly string[])[]) => Promise<number>;
+  readonly runConcurrently: (commands: readonly (readonly string[])[]) => Promise<number>;
   /** Returns the single key that a command uses, or undefined if the command must wait for earlier commands. */
   readonly keyOf: (words: readonly string[]) => string | undefined;
   /** Reports an error in the script itself and returns the exit code. */
@@ -26,9 +26,9 @@ interface ScriptRun {
   /** Reports the line at which a script stopped. */
   readonly stopped: (line: number) => Promise<void>;
   /** Whether the REPL has been asked to exit. */
-  readonly isOver: () => boolean;
+  readonly isExiting: () => boolean;
   /** Whether to continue after an error. The first error determines the exit code. */
-  readonly continues: boolean;
+  readonly continueOnError: boolean;
 }
 
 /**
@@ -38,11 +38,11 @@ interface ScriptRun {
 export async function runScript(chunks: ScriptText, script: ScriptRun): Promise<number> {
   let exit = 0;
   try {
-    for await (const entries of stepsOf(chunks, script)) {
+    for await (const entries of readSteps(chunks, script)) {
       const code = await runStep(entries, script);
       exit ||= code;
-      if (script.isOver()) break;
-      if (code === 0 || script.continues) continue;
+      if (script.isExiting()) break;
+      if (code === 0 || script.continueOnError) continue;
       await script.stopped(entries[0].line);
       break;
     }
@@ -57,12 +57,12 @@ export async function runScript(chunks: ScriptText, script: ScriptRun): Promise<
 /** A unit of script execution: one script entry, or a batch of single-command entries that run concurrently. */
 type Step = readonly [ScriptEntry, ...ScriptEntry[]];
 
-async function* stepsOf(chunks: ScriptText, script: ScriptRun): AsyncGenerator<Step, void, void> {
-  for await (const entries of entriesOf(chunks)) {
+async function* readSteps(chunks: ScriptText, script: ScriptRun): AsyncGenerator<Step, void, void> {
+  for await (const entries of readEntries(chunks)) {
     let next = 0;
     for (;;) {
-      const window = entries.slice(next, next + limits.togetherMax);
-      const [first, ...others] = window.slice(0, togetherCount(window, script));
+      const window = entries.slice(next, next + limits.concurrencyMax);
+      const [first, ...others] = window.slice(0, countConcurrent(window, script));
       if (first === undefined) break;
       yield [first, ...others];
       next += 1 + others.length;
@@ -72,17 +72,20 @@ async function* stepsOf(chunks: ScriptText, script: ScriptRun): AsyncGenerator<S
 
 function runStep(step: Step, script: ScriptRun): Promise<number> {
   const [{ commands, masked, open }] = step;
-  if (step.length > 1) return script.runTogether(step.flatMap((entry) => entry.commands));
-  return open === undefined ? script.run(commands, masked) : script.report(unclosed(open));
+  if (step.length > 1) return script.runConcurrently(step.flatMap((entry) => entry.commands));
+  return open === undefined ? script.run(commands, masked) : script.report(unterminatedError(open));
 }
 
 /**
  * Counts the leading entries that can run concurrently because they use distinct keys (at least 1). If the script stops
  * on errors, nothing runs concurrently, since each command depends on the previous one succeeding.
  */
-function togetherCount(entries: readonly ScriptEntry[], { continues, keyOf }: ScriptRun): number {
+function countConcurrent(
+  entries: readonly ScriptEntry[],
+  { continueOnError, keyOf }: ScriptRun,
+): number {
   const keys = new Set<string>();
-  for (const { commands, open } of continues ? entries : []) {
+  for (const { commands, open } of continueOnError ? entries : []) {
     const [words = [], ...others] = commands;
     const key = open === undefined && others.length === 0 ? keyOf(words) : undefined;
     if (key === undefined || keys.has(key)) break;
@@ -102,7 +105,9 @@ interface ScriptEntry {
 }
 
 /** Parses a script incrementally. For each input chunk, yields the entries (logical lines) that are now complete. */
-async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEntry[], void, void> {
+async function* readEntries(
+  chunks: ScriptText,
+): AsyncGenerator<readonly ScriptEntry[], void, void> {
   let pending: string[] = [];
   let open: SplitText['open'];
   let line = 0;
@@ -112,23 +117,23 @@ async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEnt
     for (const text of lines) {
       line += 1;
       chars += text.length;
-      checkOpenCommand(chars, pending.push(text));
+      checkMultilineCommand(chars, pending.push(text));
       const split = splitIfComplete(pending, open);
       open = split.open;
       // Normalize CRLF and CR to LF after a continuation backslash. Line endings inside quotes are preserved.
       if (open === '\\') pending[pending.length - 1] = text.replace(lineEnd, '\n');
       if (open !== undefined) continue;
-      entries.push(entryOf(split, line - pending.length + 1));
+      entries.push(toEntry(split, line - pending.length + 1));
       pending = [];
       chars = 0;
     }
     yield entries;
   }
   if (pending.length === 0) return;
-  yield [entryOf(splitLines(pending), line - pending.length + 1)];
+  yield [toEntry(splitLines(pending), line - pending.length + 1)];
 }
 
-function entryOf({ commands, open }: SplitText, line: number): ScriptEntry {
+function toEntry({ commands, open }: SplitText, line: number): ScriptEntry {
   return { commands: wordsOf(commands), masked: maskedWordsOf(commands), open, line };
 }
 
@@ -145,7 +150,7 @@ function splitLines(lines: readonly string[]): SplitText {
   return splitText(lines.join('').replace(lineEnd, ''));
 }
 
-function unclosed(open: NonNullable<SplitText['open']>): MokvError {
+function unterminatedError(open: NonNullable<SplitText['open']>): MokvError {
   const what = open === '\\' ? 'trailing backslash' : `unterminated quote ${open}`;
   return new MokvError('USAGE', `unexpected end of input: ${what}`, {
     hint: 'complete the command, or escape the character with a backslash',

@@ -14,7 +14,7 @@ export interface ShellRun {
   /** Commands to run instead of reading stdin. */
   readonly commands: string | undefined;
   /** Whether to continue after a command fails. */
-  readonly continues: boolean;
+  readonly continueOnError: boolean;
   /** The address of the node that runs in this process. */
   readonly home?: HostPort;
 }
@@ -30,11 +30,11 @@ export async function runShell(context: CommandContext, shell: ShellRun): Promis
   }
   const lines = untilAborted(stdin, context.signal);
   // The script is read from stdin, so don't let its commands read stdin: they would consume the rest of the script.
-  const taken = noInput(
+  const unavailableStdin = noInput(
     'cannot read a value from stdin: the script is being read from it',
     "use 'set KEY VALUE' or 'set KEY @file'",
   );
-  return runScriptIn({ ...context, stdin: taken }, lines, shell);
+  return runScriptIn({ ...context, stdin: unavailableStdin }, lines, shell);
 }
 
 /** Yields chunks until the signal is aborted, even if stdin stays open and idle. */
@@ -54,12 +54,12 @@ async function* untilAborted(
 async function runScriptIn(
   context: CommandContext,
   chunks: ScriptText,
-  { continues, home }: ShellRun,
+  { continueOnError, home }: ShellRun,
 ): Promise<number> {
   const connection = await resolveConnection(context.environment, {});
   const session = new Session({ context, connection, home, isInteractive: false });
   try {
-    const exit = await runScriptText(session, chunks, continues);
+    const exit = await runScriptText(session, chunks, continueOnError);
     if (exit === 0 && session.isInTransaction) return await reportOpenTransaction(context);
     return context.signal.aborted ? exitCodeOfSignal(context.signal.reason) : exit;
   } finally {

@@ -5,25 +5,25 @@ import { ignoreMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { decodeText } from '../../shared/formats/text.ts';
 import { splitText, wordsOf } from '../../terminal/shell-words.ts';
-import { reworded } from '../errors.ts';
+import { wrapError } from '../errors.ts';
 import { asDotCommand } from './dot-commands.ts';
-import { applySetting, defaultSettings, type Settings, settingLines } from './settings.ts';
+import { applySetting, defaultSettings, type Settings, serializeSettings } from './settings.ts';
 
 /** Reads the saved settings, one command per line, such as `.mode json`. Throws CONFIG for an invalid line. */
 export async function readSettings(path: string | undefined): Promise<Settings> {
   const settings = defaultSettings();
-  for (const words of wordsOf(splitText(await textOf(path)).commands)) {
+  for (const words of wordsOf(splitText(await readText(path)).commands)) {
     try {
       applySetting(settings, asDotCommand(words) ?? words);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
-      throw reworded(error, { code: 'CONFIG', message: `${path}: ${error.message}` });
+      throw wrapError(error, { code: 'CONFIG', message: `${path}: ${error.message}` });
     }
   }
   return settings;
 }
 
-async function textOf(path: string | undefined): Promise<string> {
+async function readText(path: string | undefined): Promise<string> {
   if (path === undefined) return '';
   const file = await readSmallFile(path).catch(ignoreMissingFile);
   return file ? decodeText(file.bytes, path) : '';
@@ -33,6 +33,6 @@ async function textOf(path: string | undefined): Promise<string> {
 export async function writeSettings(path: string | undefined, settings: Settings): Promise<void> {
   if (path === undefined) return;
   await makePrivateDirectory(dirname(path));
-  const text = settingLines(settings);
+  const text = serializeSettings(settings);
   await writeNewFile({ path, text, access: 'private', ifPresent: 'replace' });
 }

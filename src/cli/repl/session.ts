@@ -5,7 +5,7 @@ import {
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { endOfFlags, formatsOf } from '../arguments/argv.ts';
+import { endOfFlags, requestedFormats } from '../arguments/argv.ts';
 import { ClientPool } from '../client-pool.ts';
 import type { CommandContext, CommandEntry, CurrentFolder } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
@@ -17,7 +17,7 @@ import { environmentFor } from './shell-environment.ts';
 import { Transactions } from './transaction.ts';
 
 /** Operations on the REPL's terminal. Both return the exit code of `work`. */
-interface OwnTerminal {
+interface SessionTerminal {
   /** Hands the keyboard and screen over to the programs that `work` runs. */
   lend(work: () => Promise<number>): Promise<number>;
   /**
@@ -36,7 +36,7 @@ interface SessionOptions {
   readonly settings?: Settings;
   /** The address of the node that runs in this process. */
   readonly home?: HostPort | undefined;
-  readonly terminal?: OwnTerminal;
+  readonly terminal?: SessionTerminal;
   readonly trace?: ClientPool['trace'];
   /** Whether commands are entered interactively rather than read from a script. */
   readonly isInteractive: boolean;
@@ -57,7 +57,7 @@ export class Session {
   /** Cancels the commands on the current line. */
   signal: AbortSignal;
   /** Time spent in prompts, pagers and editors, which is excluded from command timings. */
-  awayMs = 0;
+  userWaitMs = 0;
   /**
    * Whether the current command was generated with absolute key names, which must not be resolved against the current
    * folder.
@@ -71,7 +71,7 @@ export class Session {
   #hasRunCd = false;
   #isFolderUnknown = false;
   #scriptDepth = 0;
-  #isOver = false;
+  #isExiting = false;
 
   constructor(options: SessionOptions) {
     this.options = options;
@@ -116,7 +116,7 @@ export class Session {
    * Records commands that failed or were skipped. If they include a `cd`, marks the current folder as unknown. This is
    * unnecessary on a terminal, where the prompt shows the folder.
    */
-  noteNotRun(commands: readonly (readonly string[])[]): void {
+  recordSkipped(commands: readonly (readonly string[])[]): void {
     if (this.options.terminal !== undefined || !commands.some(isCd)) return;
     this.#hasRunCd = true;
     this.#isFolderUnknown = true;
@@ -140,8 +140,8 @@ export class Session {
   }
 
   /** Whether the REPL has been asked to exit. */
-  get isOver(): boolean {
-    return this.#isOver;
+  get isExiting(): boolean {
+    return this.#isExiting;
   }
 
   /** The context for one command. */
@@ -161,11 +161,11 @@ export class Session {
       ...(completeKeys === 'on' ? {} : { completeKeys }),
     };
     const { context } = this.options;
-    const isRaw = formatsOf(words.slice(0, endOfFlags(words)), environment).includes('raw');
+    const isRaw = requestedFormats(words.slice(0, endOfFlags(words)), environment).includes('raw');
     return {
       ...context,
       argv: [],
-      commands: this.commands.filter((entry) => this.offers(entry)),
+      commands: this.commands.filter((entry) => this.supports(entry)),
       folder: this.hasPaths ? this.folder : undefined,
       environment,
       // Disable prompts in a pipeline, because the program after the pipe owns the keyboard.
@@ -178,17 +178,17 @@ export class Session {
   }
 
   /** The terminal available to the current command. Undefined in scripts and pipelines. */
-  get terminal(): OwnTerminal | undefined {
+  get terminal(): SessionTerminal | undefined {
     return this.output.pipe === undefined && this.#scriptDepth === 0
       ? this.options.terminal
       : undefined;
   }
 
-  offers({ name, ownsTerminal }: CommandEntry): boolean {
+  supports({ name, ownsTerminal }: CommandEntry): boolean {
     return !ownsTerminal || (name === 'edit' && this.terminal !== undefined);
   }
 
-  refuseIfReadOnly(name: string): void {
+  rejectIfReadOnly(name: string): void {
     if (this.settings.readonly === 'off') return;
     const message = `cannot run ${quoted(name)} in read-only mode`;
     const hint = this.options.readOnlyHint?.() ?? "run '.readonly off' to allow writes";
@@ -213,12 +213,12 @@ export class Session {
     await this.#clients.close();
   }
 
-  leave(): void {
-    this.#isOver = true;
+  requestExit(): void {
+    this.#isExiting = true;
   }
 
   async close(): Promise<void> {
-    this.leave();
+    this.requestExit();
     this.output.closeFile();
     await this.#clients.close();
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { applySetting, defaultSettings, settingLines } from './settings.ts';
+import { applySetting, defaultSettings, serializeSettings } from './settings.ts';
 
 describe('settings', () => {
   it('change one by one', () => {
@@ -25,10 +25,10 @@ describe('settings', () => {
 
   it('are saved as dot commands, except for session-only settings', () => {
     const settings = defaultSettings();
-    expect(settingLines(settings)).toBe('');
+    expect(serializeSettings(settings)).toBe('');
     for (const words of ['mode table', 'complete keys off', 'readonly on']) {
       applySetting(settings, words.split(' '));
     }
-    expect(settingLines(settings)).toBe('.mode table\n.complete keys off\n');
+    expect(serializeSettings(settings)).toBe('.mode table\n.complete keys off\n');
   });
 });

@@ -16,7 +16,7 @@ type SettingName = keyof typeof settingChoices;
 export type Settings = { [Name in SettingName]: (typeof settingChoices)[Name][number] };
 
 /** Setting descriptions for `.help`. */
-export const settingMeanings: Readonly<Record<SettingName, string>> = {
+export const settingDescriptions: Readonly<Record<SettingName, string>> = {
   mode: 'output format; auto varies by command',
   consistency: "stale: read the node's local state",
   timing: 'show the duration of every command',
@@ -63,7 +63,7 @@ function unknownSetting(words: readonly string[]): MokvError {
 }
 
 /** Serializes the non-default settings for the settings file. */
-export function settingLines(settings: Settings): string {
+export function serializeSettings(settings: Settings): string {
   const defaults = defaultSettings();
   return settingNames
     .filter((name) => !unsaved.includes(name) && settings[name] !== defaults[name])

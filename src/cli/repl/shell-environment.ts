@@ -22,10 +22,10 @@ export function environmentFor(environment: Environment, options: AddressOptions
     ...((replacesAll || cert || key || tokenFile) && { token: undefined, tokenFile: undefined }),
     ...(tokenFile && { cert: undefined, key: undefined }),
     ...(replacesAll && { access: undefined }),
-    ...chosen({ context, endpoints }, context !== undefined),
-    ...chosen(identity, replacesAll),
+    ...pickOverrides({ context, endpoints }, context !== undefined),
+    ...pickOverrides(identity, replacesAll),
     // Certificate flags override an insecure setting from the environment, and vice versa.
-    ...chosen({ insecure }, context !== undefined || isIdentityGiven),
+    ...pickOverrides({ insecure }, context !== undefined || isIdentityGiven),
   };
 }
 
@@ -57,10 +57,10 @@ export function withDevSettings(
     ...security,
     endpoints: { ...endpoints, value: endpoints.value.join() },
   });
-  const ofDev = settings.flatMap(([name, setting]) =>
+  const devSettings = settings.flatMap(([name, setting]) =>
     typeof setting === 'object' && setting.source === devSource ? [[name, setting.value]] : [],
   );
-  return { ...environment, ...Object.fromEntries(ofDev) };
+  return { ...environment, ...Object.fromEntries(devSettings) };
 }
 
 /**
@@ -76,7 +76,7 @@ export function shownContext({
 }
 
 /** Returns the flags that are set. With `replacesAll`, includes unset flags so that they clear inherited values. */
-function chosen<Flags extends object>(flags: Flags, replacesAll: boolean): Partial<Flags> {
+function pickOverrides<Flags extends object>(flags: Flags, replacesAll: boolean): Partial<Flags> {
   return replacesAll
     ? flags
     : (Object.fromEntries(

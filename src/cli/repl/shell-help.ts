@@ -1,4 +1,4 @@
-import { type CommandContext, shownCommands } from '../command-context.ts';
+import { type CommandContext, visibleCommands } from '../command-context.ts';
 import { namesByGroup } from '../help/global-help.ts';
 import { type Row, wrappedColumns } from '../help/layout.ts';
 import { topicNames } from '../help-topics.ts';
@@ -8,7 +8,7 @@ import { folderCommandNames, isFolderCommand } from './folders/folder-commands.t
 /** Summarizes all REPL features on one 80x24 screen. */
 export function shellHelp(context: CommandContext): string {
   const rows: readonly Row[] = [
-    ...namesByGroup(shownCommands(context).filter((entry) => !isFolderCommand(entry))),
+    ...namesByGroup(visibleCommands(context).filter((entry) => !isFolderCommand(entry))),
     [
       'Folders',
       `${folderCommandNames.join(' ')}; keys are relative: a, ../a, or ~/a from the root`,

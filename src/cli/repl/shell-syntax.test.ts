@@ -44,7 +44,7 @@ it.each([
   'user add >out',
 ])('rejects %s, also when pasted', async (line) => {
   const pasted = new PastedText();
-  const shown = pasted.expand(pasted.shown(`get x\n${line}`));
+  const shown = pasted.expand(pasted.add(`get x\n${line}`));
   for (const text of [line, shown]) expect(await verdicts(text), text).toEqual(['USAGE', 'USAGE']);
 });
 

@@ -3,7 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { hasShellCharacter, withoutRepeat } from '../../terminal/shell-words.ts';
 import { splitCommandLine } from '../arguments/argv.ts';
-import { sortArguments } from '../arguments/sort-arguments.ts';
+import { partitionArguments } from '../arguments/partition-arguments.ts';
 import { type CommandContext, findCommand, mayChange } from '../command-context.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { translate } from '../other-tools/translate.ts';
@@ -112,7 +112,7 @@ async function classifyArguments(
   const flagNames = options.flatMap(({ short, long, required }) =>
     [short, long].flatMap((flag) => (flag === undefined ? [] : `${flag}${required ? '=' : ''}`)),
   );
-  const { operands, flags, others } = sortArguments(rest, flagNames);
+  const { operands, flags, others } = partitionArguments(rest, flagNames);
   const variadic = declared.find((argument) => argument.variadic);
   const isValue = (index: number): boolean => isFreeText(declared[index] ?? variadic);
   return {

@@ -31,7 +31,7 @@ export class TerminalInput extends Readable {
     super({ encoding: 'utf8' });
     this.#source = source;
     this.#events = events;
-    source.on('data', this.#take);
+    source.on('data', this.#onData);
     source.on('end', () => this.push(null));
     // Treat a disconnected terminal as end of input.
     source.on('error', () => this.push(null));
@@ -55,33 +55,33 @@ export class TerminalInput extends Readable {
   release(): void {
     this.#isHeld = false;
     const waiting = this.#waiting.splice(0);
-    for (const input of waiting) this.#pass(input);
+    for (const input of waiting) this.#forward(input);
   }
 
   /** Stops reading from the terminal and restores its mode, until `resumeReading`. */
   stopReading(): void {
-    this.#source.off('data', this.#take).pause();
+    this.#source.off('data', this.#onData).pause();
     this.setRawMode(false);
   }
 
   resumeReading(): void {
     this.setRawMode(true);
-    this.#source.on('data', this.#take).resume();
+    this.#source.on('data', this.#onData).resume();
   }
 
   override _read(): void {}
 
-  readonly #take = (chunk: Buffer | string): void => {
-    for (const input of this.#filter.push(this.#decoder.write(chunk))) this.#pass(input);
+  readonly #onData = (chunk: Buffer | string): void => {
+    for (const input of this.#filter.push(this.#decoder.write(chunk))) this.#forward(input);
   };
 
-  #pass(input: Input): void {
-    if (this.#isHeld) this.#keep(input);
+  #forward(input: Input): void {
+    if (this.#isHeld) this.#buffer(input);
     else if (input.type === 'paste') this.#events.paste(input.text);
-    else this.#passKeys(input.text);
+    else this.#forwardKeys(input.text);
   }
 
-  #keep(input: Input): void {
+  #buffer(input: Input): void {
     const at = input.type === 'keys' ? input.text.lastIndexOf(interrupt) : -1;
     if (at < 0) {
       this.#waiting.push(input);
@@ -97,10 +97,10 @@ export class TerminalInput extends Readable {
    * Forwards one line at a time, because later lines may have to wait for this line's command. Tab is sent separately,
    * because Node treats it as pasted text when it arrives with other keys.
    */
-  #passKeys(text: string): void {
+  #forwardKeys(text: string): void {
     const piece = /^(?:\t|[^\t\r\n]*[\r\n]|[^\t\r\n]+)/.exec(text)?.[0] ?? text;
     this.push(piece);
     const rest = text.slice(piece.length);
-    if (rest !== '') this.#pass({ type: 'keys', text: rest });
+    if (rest !== '') this.#forward({ type: 'keys', text: rest });
   }
 }

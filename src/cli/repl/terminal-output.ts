@@ -6,7 +6,7 @@ import { paintLines } from '../output/styled-output.ts';
 
 const limits = {
   /** Buffered output beyond this size is flushed to the terminal instead of paged. */
-  heldBytes: 256 * 1024 * 1024,
+  bufferedBytes: 256 * 1024 * 1024,
 } as const;
 
 /** The stdout and stderr for REPL commands. Tracks the unterminated last line and can buffer output for a pager. */
@@ -14,11 +14,15 @@ export class TerminalOutput {
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
   #lastLine = '';
-  #held: { readonly data: Buffer[]; readonly messages: Buffer[]; bytes: number } | undefined;
+  #buffered: { readonly data: Buffer[]; readonly messages: Buffer[]; bytes: number } | undefined;
 
   constructor(stdout: OutputStream, stderr: OutputStream, paint: ChalkInstance) {
-    this.stdout = new WatchedStream(stdout, paint, (chunk) => this.#see(this.#passData(chunk)));
-    this.stderr = new WatchedStream(stderr, paint, (chunk) => this.#see(this.#passMessage(chunk)));
+    this.stdout = new WatchedStream(stdout, paint, (chunk) =>
+      this.#trackLastLine(this.#passData(chunk)),
+    );
+    this.stderr = new WatchedStream(stderr, paint, (chunk) =>
+      this.#trackLastLine(this.#passMessage(chunk)),
+    );
   }
 
   /** The unterminated last line of output, which a prompt must not overwrite. */
@@ -30,8 +34,8 @@ export class TerminalOutput {
   freshLine(): void {
     // Output from `watch --exec` bypasses this class, so the cursor column is unknown. A full row of spaces wraps to a
     // new line only if the cursor is past column 0.
-    const blanks = `${' '.repeat(this.stdout.columns ?? 80)}\r`;
-    this.stdout.write(this.#lastLine === '' ? blanks : '\n');
+    const spaces = `${' '.repeat(this.stdout.columns ?? 80)}\r`;
+    this.stdout.write(this.#lastLine === '' ? spaces : '\n');
   }
 
   /** Called after the line editor has finished the last line with a newline. */
@@ -40,31 +44,33 @@ export class TerminalOutput {
   }
 
   hold(): void {
-    this.#held = { data: [], messages: [], bytes: 0 };
+    this.#buffered = { data: [], messages: [], bytes: 0 };
   }
 
   /** Stops buffering and returns the output buffered since `hold`. */
   release(): { readonly data: Buffer; readonly messages: Buffer } {
-    const { data = [], messages = [] } = this.#held ?? {};
-    this.#held = undefined;
+    const { data = [], messages = [] } = this.#buffered ?? {};
+    this.#buffered = undefined;
     return { data: Buffer.concat(data), messages: Buffer.concat(messages) };
   }
 
   #passData(chunk: Buffer): Buffer {
-    if (this.#held === undefined) return chunk;
-    this.#held.data.push(chunk);
-    this.#held.bytes += chunk.length;
-    return Buffer.concat(this.#held.bytes > limits.heldBytes ? this.#held.data.splice(0) : []);
+    if (this.#buffered === undefined) return chunk;
+    this.#buffered.data.push(chunk);
+    this.#buffered.bytes += chunk.length;
+    return Buffer.concat(
+      this.#buffered.bytes > limits.bufferedBytes ? this.#buffered.data.splice(0) : [],
+    );
   }
 
   /** Buffers stderr only if earlier stdout data is buffered, to preserve their order. */
   #passMessage(chunk: Buffer): Buffer {
-    if (!this.#held?.data.length) return chunk;
-    this.#held.messages.push(chunk);
+    if (!this.#buffered?.data.length) return chunk;
+    this.#buffered.messages.push(chunk);
     return Buffer.alloc(0);
   }
 
-  #see(chunk: Buffer): Buffer {
+  #trackLastLine(chunk: Buffer): Buffer {
     const text = chunk.toString();
     const at = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r'));
     this.#lastLine = at < 0 ? this.#lastLine + text : text.slice(at + 1);

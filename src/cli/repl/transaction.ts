@@ -6,12 +6,12 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { parseTtl } from '../arguments/flags.ts';
 import { checkKey } from '../arguments/key-argument.ts';
+import { partitionArguments } from '../arguments/partition-arguments.ts';
 import { readValue } from '../arguments/read-input.ts';
-import { sortArguments } from '../arguments/sort-arguments.ts';
-import { incrementOf } from '../arguments/write-options.ts';
+import { parseIncrement } from '../arguments/write-options.ts';
 import { type CommandContext, findCommand, withOptions } from '../command-context.ts';
-import { lineOfResult, recordOfResult } from '../keys/operations/operation-output.ts';
-import { messageLines, printJson, write } from '../output/output.ts';
+import { formatResultLine, toResultRecord } from '../keys/operations/operation-output.ts';
+import { formatStderrMessage, printJson, write } from '../output/output.ts';
 import { printValue } from '../output/value-output.ts';
 import { resolveKeys } from './folders/in-folder.ts';
 
@@ -19,7 +19,7 @@ const limits = {
   timeoutMs: 5000,
 } as const;
 
-export const transactionMarks: readonly string[] = ['multi', 'exec', 'discard'];
+export const transactionKeywords: readonly string[] = ['multi', 'exec', 'discard'];
 
 /** Queues the operations between `multi` and `exec`, and applies them atomically at one revision. */
 export class Transactions {
@@ -38,7 +38,9 @@ export class Transactions {
 
   /** Whether the command is an `exec` that would commit at least one write. */
   commitsChanges(words: readonly string[]): boolean {
-    return markOf(words) === 'exec' && (this.#operations ?? []).some(({ type }) => type !== 'get');
+    return (
+      parseKeyword(words) === 'exec' && (this.#operations ?? []).some(({ type }) => type !== 'get')
+    );
   }
 
   /**
@@ -53,19 +55,19 @@ export class Transactions {
    * Handles `multi`, `exec`, `discard` and the commands between them.
    * @returns whether the command was handled.
    */
-  async take(context: CommandContext, words: readonly string[]): Promise<boolean> {
-    const mark = markOf(words);
+  async handle(context: CommandContext, words: readonly string[]): Promise<boolean> {
+    const keyword = parseKeyword(words);
     const operations = this.#operations;
     if (operations === undefined) {
-      if (mark === undefined) return false;
-      if (mark !== 'multi') throw notInTransaction(mark);
+      if (keyword === undefined) return false;
+      if (keyword !== 'multi') throw notInTransaction(keyword);
       this.#operations = [];
       this.#hasFailure = false;
-    } else if (mark === undefined || mark === 'multi') await this.run(context, [words]);
+    } else if (keyword === undefined || keyword === 'multi') await this.run(context, [words]);
     else {
       this.#operations = undefined;
-      if (mark === 'exec' && this.#hasFailure) throw incomplete();
-      if (mark === 'exec') await execute(context, operations);
+      if (keyword === 'exec' && this.#hasFailure) throw discardedError();
+      if (keyword === 'exec') await execute(context, operations);
     }
     return true;
   }
@@ -77,7 +79,7 @@ export class Transactions {
   async run(context: CommandContext, commands: readonly (readonly string[])[]): Promise<void> {
     const operations = [...(this.#operations ?? [])];
     for (const words of commands)
-      operations.push(...(await resolveKeys(context, await operationsOf(context, words))));
+      operations.push(...(await resolveKeys(context, await parseOperations(context, words))));
     if (operations.length > sharedLimits.txnListMax) {
       const message = `a transaction can have at most ${sharedLimits.txnListMax} operations`;
       throw new MokvError('USAGE', message, {
@@ -90,47 +92,49 @@ export class Transactions {
   }
 }
 
-function markOf(words: readonly string[]): string | undefined {
-  return transactionMarks.find((mark) => words.length === 1 && mark === words[0]?.toLowerCase());
+function parseKeyword(words: readonly string[]): string | undefined {
+  return transactionKeywords.find(
+    (keyword) => words.length === 1 && keyword === words[0]?.toLowerCase(),
+  );
 }
 
-function notInTransaction(mark: string): MokvError {
-  return new MokvError('USAGE', `cannot ${mark}: no transaction in progress`, {
+function notInTransaction(keyword: string): MokvError {
+  return new MokvError('USAGE', `cannot ${keyword}: no transaction in progress`, {
     hint: "start a transaction with 'multi'",
   });
 }
 
-function incomplete(): MokvError {
+function discardedError(): MokvError {
   return new MokvError('USAGE', 'transaction discarded because one of its commands was rejected');
 }
 
 type KeyOperation = Extract<AnyOperation, { readonly key: string }>;
 
-const flagsOf: Readonly<Record<string, readonly string[]>> = {
+const flagsByCommand: Readonly<Record<string, readonly string[]>> = {
   set: ['--ttl=', '--keep-ttl'],
   ttl: ['--set=', '--clear'],
 };
 
-async function operationsOf(
+async function parseOperations(
   context: CommandContext,
   words: readonly string[],
 ): Promise<readonly KeyOperation[]> {
   const [first = '', ...rest] = words;
   const name = findCommand(context, first)?.name ?? '';
-  const { operands, flags, others } = sortArguments(rest, flagsOf[name] ?? []);
+  const { operands, flags, others } = partitionArguments(rest, flagsByCommand[name] ?? []);
   const [key = '', argument] = operands;
-  if (others.length > 0 || flags.size > 1) throw noOperation(words);
+  if (others.length > 0 || flags.size > 1) throw unsupportedOperationError(words);
   if ((name === 'get' || name === 'delete') && operands.length > 0) {
     return operands.map((one) => ({ type: name, key: checkKey(one) }));
   }
   if (name === 'incr' && operands.length <= 2)
-    return [{ type: 'increment', key: checkKey(key), by: incrementOf(argument) }];
-  const ttlMs = ttlOf(flags.get('--ttl') ?? flags.get('--set'));
+    return [{ type: 'increment', key: checkKey(key), by: parseIncrement(argument) }];
+  const ttlMs = parseOptionalTtl(flags.get('--ttl') ?? flags.get('--set'));
   if (name === 'ttl' && operands.length === 1 && flags.size === 1) {
     return [{ type: 'touch', key: checkKey(key), ttlMs: ttlMs ?? 0 }];
   }
   const isLiteral = rest.includes('--');
-  if (name !== 'set' || !hasValue(operands, isLiteral)) throw noOperation(words);
+  if (name !== 'set' || !hasValue(operands, isLiteral)) throw unsupportedOperationError(words);
   const value = await readValue(context, { argument, isLiteral, isBase64: false });
   return [{ type: 'set', key: checkKey(key), value, ttlMs, keepTtl: flags.has('--keep-ttl') }];
 }
@@ -143,22 +147,22 @@ function hasValue(operands: readonly string[], isLiteral: boolean): boolean {
   return operands.length === 2 && (operands[1] !== '-' || isLiteral);
 }
 
-function ttlOf(text: string | undefined): number | undefined {
+function parseOptionalTtl(text: string | undefined): number | undefined {
   try {
     return text === undefined ? undefined : parseTtl(text);
   } catch (error) {
-    throw noTtl(text ?? '', error);
+    throw invalidTtlError(text ?? '', error);
   }
 }
 
-function noTtl(text: string, cause: unknown): MokvError {
+function invalidTtlError(text: string, cause: unknown): MokvError {
   return new MokvError('USAGE', `invalid TTL ${quoted(text)}`, {
     hint: messageOf(cause),
     cause,
   });
 }
 
-function noOperation(words: readonly string[]): MokvError {
+function unsupportedOperationError(words: readonly string[]): MokvError {
   return new MokvError('USAGE', `${quoted(words.join(' '))} is not allowed in a transaction`, {
     hint: "only get, set, delete, incr and ttl --set are supported; use 'txn' for conditions",
   });
@@ -182,23 +186,23 @@ async function print(
 ): Promise<void> {
   const { stdout, stderr, environment } = context;
   if (environment.output === 'json' || environment.output === 'ndjson') {
-    return printJson(context, [recordOf(operation, result)]);
+    return printJson(context, [toRecord(operation, result)]);
   }
-  if (result.type === 'failure') return write(stderr, messageLines(result.error.message));
+  if (result.type === 'failure') return write(stderr, formatStderrMessage(result.error.message));
   if (result.type === 'get') {
     const isShown = stdout.show !== undefined && environment.output === undefined;
     return isShown
       ? printValue(result.value, {}, stdout)
-      : write(stdout, lineOfResult(result, stdout));
+      : write(stdout, formatResultLine(result, stdout));
   }
-  await write(stdout, operation.type === 'increment' ? lineOfResult(result, stdout) : 'OK\n');
+  await write(stdout, operation.type === 'increment' ? formatResultLine(result, stdout) : 'OK\n');
   if (result.type === 'delete' && !result.deleted) {
-    await write(stderr, messageLines(`key ${quoted(operation.key)} did not exist`));
+    await write(stderr, formatStderrMessage(`key ${quoted(operation.key)} did not exist`));
   }
 }
 
-function recordOf(operation: KeyOperation, result: OperationResult): object {
+function toRecord(operation: KeyOperation, result: OperationResult): object {
   const { type: op, key } = operation;
-  if (result.type === 'failure' || op === 'increment') return recordOfResult(operation, result);
+  if (result.type === 'failure' || op === 'increment') return toResultRecord(operation, result);
   return { op, key, ...(result.type === 'get' && valueFields(result.value)) };
 }

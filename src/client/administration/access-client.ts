@@ -11,7 +11,7 @@ import {
 } from '../../shared/formats/check-fields.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
-import { ofOlderServer } from '../older-servers.ts';
+import { explainUnsupported } from '../older-servers.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { NodeCalls } from './node-calls.ts';
 
@@ -87,7 +87,7 @@ export class AccessClient {
   ): Promise<mokv.v1.ExplainResponse> {
     return this.#calls.unary(
       accessService.explain,
-      inReleasedWords(question),
+      withLegacyAction(question),
       callKinds.query,
       options,
     );
@@ -105,7 +105,7 @@ export class AccessClient {
   whoCanAndWhy(question: Rule, options: NodeCallOptions = {}): Promise<mokv.v1.WhoCanResponse> {
     return this.#calls.unary(
       accessService.whoCan,
-      inReleasedWords(question),
+      withLegacyAction(question),
       callKinds.query,
       options,
     );
@@ -137,7 +137,7 @@ export class AccessClient {
   listSubjects(options: NodeCallOptions = {}): Promise<mokv.v1.ListSubjectsResponse> {
     return this.#calls
       .unary(accessService.listSubjects, {}, callKinds.leaderQuery, options)
-      .catch(explainAge);
+      .catch(rethrowIfUnsupported);
   }
 
   async changeSubject(
@@ -147,7 +147,7 @@ export class AccessClient {
     checkFields('the change', change, changeChecks);
     return this.#calls
       .unary(accessService.changeSubject, change, callKinds.subjectChange, options)
-      .catch(explainAge);
+      .catch(rethrowIfUnsupported);
   }
 
   /** Removes a user or role and resolves with its last state. */
@@ -158,7 +158,7 @@ export class AccessClient {
     checkFields('the subject', subject, { name: isText, isRole: isBoolean });
     return this.#calls
       .unary(accessService.removeSubject, subject, callKinds.subjectChange, options)
-      .catch(explainAge);
+      .catch(rethrowIfUnsupported);
   }
 
   /**
@@ -174,7 +174,7 @@ export class AccessClient {
       throw mustBe('ttlMs', 'a whole number (0 for no expiry)', undefined);
     return this.#calls
       .unary(accessService.createToken, token, callKinds.subjectChange, options)
-      .catch(explainAge);
+      .catch(rethrowIfUnsupported);
   }
 
   /** Revokes a token by ID. Also accepts a full token, in which case only its ID is sent. */
@@ -183,20 +183,20 @@ export class AccessClient {
     const request = { id: /mokv_([^_]*)_/.exec(id)?.[1] ?? id };
     return this.#calls
       .unary(accessService.revokeToken, request, callKinds.subjectChange, options)
-      .catch(explainAge);
+      .catch(rethrowIfUnsupported);
   }
 }
 
-function explainAge(error: unknown): never {
-  throw ofOlderServer(error, 'subjects');
+function rethrowIfUnsupported(error: unknown): never {
+  throw explainUnsupported(error, 'subjects');
 }
 
-const releasedActions = new Map([
+const legacyActions = new Map([
   ['read', 'consume'],
   ['write', 'produce'],
 ]);
 
 /** Translates `read` and `write` to `consume` and `produce`, the only names that older servers accept. */
-function inReleasedWords<Question extends Rule>(question: Question): Question {
-  return { ...question, action: releasedActions.get(question.action) ?? question.action };
+function withLegacyAction<Question extends Rule>(question: Question): Question {
+  return { ...question, action: legacyActions.get(question.action) ?? question.action };
 }

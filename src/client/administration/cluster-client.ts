@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { grpc, type mokv } from '../../api/gen/messages.js';
 import { clusterService, healthService } from '../../api/services.ts';
-import { absentMember, notYet } from '../../shared/cluster/leader-errors.ts';
+import { absentMember, clusterVersionError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
-import { withOneDeadline } from '../connection/call-limits.ts';
+import { withSharedDeadline } from '../connection/call-limits.ts';
 import type { ClusterView } from '../health/cluster-view.ts';
 import {
   type MemberRecord,
@@ -56,7 +56,7 @@ const limits = {
    * How long before the deadline the leader stops waiting for an unreachable new member. This leaves time for its last
    * connection attempt and its response.
    */
-  lastLookMs: 2500,
+  finalAttemptMs: 2500,
   restoreMs: 300_000,
 } as const;
 
@@ -108,10 +108,10 @@ export class ClusterClient {
   async leaderStatus(call: CallOptions): Promise<Status> {
     const status = await this.#status({ ofLeader: true }, call);
     if (status.role === 'leader') return status;
-    if (status.leaderId === '') throw noLeader(status);
+    if (status.leaderId === '') throw noLeaderError(status);
     const ofLeader = await this.statusAt(status.leaderAddr, call);
     if (ofLeader.role === 'leader') return ofLeader;
-    throw noLeader(ofLeader);
+    throw noLeaderError(ofLeader);
   }
 
   /**
@@ -157,7 +157,7 @@ export class ClusterClient {
     call: CallOptions,
     onAbsent?: (reason: MokvError) => void,
   ): Promise<void> {
-    const options = { patienceMs: limits.leaderMs, ...withOneDeadline(call) };
+    const options = { patienceMs: limits.leaderMs, ...withSharedDeadline(call) };
     const deadline = options.deadline ?? Date.now() + (options.patienceMs ?? limits.leaderMs);
     for (let waitMs: number = limits.absentMs; ; ) {
       try {
@@ -166,7 +166,7 @@ export class ClusterClient {
         return;
       } catch (error) {
         if (!(error instanceof MokvError) || error.metadata.reason !== absentMember) throw error;
-        waitMs = Math.min(deadline - Date.now() - limits.lastLookMs, limits.leaderMs);
+        waitMs = Math.min(deadline - Date.now() - limits.finalAttemptMs, limits.leaderMs);
         if (waitMs <= 0) throw error;
         onAbsent?.(error);
       }
@@ -285,8 +285,12 @@ export class ClusterClient {
 
   #upload(snapshot: Snapshot, options: RestoreOptions): Promise<mokv.v1.RestoreSnapshotResponse> {
     const { dryRun = false, withUsers, discardExisting, ...call } = options;
-    const terms = { dryRun, size: snapshot.size ?? null, discardExisting: discardExisting || null };
-    const start = withUsers ? { startWithUsers: terms } : { start: terms };
+    const settings = {
+      dryRun,
+      size: snapshot.size ?? null,
+      discardExisting: discardExisting || null,
+    };
+    const start = withUsers ? { startWithUsers: settings } : { start: settings };
     const upload = {
       requests: () => restoreRequests(snapshot, start),
       isLast: ({ digest }: mokv.v1.IRestoreSnapshotRequest) => !dryRun && Boolean(digest),
@@ -295,7 +299,7 @@ export class ClusterClient {
     return this.#calls.upload(method, upload, call, limits.restoreMs).catch((error: unknown) => {
       // Older servers that do not support `startWithUsers` fail with this message.
       const isOld = withUsers && messageOf(error).includes('it does not begin with its start');
-      throw isOld ? notYet('users and roles') : error;
+      throw isOld ? clusterVersionError('users and roles') : error;
     });
   }
 
@@ -359,7 +363,7 @@ async function* restoreRequests(
   yield { digest: digest ?? hash.digest() };
 }
 
-function noLeader({ nodeId, term }: Status): MokvError {
+function noLeaderError({ nodeId, term }: Status): MokvError {
   return new MokvError('NO_LEADER', `${nodeId} has no leader in term ${term}`, {
     hint:
       "retry in a second; if this persists, the cluster has lost quorum: run 'mokv status' on each server, " +

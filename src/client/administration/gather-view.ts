@@ -1,8 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { contactMsMax, countsAs } from '../../shared/cluster/member-state.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
-import { type CallLimits, withOneDeadline } from '../connection/call-limits.ts';
+import { type CallLimits, withSharedDeadline } from '../connection/call-limits.ts';
 import {
   bestStatus,
   type ClockOffset,
@@ -37,7 +37,7 @@ export async function gatherView(
   { cluster, gossip }: StatusClient,
   options: CallOptions,
 ): Promise<ClusterView & { readonly first: Status }> {
-  const call = withOneDeadline(options);
+  const call = withSharedDeadline(options);
   const nodes = new Map<string, Status>();
   const clocks = new Map<string, ClockOffset>();
   const failures = new Map<string, MokvError>();
@@ -57,17 +57,18 @@ export async function gatherView(
    * below 1 leaves time to retry through the leader.
    */
   const within = (ms: number, share = 1): CallLimits => ({
-    deadline: Date.now() + Math.min(scaled(ms, first), Math.floor(share * (deadline - Date.now()))),
+    deadline:
+      Date.now() + Math.min(scaleTimeout(ms, first), Math.floor(share * (deadline - Date.now()))),
     signal,
   });
   /**
    * Awaits a status response and records it if it is from node `id` (from any node if `id` is undefined). Resolves with
    * the error if the request failed.
    */
-  const ask = async (id: string | undefined, answer: Promise<Status | undefined>) => {
+  const collect = async (id: string | undefined, response: Promise<Status | undefined>) => {
     const sentMs = Date.now();
     try {
-      const node = await answer;
+      const node = await response;
       if (node && node.nodeId === (id ?? node.nodeId)) record(node, sentMs);
       return undefined;
     } catch (error) {
@@ -79,34 +80,34 @@ export async function gatherView(
   const nodeMs = first.leaderId === '' ? limits.essentialMs : limits.nodeMs;
   // If the first response came from a follower, query that node again at its own address. The response may have come
   // through a load balancer, so it does not prove that the node is directly reachable.
-  const asked = new Set(first.role === 'leader' ? [first.nodeId] : []);
-  const askDirectly = async ({ id, addr }: mokv.v1.IRaftServer): Promise<void> => {
-    if (!id || !addr || asked.has(id)) return;
-    asked.add(id);
-    const failure = await ask(id, cluster.statusAt(addr, within(nodeMs, 0.5)));
+  const queried = new Set(first.role === 'leader' ? [first.nodeId] : []);
+  const queryDirectly = async ({ id, addr }: mokv.v1.IRaftServer): Promise<void> => {
+    if (!id || !addr || queried.has(id)) return;
+    queried.add(id);
+    const failure = await collect(id, cluster.statusAt(addr, within(nodeMs, 0.5)));
     if (failure) failures.set(id, failure);
   };
-  const askThroughLeader = async (id: string): Promise<void> => {
+  const queryThroughLeader = async (id: string): Promise<void> => {
     // Don't mark the member unresponsive if the caller's deadline shortened the timeout.
-    const hasTime = Date.now() + scaled(contactMsMax, first) < deadline;
-    const failure = await ask(id, cluster.relayedStatus(id, within(contactMsMax)));
+    const hasTime = Date.now() + scaleTimeout(contactMsMax, first) < deadline;
+    const failure = await collect(id, cluster.relayedStatus(id, within(contactMsMax)));
     if (hasTime && failure?.code === 'DEADLINE_EXCEEDED') unresponsive.push(id);
   };
 
   const [pool] = await Promise.all([
     gossip.members(within(limits.essentialMs)).catch(ignoreMokvError),
-    first.role !== 'leader' && ask(undefined, cluster.leaderStatus(within(limits.essentialMs))),
-    ...first.servers.map(askDirectly),
+    first.role !== 'leader' && collect(undefined, cluster.leaderStatus(within(limits.essentialMs))),
+    ...first.servers.map(queryDirectly),
   ]);
   const status = bestStatus(first, [...nodes.values()]);
   const announced = (pool?.members ?? [])
     .filter((member) => member.status === 'alive')
     .map((member) => ({ id: member.name ?? '', addr: rpcAddressOf(member) ?? '' }));
-  await Promise.all([...status.servers, ...announced].map(askDirectly));
+  await Promise.all([...status.servers, ...announced].map(queryDirectly));
   const missing = status.peers
     .map(({ id }) => id ?? '')
     .filter((id) => !nodes.has(id) && countsAs('inContact', stateAtLeader(status, id)));
-  await Promise.all(missing.map(askThroughLeader));
+  await Promise.all(missing.map(queryThroughLeader));
   const sorted = new Map([...nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
   return { first, status, pool, nodes: sorted, now: Date.now(), clocks, failures, unresponsive };
 }

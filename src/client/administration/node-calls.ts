@@ -6,18 +6,18 @@ import { checkedOptions } from '../check-arguments.ts';
 import {
   type CallLimits,
   streamTimeoutMs,
-  whileProgressing,
-  withOneDeadline,
+  withIdleTimeout,
+  withSharedDeadline,
 } from '../connection/call-limits.ts';
 import { FailedCall } from '../connection/call-status.ts';
 import type { Connection } from '../connection/connection.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
-import { errorForCaller, errorOfCall, readErrorOf } from '../routing/call-errors.ts';
+import { errorForCaller, toCallError, toReadError } from '../routing/call-errors.ts';
 import { type CallKind, callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { startingOver } from '../start-over.ts';
+import { runWithRestarts } from '../start-over.ts';
 
 const limits = {
   /**
@@ -60,18 +60,19 @@ export class NodeCalls {
     given: NodeCallOptions,
   ): Promise<Response> {
     const { at, ...options } = checkedOptions('node', given);
-    const begun = performance.now();
+    const started = performance.now();
     let failure: MokvError | undefined;
     try {
       if (at === undefined) return await this.#calls.unary(method, request, kind, options);
-      const call = this.#calls.limitsOf(options);
+      const call = this.#calls.resolveLimits(options);
       const connection = await this.#open(at, call);
       return await connection.unary(method, request, call);
     } catch (error) {
-      failure = errorOfCall(error, kind.errorOf);
+      failure = toCallError(error, kind.errorOf);
       throw errorForCaller(failure, options.signal);
     } finally {
-      if (at) this.#calls.trace(method.path, formatHostPort(this.addresses.of(at)), begun, failure);
+      if (at)
+        this.#calls.trace(method.path, formatHostPort(this.addresses.of(at)), started, failure);
     }
   }
 
@@ -95,11 +96,11 @@ export class NodeCalls {
         yield* this.#calls.stream(method, request, kind, options);
         return;
       }
-      const call = this.#calls.limitsOf(options, streamTimeoutMs);
+      const call = this.#calls.resolveLimits(options, streamTimeoutMs);
       const connection = await this.#open(at, call);
-      yield* connection.stream(method, request, whileProgressing(call, options));
+      yield* connection.stream(method, request, withIdleTimeout(call, options));
     } catch (error) {
-      throw errorForCaller(errorOfCall(error, kind.errorOf), options.signal);
+      throw errorForCaller(toCallError(error, kind.errorOf), options.signal);
     }
   }
 
@@ -114,13 +115,13 @@ export class NodeCalls {
     timeoutMs: number,
   ): Promise<Response> {
     const checked = checkedOptions('node', given);
-    const attempt = async (connection: Connection, call: CallLimits, begun: () => void) => {
-      const begunMs = performance.now();
+    const attempt = async (connection: Connection, call: CallLimits, started: () => void) => {
+      const startedMs = performance.now();
       const { control = { mayHaveEffect: false } } = call;
       control.mayHaveEffect = false;
       const sent = async function* (): AsyncGenerator<RequestShape, void, void> {
         for await (const request of requests()) {
-          if (performance.now() - begunMs > limits.servedMs) begun();
+          if (performance.now() - startedMs > limits.servedMs) started();
           control.mayHaveEffect ||= isLast(request);
           yield request;
         }
@@ -129,18 +130,18 @@ export class NodeCalls {
         return await connection.upload(method, sent(), call);
       } catch (error) {
         const isLost = error instanceof FailedCall && error.source === 'connection';
-        throw isLost && !control.mayHaveEffect ? readErrorOf(error) : error;
+        throw isLost && !control.mayHaveEffect ? toReadError(error) : error;
       }
     };
     try {
       // The deadline covers all attempts, whereas the idle timeout resets when the upload restarts.
       const options =
         checked.patienceMs === undefined
-          ? { ...checked, ...this.#calls.limitsOf(checked, timeoutMs), timeoutMs: undefined }
-          : withOneDeadline(checked);
-      return await startingOver((begun) =>
+          ? { ...checked, ...this.#calls.resolveLimits(checked, timeoutMs), timeoutMs: undefined }
+          : withSharedDeadline(checked);
+      return await runWithRestarts((started) =>
         this.#calls.run(method, callKinds.leaderChange, options, (connection, part) =>
-          attempt(connection, whileProgressing(part, options), begun),
+          attempt(connection, withIdleTimeout(part, options), started),
         ),
       );
     } catch (error) {
@@ -151,7 +152,7 @@ export class NodeCalls {
   #open(node: HostPort, call: CallLimits): Promise<Connection> {
     const address = this.addresses.of(node);
     return this.#calls.open(address, call).catch((error: unknown) => {
-      throw this.addresses.isGiven(address) ? error : withOwnAddressHint(error);
+      throw this.addresses.isConfigured(address) ? error : withDirectConnectionHint(error);
     });
   }
 }
@@ -159,7 +160,7 @@ export class NodeCalls {
 /**
  * Adds a hint for a node whose address was discovered from the cluster: it may be up but unreachable from this client.
  */
-function withOwnAddressHint(error: unknown): unknown {
+function withDirectConnectionHint(error: unknown): unknown {
   if (!(error instanceof MokvError) || error.code !== 'UNAVAILABLE') return error;
   if (isIncompatible(error)) return error;
   return new MokvError(error.code, error.message, {
@@ -198,10 +199,10 @@ export class NodeAddresses {
   }
 
   of(node: HostPort): HostPort {
-    return this.isGiven(node) ? node : (this.#addresses.get(formatHostPort(node)) ?? node);
+    return this.isConfigured(node) ? node : (this.#addresses.get(formatHostPort(node)) ?? node);
   }
 
-  isGiven(address: HostPort): boolean {
+  isConfigured(address: HostPort): boolean {
     return this.#endpoints.has(formatHostPort(address));
   }
 }

@@ -40,7 +40,7 @@ export interface AttemptControl {
 /**
  * Returns the limits for an established stream. With `patienceMs`, the stream may run for as long as it makes progress.
  */
-export function whileProgressing(
+export function withIdleTimeout(
   call: CallLimits,
   { deadline = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
 ): CallLimits {
@@ -55,7 +55,7 @@ export function deadlineOf({ deadline, timeoutMs }: CallOptions): number | undef
 }
 
 /** Converts `timeoutMs` to a deadline shared by all calls in a multi-call operation. */
-export function withOneDeadline<Options extends CallOptions>(options: Options): Options {
+export function withSharedDeadline<Options extends CallOptions>(options: Options): Options {
   if (options.timeoutMs === undefined) return options;
   return { ...options, deadline: deadlineOf(options), timeoutMs: undefined };
 }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { foreignAnswer, statusOfHeaders } from './call-status.ts';
+import { nonGrpcError, parseStatusHeaders } from './call-status.ts';
 
-describe('statusOfHeaders', () => {
+describe('parseStatusHeaders', () => {
   it('is undefined for headers without a status', () => {
-    expect(statusOfHeaders({ 'content-type': 'application/grpc' })).toBeUndefined();
+    expect(parseStatusHeaders({ 'content-type': 'application/grpc' })).toBeUndefined();
   });
 
   it('is OK, or the failure with its decoded message and its binary details', () => {
-    expect(statusOfHeaders({ 'grpc-status': '0' })).toBe('OK');
-    const failure = statusOfHeaders({
+    expect(parseStatusHeaders({ 'grpc-status': '0' })).toBe('OK');
+    const failure = parseStatusHeaders({
       'grpc-status': '5',
       'grpc-message': 'no m%C3%B6kv, 100% sure'.replace('% ', '%25 '),
       'grpc-status-details-bin': Buffer.from('details').toString('base64').replace(/=+$/, ''),
@@ -20,19 +20,19 @@ describe('statusOfHeaders', () => {
   });
 
   it('keeps a message that is not percent-encoded correctly', () => {
-    expect(statusOfHeaders({ 'grpc-status': '2', 'grpc-message': '100%' })).toMatchObject({
+    expect(parseStatusHeaders({ 'grpc-status': '2', 'grpc-message': '100%' })).toMatchObject({
       details: '100%',
     });
   });
 
   it('treats a non-numeric status as UNKNOWN', () => {
-    expect(statusOfHeaders({ 'grpc-status': 'x' })).toMatchObject({ code: 2 });
+    expect(parseStatusHeaders({ 'grpc-status': 'x' })).toMatchObject({ code: 2 });
   });
 });
 
-describe('foreignAnswer', () => {
+describe('nonGrpcError', () => {
   it('is undefined for gRPC headers', () => {
-    expect(foreignAnswer({ ':status': 200, 'content-type': 'application/grpc+proto' })).toBe(
+    expect(nonGrpcError({ ':status': 200, 'content-type': 'application/grpc+proto' })).toBe(
       undefined,
     );
   });
@@ -45,14 +45,14 @@ describe('foreignAnswer', () => {
     [503, 14],
     [500, 2],
   ])('maps HTTP %i to status %i', (status, code) => {
-    expect(foreignAnswer({ ':status': status })).toMatchObject({
+    expect(nonGrpcError({ ':status': status })).toMatchObject({
       code,
       details: `the server responded with HTTP ${status}`,
     });
   });
 
   it('reports a non-gRPC content type', () => {
-    expect(foreignAnswer({ ':status': 200, 'content-type': 'text/html' })).toMatchObject({
+    expect(nonGrpcError({ ':status': 200, 'content-type': 'text/html' })).toMatchObject({
       code: 2,
       details: 'the server responded with text/html instead of gRPC',
     });

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http2';
-import { type EndedCall, statusCodes } from '../../api/status.ts';
+import { type GrpcStatusError, statusCodes } from '../../api/status.ts';
 
 /** The origin of a call failure. */
 type Source =
@@ -11,7 +11,7 @@ type Source =
   | 'refusal';
 
 /** The error for a call that finished with a non-OK status. */
-export class FailedCall extends Error implements EndedCall {
+export class FailedCall extends Error implements GrpcStatusError {
   override readonly name = 'FailedCall';
   readonly code: number;
   readonly source: Source;
@@ -34,8 +34,8 @@ export class FailedCall extends Error implements EndedCall {
     return this.message;
   }
 
-  get metadata(): EndedCall['metadata'] {
-    return { get: (key) => valuesOf(this.#headers[key], key) };
+  get metadata(): GrpcStatusError['metadata'] {
+    return { get: (key) => parseHeaderValues(this.#headers[key], key) };
   }
 }
 
@@ -43,11 +43,11 @@ export function cancelledCall(): FailedCall {
   return new FailedCall(statusCodes.CANCELLED, 'interrupted', 'caller');
 }
 
-export function lateCall(): FailedCall {
+export function timedOutCall(): FailedCall {
   return new FailedCall(statusCodes.DEADLINE_EXCEEDED, 'no response before the deadline', 'caller');
 }
 
-export function silentCall(ms: number): FailedCall {
+export function stalledCall(ms: number): FailedCall {
   return new FailedCall(statusCodes.DEADLINE_EXCEEDED, `no response for ${ms / 1000} s`, 'caller');
 }
 
@@ -59,11 +59,14 @@ export function refusedCall(): FailedCall {
   return new FailedCall(statusCodes.UNAVAILABLE, 'the server did not accept the call', 'refusal');
 }
 
-export function malformedAnswer(reason: string): FailedCall {
+export function malformedResponse(reason: string): FailedCall {
   return new FailedCall(statusCodes.INTERNAL, `malformed response: ${reason}`, 'server');
 }
 
-function valuesOf(value: string | readonly string[] | undefined, key: string): (string | Buffer)[] {
+function parseHeaderValues(
+  value: string | readonly string[] | undefined,
+  key: string,
+): (string | Buffer)[] {
   if (value === undefined) return [];
   const values = typeof value === 'string' ? [value] : value;
   if (!key.endsWith('-bin')) return [...values];
@@ -73,29 +76,33 @@ function valuesOf(value: string | readonly string[] | undefined, key: string): (
 }
 
 /** Parses the gRPC status from response headers or trailers. Returns undefined if there is none. */
-export function statusOfHeaders(headers: IncomingHttpHeaders): 'OK' | FailedCall | undefined {
+export function parseStatusHeaders(headers: IncomingHttpHeaders): 'OK' | FailedCall | undefined {
   const { 'grpc-status': status, 'grpc-message': message } = headers;
   if (typeof status !== 'string') return undefined;
   const code = /^\d+$/.test(status) ? Number(status) : statusCodes.UNKNOWN;
   if (code === statusCodes.OK) return 'OK';
   return new FailedCall(
     code,
-    decoded(typeof message === 'string' ? message : ''),
+    percentDecode(typeof message === 'string' ? message : ''),
     'server',
     headers,
   );
 }
 
-interface FirstHeaders {
+interface InitialHeaders {
   readonly ':status'?: number | undefined;
   readonly 'content-type'?: string | undefined;
 }
 
 /** Returns an error if the initial headers do not belong to a gRPC response. */
-export function foreignAnswer(headers: FirstHeaders): FailedCall | undefined {
+export function nonGrpcError(headers: InitialHeaders): FailedCall | undefined {
   const { ':status': status = 0, 'content-type': type = 'nothing' } = headers;
   if (status !== 200) {
-    return new FailedCall(codeOfHttp(status), `the server responded with HTTP ${status}`, 'server');
+    return new FailedCall(
+      httpStatusToCode(status),
+      `the server responded with HTTP ${status}`,
+      'server',
+    );
   }
   if (type.startsWith('application/grpc')) return undefined;
   return new FailedCall(
@@ -106,7 +113,7 @@ export function foreignAnswer(headers: FirstHeaders): FailedCall | undefined {
 }
 
 /** Maps an HTTP status to a gRPC code, per the gRPC spec (doc/http-grpc-status-mapping.md). */
-function codeOfHttp(status: number): number {
+function httpStatusToCode(status: number): number {
   switch (status) {
     case 400:
       return statusCodes.INTERNAL;
@@ -127,7 +134,7 @@ function codeOfHttp(status: number): number {
 }
 
 /** Percent-decodes a status message, leaving it unchanged if the encoding is invalid. */
-function decoded(message: string): string {
+function percentDecode(message: string): string {
   try {
     return decodeURIComponent(message);
   } catch {

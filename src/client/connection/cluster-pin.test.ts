@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { TestServer } from '../../../test/support/server/test-server.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { clusterService, keysService, kvService } from '../../api/services.ts';
-import { notLeader } from '../../shared/cluster/leader-errors.ts';
-import { errorOfCall, readErrorOf } from '../routing/call-errors.ts';
+import { notLeaderError } from '../../shared/cluster/leader-errors.ts';
+import { toCallError, toReadError } from '../routing/call-errors.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection } from './connection.ts';
-import { credentialsOf } from './credentials.ts';
+import { createCredentials } from './credentials.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 const first = '0123456789abcdef';
 const second = 'fedcba9876543210';
@@ -29,7 +29,7 @@ describe('a client', () => {
   beforeEach(async () => {
     const { ca, cert, key } = await server.authority.client('root');
     const pem = { ca: Buffer.from(ca), cert: Buffer.from(cert), key: Buffer.from(key) };
-    const credentials = credentialsOf(pem, { cacert: 'ca', cert: 'cert', key: 'key' });
+    const credentials = createCredentials(pem, { cacert: 'ca', cert: 'cert', key: 'key' });
     pin = new ClusterPin();
     connection = new Connection({ host: '127.0.0.1', port: server.port }, credentials, pin);
     server.node.clusterId = first;
@@ -83,7 +83,7 @@ describe('a client', () => {
     empty.raft = { ...empty.raft, configuration: { servers: [] } };
     const spies = [
       vi.spyOn(server.node, 'status').mockReturnValue(empty),
-      vi.spyOn(server.node, 'readBarrier').mockRejectedValue(notLeader(undefined)),
+      vi.spyOn(server.node, 'readBarrier').mockRejectedValue(notLeaderError(undefined)),
     ];
     onTestFinished(() => {
       for (const spy of spies) spy.mockRestore();
@@ -129,7 +129,7 @@ async function told<Result>(call: Promise<Result>): Promise<Result> {
   try {
     return await call;
   } catch (error) {
-    throw errorOfCall(error, readErrorOf);
+    throw toCallError(error, toReadError);
   }
 }
 

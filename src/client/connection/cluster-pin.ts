@@ -27,7 +27,7 @@ export class ClusterPin {
 }
 
 /** Whether the call was rejected because the server belongs to a different cluster. */
-export function isOfOtherCluster({ metadata }: MokvError): boolean {
+export function isWrongCluster({ metadata }: MokvError): boolean {
   return metadata.reason === clusterReasons.other;
 }
 
@@ -35,6 +35,6 @@ export function isOfOtherCluster({ metadata }: MokvError): boolean {
  * Whether the call failed the server's cluster ID check. The check runs before the request is read, so nothing was
  * applied.
  */
-export function isRefusedForCluster(failure: MokvError): boolean {
-  return isOfOtherCluster(failure) || failure.metadata.reason === clusterReasons.none;
+export function isClusterIdRejection(failure: MokvError): boolean {
+  return isWrongCluster(failure) || failure.metadata.reason === clusterReasons.none;
 }

@@ -2,12 +2,12 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
 import { MokvError } from '../../shared/errors.ts';
 import {
-  defectOf,
-  isOfWrongTime,
+  describeVerifyError,
+  isValidityError,
   isVerificationError,
 } from '../../shared/net/certificate-validity.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
-import { publicAuthorities } from '../contexts/connection-environment.ts';
+import { systemCa } from '../contexts/connection-environment.ts';
 import { optionNames } from '../option-names.ts';
 import { type ClientSecurity, type TlsSecurity, tlsOptions } from './credentials.ts';
 
@@ -33,7 +33,7 @@ export function isIncompatible({ metadata }: MokvError): boolean {
  * Diagnoses a failed connection to `endpoint`, or returns undefined if connecting now succeeds. Opens a separate
  * connection because an HTTP/2 session does not expose its socket error.
  */
-export async function connectionFailure(
+export async function diagnoseConnection(
   endpoint: HostPort,
   security: ClientSecurity,
 ): Promise<MokvError | undefined> {
@@ -42,23 +42,23 @@ export async function connectionFailure(
     : explain(await tryTls(endpoint, security), endpoint, security);
 }
 
-async function explainPlain(answer: Outcome, endpoint: HostPort): Promise<MokvError | undefined> {
-  const where = formatHostPort(endpoint);
-  switch (answer.type) {
+async function explainPlain(result: Outcome, endpoint: HostPort): Promise<MokvError | undefined> {
+  const address = formatHostPort(endpoint);
+  switch (result.type) {
     case 'failed':
-      return networkError(answer.error, where);
+      return networkError(result.error, address);
     case 'silent':
-      return noAnswer(where);
+      return noResponseError(address);
     case 'closed':
     case 'answered':
-      if (isHttp2(answer)) return undefined;
+      if (isHttp2(result)) return undefined;
       if (await speaksTls(endpoint)) {
         const hint = `remove ${optionNames.plainText} and specify your certificates`;
-        return incompatibleError(where, 'the server requires TLS', hint);
+        return incompatibleError(address, 'the server requires TLS', hint);
       }
-      return answer.type === 'closed'
-        ? closesConnections(where)
-        : incompatibleError(where, 'the server does not speak HTTP/2', wrongPortHint);
+      return result.type === 'closed'
+        ? connectionClosedError(address)
+        : incompatibleError(address, 'the server does not speak HTTP/2', wrongPortHint);
   }
 }
 
@@ -87,23 +87,23 @@ function probe(socket: Socket, event: 'data' | 'secureConnect'): Promise<Outcome
 type TlsOutcome = Outcome & {
   readonly afterHandshake: boolean;
   /** The server's certificate, if the handshake got that far. */
-  readonly shown: Partial<PeerCertificate>;
+  readonly peerCertificate: Partial<PeerCertificate>;
 };
 
 async function tryTls(endpoint: HostPort, credentials: TlsSecurity): Promise<TlsOutcome> {
   let afterHandshake = false;
-  let shown: TlsOutcome['shown'] = {};
+  let peerCertificate: TlsOutcome['peerCertificate'] = {};
   const socket: TLSSocket = connectTls(tlsOptions(endpoint, credentials));
   // Capture the certificate early: if verification fails, Node.js closes the socket and the certificate is lost.
   socket.prependOnceListener('secure', () => {
-    shown = socket.getPeerCertificate();
+    peerCertificate = socket.getPeerCertificate();
   });
   socket.once('secureConnect', () => {
     afterHandshake = true;
   });
   // Wait for data, because a TLS 1.3 server rejects a client certificate only after the client finishes its handshake.
   const outcome = await probe(socket, 'data');
-  return { ...outcome, afterHandshake, shown };
+  return { ...outcome, afterHandshake, peerCertificate };
 }
 
 async function explain(
@@ -111,95 +111,96 @@ async function explain(
   endpoint: HostPort,
   credentials: TlsSecurity,
 ): Promise<MokvError | undefined> {
-  const where = formatHostPort(endpoint);
-  if (mayLackTls(outcome) && isHttp2(await tryPlainText(endpoint))) {
+  const address = formatHostPort(endpoint);
+  if (mayBePlainText(outcome) && isHttp2(await tryPlainText(endpoint))) {
     const hint = `if this is intended, use ${optionNames.plainText}`;
-    return incompatibleError(where, 'the server runs without TLS', hint);
+    return incompatibleError(address, 'the server runs without TLS', hint);
   }
   switch (outcome.type) {
     case 'failed':
-      return explainError(outcome, where, credentials);
+      return explainError(outcome, address, credentials);
     case 'closed':
       if (outcome.afterHandshake) {
         const reason = 'the server closed the connection after the TLS handshake';
-        return refusedIdentity(where, credentials, reason);
+        return rejectedCredentialsError(address, credentials, reason);
       }
-      return closesConnections(where);
+      return connectionClosedError(address);
     case 'silent':
-      return noAnswer(where);
+      return noResponseError(address);
     case 'answered':
       return undefined;
   }
 }
 
 /** Whether the outcome suggests a plaintext server. */
-function mayLackTls(outcome: TlsOutcome): boolean {
+function mayBePlainText(outcome: TlsOutcome): boolean {
   if (outcome.type === 'failed') return isTlsError(outcome.error.code ?? '');
   return outcome.type === 'closed' && !outcome.afterHandshake;
 }
 
 function explainError(
-  { error, shown }: Extract<TlsOutcome, { type: 'failed' }>,
-  where: string,
+  { error, peerCertificate }: Extract<TlsOutcome, { type: 'failed' }>,
+  address: string,
   credentials: TlsSecurity,
 ): MokvError {
   const code = error.code ?? '';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const hint = `connect to a host name listed in the certificate, or specify one with ${optionNames.serverName}`;
     return incompatibleError(
-      where,
+      address,
       `the server certificate does not match the host name (${reasonOf(error)})`,
       hint,
       error,
     );
   }
   if (isAlert(code)) {
-    return refusedIdentity(where, credentials, alertOf(code), error);
+    return rejectedCredentialsError(address, credentials, formatAlert(code), error);
   }
   if (isTlsError(code)) {
     return incompatibleError(
-      where,
+      address,
       `the server does not speak TLS (${code})`,
       wrongPortHint,
       error,
     );
   }
   if (isVerificationError(code)) {
-    const hint = isOfWrongTime(code)
+    const hint = isValidityError(code)
       ? "renew the certificate with 'mokv cert renew' or through its CA, or check the system clocks"
-      : authorityHint(credentials.files.cacert);
-    const defect = credentials.authorityDefect() ?? defectOf(shown, code, Date.now());
-    return incompatibleError(where, defect, hint, error);
+      : caHint(credentials.files.cacert);
+    const defect =
+      credentials.caProblem() ?? describeVerifyError(peerCertificate, code, Date.now());
+    return incompatibleError(address, defect, hint, error);
   }
-  return networkError(error, where);
+  return networkError(error, address);
 }
 
-function authorityHint(cacert: string): string {
-  return cacert === publicAuthorities
+function caHint(cacert: string): string {
+  return cacert === systemCa
     ? `the certificate is not signed by a public CA; specify the cluster's CA with ${optionNames.authority}`
     : `${cacert} must contain the CA that signed the server's certificate`;
 }
 
-function networkError(error: NodeJS.ErrnoException, where: string): MokvError {
+function networkError(error: NodeJS.ErrnoException, address: string): MokvError {
   if (error.code === 'ECONNREFUSED') {
-    return new MokvError('UNAVAILABLE', `cannot connect to ${where}: connection refused`, {
+    return new MokvError('UNAVAILABLE', `cannot connect to ${address}: connection refused`, {
       hint: unreachableHint,
       cause: error,
-      metadata: { refused: where },
+      metadata: { refused: address },
     });
   }
   if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') {
-    return unavailable(where, 'cannot resolve the host name', 'check the endpoint', error);
+    return unavailable(address, 'cannot resolve the host name', 'check the endpoint', error);
   }
-  return unavailable(where, error.message, 'check the endpoint and the network', error);
+  return unavailable(address, error.message, 'check the endpoint and the network', error);
 }
 
-function closesConnections(where: string): MokvError {
-  return unavailable(where, 'the server closed the connection', wrongPortHint);
+function connectionClosedError(address: string): MokvError {
+  return unavailable(address, 'the server closed the connection', wrongPortHint);
 }
 
-function noAnswer(where: string): MokvError {
-  return unavailable(where, 'no response', 'check the address and any firewall rules');
+function noResponseError(address: string): MokvError {
+  return unavailable(address, 'no response', 'check the address and any firewall rules');
 }
 
 /** Returns the reason that Node.js gives for a host name mismatch, which lists the certificate's names. */
@@ -216,31 +217,31 @@ function isTlsError(code: string): boolean {
 }
 
 /** Formats a TLS alert, e.g. "certificate required" for ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED. */
-function alertOf(code: string): string {
+function formatAlert(code: string): string {
   return `alert "${code
     .replace(/^.*ALERT_/, '')
     .replaceAll('_', ' ')
     .toLowerCase()}"`;
 }
 
-function unavailable(where: string, reason: string, hint: string, cause?: unknown): MokvError {
-  return new MokvError('UNAVAILABLE', `cannot connect to ${where}: ${reason}`, { hint, cause });
+function unavailable(address: string, reason: string, hint: string, cause?: unknown): MokvError {
+  return new MokvError('UNAVAILABLE', `cannot connect to ${address}: ${reason}`, { hint, cause });
 }
 
 /** Creates a connection error that retrying cannot fix. */
 function incompatibleError(
-  where: string,
+  address: string,
   reason: string,
   hint: string,
   cause?: unknown,
 ): MokvError {
-  const message = `cannot connect to ${where}: ${reason}`;
+  const message = `cannot connect to ${address}: ${reason}`;
   return new MokvError('UNAVAILABLE', message, { hint, cause, metadata: { reason: incompatible } });
 }
 
 /** Servers do not report why they reject a client certificate, so inspect it locally for a likely cause. */
-function refusedIdentity(
-  where: string,
+function rejectedCredentialsError(
+  address: string,
   credentials: TlsSecurity,
   reason: string,
   cause?: unknown,
@@ -248,11 +249,15 @@ function refusedIdentity(
   if (credentials.token) {
     // Without a TLS alert, the connection may have been closed by a proxy with no backend, so report UNAVAILABLE.
     if (cause === undefined)
-      return unavailable(where, reason, "check that the node's client-auth setting allows tokens");
+      return unavailable(
+        address,
+        reason,
+        "check that the node's client-auth setting allows tokens",
+      );
     // Another node may already accept tokens, so return an error that allows failover.
     const hint = "set 'client-auth: [certificate, token]' on the node, or use a certificate";
     return incompatibleError(
-      where,
+      address,
       'the server requires a client certificate because its client-auth setting does not allow tokens',
       hint,
       cause,
@@ -260,7 +265,7 @@ function refusedIdentity(
   }
   const { files, defect } = credentials;
   const known = defect();
-  return new MokvError('UNAUTHENTICATED', `${where} rejected ${files.cert}: ${known ?? reason}`, {
+  return new MokvError('UNAUTHENTICATED', `${address} rejected ${files.cert}: ${known ?? reason}`, {
     hint:
       known === undefined
         ? "the certificate must be valid and signed by a CA that the node trusts; see the node's log for details"
@@ -285,11 +290,11 @@ function tryPlainText(endpoint: HostPort): Promise<Outcome> {
 /** Probes for TLS support, without sending a client certificate or verifying the server's. */
 async function speaksTls({ host, port }: HostPort): Promise<boolean> {
   const socket = connectTls({ host, port, rejectUnauthorized: false });
-  const answer = await probe(socket, 'secureConnect');
-  return answer.type === 'failed' ? isAlert(answer.error.code ?? '') : answer.type === 'answered';
+  const result = await probe(socket, 'secureConnect');
+  return result.type === 'failed' ? isAlert(result.error.code ?? '') : result.type === 'answered';
 }
 
 /** An HTTP/2 server always starts with a SETTINGS frame (type 4). */
-function isHttp2(answer: Outcome): boolean {
-  return answer.type === 'answered' && answer.bytes?.[0] === 0 && answer.bytes[3] === 4;
+function isHttp2(result: Outcome): boolean {
+  return result.type === 'answered' && result.bytes?.[0] === 0 && result.bytes[3] === 4;
 }

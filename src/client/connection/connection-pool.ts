@@ -47,7 +47,7 @@ export class ConnectionPool {
   }
 
   /** The connections that are ready. */
-  get standing(): readonly Connection[] {
+  get readyConnections(): readonly Connection[] {
     return [...this.#connections.values()].filter(({ session }) => session !== undefined);
   }
 

@@ -10,15 +10,15 @@ import {
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { makeIdentities } from '../../../test/support/server/fake-server.ts';
-import { frameOf } from '../../api/message-frame.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
+import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { keysService, kvService } from '../../api/services.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection } from './connection.ts';
 import { type Credentials, readCredentials } from './credentials.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let credentials: Credentials;
@@ -119,7 +119,7 @@ describe('a call', () => {
   });
 
   it('fails when a message cannot be read', async () => {
-    answer = (stream) => succeed(stream, [], frameOf(Buffer.of(0x0a, 0x7f)));
+    answer = (stream) => succeed(stream, [], encodeMessageFrame(Buffer.of(0x0a, 0x7f)));
     await expect(list()).rejects.toMatchObject({ code: 13 });
   });
 
@@ -260,7 +260,7 @@ function succeed(
 }
 
 function messageOf(key: string): Buffer {
-  return frameOf(kvService.get.responseSerialize({ key }));
+  return encodeMessageFrame(kvService.get.responseSerialize({ key }));
 }
 
 function file(name: string): string {

@@ -2,13 +2,13 @@ import { setMaxListeners } from 'node:events';
 import type { OutgoingHttpHeaders } from 'node:http2';
 import { clusterHeader } from '../../api/cluster-header.ts';
 import { keysService, type Method } from '../../api/services.ts';
-import { isAnswerOfMokv } from '../../api/status.ts';
+import { isFromMokvServer } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { type AttemptControl, type CallLimits, pause } from './call-limits.ts';
-import { type FailedCall, malformedAnswer } from './call-status.ts';
+import { type FailedCall, malformedResponse } from './call-status.ts';
 import type { ClusterPin } from './cluster-pin.ts';
-import { connectionFailure } from './connection-failure.ts';
+import { diagnoseConnection } from './connection-failure.ts';
 import type { ClientSecurity } from './credentials.ts';
 import type { Http2Session } from './http2-session.ts';
 import { type CallListener, OpenCall, UnreadMessages } from './open-call.ts';
@@ -21,7 +21,7 @@ const limits = {
    * Replaces `connectMs` for calls that can fall back to another server. Measured from the start of the connection
    * attempt.
    */
-  brieflyMs: 300,
+  shortWaitMs: 300,
   /** Delay before reconnecting when an attempt failed but the diagnosis found no problem. */
   reconnectMs: 100,
   /** The grpc-timeout value is limited to eight digits (gRPC over HTTP/2, "Timeout"). */
@@ -62,7 +62,7 @@ export class Connection {
     this.#endpoint = endpoint;
     this.#pin = pin;
     this.#security = security;
-    this.#target = targetOf(endpoint, security);
+    this.#target = buildTarget(endpoint, security);
     this.#subchannel = new Subchannel(endpoint, security);
     setMaxListeners(0, this.#closing.signal);
   }
@@ -94,7 +94,7 @@ export class Connection {
    * The current HTTP/2 session, or undefined if it is not ready. Behind a load balancer, each session may reach a
    * different server.
    */
-  get session(): Pick<Http2Session, 'forwards' | 'begunMs' | 'state'> | undefined {
+  get session(): Pick<Http2Session, 'forwards' | 'startedMs' | 'state'> | undefined {
     return this.#subchannel.state === 'ready' ? this.#subchannel.session : undefined;
   }
 
@@ -104,17 +104,17 @@ export class Connection {
    */
   async ready(call: CallLimits, wait: Wait = 'fully'): Promise<void> {
     const { deadline, signal } = call;
-    this.#subchannel.followRenewal();
+    this.#subchannel.checkRenewal();
     const giveUpAt = Math.min(deadline, Date.now() + this.#waitMs(wait));
     for (;;) {
       const { state } = this.#subchannel;
       if (signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
       if (state === 'closed') throw new MokvError('CANCELLED', 'the client was closed');
       if (state === 'ready') return;
-      if (Date.now() >= giveUpAt) throw this.#noAnswer();
+      if (Date.now() >= giveUpAt) throw this.#timeoutError();
       this.#isMokv = false;
       const attempt = await within(this.#subchannel.connect(), giveUpAt, call);
-      if (attempt === 'abandoned') throw this.#noAnswer();
+      if (attempt === 'abandoned') throw this.#timeoutError();
       if (attempt !== 'failed' || this.#closing.signal.aborted) continue;
       await this.#diagnose();
       await pause(limits.reconnectMs, signal, this.#closing.signal);
@@ -128,7 +128,7 @@ export class Connection {
     callLimits: CallLimits,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      const listener = this.#singleAnswer(resolve, reject);
+      const listener = this.#unaryListener(resolve, reject);
       this.#open(method, callLimits, listener).sendOnly(request);
     });
   }
@@ -159,7 +159,7 @@ export class Connection {
     callLimits: CallLimits,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      const listener = this.#singleAnswer(resolve, reject);
+      const listener = this.#unaryListener(resolve, reject);
       const call = this.#open(method, callLimits, listener);
       sendAll(call, requests).catch((error: unknown) => {
         reject(error);
@@ -199,7 +199,7 @@ export class Connection {
 
   /** Diagnoses a failed connection attempt, and rejects with the cause if one is found. */
   async #diagnose(): Promise<void> {
-    this.#diagnosis ??= connectionFailure(this.#endpoint, this.#security).finally(() => {
+    this.#diagnosis ??= diagnoseConnection(this.#endpoint, this.#security).finally(() => {
       this.#diagnosis = undefined;
     });
     const failure = await this.#diagnosis;
@@ -209,8 +209,8 @@ export class Connection {
   #waitMs(wait: Wait): number {
     if (wait === 'fully') return limits.connectMs;
     const { session } = this.#subchannel;
-    const pastMs = session?.state === 'connecting' ? performance.now() - session.begunMs : 0;
-    return limits.brieflyMs - pastMs;
+    const elapsedMs = session?.state === 'connecting' ? performance.now() - session.startedMs : 0;
+    return limits.shortWaitMs - elapsedMs;
   }
 
   /** Throws UNAVAILABLE, without sending anything, if the connection was lost after `ready` resolved. */
@@ -220,9 +220,9 @@ export class Connection {
     listener: CallListener<Response>,
   ): OpenCall<RequestShape, Response> {
     const clusterId = this.#pin.id;
-    const mayLast = method.responseStream && !method.requestStream;
+    const isLongLived = method.responseStream && !method.requestStream;
     // Don't request forwarding for long-lived streams: they don't need the leader and may use a different session.
-    const forwards = !mayLast && this.#subchannel.session?.forwards;
+    const forwards = !isLongLived && this.#subchannel.session?.forwards;
     const headers = callHeaders(this.#target, method.path, callLimits.deadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
@@ -231,9 +231,9 @@ export class Connection {
     // Send the token in a custom header. nghttp2 never adds `authorization` to the HPACK table, and decoding it on
     // every call would make a Get about a sixth more expensive for the server.
     if (token !== undefined) headers.token = token;
-    const kind = method.path === keysService.watch.path ? 'watch' : 'lasting';
-    const stream = mayLast
-      ? this.#subchannel.openLasting(headers, kind)
+    const kind = method.path === keysService.watch.path ? 'watch' : 'long-lived';
+    const stream = isLongLived
+      ? this.#subchannel.openLongLived(headers, kind)
       : this.#subchannel.open(headers);
     if (stream === undefined) throw new MokvError('UNAVAILABLE', 'the connection was lost');
     const call = new OpenCall<RequestShape, Response>(stream, method, callLimits, {
@@ -242,7 +242,7 @@ export class Connection {
         listener.message(response);
       },
       ended: (failure) => {
-        this.#isMokv ||= failure !== undefined && isAnswerOfMokv(failure);
+        this.#isMokv ||= failure !== undefined && isFromMokvServer(failure);
         this.#calls.delete(call);
         listener.ended(failure);
       },
@@ -250,30 +250,30 @@ export class Connection {
     this.#calls.add(call);
     if (clusterId === undefined) {
       // A concurrent call may have pinned the client to a different cluster in the meantime.
-      stream.prependOnceListener('response', (answer) => {
-        if (!this.#pin.accepts(answer)) call.lose();
+      stream.prependOnceListener('response', (received) => {
+        if (!this.#pin.accepts(received)) call.abandon();
       });
     }
     return call;
   }
 
   /** Creates a listener for a call that returns a single response message. */
-  #singleAnswer<Response>(
+  #unaryListener<Response>(
     resolve: (response: Response) => void,
     reject: (failure: FailedCall) => void,
   ): CallListener<Response> {
-    const answers: Response[] = [];
+    const responses: Response[] = [];
     return {
-      message: (response) => answers.push(response),
+      message: (response) => responses.push(response),
       ended: (failure) => {
-        const [answer] = answers;
-        if (failure === undefined && answer !== undefined) resolve(answer);
-        else reject(failure ?? malformedAnswer('no message received'));
+        const [received] = responses;
+        if (failure === undefined && received !== undefined) resolve(received);
+        else reject(failure ?? malformedResponse('no message received'));
       },
     };
   }
 
-  #noAnswer(): MokvError {
+  #timeoutError(): MokvError {
     const message = `cannot connect to ${this.address}: timed out`;
     return new MokvError('UNAVAILABLE', message, {
       hint: 'check the address and any firewall rules',
@@ -281,7 +281,7 @@ export class Connection {
   }
 }
 
-function targetOf(endpoint: HostPort, security: ClientSecurity): CallTarget {
+function buildTarget(endpoint: HostPort, security: ClientSecurity): CallTarget {
   if (security === 'insecure') return { scheme: 'http', authority: formatHostPort(endpoint) };
   const host = security.serverName ?? endpoint.host;
   return { scheme: 'https', authority: formatHostPort({ ...endpoint, host }) };
@@ -312,8 +312,8 @@ async function sendAll<RequestShape>(
   requests: AsyncIterable<RequestShape>,
 ): Promise<void> {
   for await (const request of requests) {
-    if (!call.send(request)) await call.room();
-    if (call.isOver) return;
+    if (!call.send(request)) await call.waitForDrain();
+    if (call.isFinished) return;
   }
   call.endSending();
 }
@@ -334,10 +334,10 @@ function callHeaders(
     'user-agent': 'mokv',
   };
   if (deadline === Number.POSITIVE_INFINITY) return headers;
-  return { ...headers, 'grpc-timeout': timeoutOf(Math.max(deadline - Date.now(), 1)) };
+  return { ...headers, 'grpc-timeout': formatGrpcTimeout(Math.max(deadline - Date.now(), 1)) };
 }
 
-function timeoutOf(ms: number): string {
+function formatGrpcTimeout(ms: number): string {
   if (ms <= limits.timeoutMax) return `${Math.ceil(ms)}m`;
   return `${Math.min(Math.ceil(ms / 1000), limits.timeoutMax)}S`;
 }

@@ -83,9 +83,9 @@ it('does not echo a key passed instead of a path', async () => {
 
 it('explains why a certificate will be rejected or no server will be trusted', async () => {
   const files = identity({ cacert: 'peer.pem', cert: 'server.pem', key: 'server-key.pem' });
-  const { defect, authorityDefect } = await readCredentials(files);
+  const { defect, caProblem } = await readCredentials(files);
   expect(defect()).toBe('it is not a client certificate (missing the clientAuth key usage)');
-  expect(authorityDefect()).toBe(`${files.cacert} does not contain a CA certificate`);
+  expect(caProblem()).toBe(`${files.cacert} does not contain a CA certificate`);
 });
 
 it('reports an unreadable file', async () => {

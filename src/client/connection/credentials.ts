@@ -13,19 +13,19 @@ import { MokvError, withHint } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFileSync } from '../../shared/files/small-file.ts';
 import {
-  certificatesIn,
-  keyPairIn,
+  buildSecureContext,
   type PemCertificate,
-  secureContextOf,
+  parseCertificates,
+  parseKeyPair,
   tlsPemsOf,
 } from '../../shared/formats/pem.ts';
 import { decodeText } from '../../shared/formats/text.ts';
-import { commonNameOf, timeDefectOf } from '../../shared/net/certificate-validity.ts';
+import { commonNameOf, describeValidityError } from '../../shared/net/certificate-validity.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
-import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
+import { buildCaBundle } from '../../shared/net/trusted-authorities.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { refuseSecret } from '../../shared/text/secret-text.ts';
-import { publicAuthorities } from '../contexts/connection-environment.ts';
+import { rejectSecret } from '../../shared/text/secret-text.ts';
+import { systemCa } from '../contexts/connection-environment.ts';
 import type { ResolvedConnection } from '../contexts/resolve-connection.ts';
 import type { Sourced } from '../contexts/resolve-security.ts';
 import { optionNames } from '../option-names.ts';
@@ -42,7 +42,7 @@ interface Trust {
   /** Reloads the files and returns the TLS context. Returns the same object until the files change. */
   secureContext(): SecureContext;
   /** Explains why the CA file cannot verify any server: it contains no CA, or none that is currently valid. */
-  authorityDefect(): string | undefined;
+  caProblem(): string | undefined;
   /** The name to verify in the server's certificate, instead of the dialed host name. */
   readonly serverName: string | undefined;
 }
@@ -74,12 +74,12 @@ export type ClientSecurity = TlsSecurity | 'insecure';
 export async function readSecurity(connection: ResolvedConnection): Promise<ClientSecurity> {
   const { security } = connection;
   if (security.type === 'insecure') return 'insecure';
-  const of = ({ content, value }: Sourced<string>) => content?.() ?? value;
+  const toSource = ({ content, value }: Sourced<string>) => content?.() ?? value;
   const { cacert, serverName } = security;
   if (security.type === 'token') {
     const files = { cacert: cacert.value, token: security.token.value };
-    return tokenCredentialsOf(
-      { ca: of(cacert), token: of(security.token) },
+    return createTokenCredentials(
+      { ca: toSource(cacert), token: toSource(security.token) },
       files,
       serverName.value,
     );
@@ -87,15 +87,19 @@ export async function readSecurity(connection: ResolvedConnection): Promise<Clie
   const { cert, key } = security;
   const files = { cacert: cacert.value, cert: cert.value, key: key.value };
   try {
-    return credentialsOf({ ca: of(cacert), cert: of(cert), key: of(key) }, files, serverName.value);
+    return createCredentials(
+      { ca: toSource(cacert), cert: toSource(cert), key: toSource(key) },
+      files,
+      serverName.value,
+    );
   } catch (error) {
     const isDefault = [cacert, cert, key].every(({ source }) => source === 'default');
-    throw isDefault && isMissingFile(error) ? noCredentials(error, connection) : error;
+    throw isDefault && isMissingFile(error) ? noCredentialsError(error, connection) : error;
   }
 }
 
 /** Creates the error for when no certificates are specified and the default files do not exist. */
-function noCredentials(
+function noCredentialsError(
   { message, cause }: MokvError,
   { endpoints }: ResolvedConnection,
 ): MokvError {
@@ -115,33 +119,41 @@ export async function readCredentials(
   files: CredentialFiles,
   serverName?: string,
 ): Promise<Credentials> {
-  return credentialsOf({ ca: files.cacert, cert: files.cert, key: files.key }, files, serverName);
+  return createCredentials(
+    { ca: files.cacert, cert: files.cert, key: files.key },
+    files,
+    serverName,
+  );
 }
 
 type Pems<Pem> = Readonly<Record<'ca' | 'cert' | 'key', Pem>>;
 
 /** Creates credentials from paths or bytes. `files` provides the names to use in error messages. */
-export function credentialsOf(
+export function createCredentials(
   sources: Pems<string | Buffer>,
   files: CredentialFiles,
   serverName?: string,
 ): Credentials {
-  const [ca, cert, key] = [readerOf(sources.ca), readerOf(sources.cert), readerOf(sources.key)];
-  let identity = identityOf({ ca: ca(), cert: cert(), key: key() }, files);
+  const [ca, cert, key] = [
+    createReader(sources.ca),
+    createReader(sources.cert),
+    createReader(sources.key),
+  ];
+  let identity = loadIdentity({ ca: ca(), cert: cert(), key: key() }, files);
   const secureContext = (): SecureContext => {
     try {
       const next = { ca: ca(), cert: cert(), key: key() };
       const isChanged = !next.ca.equals(identity.pems.ca) || !next.cert.equals(identity.pems.cert);
-      const renewed = isChanged ? identityOf(next, files) : undefined;
-      if (renewed !== undefined && mayFollow(identity.certificate, renewed.certificate)) {
+      const renewed = isChanged ? loadIdentity(next, files) : undefined;
+      if (renewed !== undefined && canReplace(identity.certificate, renewed.certificate)) {
         identity = renewed;
       }
     } catch (error) {
       // The files are not replaced atomically. Keep the previous identity until they are consistent again.
       if (!(error instanceof MokvError)) throw error;
     }
-    if (!trustedPemOf(identity.trusted, Date.now()).equals(identity.ca)) {
-      identity = identityOf(identity.pems, files);
+    if (!buildCaBundle(identity.trusted, Date.now()).equals(identity.ca)) {
+      identity = loadIdentity(identity.pems, files);
     }
     return identity.context;
   };
@@ -149,8 +161,8 @@ export function credentialsOf(
     files,
     secureContext,
     serverName,
-    defect: () => defectOf(identity, files),
-    authorityDefect: () => authorityDefectOf(identity.authorities, files.cacert),
+    defect: () => findCertificateProblem(identity, files),
+    caProblem: () => findCaProblem(identity.authorities, files.cacert),
   };
 }
 
@@ -158,32 +170,32 @@ export function credentialsOf(
  * Creates token credentials from paths or bytes. Rotating the token creates a new TLS context, which moves calls off
  * the connections that used the old token.
  */
-export function tokenCredentialsOf(
+export function createTokenCredentials(
   sources: Readonly<Record<'ca' | 'token', string | Buffer>>,
   files: TokenCredentials['files'],
   serverName?: string,
 ): TokenCredentials {
-  const token = followedToken(readerOf(sources.token, tokenHint), files.token);
+  const token = createTokenReader(createReader(sources.token, tokenHint), files.token);
   const readCa =
-    sources.ca === publicAuthorities
+    sources.ca === systemCa
       ? undefined
-      : readerOf(sources.ca, "specify the servers' CA certificate");
+      : createReader(sources.ca, "specify the servers' CA certificate");
   const read = () => {
-    const trusted = readCa && certificatesIn({ name: files.cacert, content: readCa() });
+    const trusted = readCa && parseCertificates({ name: files.cacert, content: readCa() });
     return {
       token: token(),
-      ca: trusted && trustedPemOf(trusted, Date.now()).toString(),
+      ca: trusted && buildCaBundle(trusted, Date.now()).toString(),
       authorities: trusted?.map(({ certificate }) => certificate),
     };
   };
-  const contextOf = (ca: string | undefined) =>
-    secureContextOf({ ca, minVersion: 'TLSv1.2' }, files.cacert);
+  const createContext = (ca: string | undefined) =>
+    buildSecureContext({ ca, minVersion: 'TLSv1.2' }, files.cacert);
   let current = read();
-  let context = contextOf(current.ca);
+  let context = createContext(current.ca);
   const secureContext = (): SecureContext => {
     try {
       const next = read();
-      if (next.token !== current.token || next.ca !== current.ca) context = contextOf(next.ca);
+      if (next.token !== current.token || next.ca !== current.ca) context = createContext(next.ca);
       current = next;
     } catch (error) {
       // Keep the current context: a file can be briefly empty or missing while it is being replaced.
@@ -196,8 +208,7 @@ export function tokenCredentialsOf(
     secureContext,
     serverName,
     token,
-    authorityDefect: () =>
-      current.authorities && authorityDefectOf(current.authorities, files.cacert),
+    caProblem: () => current.authorities && findCaProblem(current.authorities, files.cacert),
   };
 }
 
@@ -206,13 +217,13 @@ export function tokenCredentialsOf(
  */
 const tokenAgeMsMax = 5;
 
-function followedToken(read: () => Buffer, name: string): () => string {
-  let token = tokenIn(read(), name);
+function createTokenReader(read: () => Buffer, name: string): () => string {
+  let token = parseToken(read(), name);
   let readAtMs = performance.now();
   return () => {
     if (performance.now() - readAtMs < tokenAgeMsMax) return token;
     try {
-      token = tokenIn(read(), name);
+      token = parseToken(read(), name);
     } catch (error) {
       // Keep the current token: the file can be briefly empty or missing while it is being replaced.
       if (!(error instanceof MokvError)) throw error;
@@ -226,7 +237,7 @@ const tokenHint =
   "create a token with 'mokv token create NAME'; a token is a single word starting with mokv_";
 
 /** Parses a mokv token. Other content may be an unrelated secret, so it is never printed or sent. */
-function tokenIn(bytes: Buffer, name: string): string {
+function parseToken(bytes: Buffer, name: string): string {
   const text = decodeText(bytes, name).trim();
   if (/^mokv_[\w.-]{1,500}$/.test(text)) return text;
   const what = text === '' ? 'is empty' : 'does not contain a token';
@@ -249,44 +260,45 @@ interface Identity {
  * Parses the PEM files into a client identity. Rejects a CA file that contains no certificates, because OpenSSL would
  * fall back to the system CAs.
  */
-function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
-  const trusted = certificatesIn({ name: files.cacert, content: pems.ca });
-  const pair = keyPairIn(
+function loadIdentity(pems: Pems<Buffer>, files: CredentialFiles): Identity {
+  const trusted = parseCertificates({ name: files.cacert, content: pems.ca });
+  const pair = parseKeyPair(
     { name: files.cert, content: pems.cert },
     { name: files.key, content: pems.key },
   );
-  const ca = trustedPemOf(trusted, Date.now());
+  const ca = buildCaBundle(trusted, Date.now());
   return {
     pems,
     trusted,
     ca,
-    context: secureContextOf({ ...tlsPemsOf(pair), ca, minVersion: 'TLSv1.2' }, files.cert),
+    context: buildSecureContext({ ...tlsPemsOf(pair), ca, minVersion: 'TLSv1.2' }, files.cert),
     certificate: pair.chain[0].certificate,
     chain: pair.chain.map(({ certificate }) => certificate),
     authorities: trusted.map(({ certificate }) => certificate),
   };
 }
 
-function mayFollow(old: X509Certificate, next: X509Certificate): boolean {
-  if (wrongTimeOf(next) !== undefined && wrongTimeOf(old) === undefined) return false;
+function canReplace(old: X509Certificate, next: X509Certificate): boolean {
+  if (findValidityProblem(next) !== undefined && findValidityProblem(old) === undefined)
+    return false;
   // A reloaded certificate must belong to the same user. Request IDs are tracked per user, so a write retried as
   // another user would be applied twice.
   return commonNameOf(next) === commonNameOf(old);
 }
 
-function wrongTimeOf(certificate: X509Certificate): string | undefined {
-  return timeDefectOf(certificate.toLegacyObject(), Date.now());
+function findValidityProblem(certificate: X509Certificate): string | undefined {
+  return describeValidityError(certificate.toLegacyObject(), Date.now());
 }
 
 /** The extended key usage clientAuth (RFC 5280 §4.2.1.12). */
 const clientAuth = '1.3.6.1.5.5.7.3.2';
 
-function defectOf(
+function findCertificateProblem(
   { certificate, chain, authorities }: Identity,
   files: CredentialFiles,
 ): string | undefined {
-  const wrongTime = chain.map(wrongTimeOf).find((defect) => defect !== undefined);
-  if (wrongTime !== undefined) return wrongTime;
+  const validityProblem = chain.map(findValidityProblem).find((defect) => defect !== undefined);
+  if (validityProblem !== undefined) return validityProblem;
   if (certificate.ca) return 'it is a CA certificate, not a client certificate';
   // Despite its type, `keyUsage` is undefined if the certificate does not restrict its usage.
   if (certificate.keyUsage?.includes(clientAuth) === false) {
@@ -297,18 +309,18 @@ function defectOf(
   return `its issuer (${quoted(certificate.issuer)}) is not in ${files.cacert}`;
 }
 
-function authorityDefectOf(
+function findCaProblem(
   authorities: readonly X509Certificate[],
   cacert: string,
 ): string | undefined {
   const cas = authorities.filter(({ ca }) => ca);
   if (cas.length === 0) return `${cacert} does not contain a CA certificate`;
-  const defects = cas.map(wrongTimeOf);
+  const defects = cas.map(findValidityProblem);
   return defects.includes(undefined) ? undefined : `in ${cacert}, ${defects[0]}`;
 }
 
 /** Returns a function that reads the source. Only regular files are reread, because rereading a pipe would block. */
-function readerOf(
+function createReader(
   source: string | Buffer,
   hint = `check ${optionNames.certificates}`,
 ): () => Buffer {
@@ -319,7 +331,7 @@ function readerOf(
       hint: 'pass the path to the file; the library also accepts bytes, e.g. Buffer.from(text)',
     });
   }
-  refuseSecret(source, 'a file path');
+  rejectSecret(source, 'a file path');
   const first = readBytes(source, hint);
   const path = resolve(source);
   return statSync(path).isFile() ? () => readBytes(path, hint) : () => first;
@@ -342,7 +354,7 @@ export function tlsOptions(
   { secureContext, serverName, token, files }: TlsSecurity,
 ): ConnectionOptions & { readonly noDelay: true } {
   const name = serverName ?? host;
-  const takesAnyServer = serverName === undefined && !(token && files.cacert === publicAuthorities);
+  const acceptsSharedName = serverName === undefined && !(token && files.cacert === systemCa);
   return {
     host,
     port,
@@ -355,7 +367,7 @@ export function tlsOptions(
     // finishes connecting.
     ...(isIP(name) === 0 && { servername: name }),
     checkServerIdentity: (_host, certificate) => {
-      if (takesAnyServer && isOfAnyServer(certificate)) return undefined;
+      if (acceptsSharedName && hasSharedServerName(certificate)) return undefined;
       return checkServerIdentity(name, certificate);
     },
   };
@@ -365,7 +377,7 @@ export function tlsOptions(
  * Whether the certificate has the name shared by all mokv servers. Checks only the subject alternative names, because
  * the subject could be a user name.
  */
-function isOfAnyServer({ raw }: PeerCertificate): boolean {
+function hasSharedServerName({ raw }: PeerCertificate): boolean {
   const options = { subject: 'never', wildcards: false } as const;
   return new X509Certificate(raw).checkHost(anyServerName, options) !== undefined;
 }

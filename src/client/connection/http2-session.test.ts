@@ -34,7 +34,7 @@ afterEach(() => {
 });
 
 it('fails watches after 4 s of silence, and other calls after 15 s', async () => {
-  const [watch, other] = [await open('watch'), await open('brief')];
+  const [watch, other] = [await open('watch'), await open('short')];
   link.freeze();
   await seconds(4);
   expect(watch.destroyed).toBe(false);
@@ -48,12 +48,12 @@ it('fails watches after 4 s of silence, and other calls after 15 s', async () =>
 });
 
 it('lets a call finish after GOAWAY, when pings cannot be sent', async () => {
-  const [watch, other] = [await open('watch'), await open('brief')];
+  const [watch, other] = [await open('watch'), await open('short')];
   served.session?.goaway(0, served.id);
   while (session.state !== 'retired') await nextTurn();
   await seconds(20);
   expect(watch.errored?.message).toBe(`${link.endpoint} is closing the connection`);
-  expect([other.destroyed, session.wasSilent]).toEqual([false, false]);
+  expect([other.destroyed, session.wasUnresponsive]).toEqual([false, false]);
 });
 
 it('keeps any number of idle watches alive with one ping every 2 s', async () => {
@@ -61,7 +61,7 @@ it('keeps any number of idle watches alive with one ping every 2 s', async () =>
   for (let round = 1; round <= 5; round += 1) {
     await seconds(2);
     // Make a round trip to ensure that the ping ack has arrived.
-    await open('brief');
+    await open('short');
     expect(pings).toBe(round);
   }
   expect(watches.filter(({ destroyed }) => destroyed)).toEqual([]);
@@ -79,7 +79,7 @@ it('counts any received byte as activity, even if unread', async () => {
 });
 
 it('does not count the silence before its first watch', async () => {
-  await open('lasting');
+  await open('long-lived');
   await seconds(9);
   link.freeze();
   const watch = session.open({}, 'watch')?.on('error', () => undefined);

@@ -18,7 +18,7 @@ const limits = {
   streamWindowBytes: 1024 * 1024,
   connectionWindowBytes: 2 * 1024 * 1024,
   /** Interval between liveness checks. */
-  lookMs: 1000,
+  checkIntervalMs: 1000,
   /**
    * Keepalive thresholds. A session with open calls sends a PING after `pingMs` without incoming data, and is closed
    * after `msMax`. Both are long, because grpc-go penalizes frequent pings, and because closing a healthy session would
@@ -33,8 +33,8 @@ const limits = {
   watchSilence: { pingMs: 1000, msMax: 4000 },
 } as const;
 
-/** `lasting` and `watch` streams are long-lived and may stay open indefinitely. */
-export type StreamKind = 'brief' | 'lasting' | 'watch';
+/** `longLived` and `watch` streams are long-lived and may stay open indefinitely. */
+export type StreamKind = 'short' | 'long-lived' | 'watch';
 
 /** The result of a connection attempt. */
 export type Attempt = 'ready' | 'failed' | 'late';
@@ -56,9 +56,9 @@ export class Http2Session {
   /** The server's concurrent stream limit. Streams beyond the limit are queued. */
   streamsMax = Number.POSITIVE_INFINITY;
   /** The number of open long-lived streams. */
-  lastingStreams = 0;
+  longLivedStreams = 0;
   /** The `performance.now()` time at which the connection attempt started. */
-  readonly begunMs = performance.now();
+  readonly startedMs = performance.now();
   /**
    * Whether calls ask the server to forward them to the leader. Nodes running 0.2.0 skip the cluster ID check for those
    * calls, so this is set only after an earlier call has passed the check. Tracked per session, because the next
@@ -66,7 +66,7 @@ export class Http2Session {
    */
   forwards = false;
   /** Whether the session was abandoned because the server stopped responding. */
-  wasSilent = false;
+  wasUnresponsive = false;
   #streams = 0;
   readonly #watches = new Set<ClientHttp2Stream>();
   #silentMs = 0;
@@ -114,8 +114,8 @@ export class Http2Session {
       if (this.#watches.size === 0) this.#silentMs = 0;
       this.#watches.add(stream);
     }
-    const lasting = kind === 'brief' ? 0 : 1;
-    this.lastingStreams += lasting;
+    const longLived = kind === 'short' ? 0 : 1;
+    this.longLivedStreams += longLived;
     this.#streams += 1;
     if (this.#streams === 1) this.#socket.ref();
     stream.once('error', (error: NodeJS.ErrnoException) => {
@@ -123,11 +123,11 @@ export class Http2Session {
     });
     stream.once('close', () => {
       this.#watches.delete(stream);
-      this.lastingStreams -= lasting;
+      this.longLivedStreams -= longLived;
       this.#streams -= 1;
       if (this.#streams > 0) return;
       this.#socket.unref();
-      if (this.wasSilent) this.#destroy();
+      if (this.wasUnresponsive) this.#destroy();
       else if (this.state === 'retired') this.#session.close();
     });
     return stream;
@@ -149,7 +149,7 @@ export class Http2Session {
    * server.
    */
   giveUp(): void {
-    this.wasSilent = true;
+    this.wasUnresponsive = true;
     if (this.#streams === 0) this.#destroy();
     this.retire();
   }
@@ -164,7 +164,7 @@ export class Http2Session {
       this.#session.once('remoteSettings', ({ maxConcurrentStreams }) => {
         if (this.state !== 'connecting') return;
         clearTimeout(timer);
-        timer = setInterval(() => this.#look(), limits.lookMs).unref();
+        timer = setInterval(() => this.#checkLiveness(), limits.checkIntervalMs).unref();
         this.state = 'ready';
         this.streamsMax = maxConcurrentStreams ?? this.streamsMax;
         this.#session.setLocalWindowSize(limits.connectionWindowBytes);
@@ -183,21 +183,21 @@ export class Http2Session {
    * on a slow link the PING ack is queued behind earlier data. Each check adds a fixed interval to the idle time
    * instead of reading the clock, so that a pause in this process is not mistaken for an unresponsive server.
    */
-  #look(): void {
+  #checkLiveness(): void {
     if (this.#session.destroyed) return;
     const { bytesRead } = this.#socket;
     const isSilent = this.#streams > 0 && bytesRead === this.#bytesRead;
     this.#bytesRead = bytesRead;
-    this.#silentMs = isSilent ? this.#silentMs + limits.lookMs : 0;
+    this.#silentMs = isSilent ? this.#silentMs + limits.checkIntervalMs : 0;
     const hasWatches = this.#watches.size > 0;
     const { pingMs, msMax } = hasWatches ? limits.watchSilence : limits.silence;
     if (this.#silentMs === pingMs) this.#session.ping(() => undefined);
     if (this.#silentMs < msMax) return;
     // Node.js does not send pings after GOAWAY, so the server may still be healthy. Make the watches reconnect anyway.
-    if (this.#session.closed) this.#endWatches('is closing the connection');
+    if (this.#session.closed) this.#failWatches('is closing the connection');
     else if (hasWatches) {
       this.giveUp();
-      this.#endWatches('is not responding');
+      this.#failWatches('is not responding');
     } else this.#destroy();
   }
 
@@ -205,9 +205,9 @@ export class Http2Session {
    * Retires the session and fails its watches. Other calls continue, because the server may only appear unresponsive
    * while a large write is being sent over a slow link.
    */
-  #endWatches(why: string): void {
+  #failWatches(reason: string): void {
     this.retire();
-    const failure = lostCall(`${formatHostPort(this.#endpoint)} ${why}`);
+    const failure = lostCall(`${formatHostPort(this.#endpoint)} ${reason}`);
     for (const stream of this.#watches) stream.destroy(failure);
   }
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, constants, createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { frameOf } from '../../api/message-frame.ts';
+import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { statusCodes } from '../../api/status.ts';
 import type { FailedCall } from './call-status.ts';
 import { OpenCall } from './open-call.ts';
@@ -41,7 +41,7 @@ describe.each(Object.entries(endings))('a paused call whose server %s', (_, end)
     served.on('error', () => undefined);
     served.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
     served.on('wantTrailers', () => served.sendTrailers({ 'grpc-status': statusCodes[status] }));
-    served.end(Buffer.concat(sent.map((one) => frameOf(Buffer.from(one)))));
+    served.end(Buffer.concat(sent.map((one) => encodeMessageFrame(Buffer.from(one)))));
     await once(stream, 'trailers');
     end(served);
     if (end !== endings['does nothing more']) await expect.poll(() => stream.closed).toBe(true);

@@ -1,18 +1,18 @@
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2';
-import { frameOf, MessageSplitter } from '../../api/message-frame.ts';
+import { encodeMessageFrame, MessageSplitter } from '../../api/message-frame.ts';
 import type { Method } from '../../api/services.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type AttemptControl, type CallLimits, timerMsMax } from './call-limits.ts';
 import {
   cancelledCall,
   FailedCall,
-  foreignAnswer,
-  lateCall,
   lostCall,
-  malformedAnswer,
+  malformedResponse,
+  nonGrpcError,
+  parseStatusHeaders,
   refusedCall,
-  silentCall,
-  statusOfHeaders,
+  stalledCall,
+  timedOutCall,
 } from './call-status.ts';
 
 const limits = {
@@ -31,7 +31,7 @@ export interface CallListener<Response> {
 }
 
 /** The serialization functions that a client needs from a method definition. */
-type MethodOf<RequestShape, Response> = Pick<
+type ClientCodec<RequestShape, Response> = Pick<
   Method<RequestShape, unknown, never, Response>,
   'requestSerialize' | 'responseDeserialize'
 >;
@@ -42,7 +42,7 @@ type MethodOf<RequestShape, Response> = Pick<
  */
 export class OpenCall<RequestShape, Response> {
   readonly #stream: ClientHttp2Stream;
-  readonly #method: MethodOf<RequestShape, Response>;
+  readonly #method: ClientCodec<RequestShape, Response>;
   readonly #listener: CallListener<Response>;
   readonly #splitter: MessageSplitter;
   readonly #signal: AbortSignal | undefined;
@@ -50,46 +50,46 @@ export class OpenCall<RequestShape, Response> {
   readonly #deadlineTimer: NodeJS.Timeout | undefined;
   readonly #progressTimer: ProgressTimer | undefined;
   #status: 'OK' | FailedCall | undefined;
-  #isOver = false;
-  #onRoom: (() => void) | undefined;
+  #isFinished = false;
+  #onDrain: (() => void) | undefined;
 
   constructor(
     stream: ClientHttp2Stream,
-    method: MethodOf<RequestShape, Response>,
+    method: ClientCodec<RequestShape, Response>,
     { deadline, patienceMs, signal, control }: CallLimits,
     listener: CallListener<Response>,
   ) {
     this.#stream = stream;
     this.#method = method;
     this.#listener = listener;
-    this.#splitter = new MessageSplitter((bytes) => this.#take(bytes));
+    this.#splitter = new MessageSplitter((bytes) => this.#deliver(bytes));
     this.#signal = signal;
     this.#control = control;
-    if (control !== undefined) control.abandon = (reason) => this.lose(reason);
+    if (control !== undefined) control.abandon = (reason) => this.abandon(reason);
     signal?.addEventListener('abort', this.#onAbort, { once: true });
     const ms = deadline - Date.now();
     if (ms <= timerMsMax) {
-      this.#deadlineTimer = setTimeout(() => this.#end(lateCall()), Math.max(ms, 0));
+      this.#deadlineTimer = setTimeout(() => this.#end(timedOutCall()), Math.max(ms, 0));
     }
     if (patienceMs !== undefined) {
-      this.#progressTimer = new ProgressTimer(patienceMs, () => this.#end(silentCall(patienceMs)));
+      this.#progressTimer = new ProgressTimer(patienceMs, () => this.#end(stalledCall(patienceMs)));
     }
     stream.on('response', (headers) => {
-      const foreign = foreignAnswer(headers);
+      const foreign = nonGrpcError(headers);
       if (foreign !== undefined) this.#end(foreign);
-      this.#status = statusOfHeaders(headers);
+      this.#status = parseStatusHeaders(headers);
     });
     // Only record the status here, because trailers arrive before the buffered messages of a paused stream.
     stream.on('trailers', (headers: IncomingHttpHeaders) => {
-      this.#status ??= statusOfHeaders(headers);
+      this.#status ??= parseStatusHeaders(headers);
     });
-    stream.on('data', (piece: Buffer) => this.#receive(piece));
+    stream.on('data', (chunk: Buffer) => this.#receive(chunk));
     stream.on('end', () => {
       if (this.#status !== undefined) this.#end(this.#outcome(this.#status));
     });
     stream.on('drain', () => {
       this.#progressTimer?.stop();
-      this.#onRoom?.();
+      this.#onDrain?.();
     });
     // An error is always followed by 'close', which ends the call.
     stream.on('error', (error) => {
@@ -98,35 +98,35 @@ export class OpenCall<RequestShape, Response> {
     stream.on('close', () => {
       if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM) this.#status ??= refusedCall();
       // A reset or a closed connection destroys a paused stream, but the data that it has buffered is still valid.
-      for (let piece = stream.read(); piece !== null; piece = stream.read()) this.#receive(piece);
+      for (let chunk = stream.read(); chunk !== null; chunk = stream.read()) this.#receive(chunk);
       this.#end(this.#outcome(this.#status ?? lostCall()));
     });
   }
 
-  get isOver(): boolean {
-    return this.#isOver;
+  get isFinished(): boolean {
+    return this.#isFinished;
   }
 
-  /** @returns false on backpressure, in which case the caller should await `room` before sending more. */
+  /** @returns false on backpressure, in which case the caller should await `waitForDrain` before sending more. */
   send(request: RequestShape): boolean {
-    if (this.#isOver) return true;
-    const hasRoom = this.#stream.write(this.#frameOf(request));
-    if (hasRoom) this.#progressTimer?.stop();
+    if (this.#isFinished) return true;
+    const canWrite = this.#stream.write(this.#encodeFrame(request));
+    if (canWrite) this.#progressTimer?.stop();
     else this.#progressTimer?.restart();
-    return hasRoom;
+    return canWrite;
   }
 
   /** Sends a single request and half-closes the stream. */
   sendOnly(request: RequestShape): void {
-    this.#stream.end(this.#frameOf(request));
+    this.#stream.end(this.#encodeFrame(request));
     this.#progressTimer?.restart();
   }
 
   /** Resolves when the send buffer has drained or the call has finished. */
-  room(): Promise<void> {
+  waitForDrain(): Promise<void> {
     return new Promise((resolve) => {
-      this.#onRoom = resolve;
-      if (this.#isOver || !this.#stream.writableNeedDrain) resolve();
+      this.#onDrain = resolve;
+      if (this.#isFinished || !this.#stream.writableNeedDrain) resolve();
     });
   }
 
@@ -152,40 +152,40 @@ export class OpenCall<RequestShape, Response> {
   }
 
   /** Fails the call as if the connection were lost. Any response is discarded, and the call may have taken effect. */
-  lose(reason?: string): void {
+  abandon(reason?: string): void {
     this.#end(lostCall(reason));
   }
 
   readonly #onAbort = (): void => this.cancel();
 
-  #frameOf(request: RequestShape): Buffer {
-    const frame = frameOf(this.#method.requestSerialize(request));
+  #encodeFrame(request: RequestShape): Buffer {
+    const frame = encodeMessageFrame(this.#method.requestSerialize(request));
     if (this.#control !== undefined) this.#control.sentBytes += frame.length;
     return frame;
   }
 
-  #receive(piece: Buffer): void {
-    if (this.#isOver) return;
+  #receive(chunk: Buffer): void {
+    if (this.#isFinished) return;
     if (this.#control !== undefined) {
       this.#control.idleMs = 0;
       this.#control.sentBytes = 0;
     }
     this.#progressTimer?.restart();
     try {
-      this.#splitter.push(piece);
+      this.#splitter.push(chunk);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      this.#end(malformedAnswer(messageOf(error)));
+      this.#end(malformedResponse(messageOf(error)));
     }
   }
 
-  #take(bytes: Buffer): void {
-    if (this.#isOver) return;
+  #deliver(bytes: Buffer): void {
+    if (this.#isFinished) return;
     let response: Response;
     try {
       response = this.#method.responseDeserialize(bytes);
     } catch (error) {
-      this.#end(malformedAnswer(messageOf(error)));
+      this.#end(malformedResponse(messageOf(error)));
       return;
     }
     this.#listener.message(response);
@@ -195,12 +195,12 @@ export class OpenCall<RequestShape, Response> {
     if (status !== 'OK') return status;
     return this.#splitter.isBetweenMessages
       ? undefined
-      : malformedAnswer('the last message is truncated');
+      : malformedResponse('the last message is truncated');
   }
 
   #end(failure: FailedCall | undefined): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+    if (this.#isFinished) return;
+    this.#isFinished = true;
     clearTimeout(this.#deadlineTimer);
     this.#progressTimer?.stop();
     this.#signal?.removeEventListener('abort', this.#onAbort);
@@ -208,7 +208,7 @@ export class OpenCall<RequestShape, Response> {
     if (!this.#stream.closed) this.#stream.close(constants.NGHTTP2_CANCEL);
     // Drain the stream, because Node.js does not release it until all its data has been read.
     this.#stream.resume();
-    this.#onRoom?.();
+    this.#onDrain?.();
     this.#listener.ended(failure);
   }
 }
@@ -219,16 +219,16 @@ export class OpenCall<RequestShape, Response> {
  */
 class ProgressTimer {
   readonly #ms: number;
-  readonly #onOver: () => void;
+  readonly #onTimeout: () => void;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(ms: number, onOver: () => void) {
+  constructor(ms: number, onTimeout: () => void) {
     this.#ms = ms;
-    this.#onOver = onOver;
+    this.#onTimeout = onTimeout;
   }
 
   restart(): void {
-    if (this.#timer === undefined) this.#timer = setTimeout(this.#onOver, this.#ms);
+    if (this.#timer === undefined) this.#timer = setTimeout(this.#onTimeout, this.#ms);
     else this.#timer.refresh();
   }
 

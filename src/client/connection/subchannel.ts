@@ -36,8 +36,8 @@ export class Subchannel {
   readonly #endpoint: HostPort;
   readonly #security: ClientSecurity;
   #main: Http2Session | undefined;
-  readonly #further = new Set<Http2Session>();
-  #lookedAtMs = performance.now();
+  readonly #overflow = new Set<Http2Session>();
+  #checkedAtMs = performance.now();
   #connecting: Promise<Attempt> | undefined;
   #isClosed = false;
 
@@ -65,46 +65,46 @@ export class Subchannel {
 
   /** Forces new calls to use new sessions. In-flight calls continue. */
   retire(): void {
-    for (const session of [this.#main, ...this.#further]) session?.retire();
+    for (const session of [this.#main, ...this.#overflow]) session?.retire();
   }
 
   /**
    * Retires sessions after a certificate renewal, because servers reject calls on a session whose certificate has
    * expired.
    */
-  followRenewal(): void {
+  checkRenewal(): void {
     const nowMs = performance.now();
-    if (this.#security === 'insecure' || nowMs - this.#lookedAtMs < limits.renewalMs) return;
-    this.#lookedAtMs = nowMs;
+    if (this.#security === 'insecure' || nowMs - this.#checkedAtMs < limits.renewalMs) return;
+    this.#checkedAtMs = nowMs;
     const current = this.#security.secureContext();
-    for (const session of [this.#main, ...this.#further]) {
+    for (const session of [this.#main, ...this.#overflow]) {
       if (session?.secureContext !== current) session?.retire();
     }
   }
 
   /** Opens a stream on the main session. Returns undefined if the session is not ready. */
   open(headers: OutgoingHttpHeaders): ClientHttp2Stream | undefined {
-    return this.#main?.state === 'ready' ? this.#main.open(headers, 'brief') : undefined;
+    return this.#main?.state === 'ready' ? this.#main.open(headers, 'short') : undefined;
   }
 
   /**
    * Opens a long-lived stream, on an extra session if necessary. The call must be safe to retry, because that session
    * may fail to connect.
    */
-  openLasting(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
+  openLongLived(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
     const main = this.#main;
     if (main?.state !== 'ready') return undefined;
-    if (main.lastingStreams < Math.floor(main.streamsMax / 2)) return main.open(headers, kind);
+    if (main.longLivedStreams < Math.floor(main.streamsMax / 2)) return main.open(headers, kind);
     let retired: Http2Session | undefined;
-    for (const session of this.#further) {
+    for (const session of this.#overflow) {
       if (session.state === 'retired') {
-        this.#further.delete(session);
+        this.#overflow.delete(session);
         retired = session;
-      } else if (session.lastingStreams < main.streamsMax) return session.open(headers, kind);
+      } else if (session.longLivedStreams < main.streamsMax) return session.open(headers, kind);
     }
-    const connectMs = retired?.wasSilent ? limits.connectAfterSilenceMs : limits.connectMs;
+    const connectMs = retired?.wasUnresponsive ? limits.connectAfterSilenceMs : limits.connectMs;
     const session = new Http2Session(this.#endpoint, this.#security, connectMs);
-    this.#further.add(session);
+    this.#overflow.add(session);
     return session.open(headers, kind);
   }
 

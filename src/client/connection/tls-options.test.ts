@@ -9,7 +9,7 @@ import {
 } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { anyServerName } from '../../shared/cluster/names.ts';
-import { credentialsOf, tlsOptions } from './credentials.ts';
+import { createCredentials, tlsOptions } from './credentials.ts';
 
 const now = new Date();
 let ca: NewAuthority;
@@ -35,7 +35,7 @@ async function faultOf(
     { profile: builtInProfiles.client, now },
   );
   const pem = { ca: ca.certificatePem, cert: certificatePem, key: keyPem };
-  const credentials = credentialsOf(
+  const credentials = createCredentials(
     { ca: Buffer.from(pem.ca), cert: Buffer.from(pem.cert), key: Buffer.from(pem.key) },
     { cacert: 'ca', cert: 'cert', key: 'key' },
     serverName,
@@ -76,7 +76,7 @@ it('requires the server name that was given', async () => {
 });
 
 it('sends a server name only for a host name, and never an empty one', () => {
-  const credentials = credentialsOf(
+  const credentials = createCredentials(
     {
       ca: Buffer.from(ca.certificatePem),
       cert: Buffer.from(ca.certificatePem),

@@ -2,7 +2,7 @@ import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import { isUserName } from '../../shared/cluster/names.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { isPlainObject } from '../../shared/formats/check-fields.ts';
-import { jsonOrNothing } from '../../shared/formats/json.ts';
+import { tryParseJson } from '../../shared/formats/json.ts';
 import { isHost, parseHostPort } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { accessPrefix } from '../../shared/text/secret-text.ts';
@@ -38,24 +38,28 @@ export function formatAccess(access: Access): string {
 
 /** Parses an access file, tolerating email line wrapping and quoting. Throws CONFIG without revealing the contents. */
 export function parseAccess(text: string, name: string): Access {
-  const wrong = (what: string, hint: string) =>
+  const configError = (what: string, hint: string) =>
     new MokvError('CONFIG', `${name} ${what}`, { hint });
   const [, first, second] = text.replace(/[\s>\u00AD\u200B]/g, '').split(accessPrefix);
   if (first === undefined) {
-    throw wrong(
+    throw configError(
       'is not an access file',
       `an access file starts with ${accessPrefix}; create one with 'mokv user add NAME --out FILE'`,
     );
   }
   if (second !== undefined)
-    throw wrong('contains multiple access files', 'provide one access file at a time');
-  if (/^[2-9]\./.test(first)) throw wrong('was created by a newer version of mokv', 'upgrade mokv');
+    throw configError('contains multiple access files', 'provide one access file at a time');
+  if (/^[2-9]\./.test(first))
+    throw configError('was created by a newer version of mokv', 'upgrade mokv');
   const [, body = '', checksum] = /^1\.([\w-]+)\.([0-9a-f]{8})/.exec(first) ?? [];
   const json = Buffer.from(body, 'base64url').toString();
   // Suppress JSON syntax errors, which would quote the secret.
-  const access = checksum === checksumOf(body) ? jsonOrNothing(json) : undefined;
+  const access = checksum === checksumOf(body) ? tryParseJson(json) : undefined;
   if (isAccess(access)) return access;
-  throw wrong('is truncated or corrupt', 'copy the entire access file again, or ask for a new one');
+  throw configError(
+    'is truncated or corrupt',
+    'copy the entire access file again, or ask for a new one',
+  );
 }
 
 function checksumOf(body: string): string {

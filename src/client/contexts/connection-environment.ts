@@ -16,7 +16,7 @@ export const variableNames = {
 } as const;
 
 /** With token authentication, this value can replace a CA file to select the public CAs that Node.js trusts. */
-export const publicAuthorities = 'system';
+export const systemCa = 'system';
 
 export type ConnectionEnvironment = Readonly<
   Record<keyof typeof variableNames, string | undefined>

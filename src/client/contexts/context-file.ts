@@ -25,7 +25,7 @@ export async function readContexts(environment: ConnectionEnvironment): Promise<
 export function readContextText(path: string): string | undefined {
   try {
     const { bytes, stats } = readSmallFileSync(path);
-    if ((stats.mode & 0o077) !== 0) throw openToOthers(path, stats.mode);
+    if ((stats.mode & 0o077) !== 0) throw unsafeModeError(path, stats.mode);
     return decodeText(bytes, path);
   } catch (error) {
     if (isMissingFile(error)) return undefined;
@@ -34,7 +34,7 @@ export function readContextText(path: string): string | undefined {
 }
 
 /** The file must be private: anyone who can edit it can redirect commands, including deletes, to another cluster. */
-function openToOthers(path: string, mode: number): MokvError {
+function unsafeModeError(path: string, mode: number): MokvError {
   const bits = (mode & 0o777).toString(8).padStart(4, '0');
   return new MokvError('FILE_PERMISSION', `${path} is accessible by other users (mode ${bits})`, {
     hint: `chmod 600 ${path}`,

@@ -12,7 +12,7 @@ import { parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { parseHostPort, withDefaultPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { hasSecret } from '../../shared/text/secret-text.ts';
-import { publicAuthorities } from './connection-environment.ts';
+import { systemCa } from './connection-environment.ts';
 
 /** The endpoints and credentials for one cluster. Omitted fields use the defaults. Paths are absolute. */
 export interface SavedContext {
@@ -42,7 +42,7 @@ export const isContextName: Check = (name) =>
     ? undefined
     : '1 to 63 letters, digits, dots, - or _';
 
-const isFilled: Check = (value) => {
+const isNonEmpty: Check = (value) => {
   if (typeof value !== 'string' || value === '') return 'a non-empty string';
   return hasSecret(value) ? 'a name, not the secret itself' : undefined;
 };
@@ -52,7 +52,7 @@ const isFilled: Check = (value) => {
  * because older clients reject the whole contexts file if it has an unknown field such as `tokenFile`. With the path in
  * `cert`, they fail only in that context, and do not fall back to the default certificate.
  */
-export const tokenEnding = '.token';
+export const tokenSuffix = '.token';
 
 // Validated without zod, because every command reads this file and zod would add 10% to its run time.
 const contextChecks: Record<keyof SavedContext, Check> = {
@@ -60,11 +60,11 @@ const contextChecks: Record<keyof SavedContext, Check> = {
     Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === 'string')
       ? undefined
       : 'a list of at least one host:port',
-  cacert: isFilled,
-  cert: isFilled,
-  key: isFilled,
-  tokenFile: isFilled,
-  serverName: isFilled,
+  cacert: isNonEmpty,
+  cert: isNonEmpty,
+  key: isNonEmpty,
+  tokenFile: isNonEmpty,
+  serverName: isNonEmpty,
   insecure: isBoolean,
   cluster: (value) =>
     typeof value === 'string' && isClusterId(value)
@@ -78,7 +78,7 @@ const fileChecks: Record<keyof SavedContexts, Check> = {
   contexts: (value) => (isPlainObject(value) ? undefined : 'a mapping of names to contexts'),
 };
 
-interface Place {
+interface FileLocation {
   readonly path: string;
   readonly home: string | undefined;
 }
@@ -86,42 +86,43 @@ interface Place {
 /**
  * Parses the contexts file, resolving relative paths against its directory. Throws CONFIG for the first error found.
  */
-export function parseContexts(text: string, place: Place): SavedContexts {
+export function parseContexts(text: string, location: FileLocation): SavedContexts {
   const { document } = parseYamlDocument(text, {}, ({ line, col }, what) =>
-    wrong(place, `${what} at line ${line}, column ${col}`),
+    configError(location, `${what} at line ${line}, column ${col}`),
   );
   const file: Partial<SavedContexts> = document.toJS() ?? {};
-  const mistake = mistakeInFields('the file', file, fileChecks);
-  if (mistake !== undefined) throw wrong(place, mistake);
+  const problem = validateFields('the file', file, fileChecks);
+  if (problem !== undefined) throw configError(location, problem);
   const { current, contexts = {} } = file;
   const entries = Object.entries(contexts);
   for (const [name, context] of entries) {
-    const inContext = mistakeInContext(name, context);
-    if (inContext !== undefined) throw wrong(place, `contexts.${name}: ${inContext}`);
+    const contextProblem = validateContext(name, context);
+    if (contextProblem !== undefined)
+      throw configError(location, `contexts.${name}: ${contextProblem}`);
   }
   if (current !== undefined && !Object.hasOwn(contexts, current)) {
-    throw wrong(place, `current context "${current}" is not defined`);
+    throw configError(location, `current context "${current}" is not defined`);
   }
   return {
     current,
-    contexts: Object.fromEntries(entries.map(([name, one]) => [name, withPaths(one, place)])),
+    contexts: Object.fromEntries(entries.map(([name, one]) => [name, resolvePaths(one, location)])),
   };
 }
 
-function wrong({ path: file }: Place, what: string): MokvError {
+function configError({ path: file }: FileLocation, what: string): MokvError {
   return new MokvError('CONFIG', `${file}: ${what}`, {
     hint: "run 'mokv help contexts' for the file format",
   });
 }
 
-function mistakeInContext(name: string, context: SavedContext): string | undefined {
+function validateContext(name: string, context: SavedContext): string | undefined {
   const expected = isContextName(name);
   if (expected !== undefined) return `the name must be ${expected}`;
-  const mistake = mistakeInFields('a context', context, contextChecks);
-  if (mistake !== undefined) return mistake;
+  const problem = validateFields('a context', context, contextChecks);
+  if (problem !== undefined) return problem;
   const { endpoints, insecure, cacert, cert, key, serverName } = context;
-  const odd = endpoints?.find((text) => parseHostPort(withDefaultPort(text)) === undefined);
-  if (odd !== undefined) return `${quoted(odd)} is not an address of the form host:port`;
+  const invalid = endpoints?.find((text) => parseHostPort(withDefaultPort(text)) === undefined);
+  if (invalid !== undefined) return `${quoted(invalid)} is not an address of the form host:port`;
   if (context.tokenFile && (insecure || cert || key))
     return 'tokenFile cannot be combined with insecure, cert or key';
   const hasIdentity = [cacert, cert, key, serverName].some((given) => given !== undefined);
@@ -130,7 +131,7 @@ function mistakeInContext(name: string, context: SavedContext): string | undefin
     : undefined;
 }
 
-function mistakeInFields(what: string, fields: unknown, checks: Checks): string | undefined {
+function validateFields(what: string, fields: unknown, checks: Checks): string | undefined {
   try {
     checkFields(what, fields, checks);
     return undefined;
@@ -139,16 +140,17 @@ function mistakeInFields(what: string, fields: unknown, checks: Checks): string 
   }
 }
 
-function withPaths(context: SavedContext, place: Place): SavedContext {
+function resolvePaths(context: SavedContext, location: FileLocation): SavedContext {
   const absolute = (file: string | undefined): string | undefined => {
     if (file === undefined) return undefined;
-    if (file.startsWith('~/') && place.home !== undefined) return join(place.home, file.slice(2));
-    return resolve(dirname(place.path), file);
+    if (file.startsWith('~/') && location.home !== undefined)
+      return join(location.home, file.slice(2));
+    return resolve(dirname(location.path), file);
   };
   const { cacert, cert, key } = context;
-  const tokenFile = absolute(!key && cert?.endsWith(tokenEnding) ? cert : context.tokenFile);
+  const tokenFile = absolute(!key && cert?.endsWith(tokenSuffix) ? cert : context.tokenFile);
   if (tokenFile !== undefined) {
-    const ca = cacert === publicAuthorities ? cacert : absolute(cacert);
+    const ca = cacert === systemCa ? cacert : absolute(cacert);
     return { ...context, cacert: ca, cert: undefined, tokenFile };
   }
   return { ...context, cacert: absolute(cacert), cert: absolute(cert), key: absolute(key) };

@@ -3,23 +3,19 @@ import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { defaultPort, splitEndpoints } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { refuseSecret } from '../../shared/text/secret-text.ts';
+import { rejectSecret } from '../../shared/text/secret-text.ts';
 import type { Access } from './access-file.ts';
-import {
-  type ConnectionEnvironment,
-  publicAuthorities,
-  variableNames,
-} from './connection-environment.ts';
+import { type ConnectionEnvironment, systemCa, variableNames } from './connection-environment.ts';
 import { readContexts } from './context-file.ts';
 import { readDevCluster } from './dev-cluster-file.ts';
 import type { SavedContext, SavedContexts } from './parse-contexts.ts';
 import {
   credentialOf,
-  firstGiven,
-  type Given,
+  findSetting,
   type Layer,
+  type LayerSettings,
   type ResolvedSecurity,
-  refuseTwoUsers,
+  rejectConflictingCredentials,
   resolveSecurity,
   type Setting,
   type Sourced,
@@ -81,30 +77,30 @@ export async function resolveConnection(
 ): Promise<ResolvedConnection> {
   const saved = await readContexts(environment);
   const isNamed = options.context !== undefined;
-  const flags = layerOfFlags(options);
-  const variables = layerOfVariables(environment);
-  const access = isNamed ? undefined : await accessOf(environment, variables);
+  const flags = layerFromFlags(options);
+  const variables = layerFromVariables(environment);
+  const access = isNamed ? undefined : await readAccessVariable(environment, variables);
   const context = access
     ? { value: undefined, source: accessSource }
     : chosenContext(environment, options, saved);
-  const fields = context.value === undefined ? {} : contextNamed(saved, context.value);
-  const ofContext = access ? layerOfAccess(access) : layerOfContext(context.value, fields);
-  const named = isNamed ? [flags, ofContext, variables] : [flags, variables, ofContext];
-  if (isNamed) refuseTokenBeside([flags, ofContext], variables, environment);
+  const fields = context.value === undefined ? {} : getContext(saved, context.value);
+  const contextLayer = access ? layerFromAccess(access) : layerFromContext(context.value, fields);
+  const named = isNamed ? [flags, contextLayer, variables] : [flags, variables, contextLayer];
+  if (isNamed) rejectAmbiguousToken([flags, contextLayer], variables, environment);
   const hasOwn = options.hasIdentity || access || context.value !== undefined;
-  const all = hasOwn ? named : [...named, layerOfDevCluster(environment, flags, variables)];
-  const layers = options.hasIdentity ? all : boundToToken(all, ofContext);
-  const { value, source } = firstGiven(layers, 'endpoints') ?? {
+  const all = hasOwn ? named : [...named, layerFromDevCluster(environment, flags, variables)];
+  const layers = options.hasIdentity ? all : restrictTokenScope(all, contextLayer);
+  const { value, source } = findSetting(layers, 'endpoints') ?? {
     value: defaultEndpoints,
     source: 'default',
   };
   const security = resolveSecurity(environment, layers);
-  const isElsewhere = source !== 'default' && source !== ofContext.given.endpoints?.source;
+  const hasOtherEndpoints = source !== 'default' && source !== contextLayer.given.endpoints?.source;
   return {
     context,
-    production: fields.production === true && !isReplaced(source, security, context),
+    production: fields.production === true && !isOverridden(source, security, context),
     endpoints: { value: splitEndpoints(value), source },
-    clusterId: options.pin || isElsewhere ? undefined : (access ?? fields).cluster,
+    clusterId: options.pin || hasOtherEndpoints ? undefined : (access ?? fields).cluster,
     security,
   };
 }
@@ -113,16 +109,19 @@ export async function resolveConnection(
  * Rejects an ambiguous identity: a --context without credentials implies the default certificate, but a token in the
  * environment may belong to a different user.
  */
-function refuseTokenBeside(
+function rejectAmbiguousToken(
   named: readonly Layer[],
   variables: Layer,
   { access }: ConnectionEnvironment,
 ): void {
-  if (named.some(decidesUser)) return;
-  refuseTwoUsers('flag --context', access ? accessSource : variables.given.tokenFile?.source);
+  if (named.some(setsIdentity)) return;
+  rejectConflictingCredentials(
+    'flag --context',
+    access ? accessSource : variables.given.tokenFile?.source,
+  );
 }
 
-function decidesUser(layer: Layer): boolean {
+function setsIdentity(layer: Layer): boolean {
   return credentialOf(layer) !== undefined || layer.insecure?.value === true;
 }
 
@@ -131,28 +130,28 @@ function decidesUser(layer: Layer): boolean {
  * reuse it (unlike a certificate). Settings that override the context may only choose among its endpoints, and
  * lower-precedence settings are ignored.
  */
-function boundToToken(layers: readonly Layer[], context: Layer): readonly Layer[] {
+function restrictTokenScope(layers: readonly Layer[], context: Layer): readonly Layer[] {
   const { tokenFile, endpoints } = context.given;
 
-  if (tokenFile === undefined || layers.find(decidesUser) !== context) return layers;
+  if (tokenFile === undefined || layers.find(setsIdentity) !== context) return layers;
   const used = layers.slice(0, layers.indexOf(context) + 1);
   const own = splitEndpoints(endpoints?.value ?? defaultEndpoints);
   for (const setting of ['endpoints', 'cacert', 'serverName'] as const) {
-    const given = firstGiven(used, setting);
+    const given = findSetting(used, setting);
     if (given === undefined || given.value === context.given[setting]?.value) continue;
     if (setting === 'endpoints' && splitEndpoints(given.value).every((one) => own.includes(one)))
       continue;
     const message = `${given.source} could send the token from ${tokenFile.source} to a different cluster`;
-    const way = tokenFile.content
+    const alternative = tokenFile.content
       ? 'get an access file for that address'
       : `pass --token-file ${tokenFile.value}`;
-    throw new MokvError('USAGE', message, { hint: `remove the override, or ${way}` });
+    throw new MokvError('USAGE', message, { hint: `remove the override, or ${alternative}` });
   }
   return used;
 }
 
 /** Whether the context has no effect, because the endpoints and the identity come from elsewhere. */
-function isReplaced(
+function isOverridden(
   endpointsSource: string,
   security: ResolvedSecurity,
   { value: name }: ResolvedConnection['context'],
@@ -168,15 +167,15 @@ function isReplaced(
   return [{ source: endpointsSource }, ...identity].every(({ source }) => !own.includes(source));
 }
 
-function layerOfFlags(options: AddressOptions): Layer {
+function layerFromFlags(options: AddressOptions): Layer {
   const insecure = options.insecure ? { value: true, source: 'flag --insecure' } : undefined;
-  const given = givenBy(options, (setting) => `flag --${flagNames[setting]}`);
+  const given = collectSettings(options, (setting) => `flag --${flagNames[setting]}`);
   const name = 'the option "token"';
   return { insecure, given: withToken(given, inline(options.token, name, name)) };
 }
 
-function withToken(given: Given, token: Sourced<string> | undefined): Given {
-  refuseTwoUsers(token?.source, given.tokenFile?.source);
+function withToken(given: LayerSettings, token: Sourced<string> | undefined): LayerSettings {
+  rejectConflictingCredentials(token?.source, given.tokenFile?.source);
   return token === undefined ? given : { ...given, tokenFile: token };
 }
 
@@ -190,26 +189,27 @@ function inline(
 
 const accessSource = `env ${variableNames.access}`;
 
-async function accessOf(
+async function readAccessVariable(
   { access, context }: ConnectionEnvironment,
   variables: Layer,
 ): Promise<Access | undefined> {
   if (access === undefined) return undefined;
-  refuseTwoUsers(accessSource, context && `env ${variableNames.context}`);
+  rejectConflictingCredentials(accessSource, context && `env ${variableNames.context}`);
   const { parseAccess } = await import('./access-file.ts');
-  refuseTwoUsers(accessSource, credentialOf(variables)?.source);
-  if (variables.insecure?.value) refuseTwoUsers(accessSource, variables.insecure.source);
+  rejectConflictingCredentials(accessSource, credentialOf(variables)?.source);
+  if (variables.insecure?.value)
+    rejectConflictingCredentials(accessSource, variables.insecure.source);
   return parseAccess(access, variableNames.access);
 }
 
-function layerOfAccess({ endpoints, serverName, ca, cert, key, token }: Access): Layer {
+function layerFromAccess({ endpoints, serverName, ca, cert, key, token }: Access): Layer {
   const part = (text: string | undefined, what: string) =>
     inline(text, `the ${what} in ${variableNames.access}`, accessSource);
   return {
     insecure: { value: false, source: accessSource },
     given: {
-      ...givenBy({ endpoints: endpoints.join(','), serverName }, () => accessSource),
-      cacert: part(ca, 'CA') ?? { value: publicAuthorities, source: accessSource },
+      ...collectSettings({ endpoints: endpoints.join(','), serverName }, () => accessSource),
+      cacert: part(ca, 'CA') ?? { value: systemCa, source: accessSource },
       cert: part(cert, 'certificate'),
       key: part(key, 'key'),
       tokenFile: part(token, 'token'),
@@ -217,12 +217,12 @@ function layerOfAccess({ endpoints, serverName, ca, cert, key, token }: Access):
   };
 }
 
-function layerOfVariables(environment: ConnectionEnvironment): Layer {
+function layerFromVariables(environment: ConnectionEnvironment): Layer {
   const { insecure: text, ...texts } = environment;
   const name = variableNames.insecure;
   const insecure =
     text === undefined ? undefined : { value: parseInsecure(text, name), source: `env ${name}` };
-  const given = givenBy(texts, (setting) => `env ${variableNames[setting]}`);
+  const given = collectSettings(texts, (setting) => `env ${variableNames[setting]}`);
   const token = inline(texts.token, variableNames.token, `env ${variableNames.token}`);
   return { insecure, given: withToken(given, token) };
 }
@@ -231,7 +231,7 @@ function layerOfVariables(environment: ConnectionEnvironment): Layer {
  * Converts a saved context to a settings layer. A context without `insecure` requires TLS, and environment variables
  * cannot override that.
  */
-function layerOfContext(
+function layerFromContext(
   name: string | undefined,
   { insecure = false, endpoints, ...files }: SavedContext,
 ): Layer {
@@ -239,7 +239,7 @@ function layerOfContext(
   const texts = { ...files, endpoints: endpoints?.join(',') };
   return {
     insecure: name === undefined ? undefined : { value: insecure, source },
-    given: givenBy(texts, () => source),
+    given: collectSettings(texts, () => source),
   };
 }
 
@@ -250,7 +250,7 @@ export const devSource = 'mokv dev';
  * connection environment variables or local node. Flags may select a subset of its nodes, and flags or a token may
  * select a different user.
  */
-function layerOfDevCluster(
+function layerFromDevCluster(
   environment: ConnectionEnvironment,
   flags: Layer,
   variables: Layer,
@@ -263,14 +263,17 @@ function layerOfDevCluster(
     ['ca.pem', 'data'].some((name) => home !== undefined && existsSync(join(home, '.mokv', name)));
   const cluster = hasOwn ? undefined : readDevCluster(environment);
   const chosen = flags.given.endpoints ? splitEndpoints(flags.given.endpoints.value) : [];
-  const isMeant = chosen.every((one) =>
+  const targetsDevCluster = chosen.every((one) =>
     cluster?.endpoints.split(',').includes(one.replace(/^localhost:/, '127.0.0.1:')),
   );
-  return { insecure: undefined, given: givenBy((isMeant && cluster) || {}, () => devSource) };
+  return {
+    insecure: undefined,
+    given: collectSettings((targetsDevCluster && cluster) || {}, () => devSource),
+  };
 }
 
 /** Looks up a context by name. Throws NOT_FOUND with a hint that lists the available contexts. */
-export function contextNamed({ contexts }: SavedContexts, name: string): SavedContext {
+export function getContext({ contexts }: SavedContexts, name: string): SavedContext {
   const found = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
   if (found !== undefined) return found;
   const names = Object.keys(contexts);
@@ -296,16 +299,16 @@ function chosenContext(
     : { value: saved.current, source: 'mokv context use' };
 }
 
-function givenBy(
+function collectSettings(
   values: Partial<Record<Setting | 'addr', string | undefined>>,
   sourceOf: (setting: Setting) => string,
-): Given {
-  const given: Given = {};
+): LayerSettings {
+  const given: LayerSettings = {};
   for (const setting of Object.keys(flagNames) as Setting[]) {
     const value = values[setting] ?? (setting === 'endpoints' ? values.addr : undefined);
     if (value === undefined) continue;
     const source = sourceOf(setting);
-    refuseSecret(value, source);
+    rejectSecret(value, source);
     given[setting] = { value, source };
   }
   return given;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { type ConnectionEnvironment, publicAuthorities } from './connection-environment.ts';
+import { type ConnectionEnvironment, systemCa } from './connection-environment.ts';
 
 /** A setting's value and its source, e.g. `flag --cert`, `env MOKV_CERT`, `context prod` or `default`. */
 export interface Sourced<Value> {
@@ -32,15 +32,15 @@ const identitySettings = ['tokenFile', 'cacert', 'cert', 'key', 'serverName'] as
 
 export type Setting = 'endpoints' | (typeof identitySettings)[number];
 
-export type Given = Partial<Record<Setting, Sourced<string> | undefined>>;
+export type LayerSettings = Partial<Record<Setting, Sourced<string> | undefined>>;
 
 /** The settings from one source, such as flags or a context. Earlier layers take precedence. */
 export interface Layer {
   readonly insecure: Sourced<boolean> | undefined;
-  readonly given: Given;
+  readonly given: LayerSettings;
 }
 
-export function firstGiven(
+export function findSetting(
   layers: readonly Layer[],
   setting: Setting,
 ): Sourced<string> | undefined {
@@ -61,19 +61,22 @@ export function resolveSecurity(
   { home }: ConnectionEnvironment,
   layers: readonly Layer[],
 ): ResolvedSecurity {
-  const source = insecureBy(layers);
+  const source = findInsecureSource(layers);
   if (source !== undefined) return { type: 'insecure', source };
-  const serverName = firstGiven(layers, 'serverName') ?? { value: undefined, source: 'default' };
+  const serverName = findSetting(layers, 'serverName') ?? { value: undefined, source: 'default' };
   const { tokenFile: token, cert, key } = layers.find(credentialOf)?.given ?? {};
   if (token !== undefined) {
-    refuseTwoUsers(token.source, (cert ?? key)?.source);
-    const own = home && inHome(home, 'ca.pem', 'cacert');
-    const value = own && existsSync(own) ? own : publicAuthorities;
-    const cacert = firstGiven(layers, 'cacert') ?? { value, source: 'default' };
+    rejectConflictingCredentials(token.source, (cert ?? key)?.source);
+    const own = home && defaultFilePath(home, 'ca.pem', 'cacert');
+    const value = own && existsSync(own) ? own : systemCa;
+    const cacert = findSetting(layers, 'cacert') ?? { value, source: 'default' };
     return { type: 'token', cacert, token, serverName };
   }
   const file = (setting: 'cacert' | 'cert' | 'key', name: string): Sourced<string> =>
-    firstGiven(layers, setting) ?? { value: inHome(home, name, setting), source: 'default' };
+    findSetting(layers, setting) ?? {
+      value: defaultFilePath(home, name, setting),
+      source: 'default',
+    };
   return {
     type: 'tls',
     cacert: file('cacert', 'ca.pem'),
@@ -84,7 +87,10 @@ export function resolveSecurity(
 }
 
 /** Throws USAGE if both credential sources are set, because picking one could authenticate as the wrong user. */
-export function refuseTwoUsers(first: string | undefined, second: string | undefined): void {
+export function rejectConflictingCredentials(
+  first: string | undefined,
+  second: string | undefined,
+): void {
   if (first === undefined || second === undefined) return;
   const [, variable] = /^env (.*)/.exec(second) ?? [];
   const unset = variable === 'MOKV_CERT' ? 'MOKV_CERT MOKV_KEY' : variable;
@@ -98,7 +104,7 @@ export function refuseTwoUsers(first: string | undefined, second: string | undef
  * setting wins, so a certificate flag overrides MOKV_INSECURE and --insecure overrides MOKV_CERT. Throws USAGE if one
  * layer sets both.
  */
-function insecureBy(layers: readonly Layer[]): string | undefined {
+function findInsecureSource(layers: readonly Layer[]): string | undefined {
   for (const { insecure, given } of layers) {
     const identity = identitySettings.map((name) => given[name]).find((one) => one !== undefined);
     if (insecure?.value && identity !== undefined) {
@@ -116,7 +122,7 @@ function insecureBy(layers: readonly Layer[]): string | undefined {
   return undefined;
 }
 
-function inHome(home: string | undefined, name: string, flag: string): string {
+function defaultFilePath(home: string | undefined, name: string, flag: string): string {
   if (home !== undefined) return join(home, '.mokv', name);
   throw new MokvError('CONFIG', `cannot locate ${name}: no home directory`, {
     hint: `specify the file with --${flag}`,

@@ -8,8 +8,8 @@ import { quoted } from '../../shared/text/quoted.ts';
 import type { EtcdReader } from './etcd-reader.ts';
 
 const limits = {
-  pieceBytes: 64 * 1024,
-  leasesAtOnce: 64,
+  chunkBytes: 64 * 1024,
+  leaseConcurrency: 64,
   /** Minimum remaining time for a copied lease (capped at its TTL), so that its holder has time to switch clusters. */
   leaseLeftMsMin: 300_000,
 } as const;
@@ -18,7 +18,7 @@ const limits = {
  * Substitute TTL for a lease that expired in etcd during the copy. The lease expires right after the restore, which
  * deletes its keys.
  */
-const ended = { ttlMs: 1, leftMs: 1 } as const;
+const expiredLease = { ttlMs: 1, leftMs: 1 } as const;
 
 interface LeaseName {
   readonly id: number;
@@ -41,19 +41,19 @@ export class EtcdBackup {
   /** Yields the snapshot data. Throws before the end if the copy is invalid, which aborts the restore. */
   async *data(progress: (keys: number) => void): AsyncGenerator<Uint8Array, void, void> {
     const etcd = this.#etcd;
-    yield* piecesOf([{ header: { format: 1, revision: etcd.revision, keys: etcd.keys } }]);
+    yield* encodeRecords([{ header: { format: 1, revision: etcd.revision, keys: etcd.keys } }]);
     for await (const page of etcd.pages()) {
-      yield* piecesOf(page.map((kv) => this.#keyRecord(kv)));
+      yield* encodeRecords(page.map((kv) => this.#keyRecord(kv)));
       progress(page.length);
     }
     // Checking that etcd has no writers takes time, so read the leases afterward to get up-to-date remaining TTLs.
-    await etcd.checkQuiet();
+    await etcd.checkNoWrites();
     const ids = [...new Set([...this.#names.keys(), ...(await etcd.leaseIds())])];
-    for (let at = 0; at < ids.length; at += limits.leasesAtOnce) {
-      const some = ids.slice(at, at + limits.leasesAtOnce);
-      yield* piecesOf(await Promise.all(some.map((id) => this.#leaseRecord(id))));
+    for (let at = 0; at < ids.length; at += limits.leaseConcurrency) {
+      const batch = ids.slice(at, at + limits.leaseConcurrency);
+      yield* encodeRecords(await Promise.all(batch.map((id) => this.#leaseRecord(id))));
     }
-    await etcd.checkQuiet();
+    await etcd.checkNoWrites();
   }
 
   #keyRecord(kv: mvccpb.KeyValue): mokv.v1.ISnapshotRecord {
@@ -62,23 +62,23 @@ export class EtcdBackup {
     checkSize(kv, 'value', sizes.valueBytesMax);
     const record = { key, value, createRevision, version };
     if (!lease) return record;
-    const { id: leaseId, alias: leaseAlias } = this.#nameOf(lease);
+    const { id: leaseId, alias: leaseAlias } = this.#mapLeaseId(lease);
     return { staged: { ...record, leaseId, leaseAlias } };
   }
 
   async #leaseRecord(id: bigint): Promise<mokv.v1.ISnapshotRecord> {
     const lease = await this.#etcd.lease(id);
     if (lease !== undefined) this.leases += 1;
-    const { ttlMs, leftMs } = lease ?? ended;
-    const givenMs = Math.min(Math.max(leftMs, limits.leaseLeftMsMin), ttlMs);
-    return { stagedLease: { ...this.#nameOf(id), ttlMs, leftMs: givenMs } };
+    const { ttlMs, leftMs } = lease ?? expiredLease;
+    const remainingMs = Math.min(Math.max(leftMs, limits.leaseLeftMsMin), ttlMs);
+    return { stagedLease: { ...this.#mapLeaseId(id), ttlMs, leftMs: remainingMs } };
   }
 
   /**
    * Maps an etcd lease ID to a mokv ID. An ID that is not a positive safe integer becomes an alias, so etcd clients can
    * keep using it.
    */
-  #nameOf(id: bigint): LeaseName {
+  #mapLeaseId(id: bigint): LeaseName {
     const known = this.#names.get(id);
     if (known !== undefined) return known;
     this.#lastId += 1;
@@ -98,7 +98,7 @@ function checkSize(kv: mvccpb.KeyValue, part: 'key' | 'value', bytesMax: number)
   });
 }
 
-function* piecesOf(records: readonly mokv.v1.ISnapshotRecord[]): Generator<Uint8Array> {
+function* encodeRecords(records: readonly mokv.v1.ISnapshotRecord[]): Generator<Uint8Array> {
   let parts: Uint8Array[] = [];
   let bytes = 0;
   for (const record of records) {
@@ -107,7 +107,7 @@ function* piecesOf(records: readonly mokv.v1.ISnapshotRecord[]): Generator<Uint8
     length.writeBigUInt64BE(BigInt(encoded.length));
     parts.push(length, encoded);
     bytes += lengthBytes + encoded.length;
-    if (bytes < limits.pieceBytes && record !== records.at(-1)) continue;
+    if (bytes < limits.chunkBytes && record !== records.at(-1)) continue;
     yield Buffer.concat(parts);
     [parts, bytes] = [[], 0];
   }
@@ -115,5 +115,5 @@ function* piecesOf(records: readonly mokv.v1.ISnapshotRecord[]): Generator<Uint8
 
 /** An empty snapshot, used in a dry run to check that the cluster would accept a restore. */
 export async function* emptyBackup(): AsyncGenerator<Uint8Array, void, void> {
-  yield* piecesOf([{ header: { format: 1 } }]);
+  yield* encodeRecords([{ header: { format: 1 } }]);
 }

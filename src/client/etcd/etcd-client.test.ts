@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts } from '../../../test/support/free-port.ts';
 import { etcdserverpb as pb } from '../../api/gen/etcd.js';
-import { frameOf } from '../../api/message-frame.ts';
+import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { method } from '../../api/services.ts';
 import { type EtcdAccess, EtcdClient } from './etcd-client.ts';
 
@@ -41,7 +41,9 @@ async function read(
 }
 
 function responseOf(valueBytes: number): Buffer {
-  return frameOf(range.responseSerialize({ kvs: [{ value: Buffer.alloc(valueBytes) }] }));
+  return encodeMessageFrame(
+    range.responseSerialize({ kvs: [{ value: Buffer.alloc(valueBytes) }] }),
+  );
 }
 
 it('skips a dead endpoint, ignores proxy variables, and accepts more than 4 MiB', async () => {

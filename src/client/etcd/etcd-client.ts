@@ -8,12 +8,17 @@ import {
 } from '@grpc/grpc-js';
 import { etcdserverpb as pb } from '../../api/gen/etcd.js';
 import { type Method, method } from '../../api/services.ts';
-import { errorOfStatus } from '../../api/status.ts';
+import { errorFromStatus } from '../../api/status.ts';
 import { type ErrorCode, MokvError, messageOf } from '../../shared/errors.ts';
 import { readSmallFileSync } from '../../shared/files/small-file.ts';
-import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../../shared/formats/pem.ts';
+import {
+  buildSecureContext,
+  parseCertificates,
+  parseKeyPair,
+  tlsPemsOf,
+} from '../../shared/formats/pem.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
-import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
+import { buildCaBundle } from '../../shared/net/trusted-authorities.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { EtcdCredentials } from './etcd-credentials.ts';
 
@@ -98,12 +103,12 @@ export class EtcdClient implements Disposable {
     request: Request,
   ): Promise<Response> {
     try {
-      return await this.#answer(rpc, request);
+      return await this.#callOnce(rpc, request);
     } catch (error) {
       // The token may expire during a long copy, so log in again and retry once.
       if (!(error instanceof MokvError && error.code === 'UNAUTHENTICATED')) throw error;
       await this.#logIn();
-      return this.#answer(rpc, request);
+      return this.#callOnce(rpc, request);
     }
   }
 
@@ -128,8 +133,8 @@ export class EtcdClient implements Disposable {
     call.on('error', () => undefined);
     const interrupt = (): void => void call.destroy(this.#failure('CANCELLED', 'interrupted'));
     signal.addEventListener('abort', interrupt);
-    const silence = `no response for ${patienceMs / 1000} s`;
-    const onIdle = (): void => void call.destroy(this.#failure('DEADLINE_EXCEEDED', silence));
+    const idleMessage = `no response for ${patienceMs / 1000} s`;
+    const onIdle = (): void => void call.destroy(this.#failure('DEADLINE_EXCEEDED', idleMessage));
     let idleTimer = this.#startIdleTimer(onIdle);
     try {
       for await (const response of call) {
@@ -138,7 +143,7 @@ export class EtcdClient implements Disposable {
         idleTimer = this.#startIdleTimer(onIdle);
       }
     } catch (error) {
-      throw error instanceof MokvError ? error : this.#failureOfCall(error as ServiceError);
+      throw error instanceof MokvError ? error : this.#toMokvError(error as ServiceError);
     } finally {
       clearInterval(idleTimer);
       signal.removeEventListener('abort', interrupt);
@@ -179,10 +184,10 @@ export class EtcdClient implements Disposable {
         const state = channel.getConnectivityState(true);
         if (state === connectivityState.READY) return;
         if (state === connectivityState.TRANSIENT_FAILURE) throw await this.#connectionError();
-        const isLate = await new Promise((end) =>
+        const timedOut = await new Promise((end) =>
           channel.watchConnectivityState(state, deadline, end),
         );
-        if (isLate) throw this.#credentials.tlsError ?? new Error('no response');
+        if (timedOut) throw this.#credentials.tlsError ?? new Error('no response');
       }
     } finally {
       signal.removeEventListener('abort', interrupt);
@@ -205,34 +210,34 @@ export class EtcdClient implements Disposable {
     const { user } = this.#access;
     if (user === undefined) return;
     try {
-      this.#token = (await this.#answer(authenticate, user)).token;
+      this.#token = (await this.#callOnce(authenticate, user)).token;
     } catch (error) {
       // If authentication is disabled, continue without a token, as etcdctl does.
       if (!messageOf(error).endsWith('authentication is not enabled')) throw error;
     }
   }
 
-  async #answer<Request, Response>(
+  async #callOnce<Request, Response>(
     rpc: Method<Request, unknown, never, Response>,
     request: Request,
   ): Promise<Response> {
-    let answer: Response | undefined;
-    for await (const response of this.stream(rpc, request)) answer = response;
-    if (answer === undefined) throw this.#failure('INTERNAL', 'the response contains no message');
-    return answer;
+    let result: Response | undefined;
+    for await (const response of this.stream(rpc, request)) result = response;
+    if (result === undefined) throw this.#failure('INTERNAL', 'the response contains no message');
+    return result;
   }
 
-  #failureOfCall(error: ServiceError): MokvError {
+  #toMokvError(error: ServiceError): MokvError {
     // etcd reports a missing user and a wrong password as invalid arguments.
-    const isOfUser = /user name is empty|authentication failed/.test(error.details);
-    if (isOfUser) return this.#failure('UNAUTHENTICATED', error.details);
+    const isAuthFailure = /user name is empty|authentication failed/.test(error.details);
+    if (isAuthFailure) return this.#failure('UNAUTHENTICATED', error.details);
     // grpc-js reports a broken connection as UNAVAILABLE, CANCELLED or INTERNAL, depending on how it broke.
     const isLost =
       /^(Connection dropped|Call cancelled|No connection established|Received RST_STREAM)|ECONNRESET|EPIPE/.test(
         error.details,
       );
     if (isLost) return this.#failure('UNAVAILABLE', 'the connection was lost');
-    return this.#failure(errorOfStatus(error).code, error.details);
+    return this.#failure(errorFromStatus(error).code, error.details);
   }
 
   #failure(code: ErrorCode, reason: string): MokvError {
@@ -270,7 +275,7 @@ function parseEtcdEndpoint(endpoint: string, { cacert, identity }: EtcdAccess): 
 
 function secureContextFor({ cacert, identity }: EtcdAccess): SecureContext {
   const file = (name: string) => ({ name, content: readSmallFileSync(name).bytes });
-  const trust = cacert ? { ca: trustedPemOf(certificatesIn(file(cacert)), Date.now()) } : {};
-  const own = identity && tlsPemsOf(keyPairIn(file(identity.cert), file(identity.key)));
-  return secureContextOf({ ...trust, ...own }, identity?.cert ?? `${cacert}`);
+  const trust = cacert ? { ca: buildCaBundle(parseCertificates(file(cacert)), Date.now()) } : {};
+  const own = identity && tlsPemsOf(parseKeyPair(file(identity.cert), file(identity.key)));
+  return buildSecureContext({ ...trust, ...own }, identity?.cert ?? `${cacert}`);
 }

@@ -41,7 +41,7 @@ export class EtcdReader {
   readonly keys: number;
   readonly #etcd: EtcdClient;
   readonly #writes: Writes;
-  readonly #begunMs = performance.now();
+  readonly #startedMs = performance.now();
   /** The revision up to which the only changes seen were lease expirations. */
   #quietRevision: number;
 
@@ -92,9 +92,9 @@ export class EtcdReader {
   }
 
   /** Rejects with CONDITION_FAILED if etcd was written to after the copied revision. */
-  async checkQuiet(): Promise<void> {
+  async checkNoWrites(): Promise<void> {
     if (this.#writes === 'allowed') return;
-    await delay(Math.max(this.#begunMs + limits.quietMs - performance.now(), 0));
+    await delay(Math.max(this.#startedMs + limits.quietMs - performance.now(), 0));
     const { header } = await this.#etcd.unary(methods.range, { key: zero, countOnly: true });
     await this.#checkUpTo(header?.revision ?? 0);
   }
@@ -111,23 +111,23 @@ export class EtcdReader {
       await this.#checkEvents(events);
       if (this.#quietRevision >= revision) return;
     }
-    throw stillWritten('its revision');
+    throw concurrentWriteError('its revision');
   }
 
   async #checkEvents(events: readonly mvccpb.IEvent[]): Promise<void> {
-    let ended: bigint | undefined;
+    let expiredLease: bigint | undefined;
     for (const { type, kv, prevKv } of events) {
       const lease = type === mvccpb.Event.EventType.DELETE ? prevKv?.lease : undefined;
-      if (!lease || (lease !== ended && (await this.lease(lease)))) {
-        throw stillWritten(`the key ${quoted(`${kv?.key}`)}`);
+      if (!lease || (lease !== expiredLease && (await this.lease(lease)))) {
+        throw concurrentWriteError(`the key ${quoted(`${kv?.key}`)}`);
       }
-      ended = lease;
+      expiredLease = lease;
       this.#quietRevision = kv?.modRevision ?? 0;
     }
   }
 }
 
-function stillWritten(what: string): MokvError {
+function concurrentWriteError(what: string): MokvError {
   return new MokvError('CONDITION_FAILED', `etcd is still receiving writes: ${what} has changed`, {
     hint: 'nothing was changed; stop the writers, or pass --allow-writes to proceed without copying their later writes',
   });

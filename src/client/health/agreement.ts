@@ -14,10 +14,10 @@ interface AgreeingNodes {
 }
 
 /** Groups nodes by the value they reported. The input map is keyed by node name. */
-export function agreementOf(answers: ReadonlyMap<string, string>): Agreement {
+export function computeAgreement(answers: ReadonlyMap<string, string>): Agreement {
   const ids = [...answers.keys()].toSorted();
   const groups = [...Map.groupBy(ids, (id) => answers.get(id) ?? '')]
-    .map(([answer, some]) => ({ answer, ids: some }))
+    .map(([answer, group]) => ({ answer, ids: group }))
     .toSorted((left, right) => right.ids.length - left.ids.length);
   const [largest] = groups;
   const isMajority = largest !== undefined && largest.ids.length >= majorityOf(ids.length);

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import {
+  type ClusterFixture,
   dayMs,
   member,
   node,
   nodes,
+  nodeWithRules,
   now,
-  type Picture,
   peer,
   pool,
-  ruled,
   server,
   status,
   viewOf,
@@ -17,7 +17,11 @@ import { assess } from './assess.ts';
 import { toleranceText } from './quorum.ts';
 
 /** Expected findings for each change to an otherwise healthy three-node cluster. */
-const table: readonly (readonly [name: string, change: Partial<Picture>, lines: string[]])[] = [
+const table: readonly (readonly [
+  name: string,
+  change: Partial<ClusterFixture>,
+  lines: string[],
+])[] = [
   ['nothing', {}, []],
   [
     'no leader, and no quorum',
@@ -284,31 +288,53 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       'notice|cannot query the gossip pool|the mokv.v1.Gossip/Members request timed out|mokv gossip members',
     ],
   ],
-  ['nodes of which only some tell their access rules', { nodes: { ...nodes, n3: ruled(3) } }, []],
+  [
+    'nodes of which only some tell their access rules',
+    { nodes: { ...nodes, n3: nodeWithRules(3) } },
+    [],
+  ],
   [
     'one node with other access rules',
-    { nodes: { n1: { ...status, ...ruled(1) }, n2: ruled(2, { digest: 'b' }), n3: ruled(3) } },
+    {
+      nodes: {
+        n1: { ...status, ...nodeWithRules(1) },
+        n2: nodeWithRules(2, { digest: 'b' }),
+        n3: nodeWithRules(3),
+      },
+    },
     [
       'warning|access rules on n2 differ from those on n1, n3|digests of the active rules: n1, n3: a; n2: b|mokv acl policy sync --from n1',
     ],
   ],
   [
     'two nodes that nobody can decide between',
-    { nodes: { n1: { ...status, ...ruled(1) }, n2: ruled(2, { digest: 'b' }), n3: node(3) } },
+    {
+      nodes: {
+        n1: { ...status, ...nodeWithRules(1) },
+        n2: nodeWithRules(2, { digest: 'b' }),
+        n3: node(3),
+      },
+    },
     [
       'warning|access rules differ between n1, n2|digests of the active rules: n1: a; n2: b|mokv acl policy sync --from NODE (the node with the correct rules)',
     ],
   ],
   [
     'a file that is refused',
-    { nodes: { ...nodes, n2: ruled(2, { refusal: 'policy.csv:2: what?' }), n3: ruled(3) } },
+    {
+      nodes: {
+        ...nodes,
+        n2: nodeWithRules(2, { refusal: 'policy.csv:2: what?' }),
+        n3: nodeWithRules(3),
+      },
+    },
     [
       'warning|the access control files on n2 were rejected; the previous rules remain active|policy.csv:2: what?|fix the file (it is reloaded immediately), or: mokv acl policy sync --from n3',
     ],
   ],
   [
     'a policy without an admin',
-    { nodes: { ...nodes, n2: ruled(2, { hasAdmin: false }) } },
+    { nodes: { ...nodes, n2: nodeWithRules(2, { hasAdmin: false }) } },
     [
       'notice|no user has cluster admin permission on n2|members, rules and gossip keys cannot be changed through these nodes|add to the policy file on n2: p, root, cluster, admin',
     ],

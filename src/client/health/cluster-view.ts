@@ -1,11 +1,11 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import type { Build } from '../../shared/version.ts';
 
 const limits = {
   /** Contact within this window, which spans several heartbeats, counts as recent. Scales with the election timeout. */
-  heardMs: 300,
+  recentContactMs: 300,
 } as const;
 
 type Status = mokv.v1.StatusResponse;
@@ -63,24 +63,24 @@ export function memberStatuses({ status, nodes }: ClusterView): [id: string, nod
  * Whether the node that reported `status` had recent contact with `id`. A leader tracks all peers, a follower only its
  * leader.
  */
-export function isHeard({ status }: ClusterView, id: string): boolean {
+export function hasRecentContact({ status }: ClusterView, id: string): boolean {
   const { peers, leaderId, leaderContactMs } = status;
   const ms =
     id === leaderId ? leaderContactMs : peers.find((peer) => peer.id === id)?.lastContactMs;
-  return ms != null && ms < scaled(limits.heardMs, status);
+  return ms != null && ms < scaleTimeout(limits.recentContactMs, status);
 }
 
 /** Whether the cluster has a leader that this client cannot reach. */
-export function isLeaderOutOfReach(view: ClusterView): boolean {
+export function isLeaderUnreachable(view: ClusterView): boolean {
   const { role, leaderId } = view.status;
-  return role !== 'leader' && leaderId !== '' && isHeard(view, leaderId);
+  return role !== 'leader' && leaderId !== '' && hasRecentContact(view, leaderId);
 }
 
 /** Returns the members that the leader can reach but this client cannot. */
-export function outOfReach(view: ClusterView): string[] {
+export function unreachableFromClient(view: ClusterView): string[] {
   return view.status.peers
     .map(({ id }) => id ?? '')
-    .filter((id) => (!view.nodes.has(id) || view.failures?.has(id)) && isHeard(view, id))
+    .filter((id) => (!view.nodes.has(id) || view.failures?.has(id)) && hasRecentContact(view, id))
     .toSorted();
 }
 

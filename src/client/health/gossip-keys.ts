@@ -1,4 +1,4 @@
-import { agreementOf } from './agreement.ts';
+import { computeAgreement } from './agreement.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 /**
@@ -16,7 +16,7 @@ export function keyMismatch({ status, nodes, pool }: ClusterView): {
   const primaryOf = (id: string): string => keysOf(id)[0] ?? '';
   const known = [...nodes].flatMap(([id, { gossipKeys }]) => (gossipKeys ? id : []));
   const source =
-    agreementOf(new Map(known.map((id) => [id, primaryOf(id)]))).groups[0]?.ids[0] ?? '';
+    computeAgreement(new Map(known.map((id) => [id, primaryOf(id)]))).groups[0]?.ids[0] ?? '';
   // Ignore mismatches while gossip works: statuses are fetched at different times, so keys can appear to differ during
   // a rotation.
   const isPoolIntact = status.servers.every(({ id }) =>

@@ -67,10 +67,10 @@ export function memberRecords(view: ClusterView): ReportedMember[] {
     (member) => !isServer(member.name) && member.status !== 'left',
   );
   const ids = [...status.servers.map(({ id }) => id), ...nonMembers.map(({ name }) => name)];
-  return ids.map((id) => recordOf(view, id ?? ''));
+  return ids.map((id) => buildMemberRecord(view, id ?? ''));
 }
 
-function recordOf(view: ClusterView, id: string): ReportedMember {
+function buildMemberRecord(view: ClusterView, id: string): ReportedMember {
   const { status, pool, nodes } = view;
   const server = status.servers.find((one) => one.id === id);
   const member = pool?.members.find(({ name }) => name === id);
@@ -115,9 +115,9 @@ export function roleOf(
 }
 
 function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberState) {
-  const leads = status.role === 'leader' && id === status.leaderId;
+  const isLeader = status.role === 'leader' && id === status.leaderId;
   const own = { matchIndex: status.lastIndex, behind: status.behind, lastContactMs: null };
-  const peer = leads ? own : status.peers.find((one) => one.id === id);
+  const peer = isLeader ? own : status.peers.find((one) => one.id === id);
   // A new leader assumes a match index of 0 until the member responds, so treat that as unknown.
   const match = peer?.matchIndex || (peer && countsAs('inContact', state) ? 0 : null);
   return {

@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { majorityOf } from '../../shared/cluster/majority.ts';
 import type { Quorum } from '../../shared/cluster/member-state.ts';
 import { count } from '../../shared/text/quantity.ts';
-import { isLeaderOutOfReach } from './cluster-view.ts';
+import { isLeaderUnreachable } from './cluster-view.ts';
 import type { Facts } from './finding.ts';
 
 export function countVoters(servers: readonly mokv.v1.IRaftServer[]): number {
@@ -26,7 +26,7 @@ export function quorumText(voters: number): string {
  */
 export function isToleranceKnown(facts: Facts): boolean {
   if (facts.status.role === 'leader') return true;
-  return !isLeaderOutOfReach(facts) && facts.quorum.failureTolerance < 0;
+  return !isLeaderUnreachable(facts) && facts.quorum.failureTolerance < 0;
 }
 
 /** Describes how many more failures the cluster can currently tolerate. */

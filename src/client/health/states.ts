@@ -5,7 +5,7 @@ import {
   type MemberState,
   peerState,
 } from '../../shared/cluster/member-state.ts';
-import { type ClusterView, isHeard, isLeaderOutOfReach } from './cluster-view.ts';
+import { type ClusterView, hasRecentContact, isLeaderUnreachable } from './cluster-view.ts';
 
 const limits = {
   /**
@@ -22,10 +22,10 @@ export function stateOf(view: ClusterView, id: string): MemberState {
   const node = nodes.get(id);
   const own = node && (node.blank ? 'not-voting' : ownState(node));
   if (status.role !== 'leader')
-    return own ?? (isLeaderOutOfReach(view) ? 'unknown' : 'unreachable');
+    return own ?? (isLeaderUnreachable(view) ? 'unknown' : 'unreachable');
   const reported = stateAtLeader(status, id);
   if (own === undefined) {
-    const hasJustStopped = reported === 'reconnecting' && !isHeard(view, id);
+    const hasJustStopped = reported === 'reconnecting' && !hasRecentContact(view, id);
     return hasJustStopped || unresponsive?.includes(id) ? 'unreachable' : reported;
   }
   return worseOf(reported, own);

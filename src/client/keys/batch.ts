@@ -1,16 +1,16 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
-import { errorOfFailure } from '../../api/status.ts';
+import { errorFromFailure } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { CallOptions, RequestId } from '../kv-api.ts';
-import { ofOlderServer } from '../older-servers.ts';
-import { canResume, errorOfCall, writeErrorOf, writeFailureOf } from '../routing/call-errors.ts';
+import { explainUnsupported } from '../older-servers.ts';
+import { canResume, toCallError, toWriteError, toWriteFailure } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { withRequestId } from './kv-messages.ts';
-import { atAnotherServer, type SentWrite, type Writes } from './writes.ts';
+import { asRetryable, type SentWrite, type Writes } from './writes.ts';
 
 /** One operation in a batch. `requestId` is set if the caller supplied one for a write. */
 export interface BatchedOperation {
@@ -34,7 +34,7 @@ export async function runBatch(
     await send(open, connection, call);
     const next = open.find((part) => part.result === undefined)?.next;
     if (next === 'without id') await attempt(connection, call);
-    else if (next !== undefined) throw canResume(next) ? next : atAnotherServer(next);
+    else if (next !== undefined) throw canResume(next) ? next : asRetryable(next);
   };
   try {
     await calls.run(keysService.batch, callKinds.write, options, attempt);
@@ -57,9 +57,9 @@ async function send(
   try {
     const request = { operations: parts.map((part) => part.message()) };
     const { results } = await connection.unary(keysService.batch, request, call);
-    for (const [index, part] of parts.entries()) part.take(results[index] ?? {});
+    for (const [index, part] of parts.entries()) part.handleResult(results[index] ?? {});
   } catch (error) {
-    const failure = errorOfCall(error, writeErrorOf);
+    const failure = toCallError(error, toWriteError);
     if (failure.code !== 'OUTCOME_UNKNOWN') throw failure;
     for (const part of parts) part.fail(failure);
   }
@@ -96,8 +96,8 @@ class BatchPart implements SentWrite {
     return withRequestId(this.#message, this.#writes.nextId(this));
   }
 
-  take(result: mokv.v1.IOperationResult): void {
-    if (result.failure) this.fail(writeFailureOf(errorOfFailure(result.failure)));
+  handleResult(result: mokv.v1.IOperationResult): void {
+    if (result.failure) this.fail(toWriteFailure(errorFromFailure(result.failure)));
     else this.#end(result);
   }
 
@@ -111,14 +111,14 @@ class BatchPart implements SentWrite {
     const next = this.#writes.afterFailure(this, failure);
     this.next = next;
     if (next !== 'without id' && !canResume(next))
-      this.#end({ failure: failureMessage(ofOlderServer(next, 'increment')) });
+      this.#end({ failure: failureMessage(explainUnsupported(next, 'increment')) });
   }
 
   /** Finalizes the result once retries have stopped. `last` is the error that failed the call. */
   end(last: MokvError): void {
     if (this.result !== undefined) return;
     const failure = this.next instanceof MokvError ? this.next : last;
-    const outcome = this.#writes.outcomeOf(this, failure);
+    const outcome = this.#writes.finalError(this, failure);
     this.result = { failure: failureMessage(outcome instanceof MokvError ? outcome : failure) };
   }
 

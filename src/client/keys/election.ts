@@ -57,32 +57,32 @@ export function observe(
 ): AsyncGenerator<ElectedLeader | undefined, void, void> {
   checkKey(name);
   const checked = checkedOptions('observe', options);
-  return stoppable(checked.signal, (signal) => leadersOf(client, name, { ...checked, signal }));
+  return stoppable(checked.signal, (signal) => watchLeaders(client, name, { ...checked, signal }));
 }
 
-async function* leadersOf(
+async function* watchLeaders(
   client: KvClient,
   name: string,
   options: ContactListeners & { readonly signal: AbortSignal },
 ): AsyncGenerator<ElectedLeader | undefined, void, void> {
   const candidates = new Map<string, Item>();
   let isComplete = false;
-  let hasShown = false;
-  let shown: Item | undefined;
+  let hasYielded = false;
+  let lastYielded: Item | undefined;
   for await (const message of followRange(client, { prefix: `${name}/` }, options)) {
-    note(candidates, message);
+    updateCandidates(candidates, message);
     if (message.type === 'created') isComplete = false;
     isComplete ||= message.type === 'initialEnd';
-    const leader = firstOf(candidates.values());
-    const isKnown = hasShown && leader?.modRevision === shown?.modRevision;
+    const leader = findOldest(candidates.values());
+    const isKnown = hasYielded && leader?.modRevision === lastYielded?.modRevision;
     if (!isComplete || isKnown) continue;
-    hasShown = true;
-    shown = leader;
+    hasYielded = true;
+    lastYielded = leader;
     yield leader && { value: leader.value, fencingToken: leader.createRevision };
   }
 }
 
-function note(candidates: Map<string, Item>, message: WatchMessage): void {
+function updateCandidates(candidates: Map<string, Item>, message: WatchMessage): void {
   if (message.type === 'created') candidates.clear();
   if (message.type === 'initial') {
     for (const item of message.items) candidates.set(item.key, item);
@@ -94,7 +94,7 @@ function note(candidates: Map<string, Item>, message: WatchMessage): void {
   }
 }
 
-function firstOf(items: Iterable<Item>): Item | undefined {
+function findOldest(items: Iterable<Item>): Item | undefined {
   let first: Item | undefined;
   for (const item of items) {
     if (first === undefined || item.createRevision < first.createRevision) first = item;

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import type { ContactListeners, KeyCalls, KeyRange, WatchMessage } from '../kv-api.ts';
-import { Contact } from './watch-search.ts';
+import { ContactNotifier } from './watch-reconnect.ts';
 
 /**
  * Yields the items in a range, followed by their changes. If missed changes have been compacted on all servers, starts
@@ -11,7 +11,7 @@ export async function* followRange(
   range: KeyRange,
   options: ContactListeners & { readonly signal: AbortSignal; readonly keysOnly?: boolean },
 ): AsyncGenerator<WatchMessage, void, void> {
-  const contact = new Contact(options);
+  const contact = new ContactNotifier(options);
   for (;;) {
     let hasMessages = false;
     let hasItems = false;

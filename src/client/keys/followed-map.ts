@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import type { ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
-import { lateHint } from '../routing/call-errors.ts';
+import { timeoutHint } from '../routing/call-errors.ts';
 import type { ClientState } from '../routing/client-state.ts';
 import { followRange } from './follow-range.ts';
 import type { Codec } from './value-codec.ts';
@@ -42,15 +42,17 @@ export class FollowedMap<Value>
   readonly #values = new Map<string, Value>();
   /** The mod revision of each key in `#values`. */
   readonly #revisions = new Map<string, number>();
-  readonly #ending = new AbortController();
-  readonly #end: AbortSignal;
+  readonly #closing = new AbortController();
+  readonly #closeSignal: AbortSignal;
   readonly #client: KeyCalls;
   #initial = new Map<string, Item>();
-  #isInTouch = true;
+  #isConnected = true;
 
   private constructor(client: KeyCalls, prefix: string, codec: Codec<Value>, signal?: AbortSignal) {
     super();
-    this.#end = signal ? AbortSignal.any([signal, this.#ending.signal]) : this.#ending.signal;
+    this.#closeSignal = signal
+      ? AbortSignal.any([signal, this.#closing.signal])
+      : this.#closing.signal;
     this.#client = client;
     this.#prefix = prefix;
     this.#codec = codec;
@@ -64,23 +66,23 @@ export class FollowedMap<Value>
     { signal, timeoutMs = limits.timeoutMs, ...listeners }: FollowOptions,
   ): Promise<FollowedMap<Value>> {
     const map = new FollowedMap(client, prefix, codec, signal);
-    const { promise: whole, resolve, reject } = Promise.withResolvers<void>();
-    let isWhole = false;
+    const { promise: loaded, resolve, reject } = Promise.withResolvers<void>();
+    let isLoaded = false;
     const ready = (): void => {
-      isWhole = true;
+      isLoaded = true;
       resolve();
     };
     map.#follow(listeners, ready).catch((error: unknown) => {
-      map.#isInTouch = false;
-      if (!isWhole) reject(error);
+      map.#isConnected = false;
+      if (!isLoaded) reject(error);
       else if (!map.#isClosed) map.emit('error', error);
     });
     const timer = setTimeout(() => {
-      reject(notInTime(client.state));
+      reject(loadTimeoutError(client.state));
       map.close();
     }, timeoutMs);
     try {
-      await whole;
+      await loaded;
       return map;
     } finally {
       clearTimeout(timer);
@@ -92,7 +94,7 @@ export class FollowedMap<Value>
    * fails.
    */
   get isInTouch(): boolean {
-    return this.#isInTouch && !this.#isClosed;
+    return this.#isConnected && !this.#isClosed;
   }
 
   get size(): number {
@@ -129,7 +131,7 @@ export class FollowedMap<Value>
 
   /** Stops updating. The map keeps its current contents. */
   close(): void {
-    this.#ending.abort();
+    this.#closing.abort();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -137,30 +139,30 @@ export class FollowedMap<Value>
   }
 
   get #isClosed(): boolean {
-    return this.#end.aborted || this.#client.state === 'closed';
+    return this.#closeSignal.aborted || this.#client.state === 'closed';
   }
 
   async #follow({ onOutOfTouch, onInTouch }: ContactListeners, ready: () => void): Promise<void> {
     const range = this.#prefix === '' ? {} : { prefix: this.#prefix };
     const messages = followRange(this.#client, range, {
-      signal: this.#end,
+      signal: this.#closeSignal,
       onOutOfTouch: (reason) => {
-        this.#isInTouch = false;
+        this.#isConnected = false;
         onOutOfTouch?.(reason);
       },
       onInTouch: () => {
-        this.#isInTouch = true;
+        this.#isConnected = true;
         onInTouch?.();
       },
     });
     for await (const message of messages) {
-      this.#take(message);
+      this.#handleMessage(message);
       if (message.type === 'initialEnd') ready();
     }
   }
 
   /** Skips keys that are not valid UTF-8, because several of them could decode to the same string. */
-  #take(message: WatchMessage): void {
+  #handleMessage(message: WatchMessage): void {
     if (message.type === 'created') this.#initial.clear();
     else if (message.type === 'initial') {
       for (const item of message.items) if (!item.rawKey) this.#initial.set(item.key, item);
@@ -218,8 +220,8 @@ export class FollowedMap<Value>
   }
 }
 
-function notInTime(state: ClientState): MokvError {
+function loadTimeoutError(state: ClientState): MokvError {
   return state === 'ready'
-    ? new MokvError('DEADLINE_EXCEEDED', 'timed out loading the keys', { hint: lateHint() })
+    ? new MokvError('DEADLINE_EXCEEDED', 'timed out loading the keys', { hint: timeoutHint() })
     : new MokvError('UNAVAILABLE', `timed out loading the keys: the cluster is ${state}`);
 }

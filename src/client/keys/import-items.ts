@@ -1,20 +1,20 @@
 import { setImmediate } from 'node:timers/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
-import { afterWrites } from '../../shared/cluster/leader-errors.ts';
+import { partialImportError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { knownFields, mustBe } from '../../shared/formats/check-fields.ts';
-import { bytesOf, checkKey, isDuration, wireNumber } from '../check-arguments.ts';
+import { checkKey, isDuration, toValueBytes, toWireNumber } from '../check-arguments.ts';
 import {
   deadlineOf,
   streamTimeoutMs,
   timerMsMax,
-  whileProgressing,
-  withOneDeadline,
+  withIdleTimeout,
+  withSharedDeadline,
 } from '../connection/call-limits.ts';
-import { cancelledCall, lateCall } from '../connection/call-status.ts';
+import { cancelledCall, timedOutCall } from '../connection/call-status.ts';
 import type { Bytes, CallOptions, ImportedItem, ImportOptions, ImportResult } from '../kv-api.ts';
-import { errorOfCall } from '../routing/call-errors.ts';
+import { toCallError } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
@@ -53,14 +53,14 @@ export async function importItems(
   // The deadline covers the whole import, while the idle timeout applies to each part.
   const call =
     options.patienceMs === undefined
-      ? calls.limitsOf(options, streamTimeoutMs)
-      : withOneDeadline(options);
+      ? calls.resolveLimits(options, streamTimeoutMs)
+      : withSharedDeadline(options);
   const kind = dryRun ? callKinds.leaderQuery : callKinds.import;
   const result = { written: 0, skipped: 0, revision: 0 };
-  const over = new AbortController();
-  const parts = partsOf(
+  const finished = new AbortController();
+  const parts = splitIntoParts(
     dryRun && ifAbsent ? withoutRepeatedKeys(items, result) : items,
-    over.signal,
+    finished.signal,
   );
   const fields = { ifAbsent, dryRun, note: note ?? null, changeset: changeset ?? null };
   /** A server that loses leadership responds early with counts for the items it finished, so resend the rest. */
@@ -74,7 +74,7 @@ export async function importItems(
       kind,
       call,
       (connection, attempt) =>
-        connection.upload(keysService.import, request(), whileProgressing(attempt, call)),
+        connection.upload(keysService.import, request(), withIdleTimeout(attempt, call)),
     );
     result.written += written;
     result.skipped += skipped;
@@ -96,10 +96,10 @@ export async function importItems(
       part = readNext();
     }
   } catch (error) {
-    const failure = errorOfCall(error, kind.errorOf);
-    throw dryRun ? failure : afterWrites(failure, result.written);
+    const failure = toCallError(error, kind.errorOf);
+    throw dryRun ? failure : partialImportError(failure, result.written);
   } finally {
-    over.abort();
+    finished.abort();
     // Don't await this: the input iterator only closes after yielding its next item, which may never arrive.
     parts.return([]).catch(() => undefined);
   }
@@ -119,7 +119,7 @@ async function withinLimits<Result>(
       const ms = Math.min(deadline - Date.now(), timerMsMax);
       await calls.pause(ms, waiting.signal).catch(() => Promise.reject(cancelledCall()));
     }
-    throw lateCall();
+    throw timedOutCall();
   };
   if (call.signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
   call.signal?.addEventListener('abort', stop);
@@ -141,16 +141,19 @@ function awaitedLater<Result>(promise: Promise<Result>): Promise<Result> {
 }
 
 /** Groups items into parts. The last part, which may be empty, is returned instead of yielded. */
-async function* partsOf(items: Items, over: AbortSignal): AsyncGenerator<Part, Part, void> {
+async function* splitIntoParts(
+  items: Items,
+  finished: AbortSignal,
+): AsyncGenerator<Part, Part, void> {
   let part: Part = [];
   let bytes = 0;
   for await (const item of items) {
-    if (over.aborted) break;
+    if (finished.aborted) break;
     const { key } = item;
     const { ttlMs } = knownFields('an item', item, optionalFields);
     checkKey(key);
-    const value = bytesOf(item.value);
-    part.push({ key, value, ...(ttlMs === undefined ? {} : { ttlMs: wireNumber(ttlMs) }) });
+    const value = toValueBytes(item.value);
+    part.push({ key, value, ...(ttlMs === undefined ? {} : { ttlMs: toWireNumber(ttlMs) }) });
     bytes += key.length + value.byteLength;
     if (part.length < limits.partItemsMax && bytes < limits.partBytesMax) continue;
     yield part;

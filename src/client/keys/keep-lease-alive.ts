@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { CallOptions } from '../kv-api.ts';
 
 /** Number of renewals per TTL period. */
-const keepsPerTtl = 3;
+const renewalsPerTtl = 3;
 
 /** Renews the lease and resolves with its TTL in milliseconds. */
 export type KeepLease = (call: CallOptions) => Promise<number>;
@@ -19,7 +19,7 @@ export async function keepLeaseAlive(keep: KeepLease, signal: AbortSignal): Prom
       const ttlMs = await keep({ deadline, signal });
       deadline = sentAt + ttlMs;
       // Measure the interval from when the renewal was sent, because a renewal can take seconds on a slow disk.
-      await delay(Math.max(sentAt + ttlMs / keepsPerTtl - Date.now(), 0), undefined, { signal });
+      await delay(Math.max(sentAt + ttlMs / renewalsPerTtl - Date.now(), 0), undefined, { signal });
     }
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -5,15 +5,15 @@ import {
   checkedDeleteRange,
   checkedOptions,
   checkedRange,
-  checkGiven,
   checkOperation,
+  checkRequired,
   checkTransaction,
   isAmount,
   isDuration,
   isList,
 } from '../check-arguments.ts';
 import { clientCall, keyCall } from '../client-call.ts';
-import { withOneDeadline } from '../connection/call-limits.ts';
+import { withSharedDeadline } from '../connection/call-limits.ts';
 import type {
   AnyOperation,
   AnyTransaction,
@@ -50,20 +50,20 @@ import { runBatch } from './batch.ts';
 import { importItems } from './import-items.ts';
 import {
   consistencyFields,
-  deleteRangeResultOf,
   deleteRequest,
-  deleteResultOf,
   getRequest,
-  itemReadOf,
   operationMessage,
-  operationResultOf,
   rangeField,
   setRequest,
-  setResultOf,
+  toDeleteRangeResult,
+  toDeleteResult,
+  toItemRead,
+  toOperationResult,
+  toSetResult,
+  toTouchResult,
+  toTxnResult,
   touchRequest,
-  touchResultOf,
   txnRequest,
-  txnResultOf,
   withNote,
 } from './kv-messages.ts';
 import { Pipeline } from './pipeline.ts';
@@ -110,7 +110,7 @@ export class KeyClient {
   set(key: string, value: Bytes, options: SetOptions<Bytes> = {}): Promise<SetResult> {
     return keyCall('set', key, options, async (call) => {
       const operation = withNote({ set: setRequest(key, value, call) }, call);
-      return setResultOf((await this.#run({ key, operation, options: call })).set ?? {});
+      return toSetResult((await this.#run({ key, operation, options: call })).set ?? {});
     });
   }
 
@@ -118,18 +118,18 @@ export class KeyClient {
   delete(key: string, options: DeleteOptions<Bytes> = {}): Promise<DeleteResult> {
     return keyCall('delete', key, options, async (call) => {
       const operation = withNote({ delete: deleteRequest(key, call) }, call);
-      return deleteResultOf((await this.#run({ key, operation, options: call })).delete ?? {});
+      return toDeleteResult((await this.#run({ key, operation, options: call })).delete ?? {});
     });
   }
 
   /** Sets a key's TTL, or removes it if `ttlMs` is 0. Rejects with NOT_FOUND if the key does not exist. */
   touch(key: string, ttlMs: number, options: WriteOptions<Bytes> = {}): Promise<TouchResult> {
     return keyCall('touch', key, options, async (call) => {
-      checkGiven('ttlMs', ttlMs, isDuration);
+      checkRequired('ttlMs', ttlMs, isDuration);
       const operation = withNote({ touch: touchRequest(key, ttlMs, call) }, call);
       const touched = (await this.#run({ key, operation, options: call })).touch ?? {};
       // Older servers omit the remaining TTL. Right after the write it is the full TTL, regardless of clock skew.
-      return touchResultOf({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
+      return toTouchResult({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
     });
   }
 
@@ -143,9 +143,9 @@ export class KeyClient {
     options: RequestOptions & NoteOptions = {},
   ): Promise<IncrementResult> {
     return keyCall('increment', key, options, async (call) => {
-      checkGiven('by', by, isAmount);
+      checkRequired('by', by, isAmount);
       const operation = withNote(operationMessage({ type: 'increment', key, by }), call);
-      const result = setResultOf((await this.#run({ key, operation, options: call })).set ?? {});
+      const result = toSetResult((await this.#run({ key, operation, options: call })).set ?? {});
       if (result.counter !== undefined) return { ...result, counter: result.counter };
       throw new MokvError(
         'USAGE',
@@ -170,7 +170,7 @@ export class KeyClient {
     options: RangeOptions = {},
   ): AsyncGenerator<RangeEntry, void, void> {
     const bounds = checkedRange(range);
-    const call = withOneDeadline(checkedOptions('rangeAll', options));
+    const call = withSharedDeadline(checkedOptions('rangeAll', options));
     return stoppable(call.signal, (signal) => readAll(this.#calls, bounds, { ...call, signal }));
   }
 
@@ -200,7 +200,7 @@ export class KeyClient {
       const response = dryRun
         ? await this.#calls.unary(keysService.deleteRange, request, callKinds.leaderQuery, call)
         : await this.#writes.unary(keysService.deleteRange, request, call);
-      return deleteRangeResultOf(response);
+      return toDeleteRangeResult(response);
     });
   }
 
@@ -220,7 +220,7 @@ export class KeyClient {
         changeset: call.changeset ?? null,
       };
       const needsId = [request.success, request.failure].flat().some((step) => step?.increment);
-      return txnResultOf(await this.#writes.unary(keysService.txn, request, { ...call, needsId }));
+      return toTxnResult(await this.#writes.unary(keysService.txn, request, { ...call, needsId }));
     });
   }
 
@@ -230,7 +230,7 @@ export class KeyClient {
     options: CallOptions & NoteOptions = {},
   ): Promise<readonly OperationResult[]> {
     return clientCall({ method: 'batch' }, options, async (call) => {
-      checkGiven('operations', operations, isList);
+      checkRequired('operations', operations, isList);
       const batched = operations.map((operation) => {
         checkOperation(operation);
         const requestId = 'requestId' in operation ? operation.requestId : undefined;
@@ -240,7 +240,7 @@ export class KeyClient {
         return { message, requestId: requestId ?? undefined };
       });
       const results = await runBatch(this.#calls, this.#writes, batched, call);
-      return results.map(operationResultOf);
+      return results.map(toOperationResult);
     });
   }
 
@@ -268,15 +268,15 @@ export class KeyClient {
   async #get(key: string, options: ReadOptions): Promise<ItemRead> {
     const request = getRequest(key, options);
     if (isPlainRead(options)) {
-      return itemReadOf((await this.#run({ key, operation: { get: request }, options })).get ?? {});
+      return toItemRead((await this.#run({ key, operation: { get: request }, options })).get ?? {});
     }
-    return itemReadOf(await this.#calls.unary(kvService.get, request, readKind(options), options));
+    return toItemRead(await this.#calls.unary(kvService.get, request, readKind(options), options));
   }
 
   #run(operation: KeyOperation): Promise<mokv.v1.IOperationResult> {
     return this.#isPipelined
       ? this.#pipeline.run(operation)
-      : this.#pipeline.runAlone(operation.operation, operation.options);
+      : this.#pipeline.runUnary(operation.operation, operation.options);
   }
 
   async *#list(options: ReadOptions): AsyncGenerator<KeyValue, void, void> {

@@ -7,7 +7,7 @@ interface Job {
   readonly bytes: number;
   readonly name: string;
   queued: 'lane' | 'unsorted' | undefined;
-  turn: number;
+  order: number;
 }
 
 describe('KeyQueue', () => {
@@ -33,14 +33,14 @@ describe('KeyQueue', () => {
     const { queue, push } = queueOf('a1', 'a2', 'b1');
     const taken = queue.take(9, 9);
     push('a3');
-    queue.putBack(taken);
+    queue.requeue(taken);
     expect(namesOf(queue.take(9, 9))).toEqual(['a1', 'a2', 'a3', 'b1']);
   });
 
   it('restores the original order even if later jobs are requeued first or alone', () => {
     const { queue, jobs } = queueOf('a1', 'a2', 'a3', 'a4');
     queue.take(3, 9);
-    for (const index of [1, 0, 2]) queue.putBack(jobs.slice(index, index + 1));
+    for (const index of [1, 0, 2]) queue.requeue(jobs.slice(index, index + 1));
     expect(namesOf(queue.take(9, 9))).toEqual(['a1', 'a2', 'a3', 'a4']);
   });
 
@@ -89,7 +89,7 @@ function replay(steps: readonly QueueStep[]): void {
   const queue = new KeyQueue<Job>();
   const lastDone = new Map<string, number>();
   const all: Job[] = [];
-  let underWay: Job[] = [];
+  let inFlight: Job[] = [];
   const finish = (job: Job): void => {
     expect(Number(job.name)).toBeGreaterThan(lastDone.get(job.key) ?? 0);
     lastDone.set(job.key, Number(job.name));
@@ -103,12 +103,12 @@ function replay(steps: readonly QueueStep[]): void {
           bytes: 1,
           name: `${all.length + 1}`,
           queued: undefined,
-          turn: 0,
+          order: 0,
         });
         queue.push(all.at(-1) ?? jobOf(''));
         break;
       case 'take':
-        underWay.push(...queue.take(step.max, 100));
+        inFlight.push(...queue.take(step.max, 100));
         break;
       case 'remove':
         for (const job of all.slice(step.which, step.which + 1)) {
@@ -118,14 +118,14 @@ function replay(steps: readonly QueueStep[]): void {
         }
         break;
       case 'putBack':
-        queue.putBack(underWay);
-        underWay = [];
+        queue.requeue(inFlight);
+        inFlight = [];
         break;
       case 'done':
-        for (const job of underWay.splice(0, 1)) finish(job);
+        for (const job of inFlight.splice(0, 1)) finish(job);
     }
   }
-  queue.putBack(underWay);
+  queue.requeue(inFlight);
   const rest = queue.size;
   expect(queue.take(100, 100)).toHaveLength(rest);
 }
@@ -145,7 +145,7 @@ function queueOf(...names: string[]): {
 }
 
 function jobOf(name: string): Job {
-  return { key: name.charAt(0), bytes: 1, name, queued: undefined, turn: 0 };
+  return { key: name.charAt(0), bytes: 1, name, queued: undefined, order: 0 };
 }
 
 function namesOf(jobs: readonly Job[]): string[] {

@@ -18,7 +18,7 @@ export interface QueuedJob {
   /** Where the job is waiting: in its key's queue (`lane`) or in the shared overflow queue (`unsorted`). */
   queued: 'lane' | 'unsorted' | undefined;
   /** Sequence number assigned by the queue. */
-  turn: number;
+  order: number;
 }
 
 /** The queue of jobs for one key. */
@@ -42,8 +42,8 @@ export class KeyQueue<Job extends QueuedJob> {
    * Per-key queues that are ready to dispatch: they have waiting jobs and none in flight. May also contain queues whose
    * jobs were all removed.
    */
-  readonly #turns = new Fifo<Lane<Job>>();
-  #emptyTurns = 0;
+  readonly #readyLanes = new Fifo<Lane<Job>>();
+  #emptyLanes = 0;
   /** The number of jobs waiting in per-key queues. */
   #sorted = 0;
   /** Overflow queue for jobs that arrived while the per-key queues were at capacity. May contain removed jobs. */
@@ -58,7 +58,7 @@ export class KeyQueue<Job extends QueuedJob> {
 
   push(job: Job): void {
     this.#pushed += 1;
-    job.turn = this.#pushed;
+    job.order = this.#pushed;
     if (this.#sorted < limits.sortedMax && this.#unsorted.size === 0) this.#sort(job);
     else {
       job.queued = 'unsorted';
@@ -73,12 +73,12 @@ export class KeyQueue<Job extends QueuedJob> {
   take(jobsMax: number, bytesMax: number): Job[] {
     const taken: Job[] = [];
     let bytes = 0;
-    const hasRoom = (): boolean => taken.length < jobsMax && bytes < bytesMax;
-    while (hasRoom()) {
-      const lane = this.#turns.shift();
+    const hasCapacity = (): boolean => taken.length < jobsMax && bytes < bytesMax;
+    while (hasCapacity()) {
+      const lane = this.#readyLanes.shift();
       if (lane === undefined) break;
-      if (lane.waiting === 0) this.#emptyTurns -= 1;
-      while (lane.waiting > 0 && hasRoom()) {
+      if (lane.waiting === 0) this.#emptyLanes -= 1;
+      while (lane.waiting > 0 && hasCapacity()) {
         const job = lane.jobs.shift();
         if (job?.queued === undefined) continue;
         job.queued = undefined;
@@ -98,19 +98,19 @@ export class KeyQueue<Job extends QueuedJob> {
     const lane = this.#laneOf(key);
     lane.busy -= 1;
     if (lane.busy > 0) return;
-    if (lane.waiting > 0) this.#turns.push(lane);
+    if (lane.waiting > 0) this.#readyLanes.push(lane);
     else this.#lanes.delete(key);
   }
 
   /** Requeues in-flight jobs in their original order. */
-  putBack(jobs: readonly Job[]): void {
+  requeue(jobs: readonly Job[]): void {
     for (const job of [...jobs].reverse()) {
       const lane = this.#laneOf(job.key);
       job.queued = 'lane';
-      lane.jobs.insert(job, ({ turn }) => turn < job.turn);
+      lane.jobs.insert(job, ({ order }) => order < job.order);
       lane.waiting += 1;
       lane.busy -= 1;
-      if (lane.busy === 0) this.#turns.unshift(lane);
+      if (lane.busy === 0) this.#readyLanes.unshift(lane);
     }
     this.#sorted += jobs.length;
   }
@@ -125,7 +125,7 @@ export class KeyQueue<Job extends QueuedJob> {
     if (queued === 'lane') this.#removeSorted(job.key);
     if (queued === 'unsorted') {
       this.#removedUnsorted += 1;
-      if (isWorthClearing(this.#removedUnsorted, this.#unsorted.size)) {
+      if (shouldCompact(this.#removedUnsorted, this.#unsorted.size)) {
         this.#unsorted.keep((one) => one.queued !== undefined);
         this.#removedUnsorted = 0;
       }
@@ -135,7 +135,7 @@ export class KeyQueue<Job extends QueuedJob> {
 
   #sort(job: Job): void {
     const lane = this.#laneOf(job.key);
-    if (lane.waiting === 0 && lane.busy === 0) this.#turns.push(lane);
+    if (lane.waiting === 0 && lane.busy === 0) this.#readyLanes.push(lane);
     job.queued = 'lane';
     lane.jobs.push(job);
     lane.waiting += 1;
@@ -155,15 +155,15 @@ export class KeyQueue<Job extends QueuedJob> {
     const lane = this.#laneOf(key);
     lane.waiting -= 1;
     this.#sorted -= 1;
-    if (isWorthClearing(lane.jobs.size - lane.waiting, lane.jobs.size)) {
+    if (shouldCompact(lane.jobs.size - lane.waiting, lane.jobs.size)) {
       lane.jobs.keep(({ queued }) => queued !== undefined);
     }
     if (lane.waiting === 0 && lane.busy === 0) {
       this.#lanes.delete(key);
-      this.#emptyTurns += 1;
-      if (isWorthClearing(this.#emptyTurns, this.#turns.size)) {
-        this.#turns.keep(({ waiting }) => waiting > 0);
-        this.#emptyTurns = 0;
+      this.#emptyLanes += 1;
+      if (shouldCompact(this.#emptyLanes, this.#readyLanes.size)) {
+        this.#readyLanes.keep(({ waiting }) => waiting > 0);
+        this.#emptyLanes = 0;
       }
     }
     this.#sortMore();
@@ -179,7 +179,7 @@ export class KeyQueue<Job extends QueuedJob> {
 }
 
 /** Compacts only when more than half of the entries are removed, so removal is amortized O(1). */
-function isWorthClearing(removed: number, all: number): boolean {
+function shouldCompact(removed: number, all: number): boolean {
   return removed > limits.removedMin && removed * 2 > all;
 }
 
@@ -198,9 +198,9 @@ class Fifo<Item> {
 
   unshift(item: Item): void {
     if (this.#first === 0) {
-      const room = this.#items.length + 1;
-      this.#items = [...new Array<undefined>(room), ...this.#items];
-      this.#first = room;
+      const padding = this.#items.length + 1;
+      this.#items = [...new Array<undefined>(padding), ...this.#items];
+      this.#first = padding;
     }
     this.#first -= 1;
     this.#items[this.#first] = item;
@@ -233,10 +233,10 @@ class Fifo<Item> {
   }
 
   /** Filters the queue in place. */
-  keep(passes: (item: Item) => boolean): void {
+  keep(predicate: (item: Item) => boolean): void {
     this.#items = this.#items
       .slice(this.#first)
-      .filter((item) => item !== undefined && passes(item));
+      .filter((item) => item !== undefined && predicate(item));
     this.#first = 0;
   }
 }

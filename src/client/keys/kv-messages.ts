@@ -1,7 +1,7 @@
 import { api, mokv } from '../../api/gen/messages.js';
-import { errorOfFailure } from '../../api/status.ts';
+import { errorFromFailure } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { bytesOf, wireNumber } from '../check-arguments.ts';
+import { toValueBytes, toWireNumber } from '../check-arguments.ts';
 import type {
   AnyOperation,
   AnyTransaction,
@@ -49,7 +49,7 @@ export function consistencyFields({
   if (consistency !== 'stale') return {};
   return {
     consistency: api.Consistency.CONSISTENCY_STALE,
-    ...(maxLagMs === undefined ? {} : { maxLagMs: wireNumber(maxLagMs) }),
+    ...(maxLagMs === undefined ? {} : { maxLagMs: toWireNumber(maxLagMs) }),
   };
 }
 
@@ -57,7 +57,7 @@ export function getRequest(key: string, options: ReadOptions): api.IGetRequest {
   const { revision, consistency } = options;
   const request: api.IGetRequest = { key };
   if (consistency === 'stale') Object.assign(request, consistencyFields(options));
-  if (revision !== undefined) request.revision = wireNumber(revision);
+  if (revision !== undefined) request.revision = toWireNumber(revision);
   if (options.kept) request.kept = true;
   return request;
 }
@@ -67,13 +67,13 @@ export function setRequest(
   value: Bytes,
   { condition, ifEmpty, ttlMs, keepTtl, leaseId, returnPrevious }: SetOptions<Bytes>,
 ): api.ISetRequest {
-  const request: api.ISetRequest = { key, value: bytesOf(value) };
+  const request: api.ISetRequest = { key, value: toValueBytes(value) };
   if (condition) request.condition = conditionMessage(condition);
   if (ifEmpty) {
     if (condition) throw new MokvError('USAGE', 'ifEmpty cannot be combined with a condition');
     request.condition = { empty: true };
   }
-  if (ttlMs) request.ttlMs = wireNumber(ttlMs);
+  if (ttlMs) request.ttlMs = toWireNumber(ttlMs);
   if (keepTtl !== undefined) request.keepTtl = keepTtl;
   if (leaseId !== undefined) request.leaseId = leaseId;
   if (returnPrevious !== undefined) request.returnPrevious = returnPrevious;
@@ -97,7 +97,7 @@ export function touchRequest(
 ): mokv.v1.ITouchRequest {
   return {
     key,
-    ttlMs: wireNumber(ttlMs),
+    ttlMs: toWireNumber(ttlMs),
     ...(condition && { condition: conditionMessage(condition) }),
   };
 }
@@ -119,12 +119,12 @@ export function rangeRequest(
   return {
     range: rangeField(range),
     ...consistencyFields(options),
-    ...(limit === undefined ? {} : { limit: wireNumber(limit) }),
+    ...(limit === undefined ? {} : { limit: toWireNumber(limit) }),
     ...(reverse === undefined ? {} : { reverse }),
     ...(keysOnly === undefined ? {} : { keysOnly }),
     ...(countOnly === undefined ? {} : { countOnly }),
     ...(delimiter === undefined ? {} : { delimiter }),
-    ...(revision === undefined ? {} : { revision: wireNumber(revision) }),
+    ...(revision === undefined ? {} : { revision: toWireNumber(revision) }),
     ...(match === undefined ? {} : { match, ignoreCase: ignoreCase ?? false }),
     ...(valueContains && { valueContains, ignoreCase: ignoreCase ?? false }),
     ...(softDelimiter && { softDelimiter }),
@@ -175,13 +175,13 @@ export function watchRequest(
     ...(previous === undefined ? {} : { previous }),
     ...(progressIntervalMs === undefined
       ? {}
-      : { progressIntervalMs: wireNumber(progressIntervalMs) }),
+      : { progressIntervalMs: toWireNumber(progressIntervalMs) }),
   };
 }
 
 function compareMessage({ key, relation, target }: Compare<Bytes>): mokv.v1.ICompare {
   const compare: mokv.v1.ICompare = { key, relation: relations[relation] };
-  if (target.type === 'value') compare.value = bytesOf(target.value);
+  if (target.type === 'value') compare.value = toValueBytes(target.value);
   else compare[target.type] = target.number;
   return compare;
 }
@@ -195,13 +195,13 @@ function conditionMessage(condition: Condition<Bytes>): api.ICondition {
     case 'revision':
       return { revision: condition.revision };
     case 'value':
-      return { value: bytesOf(condition.value) };
+      return { value: toValueBytes(condition.value) };
   }
 }
 
 const noBytes = new Uint8Array(0);
 
-export function itemOf(item: api.IItem): Item {
+export function toItem(item: api.IItem): Item {
   return {
     key: item.key ?? '',
     value: item.value ?? noBytes,
@@ -209,15 +209,15 @@ export function itemOf(item: api.IItem): Item {
     modRevision: item.modRevision ?? 0,
     version: item.version ?? 0,
     expiresAtMs: item.expiresAtMs ?? undefined,
-    remainingMs: remainingOf(item),
+    remainingMs: remainingTtl(item),
     leaseId: item.leaseId ?? 0,
     ...(item.rawKey && { rawKey: item.rawKey }),
     ...(item.valueBytes && { valueBytes: item.valueBytes }),
-    ...(item.author && { author: authorOf(item.author) }),
+    ...(item.author && { author: toAuthor(item.author) }),
   };
 }
 
-function authorOf({ user, timeMs, note, changeset }: api.IAuthor): Author {
+function toAuthor({ user, timeMs, note, changeset }: api.IAuthor): Author {
   return {
     user: user ?? '',
     timeMs: timeMs ?? 0,
@@ -227,63 +227,63 @@ function authorOf({ user, timeMs, note, changeset }: api.IAuthor): Author {
 }
 
 /** Returns the remaining TTL. Older servers do not report it, so it is then estimated from the local clock. */
-function remainingOf({ expiresAtMs, remainingMs }: mokv.v1.ITouchResponse): number | undefined {
+function remainingTtl({ expiresAtMs, remainingMs }: mokv.v1.ITouchResponse): number | undefined {
   if (!expiresAtMs) return undefined;
   return remainingMs ?? Math.max(expiresAtMs - Date.now(), 0);
 }
 
-export function itemReadOf(response: api.IGetResponse): ItemRead {
+export function toItemRead(response: api.IGetResponse): ItemRead {
   return {
-    ...itemOf(response),
+    ...toItem(response),
     revision: response.revision ?? 0,
     ageMs: response.ageMs ?? undefined,
   };
 }
 
-export function setResultOf({ revision, created, previous, counter }: api.ISetResponse): SetResult {
+export function toSetResult({ revision, created, previous, counter }: api.ISetResponse): SetResult {
   return {
     revision: revision ?? 0,
     created: created ?? false,
-    previous: previousOf(previous),
+    previous: toPreviousItem(previous),
     ...(counter && { counter: BigInt(counter) }),
   };
 }
 
-export function deleteResultOf({ revision, deleted, previous }: api.IDeleteResponse): DeleteResult {
-  return { revision: revision ?? 0, deleted: deleted ?? false, previous: previousOf(previous) };
+export function toDeleteResult({ revision, deleted, previous }: api.IDeleteResponse): DeleteResult {
+  return { revision: revision ?? 0, deleted: deleted ?? false, previous: toPreviousItem(previous) };
 }
 
-export function deleteRangeResultOf(response: mokv.v1.IDeleteRangeResponse): DeleteRangeResult {
+export function toDeleteRangeResult(response: mokv.v1.IDeleteRangeResponse): DeleteRangeResult {
   return { revision: response.revision ?? 0, deleted: response.deleted ?? 0 };
 }
 
-export function touchResultOf(response: mokv.v1.ITouchResponse): TouchResult {
+export function toTouchResult(response: mokv.v1.ITouchResponse): TouchResult {
   const { revision, expiresAtMs } = response;
   return {
     revision: revision ?? 0,
     expiresAtMs: expiresAtMs ?? undefined,
-    remainingMs: remainingOf(response),
+    remainingMs: remainingTtl(response),
   };
 }
 
-export function txnResultOf({ succeeded, revision, results }: mokv.v1.ITxnResponse): TxnResult {
+export function toTxnResult({ succeeded, revision, results }: mokv.v1.ITxnResponse): TxnResult {
   return {
     succeeded: succeeded ?? false,
     revision: revision ?? 0,
-    results: (results ?? []).map(operationResultOf),
+    results: (results ?? []).map(toOperationResult),
   };
 }
 
-export function outcomeOf({ known, result, lease }: mokv.v1.IOutcomeResponse): Outcome {
+export function toOutcome({ known, result, lease }: mokv.v1.IOutcomeResponse): Outcome {
   if (!known) return { known: false };
   // Treat a missing result as success: servers always report failures, but older ones omit the result of a lease grant
   // or revocation.
   const { txn, ...operation } = result ?? { set: {} };
   if (!txn) {
     const granted = lease && { lease: { id: lease.leaseId ?? 0, ttlMs: lease.ttlMs ?? 0 } };
-    return { known, result: operationResultOf(operation), ...granted };
+    return { known, result: toOperationResult(operation), ...granted };
   }
-  const { succeeded, revision } = txnResultOf(txn);
+  const { succeeded, revision } = toTxnResult(txn);
   const failure = {
     code: 'CONDITION_FAILED',
     message: `a comparison failed at revision ${revision}`,
@@ -291,28 +291,28 @@ export function outcomeOf({ known, result, lease }: mokv.v1.IOutcomeResponse): O
   };
   return {
     known,
-    result: operationResultOf(succeeded ? { set: { revision } } : { failure }),
+    result: toOperationResult(succeeded ? { set: { revision } } : { failure }),
     txn: { succeeded, revision },
   };
 }
 
-export function operationResultOf(result: mokv.v1.IOperationResult): OperationResult {
-  if (result.get) return { type: 'get', ...itemReadOf(result.get) };
-  if (result.set) return { type: 'set', ...setResultOf(result.set) };
-  if (result.delete) return { type: 'delete', ...deleteResultOf(result.delete) };
+export function toOperationResult(result: mokv.v1.IOperationResult): OperationResult {
+  if (result.get) return { type: 'get', ...toItemRead(result.get) };
+  if (result.set) return { type: 'set', ...toSetResult(result.set) };
+  if (result.delete) return { type: 'delete', ...toDeleteResult(result.delete) };
   if (result.deleteRange) {
-    return { type: 'deleteRange', ...deleteRangeResultOf(result.deleteRange) };
+    return { type: 'deleteRange', ...toDeleteRangeResult(result.deleteRange) };
   }
-  if (result.touch) return { type: 'touch', ...touchResultOf(result.touch) };
-  return { type: 'failure', error: errorOfFailure(result.failure ?? {}) };
+  if (result.touch) return { type: 'touch', ...toTouchResult(result.touch) };
+  return { type: 'failure', error: errorFromFailure(result.failure ?? {}) };
 }
 
 /** Merges a response's items and groups in key order, or in reverse key order. */
-export function entriesOf(
+export function toRangeEntries(
   { items, groups }: mokv.v1.IRangeResponse,
   reverse: boolean,
 ): RangeEntry[] {
-  const entries: RangeEntry[] = (items ?? []).map((item) => ({ type: 'item', ...itemOf(item) }));
+  const entries: RangeEntry[] = (items ?? []).map((item) => ({ type: 'item', ...toItem(item) }));
   if (!groups?.length) return entries;
   for (const { prefix, keys } of groups) {
     entries.push({ type: 'group', prefix: prefix ?? '', keys: keys ?? 0 });
@@ -331,25 +331,25 @@ export function nameOf(entry: RangeEntry): string {
   return entry.type === 'item' ? entry.key : entry.prefix;
 }
 
-export function leaseOf(lease: mokv.v1.ILease): LeaseInfo {
+export function toLeaseInfo(lease: mokv.v1.ILease): LeaseInfo {
   return {
     id: lease.id ?? 0,
     owner: lease.owner ?? '',
     ttlMs: lease.ttlMs ?? 0,
     expiresAtMs: lease.expiresAtMs ?? 0,
-    remainingMs: Math.min(remainingOf(lease) ?? 0, lease.ttlMs ?? 0),
+    remainingMs: Math.min(remainingTtl(lease) ?? 0, lease.ttlMs ?? 0),
     keysCount: lease.keysCount ?? 0,
     keys: lease.keys ?? [],
   };
 }
 
-export function sessionOf(session: mokv.v1.ISession): SessionInfo {
+export function toSessionInfo(session: mokv.v1.ISession): SessionInfo {
   const { user, client, lastSequence, answers, idleMs } = new mokv.v1.Session(session);
   return { user, client, lastSequence, answers, idleMs };
 }
 
-function previousOf(previous: api.IItem | null | undefined): Item | undefined {
-  return previous ? itemOf(previous) : undefined;
+function toPreviousItem(previous: api.IItem | null | undefined): Item | undefined {
+  return previous ? toItem(previous) : undefined;
 }
 
 /** Attaches the request ID, if any, to the operation. */
@@ -380,8 +380,8 @@ function withFields(
   return operation;
 }
 
-export function eventOf({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchEvent {
-  const before = previousOf(previous);
+export function toWatchEvent({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchEvent {
+  const before = toPreviousItem(previous);
   const { key, modRevision } = item ?? {};
   if (type === mokv.v1.WatchEvent.Type.DELETE) {
     return {
@@ -391,8 +391,8 @@ export function eventOf({ type, item, previous, expired }: mokv.v1.IWatchEvent):
       revision: modRevision ?? 0,
       previous: before,
       expired: expired ?? false,
-      ...(item?.author && { author: authorOf(item.author) }),
+      ...(item?.author && { author: toAuthor(item.author) }),
     };
   }
-  return { type: 'set', item: itemOf(item ?? {}), previous: before };
+  return { type: 'set', item: toItem(item ?? {}), previous: before };
 }

@@ -4,8 +4,8 @@ import type { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
 import { escapePattern } from '../../shared/keys/key-pattern.ts';
-import { bytesOf, checkedOptions, checkedRange, checkKey } from '../check-arguments.ts';
-import { withOneDeadline } from '../connection/call-limits.ts';
+import { checkedOptions, checkedRange, checkKey, toValueBytes } from '../check-arguments.ts';
+import { withSharedDeadline } from '../connection/call-limits.ts';
 import type {
   Bytes,
   CallOptions,
@@ -39,31 +39,31 @@ export type ViewOptions = Omit<
   readonly end?: string | undefined;
 };
 
-type Turns = ReturnType<typeof serialQueue>;
+type UpdateQueue = ReturnType<typeof serialQueue>;
 
 /** A typed view of the keys under a prefix. Keys are passed and returned without the prefix. */
 export class KvView<Value> {
   readonly prefix: string;
   readonly #client: KeyCalls;
-  readonly #turns: Turns;
+  readonly #updateQueue: UpdateQueue;
   readonly #codec: Codec<Value>;
 
-  /** `turns` serializes update retries per key, and is shared by all of a client's views. */
-  constructor(client: KeyCalls, prefix: string, codec: Codec<Value>, turns: Turns) {
+  /** `updateQueue` serializes update retries per key, and is shared by all of a client's views. */
+  constructor(client: KeyCalls, prefix: string, codec: Codec<Value>, updateQueue: UpdateQueue) {
     this.#client = client;
-    this.#turns = turns;
+    this.#updateQueue = updateQueue;
     this.prefix = prefix;
     this.#codec = codec;
   }
 
   /** Reads a value. Resolves with undefined if the key does not exist. */
   async get(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
-    const item = await this.#client.find(this.#nameOf(key), options);
+    const item = await this.#client.find(this.#fullKey(key), options);
     return item && this.#codec.decode(item.value, item.key);
   }
 
   async set(key: string, value: Value, options: SetOptions<Bytes> = {}): Promise<SetResult> {
-    return this.#client.set(this.#nameOf(key), this.#codec.encode(value), options);
+    return this.#client.set(this.#fullKey(key), this.#codec.encode(value), options);
   }
 
   /**
@@ -79,7 +79,7 @@ export class KvView<Value> {
       await this.set(key, value, { ...options, condition: { type: 'absent' } });
       return true;
     } catch (error) {
-      if (isRefused(error)) return false;
+      if (isConditionFailed(error)) return false;
       throw error;
     }
   }
@@ -89,7 +89,7 @@ export class KvView<Value> {
    * @returns false if the key did not exist.
    */
   async delete(key: string, options: CallOptions & NoteOptions = {}): Promise<boolean> {
-    return (await this.#client.delete(this.#nameOf(key), options)).deleted;
+    return (await this.#client.delete(this.#fullKey(key), options)).deleted;
   }
 
   /**
@@ -102,7 +102,7 @@ export class KvView<Value> {
     options: CallOptions & NoteOptions = {},
   ): Promise<boolean> {
     try {
-      await this.#client.touch(this.#nameOf(key), ttlMs, options);
+      await this.#client.touch(this.#fullKey(key), ttlMs, options);
       return true;
     } catch (error) {
       if (error instanceof MokvError && error.code === 'NOT_FOUND') return false;
@@ -122,20 +122,20 @@ export class KvView<Value> {
     given: UpdateOptions = {},
   ): Promise<Next> {
     if (typeof change !== 'function') throw mustBe('change', 'a function', change);
-    const options = withOneDeadline(given);
-    const attempt = async (): Promise<{ value: Next; refusal: MokvError | undefined }> => {
-      const item = await this.#client.find(this.#nameOf(key), options);
+    const options = withSharedDeadline(given);
+    const attempt = async (): Promise<{ value: Next; conflict: MokvError | undefined }> => {
+      const item = await this.#client.find(this.#fullKey(key), options);
       const value = await change(item && this.#codec.decode(item.value, item.key));
-      if (value === undefined) return { value, refusal: undefined };
-      return { value, refusal: await this.#replace(key, item, { value, options }) };
+      if (value === undefined) return { value, conflict: undefined };
+      return { value, conflict: await this.#replace(key, item, { value, options }) };
     };
     const endsAt = options.deadline ?? Date.now() + limits.updateMs;
     for (let failures = 0; ; failures += 1) {
       // Serialize retries per key: if they ran concurrently, all but one would conflict again.
-      const outcome = failures === 0 ? attempt() : this.#turns(attempt, this.#nameOf(key));
-      const { value, refusal } = await outcome;
-      if (refusal === undefined) return value;
-      if (Date.now() > endsAt) throw refusal;
+      const outcome = failures === 0 ? attempt() : this.#updateQueue(attempt, this.#fullKey(key));
+      const { value, conflict } = await outcome;
+      if (conflict === undefined) return value;
+      if (Date.now() > endsAt) throw conflict;
       await delay(Math.random() * backoffMs(limits.retry, failures));
     }
   }
@@ -155,7 +155,7 @@ export class KvView<Value> {
   }
 
   /** Prepends the prefix. Rejects undefined, which would otherwise become the key "undefined". */
-  #nameOf(key: string | undefined): string {
+  #fullKey(key: string | undefined): string {
     checkKey(key);
     return `${this.prefix}${key}`;
   }
@@ -167,17 +167,17 @@ export class KvView<Value> {
     next: { readonly value: Value; readonly options: UpdateOptions },
   ): Promise<MokvError | undefined> {
     const { options } = next;
-    const bytes = bytesOf(this.#codec.encode(next.value));
+    const bytes = toValueBytes(this.#codec.encode(next.value));
     const keepTtl = options.ttlMs === undefined && options.leaseId === undefined;
     if (keepTtl && old && Buffer.compare(bytes, old.value) === 0) return undefined;
     const condition: Condition = old
       ? { type: 'revision', revision: old.modRevision }
       : { type: 'absent' };
     try {
-      await this.#client.set(this.#nameOf(key), bytes, { ...options, keepTtl, condition });
+      await this.#client.set(this.#fullKey(key), bytes, { ...options, keepTtl, condition });
       return undefined;
     } catch (error) {
-      if (isRefused(error)) return error;
+      if (isConditionFailed(error)) return error;
       throw error;
     }
   }
@@ -186,8 +186,8 @@ export class KvView<Value> {
     const { start, end } = checkedRange(given);
     const range = {
       prefix: this.prefix || undefined,
-      start: start === undefined ? undefined : this.#nameOf(start),
-      end: end === undefined ? undefined : this.#nameOf(end),
+      start: start === undefined ? undefined : this.#fullKey(start),
+      end: end === undefined ? undefined : this.#fullKey(end),
     };
     const match =
       typeof given.match === 'string' ? escapePattern(this.prefix) + given.match : given.match;
@@ -198,6 +198,6 @@ export class KvView<Value> {
   }
 }
 
-function isRefused(error: unknown): error is MokvError {
+function isConditionFailed(error: unknown): error is MokvError {
   return error instanceof MokvError && error.code === 'CONDITION_FAILED';
 }

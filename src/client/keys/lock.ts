@@ -7,7 +7,7 @@ import { checkedOptions, checkKey } from '../check-arguments.ts';
 import { deadlineOf, timerMsMax } from '../connection/call-limits.ts';
 import type { Bytes, CallOptions, ContactListeners, KeyRange } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
-import { Contact } from './watch-search.ts';
+import { ContactNotifier } from './watch-reconnect.ts';
 
 const limits = {
   defaultTtlMs: 10_000,
@@ -68,11 +68,11 @@ export async function lock(
   };
 }
 
-interface KeptLease {
+interface RenewedLease {
   readonly id: number;
   /** Aborts when the lease expires, is revoked or cannot be renewed. */
   readonly lost: AbortSignal;
-  readonly keeping: AbortController;
+  readonly renewal: AbortController;
 }
 
 /**
@@ -88,12 +88,12 @@ export class LockKey {
   readonly #deletion = new AbortController();
   readonly #client: KvClient;
   readonly #prefix: string;
-  readonly #lease: KeptLease;
+  readonly #lease: RenewedLease;
 
   private constructor(
     client: KvClient,
     prefix: string,
-    { key, revision, lease }: { key: string; revision: number; lease: KeptLease },
+    { key, revision, lease }: { key: string; revision: number; lease: RenewedLease },
   ) {
     this.#client = client;
     this.#prefix = prefix;
@@ -119,7 +119,7 @@ export class LockKey {
     const timer = new AbortController();
     const signal = options.signal ? AbortSignal.any([options.signal, timer.signal]) : timer.signal;
     const stop = deadline === undefined ? undefined : abortAfter(timer, deadline - Date.now());
-    let lease: KeptLease | undefined;
+    let lease: RenewedLease | undefined;
     try {
       const call = { signal, deadline };
       const { id: leaseId } = await client.grantLease(ttlMs, call);
@@ -128,13 +128,13 @@ export class LockKey {
       const condition = { type: 'absent' } as const;
       const { revision } = await client.set(key, value, { leaseId, condition, ...call });
       const own = new LockKey(client, `${name}/`, { key, revision, lease });
-      await own.#untilFirst(signal, new Contact(options));
+      await own.#waitUntilFirst(signal, new ContactNotifier(options));
       void own.#watchOwnKey();
       return own;
     } catch (error) {
       if (lease !== undefined) await revokeLease(client, lease);
       if (options.signal?.aborted) throw error;
-      if (timer.signal.aborted) throw notInTime(name, error);
+      if (timer.signal.aborted) throw acquireTimeoutError(name, error);
       throw lease?.lost.aborted ? lease.lost.reason : error;
     } finally {
       stop?.();
@@ -152,31 +152,37 @@ export class LockKey {
 
   /** Detects deletion of the key, which hands the lock to the next waiter even though the lease is still valid. */
   async #watchOwnKey(): Promise<void> {
-    const signal = AbortSignal.any([this.#lease.keeping.signal, this.lost]);
+    const signal = AbortSignal.any([this.#lease.renewal.signal, this.lost]);
     for (let retries = 0; !signal.aborted; retries += 1) {
       try {
         await delay(backoffMs(limits.watch, retries), undefined, { signal });
         // Read the key first, so that deletion is detected even if the watch is denied or exceeds the user's watch
         // limit.
-        const { entries, revision } = await this.#client.range(only(this.key), { signal });
+        const { entries, revision } = await this.#client.range(singleKeyRange(this.key), {
+          signal,
+        });
         const [item] = entries;
         if (item?.type === 'item' && item.createRevision === this.revision) {
-          await this.#untilDeleted({ key: this.key, at: revision }, signal, new Contact({}));
+          await this.#waitUntilDeleted(
+            { key: this.key, at: revision },
+            signal,
+            new ContactNotifier({}),
+          );
         }
-        if (!signal.aborted) this.#deletion.abort(keyIsGone(this.key));
+        if (!signal.aborted) this.#deletion.abort(keyLostError(this.key));
       } catch {
         // Retry. If the cluster stays unreachable, lease renewal fails and aborts `lost`.
       }
     }
   }
 
-  async #untilFirst(signal: AbortSignal, contact: Contact): Promise<void> {
+  async #waitUntilFirst(signal: AbortSignal, contact: ContactNotifier): Promise<void> {
     const end = AbortSignal.any([signal, this.lost]);
     for (;;) {
-      const before = await this.#keyBefore(end);
+      const before = await this.#findPredecessor(end);
       contact.onInTouch();
       if (before === undefined) return;
-      await this.#untilDeleted(before, end, contact).catch((error: unknown) => {
+      await this.#waitUntilDeleted(before, end, contact).catch((error: unknown) => {
         // If the deletion event may have been compacted, read the queue again.
         if (!(error instanceof MokvError && error.code === 'COMPACTED')) throw error;
       });
@@ -184,25 +190,25 @@ export class LockKey {
   }
 
   /** Returns this key's predecessor in the queue and the revision it was read at, or undefined if this key is first. */
-  async #keyBefore(
+  async #findPredecessor(
     signal: AbortSignal,
   ): Promise<{ readonly key: string; readonly at: number } | undefined> {
     const range = { prefix: this.#prefix };
     const { entries, revision } = await this.#client.range(range, { keysOnly: true, signal });
     const items = entries.filter((entry) => entry.type === 'item');
-    if (!items.some(({ key }) => key === this.key)) throw keyIsGone(this.key);
+    if (!items.some(({ key }) => key === this.key)) throw keyLostError(this.key);
     const before = items.filter(({ createRevision }) => createRevision < this.revision);
     const last = before.sort((a, b) => b.createRevision - a.createRevision)[0];
     return last === undefined ? undefined : { key: last.key, at: revision };
   }
 
-  async #untilDeleted(
+  async #waitUntilDeleted(
     { key, at }: { readonly key: string; readonly at: number },
     signal: AbortSignal,
-    { onOutOfTouch, onInTouch }: Contact,
+    { onOutOfTouch, onInTouch }: ContactNotifier,
   ): Promise<void> {
     const options = { fromRevision: at + 1, keysOnly: true, signal, onOutOfTouch, onInTouch };
-    for await (const message of this.#client.watch(only(key), options)) {
+    for await (const message of this.#client.watch(singleKeyRange(key), options)) {
       const isDeleted =
         message.type === 'changes' && message.events.some((event) => event.type === 'delete');
       if (isDeleted) return;
@@ -210,19 +216,19 @@ export class LockKey {
   }
 }
 
-function only(key: string): KeyRange {
+function singleKeyRange(key: string): KeyRange {
   return { start: key, end: `${key}\0` };
 }
 
-function keepLease(client: KvClient, id: number): KeptLease {
-  const keeping = new AbortController();
-  const losing = new AbortController();
-  client.keepLeaseAlive(id, keeping.signal).catch((error: unknown) => losing.abort(error));
-  return { id, lost: losing.signal, keeping };
+function keepLease(client: KvClient, id: number): RenewedLease {
+  const renewal = new AbortController();
+  const loss = new AbortController();
+  client.keepLeaseAlive(id, renewal.signal).catch((error: unknown) => loss.abort(error));
+  return { id, lost: loss.signal, renewal };
 }
 
-async function revokeLease(client: KvClient, { id, keeping, lost }: KeptLease): Promise<void> {
-  keeping.abort();
+async function revokeLease(client: KvClient, { id, renewal, lost }: RenewedLease): Promise<void> {
+  renewal.abort();
   if (lost.aborted) return;
   // Best effort: if revocation fails, the lease expires on its own.
   await client.revokeLease(id, { timeoutMs: limits.releaseMs }).catch(ignoreMokvError);
@@ -235,13 +241,13 @@ function abortAfter(controller: AbortController, ms: number): () => void {
   return () => clearTimeout(timer);
 }
 
-function notInTime(name: string, cause: unknown): MokvError {
+function acquireTimeoutError(name: string, cause: unknown): MokvError {
   return new MokvError('DEADLINE_EXCEEDED', `timed out waiting to acquire ${quoted(name)}`, {
     cause,
   });
 }
 
-function keyIsGone(key: string): MokvError {
+function keyLostError(key: string): MokvError {
   return new MokvError(
     'NOT_FOUND',
     `the key ${quoted(key)} was deleted, or its lease has expired`,

@@ -21,11 +21,11 @@ export async function* rangeMessages(
   }
   if (!isIgnored) return;
   const match = request.match ?? '*';
-  const matches = new Matches(request, match);
+  const matches = new ClientSideFilter(request, match);
   for await (const candidates of open(candidatesRequest(request, match))) {
-    const answer = matches.among(candidates);
-    yield answer;
-    if (answer.last) return;
+    const response = matches.filter(candidates);
+    yield response;
+    if (response.last) return;
   }
 }
 
@@ -48,7 +48,7 @@ function candidatesRequest(request: Request, pattern: string): Request {
 }
 
 /** Filters candidate keys into the responses that a newer server would have sent. */
-class Matches {
+class ClientSideFilter {
   readonly #request: Request;
   readonly #matches: (item: api.IItem) => boolean;
   /** The current group of keys with a common prefix, and its key count so far. */
@@ -67,28 +67,28 @@ class Matches {
   }
 
   /** Converts one message of candidates to the next response message. */
-  among({ items, revision, ageMs, last }: Response): Response {
-    const answer = new mokv.v1.RangeResponse({ revision, ageMs: ageMs ?? null });
-    answer.more = items.some((item) => this.#matches(item) && !this.#add(item, answer));
-    answer.last = last || answer.more;
-    answer.count = this.#count;
-    if (answer.last && this.#open !== undefined) answer.groups.push(this.#open);
-    return answer;
+  filter({ items, revision, ageMs, last }: Response): Response {
+    const response = new mokv.v1.RangeResponse({ revision, ageMs: ageMs ?? null });
+    response.more = items.some((item) => this.#matches(item) && !this.#add(item, response));
+    response.last = last || response.more;
+    response.count = this.#count;
+    if (response.last && this.#open !== undefined) response.groups.push(this.#open);
+    return response;
   }
 
   /** Returns false when the limit was reached before this item. */
-  #add(item: api.IItem, answer: Response): boolean {
+  #add(item: api.IItem, response: Response): boolean {
     const { limit, countOnly, keysOnly } = this.#request;
     const key = item.key ?? '';
     if (this.#open === undefined || !key.startsWith(this.#open.prefix)) {
       if (limit && this.#listed === limit) return false;
       this.#listed += 1;
-      if (this.#open !== undefined) answer.groups.push(this.#open);
+      if (this.#open !== undefined) response.groups.push(this.#open);
       this.#open = groupOf(key, this.#request);
     }
     this.#count += 1;
     if (this.#open !== undefined) this.#open.keys += 1;
-    else if (!countOnly) answer.items.push(keysOnly ? { ...item, value: null } : item);
+    else if (!countOnly) response.items.push(keysOnly ? { ...item, value: null } : item);
     return true;
   }
 }

@@ -1,19 +1,19 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
-import { errorOfFailure } from '../../api/status.ts';
+import { errorFromFailure } from '../../api/status.ts';
 import { ChurningMap } from '../../shared/churning-map.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { AttemptControl } from '../connection/call-limits.ts';
 import { FailedCall } from '../connection/call-status.ts';
-import { isRefusedForCluster } from '../connection/cluster-pin.ts';
+import { isClusterIdRejection } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { OpenCall } from '../connection/open-call.ts';
 import {
   canResume,
-  errorOfCall,
-  readErrorOf,
+  toCallError,
+  toReadError,
+  toWriteFailure,
   unknownOutcome,
-  writeFailureOf,
 } from '../routing/call-errors.ts';
 import type { KeyQueue } from './key-queue.ts';
 import type { PipelinedJob } from './pipelined-job.ts';
@@ -34,10 +34,10 @@ interface StreamOptions {
   readonly queue: KeyQueue<PipelinedJob>;
   readonly writes: Writes;
   /**
-   * Called for each response. `isLed` is true if the stream is producing results, which proves that there is a leader.
+   * Called for each response. `hasLeader` is true if the stream is producing results, which proves that there is a leader.
    */
-  answered(isLed: boolean): void;
-  settled(job: PipelinedJob): void;
+  onResponse(hasLeader: boolean): void;
+  onSettled(job: PipelinedJob): void;
 }
 
 /** Sends queued jobs to one server over a single stream. */
@@ -60,14 +60,14 @@ export class PipelineStream {
    * The first retryable error from the server. Once it is set, nothing more is sent, but in-flight operations still get
    * responses.
    */
-  #refusal: MokvError | undefined;
+  #rejection: MokvError | undefined;
   /** Jobs to retry on the next server. */
   #retries: PipelinedJob[] = [];
-  #hasAnswers = false;
-  #isOver = false;
+  #hasResponses = false;
+  #isClosed = false;
   #isFull = false;
   #nextId = 1;
-  #answeredAt = performance.now();
+  #lastResponseAt = performance.now();
 
   constructor(connection: Connection, options: StreamOptions) {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -79,12 +79,12 @@ export class PipelineStream {
     this.#call = connection.duplex(
       keysService.pipeline,
       {
-        message: ({ results }) => this.#take(results),
+        message: ({ results }) => this.#handleResults(results),
         ended: (failure) =>
-          this.#over(
+          this.#close(
             failure === undefined
               ? new MokvError('UNAVAILABLE', 'the server closed the pipeline')
-              : errorOfCall(failure, readErrorOf),
+              : toCallError(failure, toReadError),
           ),
       },
       options.control,
@@ -96,14 +96,16 @@ export class PipelineStream {
     // This stream goes through a follower, but the leader is now reachable. Close it so that the next stream connects
     // to the leader directly.
     if (this.#forwarding?.forwards === false && this.#inFlight.size === 0) {
-      this.#over(this.#refusal);
+      this.#close(this.#rejection);
     }
-    while (!this.#isOver && !this.#isFull && this.#refusal === undefined) {
+    while (!this.#isClosed && !this.#isFull && this.#rejection === undefined) {
       const jobs = this.#nextJobs();
       if (jobs.length === 0) return;
-      this.#isFull = !this.#call.send({ operations: jobs.map((job) => this.#messageOf(job)) });
+      this.#isFull = !this.#call.send({
+        operations: jobs.map((job) => this.#prepareOperation(job)),
+      });
     }
-    if (this.#isFull) void this.#sendWhenRoom();
+    if (this.#isFull) void this.#sendAfterDrain();
   }
 
   /** Dequeues the jobs for the next message. */
@@ -112,16 +114,19 @@ export class PipelineStream {
     // writes.
     if (this.#forwarding !== undefined && this.#inFlight.size > 0) return [];
     const { queue } = this.#options;
-    const room = limits.inFlightMax - this.#inFlight.size;
-    const jobs = queue.take(Math.min(room, limits.messageOperationsMax), limits.messageBytesMax);
+    const capacity = limits.inFlightMax - this.#inFlight.size;
+    const jobs = queue.take(
+      Math.min(capacity, limits.messageOperationsMax),
+      limits.messageBytesMax,
+    );
     // Send a large job by itself, because together with others it could exceed the server's message size limit.
     const isLarge = (jobs.at(-1)?.bytes ?? 0) >= limits.messageBytesMax;
-    if (isLarge && jobs.length > 1) queue.putBack(jobs.splice(-1));
+    if (isLarge && jobs.length > 1) queue.requeue(jobs.splice(-1));
     return jobs;
   }
 
-  async #sendWhenRoom(): Promise<void> {
-    await this.#call.room();
+  async #sendAfterDrain(): Promise<void> {
+    await this.#call.waitForDrain();
     this.#isFull = false;
     this.send();
   }
@@ -131,51 +136,51 @@ export class PipelineStream {
     if (this.#inFlight.size > 0) return;
     // Reset stall detection, because no responses are expected.
     this.#options.control.idleMs = 0;
-    if (performance.now() - this.#answeredAt > limits.idleMs) this.#over(undefined);
+    if (performance.now() - this.#lastResponseAt > limits.idleMs) this.#close(undefined);
   }
 
-  #messageOf(job: PipelinedJob): mokv.v1.IPipelinedOperation {
+  #prepareOperation(job: PipelinedJob): mokv.v1.IPipelinedOperation {
     const id = this.#nextId;
     this.#nextId += 1;
     this.#inFlight.set(id, job);
     return { id, operation: job.message() };
   }
 
-  #take(results: readonly mokv.v1.IPipelinedResult[]): void {
-    this.#answeredAt = performance.now();
-    this.#hasAnswers = true;
+  #handleResults(results: readonly mokv.v1.IPipelinedResult[]): void {
+    this.#lastResponseAt = performance.now();
+    this.#hasResponses = true;
     for (const { id, result } of results) {
       const job = this.#inFlight.get(id ?? 0);
       if (job === undefined) continue;
       this.#inFlight.delete(id ?? 0);
-      this.#takeOne(job, result ?? {});
+      this.#handleResult(job, result ?? {});
     }
-    this.#options.answered(this.hasResults && this.#refusal === undefined);
-    if (this.#refusal !== undefined && this.#inFlight.size === 0) this.#over(this.#refusal);
+    this.#options.onResponse(this.hasResults && this.#rejection === undefined);
+    if (this.#rejection !== undefined && this.#inFlight.size === 0) this.#close(this.#rejection);
     else this.send();
   }
 
-  #takeOne(job: PipelinedJob, result: mokv.v1.IOperationResult): void {
+  #handleResult(job: PipelinedJob, result: mokv.v1.IOperationResult): void {
     if (!result.failure) {
       this.hasResults = true;
       job.succeed(result);
-      this.#settled(job);
+      this.#finishJob(job);
       return;
     }
     if (job.isSettled) {
-      this.#settled(job);
+      this.#finishJob(job);
       return;
     }
-    const failure = errorOfFailure(result.failure);
+    const failure = errorFromFailure(result.failure);
     const { queue, writes } = this.#options;
-    const next = writes.afterFailure(job, job.operation.get ? failure : writeFailureOf(failure));
-    if (next === 'without id') queue.putBack([job]);
+    const next = writes.afterFailure(job, job.operation.get ? failure : toWriteFailure(failure));
+    if (next === 'without id') queue.requeue([job]);
     else if (canResume(next)) {
       this.#retries.push(job);
-      this.#refusal ??= next;
+      this.#rejection ??= next;
     } else {
       job.fail(next);
-      this.#settled(job);
+      this.#finishJob(job);
     }
   }
 
@@ -183,34 +188,34 @@ export class PipelineStream {
    * Whether the server rejected the stream before reading any operation, e.g. because the user has no write permission
    * at all.
    */
-  #wasRefused(failure: MokvError): boolean {
+  #wasRejected(failure: MokvError): boolean {
     const { code, cause } = failure;
     if (cause instanceof FailedCall && cause.source === 'refusal') return true;
-    if (code === 'UNIMPLEMENTED' || isRefusedForCluster(failure)) return true;
-    return !this.#hasAnswers && (code === 'PERMISSION_DENIED' || code === 'UNAUTHENTICATED');
+    if (code === 'UNIMPLEMENTED' || isClusterIdRejection(failure)) return true;
+    return !this.#hasResponses && (code === 'PERMISSION_DENIED' || code === 'UNAUTHENTICATED');
   }
 
-  #settled(job: PipelinedJob): void {
-    this.#options.settled(job);
+  #finishJob(job: PipelinedJob): void {
+    this.#options.onSettled(job);
     this.#options.queue.done(job);
   }
 
-  #over(failure: MokvError | undefined): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+  #close(failure: MokvError | undefined): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#call.cancel();
     const lost = [...this.#inFlight.values()];
-    if (failure === undefined || !this.#wasRefused(failure)) {
+    if (failure === undefined || !this.#wasRejected(failure)) {
       for (const job of lost) markUnknown(job, failure);
     }
-    const again = [...this.#retries, ...lost].filter((job) => {
+    const retryable = [...this.#retries, ...lost].filter((job) => {
       const isLost = job.unknown !== undefined && !job.hasId;
       if (!job.isSettled && !isLost) return true;
       job.failUnknown('the connection was lost');
-      this.#settled(job);
+      this.#finishJob(job);
       return false;
     });
-    this.#options.queue.putBack(again);
+    this.#options.queue.requeue(retryable);
     if (failure === undefined) this.#resolve();
     else this.#reject(failure);
   }

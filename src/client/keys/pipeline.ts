@@ -1,12 +1,17 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
-import { isVerdict } from '../../shared/cluster/leader-errors.ts';
+import { isDefinitiveFailure } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
 import type { AttemptControl } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { RequestOptions } from '../kv-api.ts';
-import { afterPatience, canResume, lateBefore, lateHint } from '../routing/call-errors.ts';
+import {
+  canResume,
+  expiredDeadlineError,
+  idleTimeoutError,
+  timeoutHint,
+} from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { KeyQueue } from './key-queue.ts';
@@ -18,7 +23,7 @@ const limits = {
   /** Maximum combined key and value size that any server accepts in one operation. */
   operationBytesMax: 4 * 1024 * 1024,
   /** Maximum number of operations in flight as unary calls. */
-  aloneMax: 1024,
+  unaryMax: 1024,
   /** Interval between deadline checks. The interval grows when more than `sweptMax` operations are pending. */
   sweepMs: 20,
   sweptMax: 10_000,
@@ -44,7 +49,7 @@ export class Pipeline {
   /** Aborts the search for a server when there is nothing left to send. */
   #serving: AbortController | undefined;
   /** The number of operations in flight as unary calls. */
-  #alone = 0;
+  #unaryInFlight = 0;
   #unsupportedUntil = 0;
   #sweeper: NodeJS.Timeout | undefined;
   #sweptAt = 0;
@@ -61,14 +66,14 @@ export class Pipeline {
   run(operation: KeyOperation): Promise<mokv.v1.IOperationResult> {
     const job = new PipelinedJob(operation, this.#writes, this.#calls.timeoutMs);
     if (job.options.signal?.aborted) job.fail(interrupted());
-    else if (job.isLate(Date.now(), 0)) job.fail(lateBefore());
-    else if (job.bytes > limits.operationBytesMax) job.fail(tooLarge(job));
+    else if (job.isOverdue(Date.now(), 0)) job.fail(expiredDeadlineError());
+    else if (job.bytes > limits.operationBytesMax) job.fail(tooLargeError(job));
     else this.#add(job);
     return job.result;
   }
 
   /** Runs one operation as a unary call. Pass `write` if the operation may already have been sent. */
-  async runAlone(
+  async runUnary(
     { get, set, delete: deletion, touch, increment }: mokv.v1.IOperation,
     options: RequestOptions,
     write?: SentWrite,
@@ -90,7 +95,7 @@ export class Pipeline {
     this.#jobs.add(job);
     if (this.#sweeper === undefined) this.#startSweeping();
     const { signal } = job.options;
-    if (signal) job.endsWith(signal, () => this.#giveUp(job, 'interrupted'));
+    if (signal) job.listenForAbort(signal, () => this.#giveUp(job, 'interrupted'));
     this.#queue.push(job);
     this.#flushSoon();
   }
@@ -111,19 +116,20 @@ export class Pipeline {
       this.#stream.send();
       return;
     }
-    const isLone = this.#queue.size === 1 && this.#alone === 0 && this.#serving === undefined;
-    if (isLone || Date.now() < this.#unsupportedUntil) this.#runAllAlone();
+    const isLone =
+      this.#queue.size === 1 && this.#unaryInFlight === 0 && this.#serving === undefined;
+    if (isLone || Date.now() < this.#unsupportedUntil) this.#runAllUnary();
     else void this.#serve();
   }
 
-  #runAllAlone(): void {
-    const room = limits.aloneMax - this.#alone;
-    for (const job of this.#queue.take(room, Number.POSITIVE_INFINITY)) {
-      this.#alone += 1;
+  #runAllUnary(): void {
+    const capacity = limits.unaryMax - this.#unaryInFlight;
+    for (const job of this.#queue.take(capacity, Number.POSITIVE_INFINITY)) {
+      this.#unaryInFlight += 1;
       const done = (outcome?: unknown): void => {
-        const isAnswer = !(outcome instanceof MokvError) || isVerdict(outcome.code);
-        if (isAnswer) this.#silentMs = 0;
-        this.#alone -= 1;
+        const isResponse = !(outcome instanceof MokvError) || isDefinitiveFailure(outcome.code);
+        if (isResponse) this.#silentMs = 0;
+        this.#unaryInFlight -= 1;
         this.#queue.done(job);
         this.#flushSoon();
       };
@@ -133,13 +139,13 @@ export class Pipeline {
         continue;
       }
       const { patienceMs, signal } = job.options;
-      const result = this.runAlone(
+      const result = this.runUnary(
         job.operation,
         { deadline: job.begin(), patienceMs, signal },
         job,
       );
       result.then(done, done);
-      job.handOver(result);
+      job.delegateTo(result);
     }
   }
 
@@ -172,11 +178,11 @@ export class Pipeline {
       control,
       queue: this.#queue,
       writes: this.#writes,
-      answered: (isLed) => {
+      onResponse: (isLed) => {
         this.#silentMs = 0;
         if (isLed) this.#calls.state.change('ready');
       },
-      settled: (job) => this.#jobs.delete(job),
+      onSettled: (job) => this.#jobs.delete(job),
     });
     this.#stream = stream;
     try {
@@ -224,7 +230,7 @@ export class Pipeline {
     if (now < this.#nextDeadlineCheckAt) return;
     this.#nextDeadlineCheckAt = now + (limits.sweepMs * this.#jobs.size) / limits.sweptMax;
     for (const job of this.#jobs.all()) {
-      if (job.isLate(now, this.#silentMs)) this.#giveUp(job, 'no response before the deadline');
+      if (job.isOverdue(now, this.#silentMs)) this.#giveUp(job, 'no response before the deadline');
     }
     if (this.#jobs.size > 0 || this.#stream !== undefined) return;
     this.#serving?.abort();
@@ -237,17 +243,17 @@ export class Pipeline {
     const wasWaiting = this.#queue.remove(job);
     const mayBeApplied = !wasWaiting && job.id !== undefined;
     if (mayBeApplied || job.unknown !== undefined) job.failUnknown(reason);
-    else job.fail(reason === 'interrupted' ? interrupted() : this.#tooLate(job, reason));
+    else job.fail(reason === 'interrupted' ? interrupted() : this.#timeoutError(job, reason));
   }
 
   /** Creates the timeout error for a read, or for a write that was never sent. */
-  #tooLate({ options }: PipelinedJob, reason: string): MokvError {
+  #timeoutError({ options }: PipelinedJob, reason: string): MokvError {
     const failure = this.#stream?.hasResults ? undefined : this.#calls.lastFailure;
     // Ignore NOT_LEADER if a stream was opened since: the leader was found and is merely slow.
-    const isPast = failure?.code === 'NOT_LEADER' && this.#stream !== undefined;
-    return failure !== undefined && canResume(failure) && !isPast
-      ? afterPatience(failure, options)
-      : new MokvError('DEADLINE_EXCEEDED', reason, { hint: lateHint() });
+    const isOutdated = failure?.code === 'NOT_LEADER' && this.#stream !== undefined;
+    return failure !== undefined && canResume(failure) && !isOutdated
+      ? idleTimeoutError(failure, options)
+      : new MokvError('DEADLINE_EXCEEDED', reason, { hint: timeoutHint() });
   }
 }
 
@@ -255,7 +261,7 @@ export class Pipeline {
  * Oversized operations are rejected locally, because they would break the stream and leave the other operations'
  * outcomes unknown.
  */
-function tooLarge({ bytes }: PipelinedJob): MokvError {
+function tooLargeError({ bytes }: PipelinedJob): MokvError {
   const message = `an operation of ${bytes} bytes exceeds the maximum request size`;
   return new MokvError('RESOURCE_EXHAUSTED', message, {
     hint: `the maximum value size is ${sizes.valueBytesMax} bytes`,

@@ -28,12 +28,12 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   isSettled = false;
   index: number | undefined;
   queued: QueuedJob['queued'];
-  turn = 0;
+  order = 0;
   readonly #writes: Writes;
   /** The caller's deadline, in Unix milliseconds. If unset, the job times out `timeoutMs` after it is first sent. */
   readonly #deadline: number | undefined;
   readonly #timeoutMs: number;
-  readonly #begunAt = Date.now();
+  readonly #createdAt = Date.now();
   #sentAt: number | undefined;
   readonly #resolve: (result: mokv.v1.IOperationResult | Promise<mokv.v1.IOperationResult>) => void;
   readonly #reject: (error: unknown) => void;
@@ -60,10 +60,10 @@ export class PipelinedJob implements SentWrite, QueuedJob {
    * Whether the job has timed out. Without a deadline, a queued job keeps waiting as long as earlier jobs get
    * responses. `silentMs` is the time since the last response.
    */
-  isLate(now: number, silentMs: number): boolean {
+  isOverdue(now: number, silentMs: number): boolean {
     if (this.#deadline !== undefined) return this.#deadline <= now;
     if (this.#sentAt === undefined && silentMs < this.#timeoutMs) return false;
-    return (this.#sentAt ?? this.#begunAt) + this.#timeoutMs <= now;
+    return (this.#sentAt ?? this.#createdAt) + this.#timeoutMs <= now;
   }
 
   /**
@@ -83,7 +83,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   }
 
   /** Calls `aborted` if the signal aborts before the job settles. */
-  endsWith(signal: AbortSignal, aborted: () => void): void {
+  listenForAbort(signal: AbortSignal, aborted: () => void): void {
     this.#stopWaiting = onAbort(signal, aborted);
   }
 
@@ -95,7 +95,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   }
 
   fail(failure: MokvError): void {
-    if (this.#settle()) this.#reject(this.#writes.outcomeOf(this, failure));
+    if (this.#settle()) this.#reject(this.#writes.finalError(this, failure));
   }
 
   /** Fails the job with OUTCOME_UNKNOWN: a server may have applied it, but no response will arrive. */
@@ -105,7 +105,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   }
 
   /** Transfers the operation and its request ID to a unary call, and adopts that call's `result`. */
-  handOver(result: Promise<mokv.v1.IOperationResult>): void {
+  delegateTo(result: Promise<mokv.v1.IOperationResult>): void {
     if (this.#settle()) this.#resolve(result);
   }
 

@@ -11,8 +11,8 @@ import type {
 } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { startingOver } from '../start-over.ts';
-import { eventOf, rangeField } from './kv-messages.ts';
+import { runWithRestarts } from '../start-over.ts';
+import { rangeField, toWatchEvent } from './kv-messages.ts';
 import { readRange } from './read-range.ts';
 import { RetentionClient, type RetentionRule } from './retention-client.ts';
 import type { Watches } from './watch-range.ts';
@@ -47,13 +47,13 @@ export async function* readHistory(
         oldest = Math.min(first + 2 * (first - oldestAtFirst), revision + 1);
         continue;
       }
-      const kept =
+      const retained =
         oldest > from
-          ? await startingOver((begun) => readKept(calls, range, options, begun))
+          ? await runWithRestarts((onStarted) => readRetained(calls, range, options, onStarted))
           : undefined;
-      const completeFrom = Math.max(Math.min(oldest, kept?.completeFrom ?? oldest), from);
-      yield { type: 'start', revision, completeFrom, cutKeys: [], ...kept?.omissions };
-      yield* byRevision(kept?.events ?? [], from, Math.min(oldest - 1, revision));
+      const completeFrom = Math.max(Math.min(oldest, retained?.completeFrom ?? oldest), from);
+      yield { type: 'start', revision, completeFrom, cutKeys: [], ...retained?.omissions };
+      yield* byRevision(retained?.events ?? [], from, Math.min(oldest - 1, revision));
       if (!first.done) yield first.value;
       return yield* recent;
     } finally {
@@ -84,7 +84,12 @@ function oldestRevisionOf(error: unknown): number {
 }
 
 /** Reads the retained versions. Returns undefined if the server is too old to support them. */
-async function readKept(calls: RoutedCalls, range: KeyRange, options: Options, begun: () => void) {
+async function readRetained(
+  calls: RoutedCalls,
+  range: KeyRange,
+  options: Options,
+  onStarted: () => void,
+) {
   const events: WatchEvent[] = [];
   const cut = new Set<string>();
   let leased: mokv.v1.ILeasedSpans | null | undefined;
@@ -96,8 +101,8 @@ async function readKept(calls: RoutedCalls, range: KeyRange, options: Options, b
       callKinds.read,
       options,
     )) {
-      begun();
-      for (const event of message.events) events.push(eventOf(event));
+      onStarted();
+      for (const event of message.events) events.push(toWatchEvent(event));
       for (const key of message.cutKeys) cut.add(key);
       leased = message.leased;
     }
@@ -107,12 +112,12 @@ async function readKept(calls: RoutedCalls, range: KeyRange, options: Options, b
   }
   return {
     events: options.previous ? withPrevious(events) : events,
-    omissions: { cutKeys: [...cut], ...(leased && { leased: spansOf(leased) }) },
-    completeFrom: keptFrom(await new RetentionClient(calls).list(options), range),
+    omissions: { cutKeys: [...cut], ...(leased && { leased: toLeasedSpans(leased) }) },
+    completeFrom: retainedFrom(await new RetentionClient(calls).list(options), range),
   };
 }
 
-function spansOf({ spans, completeFrom }: mokv.v1.ILeasedSpans): LeasedSpans {
+function toLeasedSpans({ spans, completeFrom }: mokv.v1.ILeasedSpans): LeasedSpans {
   return {
     completeFrom: completeFrom ?? 0,
     spans: (spans ?? []).map(({ key, createRevision, deleteRevision }) => ({
@@ -143,11 +148,11 @@ function withPrevious(events: readonly WatchEvent[]): WatchEvent[] {
  * Returns the revision since which versions have been retained for the whole range, or undefined if no single retention
  * rule covers the range.
  */
-function keptFrom(
+function retainedFrom(
   rules: readonly RetentionRule[],
   { prefix = '', start = '', end = '' }: KeyRange,
 ): number | undefined {
-  const around = rules.findLast(
+  const enclosing = rules.findLast(
     (rule) =>
       prefix.startsWith(rule.prefix) ||
       (start.startsWith(rule.prefix) && end.startsWith(rule.prefix)),
@@ -155,7 +160,7 @@ function keptFrom(
   const inside = rules.filter(
     (rule) => rule.prefix.startsWith(prefix) && rule.prefix >= start && (!end || rule.prefix < end),
   );
-  return around && Math.max(...[around, ...inside].map((rule) => rule.sinceRevision)) + 1;
+  return enclosing && Math.max(...[enclosing, ...inside].map((rule) => rule.sinceRevision)) + 1;
 }
 
 function byRevision(all: readonly WatchEvent[], from: number, until: number): Changes[] {

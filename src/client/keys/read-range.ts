@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
-import { wireNumber } from '../check-arguments.ts';
+import { toWireNumber } from '../check-arguments.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type {
@@ -17,7 +17,7 @@ import { canResume } from '../routing/call-errors.ts';
 import { readKind } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { restartsMax } from '../start-over.ts';
-import { entriesOf, nameOf, rangeRequest } from './kv-messages.ts';
+import { nameOf, rangeRequest, toRangeEntries } from './kv-messages.ts';
 import { rangeMessages } from './match-range.ts';
 import { type RestrictionReporter, restrictionReporter } from './restricted-range.ts';
 
@@ -35,7 +35,7 @@ export async function readRange(
   const last = lastOf(messages);
   await restrictionReporter(calls, range, options)?.(last);
   return {
-    entries: messages.flatMap((message) => entriesOf(message, options.reverse ?? false)),
+    entries: messages.flatMap((message) => toRangeEntries(message, options.reverse ?? false)),
     revision: last.revision,
     more: last.more,
     ageMs: last.ageMs ?? undefined,
@@ -76,8 +76,8 @@ async function* readParts(
   for (;;) {
     const { taken } = position;
     try {
-      if (yield* readOn(calls, position, options, report)) return;
-      if (position.taken === taken) throw brokeOff();
+      if (yield* readFromServer(calls, position, options, report)) return;
+      if (position.taken === taken) throw truncatedListError();
     } catch (error) {
       if (!canResume(error) || !position.mayResumeAfter(taken)) throw error;
     }
@@ -88,7 +88,7 @@ async function* readParts(
  * Reads from one server.
  * @returns true if the read is complete.
  */
-async function* readOn(
+async function* readFromServer(
   calls: RoutedCalls,
   position: RangePosition,
   options: RangeOptions,
@@ -100,10 +100,10 @@ async function* readOn(
     calls.stream(keysService.range, request, kind, options);
   for await (const message of rangeMessages(position.resume(), open)) {
     await report?.(message);
-    position.isAnswered = true;
+    position.hasResponse = true;
     position.revision ??= message.revision;
-    const entries = entriesOf(message, options.reverse ?? false);
-    yield entries.filter((entry) => position.taken < limit && position.take(entry));
+    const entries = toRangeEntries(message, options.reverse ?? false);
+    yield entries.filter((entry) => position.taken < limit && position.advance(entry));
     if (message.last || position.taken === limit) return true;
   }
   return false;
@@ -113,7 +113,7 @@ async function* readOn(
 class RangePosition {
   taken = 0;
   /** Whether the latest request has received a response. */
-  isAnswered = false;
+  hasResponse = false;
   revision: number | undefined;
   readonly #range: KeyRange;
   readonly #options: RangeOptions;
@@ -127,19 +127,19 @@ class RangePosition {
   constructor(range: KeyRange, options: RangeOptions) {
     this.#range = range;
     this.#options = options;
-    this.revision = wireNumber(options.revision ?? 0) || undefined;
+    this.revision = toWireNumber(options.revision ?? 0) || undefined;
   }
 
   /** Builds the request for the rest of the range. */
   resume(): mokv.v1.IRangeRequest {
-    this.isAnswered = false;
+    this.hasResponse = false;
     this.#repeats = this.#inexact;
-    const again = this.#repeats + (this.#last?.type === 'group' ? 1 : 0);
+    const duplicates = this.#repeats + (this.#last?.type === 'group' ? 1 : 0);
     const { limit } = this.#options;
     return rangeRequest(this.#rest(), {
       ...this.#options,
       revision: this.revision,
-      limit: limit === undefined || limit === 0 ? undefined : limit - this.taken + again,
+      limit: limit === undefined || limit === 0 ? undefined : limit - this.taken + duplicates,
     });
   }
 
@@ -148,14 +148,14 @@ class RangePosition {
     // Limit the retries that yield no entries. A filtered read sends empty messages until it finds a match, and the
     // next server has to repeat that scan.
     if (this.taken === taken) this.#restarts += 1;
-    return this.taken > taken || (this.isAnswered && this.#restarts <= restartsMax);
+    return this.taken > taken || (this.hasResponse && this.#restarts <= restartsMax);
   }
 
   /**
    * Advances past an entry. Returns false if the entry was already yielded before the read resumed. This includes a
    * prefix group that is resent because it has keys after the resume point.
    */
-  take(entry: RangeEntry): boolean {
+  advance(entry: RangeEntry): boolean {
     const last = this.#last;
     if (entry.type === 'group' && last?.type === 'group' && entry.prefix === last.prefix) {
       return false;
@@ -201,9 +201,9 @@ function readMessages(
 function lastOf(messages: readonly mokv.v1.RangeResponse[]): mokv.v1.RangeResponse {
   const last = messages.at(-1);
   if (last?.last) return last;
-  throw brokeOff();
+  throw truncatedListError();
 }
 
-function brokeOff(): MokvError {
+function truncatedListError(): MokvError {
   return new MokvError('INTERNAL', 'the server closed the stream before the listing was complete');
 }

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestServer } from '../../../test/support/server/test-server.ts';
-import { credentialsOf } from '../connection/credentials.ts';
+import { createCredentials } from '../connection/credentials.ts';
 import { KvClient } from '../kv-client.ts';
 
 describe('concurrent writes', () => {
@@ -48,7 +48,7 @@ describe('concurrent writes', () => {
   async function clientOf(user: string): Promise<KvClient> {
     const { ca, cert, key } = await server.authority.client(user);
     const pem = { ca: Buffer.from(ca), cert: Buffer.from(cert), key: Buffer.from(key) };
-    const credentials = credentialsOf(pem, { cacert: 'ca', cert: 'cert', key: 'key' });
+    const credentials = createCredentials(pem, { cacert: 'ca', cert: 'cert', key: 'key' });
     const client = new KvClient([{ host: '127.0.0.1', port: server.port }], credentials);
     clients.push(client);
     return client;

@@ -6,12 +6,12 @@ describe('RequestIds', () => {
   it('numbers requests and reports the lowest one without a response', () => {
     const ids = new RequestIds('me');
     const [first, second, third] = [ids.open(), ids.open(), ids.open()];
-    expect(ids.messageOf(third)).toEqual({ client: 'me', sequence: 3, firstOpen: 1 });
+    expect(ids.toMessage(third)).toEqual({ client: 'me', sequence: 3, firstOpen: 1 });
     ids.close(first);
-    expect(ids.messageOf(third)).toEqual({ client: 'me', sequence: 3, firstOpen: 2 });
+    expect(ids.toMessage(third)).toEqual({ client: 'me', sequence: 3, firstOpen: 2 });
     ids.close(second);
     ids.close(third);
-    expect(ids.messageOf(ids.open())).toEqual({ client: 'me', sequence: 4, firstOpen: 4 });
+    expect(ids.toMessage(ids.open())).toEqual({ client: 'me', sequence: 4, firstOpen: 4 });
   });
 
   it('changes the client name before the cluster would evict an open ID', () => {
@@ -20,7 +20,7 @@ describe('RequestIds', () => {
     for (let count = 0; count < 511; count += 1) ids.close(ids.open());
     const next = ids.open();
     expect(next).toEqual({ client: 'me.2', sequence: 1 });
-    expect(ids.messageOf(stuck)).toEqual({ client: 'me', sequence: 1, firstOpen: 1 });
+    expect(ids.toMessage(stuck)).toEqual({ client: 'me', sequence: 1, firstOpen: 1 });
     ids.close(stuck);
     expect(ids.open()).toEqual({ client: 'me.2', sequence: 2 });
   });
@@ -38,7 +38,7 @@ describe('RequestIds', () => {
           }
           const [firstOpen = 1000] = open;
           const last = steps.length + 1;
-          const { firstOpen: told } = ids.messageOf({ client: 'me', sequence: last });
+          const { firstOpen: told } = ids.toMessage({ client: 'me', sequence: last });
           if (open.size > 0) expect(told).toBe(firstOpen);
         }
       }),
@@ -48,14 +48,14 @@ describe('RequestIds', () => {
   it('keeps a limited number of IDs with unknown outcomes open', () => {
     const ids = new RequestIds('me');
     for (let count = 0; count < 64; count += 1) ids.leaveUnresolved(ids.open());
-    expect(ids.messageOf(ids.open()).firstOpen).toBe(1);
+    expect(ids.toMessage(ids.open()).firstOpen).toBe(1);
     ids.leaveUnresolved(ids.open());
-    expect(ids.messageOf(ids.open()).firstOpen).toBe(2);
+    expect(ids.toMessage(ids.open()).firstOpen).toBe(2);
   });
 
   it('omits firstOpen for a caller-supplied ID', () => {
     const ids = new RequestIds('me');
-    expect(ids.messageOf({ client: 'you', sequence: 9 })).toEqual({ client: 'you', sequence: 9 });
+    expect(ids.toMessage({ client: 'you', sequence: 9 })).toEqual({ client: 'you', sequence: 9 });
   });
 
   it('is a random UUID by default', () => {

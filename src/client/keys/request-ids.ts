@@ -16,7 +16,7 @@ const limits = {
 } as const;
 
 /** The window of sequence numbers for one client name. */
-interface Numbering {
+interface SequenceWindow {
   readonly client: string;
   next: number;
   /** The sequence number of the oldest unfinished write, or `next` if there is none. */
@@ -34,9 +34,9 @@ interface Numbering {
 export class RequestIds {
   #client: string | undefined;
   #names = 1;
-  #current: Numbering | undefined;
+  #current: SequenceWindow | undefined;
   /** Sequence number windows by client name: the current name, plus earlier names that still have unfinished writes. */
-  readonly #numberings = new Map<string, Numbering>();
+  readonly #windows = new Map<string, SequenceWindow>();
   readonly #unresolved: RequestId[] = [];
 
   constructor(client?: string) {
@@ -61,14 +61,14 @@ export class RequestIds {
 
   /** Releases an ID once the caller has the result. */
   close({ client, sequence }: RequestId): void {
-    const numbering = this.#numberings.get(client);
-    if (numbering === undefined || !isOpen(numbering, sequence)) return;
-    numbering.isOpen[sequence % limits.windowMax] = 0;
-    numbering.openCount -= 1;
-    while (numbering.firstOpen < numbering.next && !isOpen(numbering, numbering.firstOpen)) {
-      numbering.firstOpen += 1;
+    const sequences = this.#windows.get(client);
+    if (sequences === undefined || !isOpen(sequences, sequence)) return;
+    sequences.isOpen[sequence % limits.windowMax] = 0;
+    sequences.openCount -= 1;
+    while (sequences.firstOpen < sequences.next && !isOpen(sequences, sequences.firstOpen)) {
+      sequences.firstOpen += 1;
     }
-    if (numbering.openCount === 0 && numbering !== this.#current) this.#numberings.delete(client);
+    if (sequences.openCount === 0 && sequences !== this.#current) this.#windows.delete(client);
   }
 
   /**
@@ -76,7 +76,7 @@ export class RequestIds {
    * lookup.
    */
   leaveUnresolved(id: RequestId): void {
-    if (!this.#numberings.has(id.client)) return;
+    if (!this.#windows.has(id.client)) return;
     this.#unresolved.push(id);
     if (this.#unresolved.length <= limits.unresolvedMax) return;
     const oldest = this.#unresolved.shift();
@@ -87,20 +87,20 @@ export class RequestIds {
    * Converts an ID to its wire form. Only IDs allocated here include `firstOpen`, which lets the cluster discard older
    * outcomes.
    */
-  messageOf({ client, sequence }: RequestId): api.IRequestId {
-    const numbering = this.#numberings.get(client);
-    if (numbering === undefined) return { client, sequence };
-    return { client, sequence, firstOpen: Math.min(numbering.firstOpen, sequence) };
+  toMessage({ client, sequence }: RequestId): api.IRequestId {
+    const sequences = this.#windows.get(client);
+    if (sequences === undefined) return { client, sequence };
+    return { client, sequence, firstOpen: Math.min(sequences.firstOpen, sequence) };
   }
 
-  #start(client: string): Numbering {
+  #start(client: string): SequenceWindow {
     const isOpen = new Uint8Array(limits.windowMax);
-    const numbering: Numbering = { client, next: 1, firstOpen: 1, openCount: 0, isOpen };
-    this.#numberings.set(client, numbering);
-    return numbering;
+    const sequences: SequenceWindow = { client, next: 1, firstOpen: 1, openCount: 0, isOpen };
+    this.#windows.set(client, sequences);
+    return sequences;
   }
 }
 
-function isOpen({ firstOpen, next, isOpen: flags }: Numbering, sequence: number): boolean {
+function isOpen({ firstOpen, next, isOpen: flags }: SequenceWindow, sequence: number): boolean {
   return sequence >= firstOpen && sequence < next && flags[sequence % limits.windowMax] === 1;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { releasedRulesCover } from './restricted-range.ts';
+import { legacyRulesCover } from './restricted-range.ts';
 
 const all = 'p, u, *, consume';
 
@@ -10,5 +10,5 @@ it.each([
   [[all, 'p, u, a/secret, consume, deny'], 'a/', false],
   [[all, 'p, u, a*, consume, deny'], 'a/', false],
 ])('rules %j cover all of %s: %s', (rules, prefix, isWhole) => {
-  expect(releasedRulesCover(rules, prefix)).toBe(isWhole);
+  expect(legacyRulesCover(rules, prefix)).toBe(isWhole);
 });

@@ -19,7 +19,7 @@ export function restrictionReporter(
   let isRestricted: boolean | undefined;
   return async ({ restricted }) => {
     if (isRestricted) return;
-    isRestricted = restricted ?? isRestricted ?? (await askOlderServer(calls, range, options));
+    isRestricted = restricted ?? isRestricted ?? (await inferRestriction(calls, range, options));
     if (isRestricted) onRestricted();
   };
 }
@@ -28,7 +28,7 @@ export function restrictionReporter(
  * Infers from the caller's access rules whether a read may have omitted keys, which servers up to 0.3.0 do not report.
  * Without this check, a rename during an upgrade could lose keys.
  */
-async function askOlderServer(
+async function inferRestriction(
   calls: RoutedCalls,
   { prefix = '', start, end }: KeyRange,
   options: MatchOptions,
@@ -38,7 +38,7 @@ async function askOlderServer(
   const literal = literalPrefix(options.match ?? '*', { ignoreCase: options.ignoreCase ?? false });
   try {
     const { rules } = await calls.unary(accessService.whoAmI, {}, callKinds.query, options);
-    return !releasedRulesCover(rules, literal.startsWith(prefix) ? literal : prefix);
+    return !legacyRulesCover(rules, literal.startsWith(prefix) ? literal : prefix);
   } catch (error) {
     if (error instanceof MokvError && error.code === 'UNIMPLEMENTED') return false;
     throw error;
@@ -47,7 +47,7 @@ async function askOlderServer(
 
 const readRule = /^p, (?:"(?:[^"]|"")*"|[^,]*), "?(?<object>.*?)"?, consume(?<deny>, deny)?$/s;
 
-export function releasedRulesCover(lines: readonly string[], prefix: string): boolean {
+export function legacyRulesCover(lines: readonly string[], prefix: string): boolean {
   const rules = lines
     .map((line) => readRule.exec(line)?.groups)
     .filter((rule) => rule !== undefined)

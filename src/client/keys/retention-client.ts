@@ -7,7 +7,7 @@ import {
   isWholeNumber,
 } from '../../shared/formats/check-fields.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
-import { checkedDeleteRange, checkGiven } from '../check-arguments.ts';
+import { checkedDeleteRange, checkRequired } from '../check-arguments.ts';
 import { clientCall } from '../client-call.ts';
 import type { CallOptions, KeyRange } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
@@ -76,7 +76,7 @@ export class RetentionClient {
     options: CallOptions = {},
   ): Promise<ForgetResult> {
     checkFields('the rule', rule, { versions: isVersions, deletedMs: isWholeNumber });
-    checkGiven('versions', rule.versions, isVersions);
+    checkRequired('versions', rule.versions, isVersions);
     return this.#change(prefix, rule, options);
   }
 
@@ -93,7 +93,7 @@ export class RetentionClient {
     return clientCall({ method: 'retention', key: range?.prefix }, options, async (call) => {
       const request = { range: rangeField(checkedDeleteRange(range, options)) };
       const kind = callKinds.leaderChange;
-      return resultOf(await this.#calls.unary(keysService.purge, request, kind, call));
+      return toForgetResult(await this.#calls.unary(keysService.purge, request, kind, call));
     });
   }
 
@@ -103,15 +103,15 @@ export class RetentionClient {
     options: CallOptions,
   ): Promise<ForgetResult> {
     return clientCall({ method: 'retention', key: prefix }, options, async (call) => {
-      checkGiven('the prefix', prefix, isText);
+      checkRequired('the prefix', prefix, isText);
       const request = { prefix, versions, deletedMs };
       const kind = callKinds.leaderChange;
-      return resultOf(await this.#calls.unary(keysService.setRetention, request, kind, call));
+      return toForgetResult(await this.#calls.unary(keysService.setRetention, request, kind, call));
     });
   }
 }
 
-function resultOf(response: mokv.v1.ForgetResponse): ForgetResult {
+function toForgetResult(response: mokv.v1.ForgetResponse): ForgetResult {
   const { revision, freedBytes, compactedRevision } = response;
   return { revision, freedBytes, compactedRevision };
 }

@@ -1,29 +1,32 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
-import { ambiguousTime, clientSkewMsMax } from '../../shared/time/clock-skew.ts';
+import { ambiguousTimeError, clientSkewMsMax } from '../../shared/time/clock-skew.ts';
 import type { PastTime } from '../../shared/time/past-time.ts';
 
-type Ask = (time: mokv.v1.IRevisionAtRequest) => Promise<mokv.v1.RevisionAtResponse>;
+type RevisionQuery = (time: mokv.v1.IRevisionAtRequest) => Promise<mokv.v1.RevisionAtResponse>;
 
-export async function findRevisionAt(time: PastTime, ask: Ask): Promise<number> {
-  const { revision, unambiguous } = await ask({ ...time, nowMs: Date.now() });
+export async function findRevisionAt(time: PastTime, query: RevisionQuery): Promise<number> {
+  const { revision, unambiguous } = await query({ ...time, nowMs: Date.now() });
   // Don't return revision 0, which reads interpret as the latest revision.
   if (revision === 0) throw new MokvError('NOT_FOUND', 'nothing had been written by that time');
   const timeMs = 'timeMs' in time ? time.timeMs : undefined;
-  if (unambiguous || timeMs === undefined || !(await isClockAhead(ask))) return revision;
+  if (unambiguous || timeMs === undefined || !(await isClockAhead(query))) return revision;
   // Cross-check with a relative time, which is accurate even if the cluster's clock is ahead.
-  const other = await ask({ agoMs: Math.max(Date.now() - timeMs, 0) });
+  const other = await query({ agoMs: Math.max(Date.now() - timeMs, 0) });
   if (other.revision <= revision || timeMs > Date.now()) return revision;
-  throw ambiguousTime("the cluster's clock is ahead of this machine's", [revision, other.revision]);
+  throw ambiguousTimeError("the cluster's clock is ahead of this machine's", [
+    revision,
+    other.revision,
+  ]);
 }
 
 /**
  * Whether the server's clock is ahead of this machine's. A 0.3.0 server does not report its clock, but it rejects times
  * more than a minute in its future. So query a time just past that limit: if the server accepts it, its clock is ahead.
  */
-async function isClockAhead(ask: Ask): Promise<boolean> {
+async function isClockAhead(query: RevisionQuery): Promise<boolean> {
   try {
-    await ask({ timeMs: Date.now() + 60_000 + clientSkewMsMax });
+    await query({ timeMs: Date.now() + 60_000 + clientSkewMsMax });
     return true;
   } catch (error) {
     if (error instanceof MokvError && error.code === 'INVALID_ARGUMENT') return false;

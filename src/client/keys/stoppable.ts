@@ -8,25 +8,25 @@ export function stoppable<Item>(
   signal: AbortSignal | undefined,
   begin: (signal: AbortSignal) => AsyncGenerator<Item, void, void>,
 ): AsyncGenerator<Item, void, void> {
-  const ending = new AbortController();
-  const items = begin(ending.signal);
-  const abort = (): void => ending.abort(signal?.reason);
-  let isBegun = false;
+  const controller = new AbortController();
+  const items = begin(controller.signal);
+  const abort = (): void => controller.abort(signal?.reason);
+  let isStarted = false;
   let isStopped = false;
 
   const stop = async (): Promise<IteratorResult<Item, void>> => {
     isStopped = true;
     signal?.removeEventListener('abort', abort);
-    ending.abort();
+    controller.abort();
     await items.return();
     return { done: true, value: undefined };
   };
 
   const next = async (): Promise<IteratorResult<Item, void>> => {
     // Add the listener lazily, because the stream may never be read.
-    if (!isBegun) signal?.addEventListener('abort', abort, { once: true });
-    if (!isBegun && signal?.aborted) abort();
-    isBegun = true;
+    if (!isStarted) signal?.addEventListener('abort', abort, { once: true });
+    if (!isStarted && signal?.aborted) abort();
+    isStarted = true;
     try {
       const result = await items.next();
       if (result.done) signal?.removeEventListener('abort', abort);

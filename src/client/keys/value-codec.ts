@@ -22,7 +22,7 @@ export const textCodec: Codec<string> = {
 /** The caller chooses the `Value` type. Stored values are not validated against it. */
 export const jsonCodec: Codec<never> = {
   encode: (value: unknown) => {
-    const text = isLost(value) ? undefined : textOf(value);
+    const text = isLossyInJson(value) ? undefined : tryStringify(value);
     if (text !== undefined) return text;
     throw mustBe('the value', 'JSON-serializable', value);
   },
@@ -30,13 +30,13 @@ export const jsonCodec: Codec<never> = {
     try {
       return JSON.parse(Buffer.from(bytes).toString()) as never;
     } catch (error) {
-      throw noJson(key, error);
+      throw invalidJsonError(key, error);
     }
   },
 };
 
 /** Whether JSON.stringify would silently mangle the value, e.g. into `{}` or `null`. */
-function isLost(value: unknown): boolean {
+function isLossyInJson(value: unknown): boolean {
   return (
     types.isPromise(value) ||
     types.isMap(value) ||
@@ -47,7 +47,7 @@ function isLost(value: unknown): boolean {
 }
 
 /** Returns undefined if the value cannot be serialized, e.g. a bigint or a circular structure. */
-function textOf(value: unknown): string | undefined {
+function tryStringify(value: unknown): string | undefined {
   try {
     return JSON.stringify(value);
   } catch {
@@ -55,6 +55,6 @@ function textOf(value: unknown): string | undefined {
   }
 }
 
-function noJson(key: string, cause: unknown): MokvError {
+function invalidJsonError(key: string, cause: unknown): MokvError {
   return new MokvError('CORRUPT', `the value of ${quoted(key)} is not JSON`, { cause });
 }

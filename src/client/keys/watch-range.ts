@@ -5,14 +5,14 @@ import type { Item, KeyRange, WatchEvent, WatchMessage, WatchOptions } from '../
 import { canResume } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { eventOf, itemOf, watchRequest } from './kv-messages.ts';
+import { toItem, toWatchEvent, watchRequest } from './kv-messages.ts';
 import { readAll } from './read-range.ts';
-import { WatchSearch, WatchTurns } from './watch-search.ts';
+import { ReconnectScheduler, WatchReconnector } from './watch-reconnect.ts';
 
 const limits = {
   initialItemsMax: 256,
   /** Idle timeout for fetching the remaining initial items, after which the read is retried. */
-  initialPatienceMs: 5000,
+  initialIdleTimeoutMs: 5000,
 } as const;
 
 const { Kind } = mokv.v1.WatchResponse;
@@ -23,7 +23,7 @@ type OwnOptions = WatchOptions & { readonly signal: AbortSignal };
 /** Manages a client's watches. */
 export class Watches {
   readonly #calls: RoutedCalls;
-  readonly #turns = new WatchTurns();
+  readonly #scheduler = new ReconnectScheduler();
 
   constructor(calls: RoutedCalls) {
     this.#calls = calls;
@@ -35,31 +35,34 @@ export class Watches {
    */
   async *watch(range: KeyRange, options: OwnOptions): Watch {
     const position = new WatchPosition(options);
-    using search = new WatchSearch(this.#turns, this.#calls.state, options);
+    using reconnector = new WatchReconnector(this.#scheduler, this.#calls.state, options);
     for (;;) {
       try {
-        yield* this.#fromOneServer(range, options, { position, search });
+        yield* this.#fromOneServer(range, options, { position, reconnector });
       } catch (error) {
-        if (!(error instanceof MokvError && canGoOn(error, position))) throw error;
+        if (!(error instanceof MokvError && canRetryWatch(error, position))) throw error;
         position.interrupted();
-        await search.failed(error);
+        await reconnector.failed(error);
       }
     }
   }
 
   /** Wakes the watches that are waiting to reconnect, so that they notice the client has closed. */
   close(): void {
-    this.#turns.releaseAll();
+    this.#scheduler.releaseAll();
   }
 
   /** Streams from a single server. Never completes normally, and throws when the stream ends. */
   async *#fromOneServer(
     range: KeyRange,
     options: OwnOptions,
-    { position, search }: { readonly position: WatchPosition; readonly search: WatchSearch },
+    {
+      position,
+      reconnector,
+    }: { readonly position: WatchPosition; readonly reconnector: WatchReconnector },
   ): Watch {
-    for await (const message of restOfInitial(this.#calls, range, options, position)) {
-      search.progressed();
+    for await (const message of readRemainingInitial(this.#calls, range, options, position)) {
+      reconnector.progressed();
       yield message;
     }
     const request = watchRequest(range, options, position.from);
@@ -68,8 +71,8 @@ export class Watches {
     let hasMessages = false;
     for await (const message of messages) {
       hasMessages = true;
-      if (message.kind === Kind.CREATED && !message.behind) search.found();
-      yield* position.take(message);
+      if (message.kind === Kind.CREATED && !message.behind) reconnector.found();
+      yield* position.handleMessage(message);
     }
     throw new MokvError(hasMessages ? 'UNAVAILABLE' : 'INTERNAL', 'the server closed the watch');
   }
@@ -80,7 +83,7 @@ export class Watches {
  * watch retries: either a 0.2.0 node dropped it as a slow consumer, or it is failing over and the remaining servers are
  * at capacity.
  */
-function canGoOn(error: MokvError, { isCreated }: WatchPosition): boolean {
+function canRetryWatch(error: MokvError, { isCreated }: WatchPosition): boolean {
   const { code } = error;
   return (
     canResume(error) || code === 'DEADLINE_EXCEEDED' || (code === 'RESOURCE_EXHAUSTED' && isCreated)
@@ -102,8 +105,8 @@ class WatchPosition {
   #isCreated = false;
   #initial: InitialPosition | undefined;
   /** Events buffered because the next message may contain more from the same revision. */
-  #held: WatchEvent[] = [];
-  #heldRevision = 0;
+  #buffered: WatchEvent[] = [];
+  #bufferedRevision = 0;
   readonly #isInitialWanted: boolean;
 
   constructor({ fromRevision, initial = false }: WatchOptions) {
@@ -125,7 +128,7 @@ class WatchPosition {
     return this.#initial;
   }
 
-  *take(message: mokv.v1.WatchResponse): Generator<WatchMessage, void, void> {
+  *handleMessage(message: mokv.v1.WatchResponse): Generator<WatchMessage, void, void> {
     const { kind, revision } = message;
     switch (kind) {
       case Kind.CREATED:
@@ -135,16 +138,16 @@ class WatchPosition {
         yield { type: 'created', revision };
         return;
       case Kind.INITIAL:
-        yield this.takeInitial(
+        yield this.handleInitial(
           revision,
-          message.events.map(({ item }) => itemOf(item ?? {})),
+          message.events.map(({ item }) => toItem(item ?? {})),
         );
         return;
       case Kind.INITIAL_END:
         yield this.endInitial(revision);
         return;
       case Kind.CHANGES:
-        yield* this.#takeChanges(message);
+        yield* this.#handleChanges(message);
         return;
       case Kind.PROGRESS:
         this.#next = Math.max(this.#next ?? 0, revision + 1);
@@ -153,7 +156,7 @@ class WatchPosition {
     }
   }
 
-  takeInitial(revision: number, items: readonly Item[]): WatchMessage {
+  handleInitial(revision: number, items: readonly Item[]): WatchMessage {
     const lastKey = items.findLast(({ rawKey }) => !rawKey)?.key ?? this.#initial?.lastKey ?? '';
     const lastRawKey = items.length > 0 ? items.at(-1)?.rawKey : this.#initial?.lastRawKey;
     this.#initial = { revision, lastKey, lastRawKey };
@@ -168,10 +171,10 @@ class WatchPosition {
 
   /** Discards buffered events, because the next server resends their whole revision. */
   interrupted(): void {
-    this.#held = [];
+    this.#buffered = [];
   }
 
-  *#takeChanges({
+  *#handleChanges({
     events,
     revision,
     partial,
@@ -179,27 +182,27 @@ class WatchPosition {
     for (const event of events) {
       const at = event.item?.modRevision ?? 0;
       if (this.#next !== undefined && at < this.#next) continue;
-      if (at !== this.#heldRevision) yield* this.#release();
-      this.#heldRevision = at;
-      this.#held.push(eventOf(event));
+      if (at !== this.#bufferedRevision) yield* this.#flush();
+      this.#bufferedRevision = at;
+      this.#buffered.push(toWatchEvent(event));
     }
     if (partial) return;
-    yield* this.#release();
+    yield* this.#flush();
     this.#next = Math.max(this.#next ?? 0, revision + 1);
   }
 
-  *#release(): Generator<WatchMessage, void, void> {
-    if (this.#held.length === 0) return;
-    const events = this.#held;
-    const revision = this.#heldRevision;
-    this.#held = [];
+  *#flush(): Generator<WatchMessage, void, void> {
+    if (this.#buffered.length === 0) return;
+    const events = this.#buffered;
+    const revision = this.#bufferedRevision;
+    this.#buffered = [];
     this.#next = revision + 1;
     yield { type: 'changes', revision, events };
   }
 }
 
 /** Reads the initial items that were not delivered before the server failed. */
-async function* restOfInitial(
+async function* readRemainingInitial(
   calls: RoutedCalls,
   range: KeyRange,
   { keysOnly, signal }: WatchOptions,
@@ -209,7 +212,13 @@ async function* restOfInitial(
   if (initial === undefined) return;
   const { revision, lastKey, lastRawKey } = initial;
   const start = lastKey === '' ? {} : { start: `${lastKey}\0` };
-  const read = { revision, keysOnly, authors: true, signal, patienceMs: limits.initialPatienceMs };
+  const read = {
+    revision,
+    keysOnly,
+    authors: true,
+    signal,
+    patienceMs: limits.initialIdleTimeoutMs,
+  };
   const rest = readAll(calls, { ...range, ...start }, read);
   let items: Item[] = [];
   for await (const entry of rest) {
@@ -218,9 +227,9 @@ async function* restOfInitial(
     const { type: _, ...item } = entry;
     items.push(item);
     if (items.length < limits.initialItemsMax) continue;
-    yield position.takeInitial(revision, items);
+    yield position.handleInitial(revision, items);
     items = [];
   }
-  if (items.length > 0) yield position.takeInitial(revision, items);
+  if (items.length > 0) yield position.handleInitial(revision, items);
   yield position.endInitial(revision);
 }

@@ -1,11 +1,11 @@
 import type { api } from '../../api/gen/messages.js';
 import { keysService, type Method } from '../../api/services.ts';
-import { isVerdict } from '../../shared/cluster/leader-errors.ts';
+import { isDefinitiveFailure } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { RequestId, RequestOptions } from '../kv-api.ts';
-import { errorOfCall, readErrorOf, writeErrorOf } from '../routing/call-errors.ts';
+import { toCallError, toReadError, toWriteError } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { RequestIds } from './request-ids.ts';
@@ -17,7 +17,7 @@ const limits = {
    */
   withoutIdMs: 1000,
   /** How long a cluster that used to accept request IDs must keep rejecting them before the client omits them. */
-  refusalsMs: 2000,
+  rejectionGraceMs: 2000,
 } as const;
 
 /** The state of one write, from its first attempt until its outcome is known. */
@@ -50,7 +50,7 @@ export class Writes {
   /** Request IDs are omitted until this time, in Unix milliseconds. 0 if the cluster has never rejected an ID. */
   #withoutIdUntil = 0;
   #wereIdsAccepted = false;
-  #refusedSince: number | undefined;
+  #rejectedSince: number | undefined;
 
   constructor(calls: RoutedCalls, clientId: string | undefined) {
     this.#calls = calls;
@@ -75,7 +75,7 @@ export class Writes {
       this.close(write);
       return response;
     } catch (error) {
-      throw this.outcomeOf(write, error);
+      throw this.finalError(write, error);
     }
   }
 
@@ -86,7 +86,7 @@ export class Writes {
     at: { readonly connection: Connection; readonly call: CallLimits },
   ): Promise<Response> {
     const { connection, call } = at;
-    if (write.unknown !== undefined) await mustBeMokv(connection, call);
+    if (write.unknown !== undefined) await ensureMokvServer(connection, call);
     const requestId = this.nextId(write);
     try {
       const identified = requestId === undefined ? request : { ...request, requestId };
@@ -94,7 +94,7 @@ export class Writes {
       if (write.hasId && connection.isMokv) this.idWasAccepted();
       return response;
     } catch (error) {
-      const next = this.afterFailure(write, errorOfCall(error, writeErrorOf));
+      const next = this.afterFailure(write, toCallError(error, toWriteError));
       if (next !== 'without id') throw next;
     }
     return this.#attempt(method, request, write, at);
@@ -108,12 +108,12 @@ export class Writes {
     write.id ??= write.chosenId ?? this.#ids.open();
     const acceptsIds = this.#withoutIdUntil === 0 || Date.now() >= this.#withoutIdUntil;
     write.hasId = write.chosenId !== undefined || write.needsId || acceptsIds;
-    return write.hasId ? this.#ids.messageOf(write.id) : undefined;
+    return write.hasId ? this.#ids.toMessage(write.id) : undefined;
   }
 
   idWasAccepted(): void {
     this.#wereIdsAccepted = true;
-    this.#refusedSince = undefined;
+    this.#rejectedSince = undefined;
   }
 
   /**
@@ -125,10 +125,10 @@ export class Writes {
     if (!write.hasId) return failure;
     if (failure.code === 'OUTCOME_UNKNOWN') {
       write.unknown = failure;
-      return atAnotherServer(failure);
+      return asRetryable(failure);
     }
     if (failure.code !== 'UNIMPLEMENTED' || write.chosenId || write.needsId) return failure;
-    return this.#mayDropId(write) ? 'without id' : atAnotherServer(failure);
+    return this.#mayDropId(write) ? 'without id' : asRetryable(failure);
   }
 
   /**
@@ -138,9 +138,10 @@ export class Writes {
    */
   #mayDropId({ unknown }: SentWrite): boolean {
     const now = Date.now();
-    this.#refusedSince ??= now;
-    const mayPass = this.#wereIdsAccepted && now - this.#refusedSince < limits.refusalsMs;
-    if (unknown !== undefined || mayPass) return false;
+    this.#rejectedSince ??= now;
+    const mayBeTransient =
+      this.#wereIdsAccepted && now - this.#rejectedSince < limits.rejectionGraceMs;
+    if (unknown !== undefined || mayBeTransient) return false;
     this.#withoutIdUntil = now + limits.withoutIdMs;
     return true;
   }
@@ -151,11 +152,11 @@ export class Writes {
   }
 
   /** Returns the error to report to the caller when the write's last attempt failed with `error`. */
-  outcomeOf(write: SentWrite, error: unknown): unknown {
+  finalError(write: SentWrite, error: unknown): unknown {
     const { id, unknown } = write;
     if (id === undefined) return error;
     const code = error instanceof MokvError ? error.code : undefined;
-    if (unknown === undefined || (code !== undefined && isVerdict(code))) {
+    if (unknown === undefined || (code !== undefined && isDefinitiveFailure(code))) {
       if (code === 'OUTCOME_UNKNOWN') this.#ids.leaveUnresolved(id);
       else this.#ids.close(id);
       return error;
@@ -171,18 +172,18 @@ export class Writes {
 }
 
 /** Wraps a failure as UNAVAILABLE, so that the call is retried on another server. */
-export function atAnotherServer(failure: MokvError): MokvError {
+export function asRetryable(failure: MokvError): MokvError {
   const { message, hint } = failure;
   return new MokvError('UNAVAILABLE', message, { hint, cause: failure });
 }
 
 /** Rejects unless the server deduplicates writes by request ID. */
-async function mustBeMokv(connection: Connection, call: CallLimits): Promise<void> {
+async function ensureMokvServer(connection: Connection, call: CallLimits): Promise<void> {
   if (connection.isMokv) return;
   try {
     await connection.unary(keysService.outcome, {}, call);
   } catch (error) {
-    const failure = errorOfCall(error, readErrorOf);
+    const failure = toCallError(error, toReadError);
     // A mokv error response also confirms that the server is mokv.
     if (!connection.isMokv) throw failure;
   }

@@ -1,27 +1,27 @@
-import { errorOfStatus, isAnswerOfMokv, statusCodes as status } from '../../api/status.ts';
-import { absentMember, isVerdict } from '../../shared/cluster/leader-errors.ts';
+import { errorFromStatus, isFromMokvServer, statusCodes as status } from '../../api/status.ts';
+import { absentMember, isDefinitiveFailure } from '../../shared/cluster/leader-errors.ts';
 import { type ErrorCode, type ErrorDetails, MokvError } from '../../shared/errors.ts';
 import { FailedCall } from '../connection/call-status.ts';
-import { isOfOtherCluster } from '../connection/cluster-pin.ts';
+import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { CallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
 
 /** Converts a call failure to a MokvError. Any other kind of error is a bug and is rethrown. */
-export function errorOfCall(error: unknown, errorOf: (error: FailedCall) => MokvError): MokvError {
+export function toCallError(error: unknown, toError: (error: FailedCall) => MokvError): MokvError {
   if (error instanceof MokvError) return error;
-  if (error instanceof FailedCall) return errorOf(error);
+  if (error instanceof FailedCall) return toError(error);
   throw error;
 }
 
 /** Converts the failure of a read-only call. */
-export function readErrorOf(error: FailedCall): MokvError {
-  const answer = errorOfStatus(error);
+export function toReadError(error: FailedCall): MokvError {
+  const reported = errorFromStatus(error);
   // A follower returns OUTCOME_UNKNOWN if it forwards a call and then loses contact with the leader. A read is safe to
   // retry, so report UNAVAILABLE.
-  if (isAnswerOfMokv(error) && answer.code === 'OUTCOME_UNKNOWN') {
+  if (isFromMokvServer(error) && reported.code === 'OUTCOME_UNKNOWN') {
     return new MokvError('UNAVAILABLE', "the leader's response was lost", { cause: error });
   }
-  if (isAnswerOfMokv(error)) return answer;
+  if (isFromMokvServer(error)) return reported;
   if (isLostConnection(error)) {
     const message = error.source === 'connection' ? error.details : 'the connection was lost';
     return new MokvError('UNAVAILABLE', message, { cause: error });
@@ -29,9 +29,9 @@ export function readErrorOf(error: FailedCall): MokvError {
   if (error.code === status.CANCELLED) {
     return new MokvError('CANCELLED', 'interrupted', { cause: error });
   }
-  if (error.code !== status.DEADLINE_EXCEEDED) return answer;
+  if (error.code !== status.DEADLINE_EXCEEDED) return reported;
   return new MokvError('DEADLINE_EXCEEDED', reasonOf(error), {
-    hint: lateHint(),
+    hint: timeoutHint(),
     cause: error,
   });
 }
@@ -43,20 +43,20 @@ const writeHint =
  * Converts the failure of a write that may have been sent. Returns OUTCOME_UNKNOWN unless the failure proves that
  * nothing was applied.
  */
-export function writeErrorOf(error: FailedCall): MokvError {
+export function toWriteError(error: FailedCall): MokvError {
   return provenOrUnknown(error, { what: 'write', hint: writeHint });
 }
 
-/** Like `writeErrorOf`, for one part of an import. */
-export function importErrorOf(error: FailedCall): MokvError {
+/** Like `toWriteError`, for one part of an import. */
+export function toImportError(error: FailedCall): MokvError {
   return provenOrUnknown(error, {
     what: 'write',
     hint: 'some keys may already have been written; run the import again',
   });
 }
 
-/** Like `writeErrorOf`, for one failed operation in a batch or pipeline. */
-export function writeFailureOf(failure: MokvError): MokvError {
+/** Like `toWriteError`, for one failed operation in a batch or pipeline. */
+export function toWriteFailure(failure: MokvError): MokvError {
   if (provesNothingApplied(failure.code, 'answer') || failure.code === 'OUTCOME_UNKNOWN') {
     return failure;
   }
@@ -69,36 +69,36 @@ export function unknownOutcome(reason: string, details?: ErrorDetails): MokvErro
 }
 
 /**
- * Like `writeErrorOf`, for a cluster change. Keeps a server-side timeout error, which reports how far the change got.
+ * Like `toWriteError`, for a cluster change. Keeps a server-side timeout error, which reports how far the change got.
  */
-export function changeErrorOf(error: FailedCall): MokvError {
-  const isLate = error.code === status.DEADLINE_EXCEEDED && isAnswerOfMokv(error);
-  if (isLate) return errorOfStatus(error);
+export function toChangeError(error: FailedCall): MokvError {
+  const isServerTimeout = error.code === status.DEADLINE_EXCEEDED && isFromMokvServer(error);
+  if (isServerTimeout) return errorFromStatus(error);
   return provenOrUnknown(error, {
     what: 'change',
     hint: "run 'mokv member list' to check the result",
   });
 }
 
-/** Like `writeErrorOf`, for a change to a user, role or token. */
-export function subjectErrorOf(error: FailedCall): MokvError {
+/** Like `toWriteError`, for a change to a user, role or token. */
+export function toSubjectError(error: FailedCall): MokvError {
   return provenOrUnknown(error, {
     what: 'change',
     hint: "run 'mokv user show NAME' or 'mokv role show NAME' to check the result",
   });
 }
 
-export function lateHint(): string {
+export function timeoutHint(): string {
   return `increase ${optionNames.timeout}, or check 'mokv status'`;
 }
 
 /** Creates the error for a call that was never sent because its deadline had already passed. */
-export function lateBefore(): MokvError {
+export function expiredDeadlineError(): MokvError {
   return new MokvError('DEADLINE_EXCEEDED', 'the deadline expired before the call started');
 }
 
 /** Adds the caller's idle timeout (`patienceMs`), if set, to the error message. */
-export function afterPatience(failure: MokvError, { patienceMs }: CallOptions): MokvError {
+export function idleTimeoutError(failure: MokvError, { patienceMs }: CallOptions): MokvError {
   if (patienceMs === undefined) return failure;
   const { code, message, hint, metadata } = failure;
   return new MokvError(code, `gave up after ${patienceMs / 1000} s: ${message}`, {
@@ -126,25 +126,25 @@ export function errorForCaller(error: unknown, signal: AbortSignal | undefined):
 export function canResume(error: unknown): boolean {
   if (!(error instanceof MokvError)) return false;
   const { code } = error;
-  if (isOfOtherCluster(error)) return false;
+  if (isWrongCluster(error)) return false;
   return code === 'UNAVAILABLE' || code === 'NO_LEADER' || code === 'NOT_LEADER';
 }
 
 /** Whether the error is a definitive response from the leader, rather than a sign of an unhealthy server or cluster. */
-export function isAnswerOfLeader({ code, metadata }: MokvError): boolean {
-  return isVerdict(code) || metadata.reason === absentMember;
+export function isDefinitiveResponse({ code, metadata }: MokvError): boolean {
+  return isDefinitiveFailure(code) || metadata.reason === absentMember;
 }
 
 function provenOrUnknown(
   error: FailedCall,
   { what, hint }: { readonly what: string; readonly hint: string },
 ): MokvError {
-  const answer = errorOfStatus(error);
-  const source = isAnswerOfMokv(error) || error.source === 'refusal' ? 'answer' : 'status';
-  if (provesNothingApplied(answer.code, source)) return answer;
+  const reported = errorFromStatus(error);
+  const source = isFromMokvServer(error) || error.source === 'refusal' ? 'answer' : 'status';
+  if (provesNothingApplied(reported.code, source)) return reported;
   return new MokvError('OUTCOME_UNKNOWN', `${reasonOf(error)}; the ${what} may have been applied`, {
     hint,
-    metadata: answer.metadata,
+    metadata: reported.metadata,
     cause: error,
   });
 }

@@ -2,11 +2,11 @@ import type { MokvError } from '../../shared/errors.ts';
 import type { FailedCall } from '../connection/call-status.ts';
 import type { ReadOptions } from '../kv-api.ts';
 import {
-  changeErrorOf,
-  importErrorOf,
-  readErrorOf,
-  subjectErrorOf,
-  writeErrorOf,
+  toChangeError,
+  toImportError,
+  toReadError,
+  toSubjectError,
+  toWriteError,
 } from './call-errors.ts';
 
 /** Which server a call tries first. */
@@ -23,7 +23,7 @@ export interface CallKind {
   readonly prefers: PreferredServer;
   /** When to retry a call with an unknown outcome: always, only if it has a request ID, or never. */
   readonly repeat: 'always' | 'by id' | 'never';
-  /** A watch tries each server only once. Further retries are scheduled across all watches (keys/watch-search.ts). */
+  /** A watch tries each server only once. Further retries are scheduled across all watches (keys/watch-reconnect.ts). */
   readonly isWatch?: true;
   /** The caller can resume this stream on another server, so it can be abandoned midway if its server hangs. */
   readonly isResumable?: true;
@@ -33,20 +33,20 @@ export interface CallKind {
 
 export const callKinds = {
   /** Key reads. */
-  read: { prefers: 'follower', repeat: 'always', errorOf: readErrorOf },
-  staleRead: { prefers: 'nearest', repeat: 'always', errorOf: readErrorOf },
-  watch: { prefers: 'follower', repeat: 'always', isWatch: true, errorOf: readErrorOf },
+  read: { prefers: 'follower', repeat: 'always', errorOf: toReadError },
+  staleRead: { prefers: 'nearest', repeat: 'always', errorOf: toReadError },
+  watch: { prefers: 'follower', repeat: 'always', isWatch: true, errorOf: toReadError },
   /** Key writes. */
-  write: { prefers: 'leader', repeat: 'by id', errorOf: writeErrorOf },
+  write: { prefers: 'leader', repeat: 'by id', errorOf: toWriteError },
   /** Import requests have no request ID, so they fail over only if nothing was applied. */
-  import: { prefers: 'leader', repeat: 'never', errorOf: importErrorOf },
+  import: { prefers: 'leader', repeat: 'never', errorOf: toImportError },
   /** Other reads, such as node status. */
-  query: { prefers: 'any', repeat: 'always', errorOf: readErrorOf },
-  leaderQuery: { prefers: 'leader', repeat: 'always', errorOf: readErrorOf },
+  query: { prefers: 'any', repeat: 'always', errorOf: toReadError },
+  leaderQuery: { prefers: 'leader', repeat: 'always', errorOf: toReadError },
   /** Changes to a node or the cluster. */
-  change: { prefers: 'any', repeat: 'never', errorOf: changeErrorOf },
-  leaderChange: { prefers: 'leader', repeat: 'never', errorOf: changeErrorOf },
-  subjectChange: { prefers: 'leader', repeat: 'never', errorOf: subjectErrorOf },
+  change: { prefers: 'any', repeat: 'never', errorOf: toChangeError },
+  leaderChange: { prefers: 'leader', repeat: 'never', errorOf: toChangeError },
+  subjectChange: { prefers: 'leader', repeat: 'never', errorOf: toSubjectError },
 } as const satisfies Record<string, CallKind>;
 
 export function readKind({ consistency }: Pick<ReadOptions, 'consistency'>): CallKind {

@@ -12,11 +12,11 @@ import type { ErrorCode, MokvError } from '../../shared/errors.ts';
 export type ClientState = 'idle' | 'ready' | 'leaderless' | 'unreachable' | 'closed';
 
 /** Tracks the client's state and notifies its listener of changes. */
-export class StateReport {
+export class StateTracker {
   #current: ClientState = 'idle';
   /** The state most recently observed by calls, ignoring watches. */
-  #found: ClientState = 'idle';
-  #watchesOutOfTouch = 0;
+  #observed: ClientState = 'idle';
+  #disconnectedWatches = 0;
   readonly #onChange: ((state: ClientState) => void) | undefined;
 
   constructor(onChange: ((state: ClientState) => void) | undefined) {
@@ -28,18 +28,18 @@ export class StateReport {
   }
 
   change(state: ClientState): void {
-    this.#found = state;
-    if (state === 'ready' && this.#watchesOutOfTouch > 0) return;
+    this.#observed = state;
+    if (state === 'ready' && this.#disconnectedWatches > 0) return;
     this.#report(state);
   }
 
   /** Registers a disconnected watch. The state cannot be `ready` until the returned function is called. */
-  outOfTouch({ code }: MokvError): () => void {
-    this.#watchesOutOfTouch += 1;
+  watchDisconnected({ code }: MokvError): () => void {
+    this.#disconnectedWatches += 1;
     if (this.#current === 'ready') this.#report(stateAfter(code) ?? 'unreachable');
     return () => {
-      this.#watchesOutOfTouch -= 1;
-      if (this.#watchesOutOfTouch === 0) this.#report(this.#found);
+      this.#disconnectedWatches -= 1;
+      if (this.#disconnectedWatches === 0) this.#report(this.#observed);
     };
   }
 

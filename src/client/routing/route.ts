@@ -1,10 +1,10 @@
 import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
-import { isOfOtherCluster } from '../connection/cluster-pin.ts';
+import { isWrongCluster } from '../connection/cluster-pin.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
 import { optionNames } from '../option-names.ts';
-import { isAnswerOfLeader } from './call-errors.ts';
+import { isDefinitiveResponse } from './call-errors.ts';
 
 const limits = {
   failuresMax: 16,
@@ -55,9 +55,9 @@ export class Route {
    */
   next(failure?: MokvError): Step {
     if (failure !== undefined) {
-      if (!isWorthAnotherServer(failure)) throw failure;
-      this.#keep(failure);
-      this.#hasOwnServer ||= !isOfOtherCluster(failure);
+      if (!shouldFailOver(failure)) throw failure;
+      this.#recordFailure(failure);
+      this.#hasOwnServer ||= !isWrongCluster(failure);
     }
     const next =
       this.#towardLeader(failure) ??
@@ -79,30 +79,30 @@ export class Route {
   }
 
   /** Whether every server has already failed at least once. */
-  get isRepeating(): boolean {
+  get isRetrying(): boolean {
     return this.#passes > 0;
   }
 
   /** Whether any server has responded with a rejection, which shows that the cluster is reachable. */
-  get hasAnswer(): boolean {
-    return this.#answer !== undefined;
+  get hasResponse(): boolean {
+    return this.#lastResponse !== undefined;
   }
 
   /** Returns the error to report when the call times out. Prefers a server's response over connection errors. */
   summary(): MokvError {
     const failures = [...this.#failures.values()];
-    const answer = this.#answer;
+    const response = this.#lastResponse;
     const [first, ...others] = failures;
-    if (answer?.code === 'NOT_LEADER' && this.#leaderFailure?.code === 'UNAVAILABLE') {
-      return new MokvError(answer.code, `${answer.message}; ${this.#leaderFailure.message}`, {
+    if (response?.code === 'NOT_LEADER' && this.#leaderFailure?.code === 'UNAVAILABLE') {
+      return new MokvError(response.code, `${response.message}; ${this.#leaderFailure.message}`, {
         hint:
           `the call was not forwarded; if the leader is up, specify its address with ${optionNames.endpoint}, ` +
           "or move leadership with 'mokv leader transfer'",
-        metadata: answer.metadata,
+        metadata: response.metadata,
         cause: this.#leaderFailure,
       });
     }
-    if (answer !== undefined) return answer;
+    if (response !== undefined) return response;
     if (first === undefined) return new MokvError('USAGE', 'there is no endpoint to connect to');
     if (others.length === 0) return first;
     const reasons = failures.map((failure) => failure.message).join('; ');
@@ -111,7 +111,7 @@ export class Route {
     return new MokvError('UNAVAILABLE', reasons, { hint: first.hint, cause: first, metadata });
   }
 
-  get #answer(): MokvError | undefined {
+  get #lastResponse(): MokvError | undefined {
     return [...this.#failures.values()].findLast(({ code }) => code !== 'UNAVAILABLE');
   }
 
@@ -120,12 +120,13 @@ export class Route {
     const follower = this.#follower;
     this.#follower = undefined;
     if (follower !== undefined) this.#leaderFailure = failure;
-    const leader = leaderNamedBy(failure);
+    const leader = redirectTarget(failure);
     if (leader === undefined) return follower;
     const last = this.#tried.at(-1);
-    const again = this.#tried.filter((address) => address === last).length === 1 ? last : undefined;
-    if (this.#tried.includes(leader)) return again;
-    this.#follower = again;
+    const forwarder =
+      this.#tried.filter((address) => address === last).length === 1 ? last : undefined;
+    if (this.#tried.includes(leader)) return forwarder;
+    this.#follower = forwarder;
     return leader;
   }
 
@@ -135,7 +136,7 @@ export class Route {
     return this.#options.failFast || [...this.#failures.values()].every(isIncompatible);
   }
 
-  #keep(failure: MokvError): void {
+  #recordFailure(failure: MokvError): void {
     this.#failures.delete(failure.message);
     this.#failures.set(failure.message, failure);
     const [oldest] = this.#failures.keys();
@@ -146,12 +147,12 @@ export class Route {
 }
 
 /** Returns the leader's address if the failure is a redirect from a follower. */
-export function leaderNamedBy(failure: MokvError | undefined): string | undefined {
+export function redirectTarget(failure: MokvError | undefined): string | undefined {
   return failure?.code === 'NOT_LEADER' ? failure.metadata.leader_addr : undefined;
 }
 
-function isWorthAnotherServer(failure: MokvError): boolean {
-  if (isAnswerOfLeader(failure)) return false;
+function shouldFailOver(failure: MokvError): boolean {
+  if (isDefinitiveResponse(failure)) return false;
   const { code } = failure;
   return (
     code === 'UNAVAILABLE' ||

@@ -9,23 +9,23 @@ import {
   deadlineOf,
   pause,
   streamTimeoutMs,
-  whileProgressing,
+  withIdleTimeout,
 } from '../connection/call-limits.ts';
-import { isOfOtherCluster } from '../connection/cluster-pin.ts';
+import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection, Wait } from '../connection/connection.ts';
 import { ConnectionPool } from '../connection/connection-pool.ts';
 import type { ClientSecurity } from '../connection/credentials.ts';
 import type { CallOptions } from '../kv-api.ts';
 import {
-  afterPatience,
   canResume,
-  errorOfCall,
-  isAnswerOfLeader,
-  lateBefore,
+  expiredDeadlineError,
+  idleTimeoutError,
+  isDefinitiveResponse,
+  toCallError,
 } from './call-errors.ts';
 import type { CallKind } from './call-kinds.ts';
-import { type ClientState, StateReport } from './client-state.ts';
-import { leaderNamedBy, Route, type Step } from './route.ts';
+import { type ClientState, StateTracker } from './client-state.ts';
+import { Route, redirectTarget, type Step } from './route.ts';
 import { ServerDiscovery } from './server-discovery.ts';
 import { ServerTable, serversInOrder } from './server-table.ts';
 import { MonitoredAttempt, StallMonitor } from './stall-monitor.ts';
@@ -89,13 +89,13 @@ interface RoutedCall<Result> extends NamedMethod {
 }
 
 /** The failover state of one call. */
-interface Search {
+interface FailoverState {
   readonly kind: CallKind;
   readonly call: CallLimits;
   readonly options: CallOptions;
   route: Route;
   /** When the call started, in Unix milliseconds. */
-  readonly begunMs: number;
+  readonly startedMs: number;
   sinceMs: number;
 }
 
@@ -107,7 +107,7 @@ type FailedAttempt = Pick<AttemptTrace, 'server' | 'ms'> & { readonly failure: M
  * until their deadline (docs/internals/decisions.md, "Client-side routing"). All errors are MokvErrors.
  */
 export class RoutedCalls {
-  readonly state: StateReport;
+  readonly state: StateTracker;
   readonly #connections: ConnectionPool;
   readonly #table: ServerTable;
   readonly #discovery: ServerDiscovery;
@@ -123,7 +123,7 @@ export class RoutedCalls {
     security: ClientSecurity,
     options: RoutingOptions = {},
   ) {
-    this.state = new StateReport(options.onState);
+    this.state = new StateTracker(options.onState);
     this.#connections = new ConnectionPool(security, options.clusterId, options.monitoring);
     this.#table = new ServerTable(endpoints, Date.now);
     this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state);
@@ -142,9 +142,10 @@ export class RoutedCalls {
     try {
       return await this.#tryEach({ path, kind, attempt }, options);
     } catch (error) {
-      const isOfCluster = error instanceof MokvError && !isAnswerOfLeader(error);
+      const isClusterFailure = error instanceof MokvError && !isDefinitiveResponse(error);
       // A watch that fails over quickly should not change the client state.
-      if (isOfCluster && !(kind.isWatch && this.state.current !== 'idle')) this.state.failed(error);
+      if (isClusterFailure && !(kind.isWatch && this.state.current !== 'idle'))
+        this.state.failed(error);
       throw error;
     }
   }
@@ -167,16 +168,16 @@ export class RoutedCalls {
     kind: CallKind,
     options: CallOptions,
   ): AsyncGenerator<Response, void, void> {
-    const call = this.limitsOf(options, streamTimeoutMs);
+    const call = this.resolveLimits(options, streamTimeoutMs);
     const opening = { ...options, ...call };
     const { control, responses, first } = await this.run(
       method,
       kind,
       opening,
       async (connection, { control }) => {
-        const streaming = whileProgressing({ ...call, control }, options);
-        const begun = connection.stream(method, request, streaming);
-        return { control, responses: begun, first: await begun.next() };
+        const streaming = withIdleTimeout({ ...call, control }, options);
+        const started = connection.stream(method, request, streaming);
+        return { control, responses: started, first: await started.next() };
       },
     );
     if (first.done) return;
@@ -185,8 +186,8 @@ export class RoutedCalls {
       yield* kind.isResumable ? this.#stalls.whileReading(control, responses) : responses;
     } catch (error) {
       // Don't fail over mid-stream, because another server would return data from a different point in time.
-      const failure = errorOfCall(error, kind.errorOf);
-      this.#noteFailure(control.address, kind, failure);
+      const failure = toCallError(error, kind.errorOf);
+      this.#recordFailure(control.address, kind, failure);
       throw failure;
     } finally {
       await responses.return();
@@ -198,14 +199,14 @@ export class RoutedCalls {
     return this.#connections.open(endpoint, call);
   }
 
-  /** Reports a finished attempt. `begun` is a `performance.now()` timestamp. */
-  trace(method: string, server: string, begun: number, failure?: MokvError): void {
+  /** Reports a finished attempt. `started` is a `performance.now()` timestamp. */
+  trace(method: string, server: string, started: number, failure?: MokvError): void {
     try {
       this.#options.trace?.({
         method,
         server,
         nodeId: this.#table.idOf(server),
-        ms: performance.now() - begun,
+        ms: performance.now() - started,
         failure,
       });
     } catch (error) {
@@ -223,10 +224,10 @@ export class RoutedCalls {
    * Resolves the call's deadline. If the caller set no deadline or timeout, the first response must arrive within the
    * idle timeout (`patienceMs`), which defaults to `defaultMs`.
    */
-  limitsOf(options: CallOptions, defaultMs = this.timeoutMs): CallLimits {
+  resolveLimits(options: CallOptions, defaultMs = this.timeoutMs): CallLimits {
     const { patienceMs = defaultMs, signal } = options;
     const deadline = deadlineOf(options) ?? Date.now() + patienceMs;
-    if (deadline <= Date.now()) throw lateBefore();
+    if (deadline <= Date.now()) throw expiredDeadlineError();
     return { deadline, signal };
   }
 
@@ -246,40 +247,44 @@ export class RoutedCalls {
 
   async #tryEach<Result>(routed: RoutedCall<Result>, options: CallOptions): Promise<Result> {
     const { kind } = routed;
-    const call = this.limitsOf(options);
-    const begunMs = Date.now();
-    const search: Search = {
+    const call = this.resolveLimits(options);
+    const startedMs = Date.now();
+    const failover: FailoverState = {
       kind,
       call,
       options,
       route: this.#route(kind),
-      begunMs,
-      sinceMs: begunMs,
+      startedMs,
+      sinceMs: startedMs,
     };
-    let step = search.route.next();
+    let step = failover.route.next();
     for (;;) {
       if (step.type === 'wait') {
-        step = await this.#nextPass(search, step.ms);
+        step = await this.#nextPass(failover, step.ms);
         continue;
       }
       const { address } = step;
-      const wait = this.#table.isSeed(address) && !search.route.hasAnswer ? 'fully' : 'briefly';
-      const begun = performance.now();
+      const wait = this.#table.isSeed(address) && !failover.route.hasResponse ? 'fully' : 'briefly';
+      const started = performance.now();
       try {
         return await this.#attempt({ address, wait }, routed, call);
       } catch (error) {
-        const failure = errorOfCall(error, kind.errorOf);
-        step = this.#stepAfter(search, { server: address, ms: performance.now() - begun, failure });
+        const failure = toCallError(error, kind.errorOf);
+        step = this.#stepAfter(failover, {
+          server: address,
+          ms: performance.now() - started,
+          failure,
+        });
       }
     }
   }
 
-  async #nextPass(search: Search, pauseMs: number): Promise<Step> {
-    const { kind, call, options, route, sinceMs } = search;
+  async #nextPass(failover: FailoverState, pauseMs: number): Promise<Step> {
+    const { kind, call, options, route, sinceMs } = failover;
     if (kind.isWatch) throw route.summary();
     const { patienceMs = Number.POSITIVE_INFINITY } = options;
     if (Date.now() + pauseMs + limits.passMs > Math.min(call.deadline, sinceMs + patienceMs)) {
-      throw givenUp(search);
+      throw timeoutError(failover);
     }
     this.state.failed(route.summary());
     await this.pause(pauseMs, call.signal);
@@ -287,21 +292,21 @@ export class RoutedCalls {
     return route.next();
   }
 
-  #stepAfter(search: Search, attempt: FailedAttempt): Step {
-    const { kind, call } = search;
+  #stepAfter(failover: FailoverState, attempt: FailedAttempt): Step {
+    const { kind, call } = failover;
     const { server, ms, failure } = attempt;
-    if (this.#isOver(call, kind, failure)) {
-      throw saysLess(attempt, search) ? givenUp(search) : failure;
+    if (this.#shouldGiveUp(call, kind, failure)) {
+      throw isLessInformative(attempt, failover) ? timeoutError(failover) : failure;
     }
-    const cutShort = this.#cutShort(server, kind, failure);
+    const attemptTimeout = this.#retryableTimeout(server, kind, failure);
     // An attempt that ran for a while before failing counts as progress, so reset the list of tried servers and the
     // idle timeout.
-    if (ms > limits.attemptMs && cutShort === undefined && !kind.isWatch) {
-      search.route = this.#route(kind);
-      search.sinceMs = Date.now();
+    if (ms > limits.attemptMs && attemptTimeout === undefined && !kind.isWatch) {
+      failover.route = this.#route(kind);
+      failover.sinceMs = Date.now();
     }
-    const step = search.route.next(cutShort ?? failure);
-    this.lastFailure = search.route.summary();
+    const step = failover.route.next(attemptTimeout ?? failure);
+    this.lastFailure = failover.route.summary();
     return step;
   }
 
@@ -310,7 +315,7 @@ export class RoutedCalls {
     { path, kind, attempt }: RoutedCall<Result>,
     call: CallLimits,
   ): Promise<Result> {
-    const begun = performance.now();
+    const started = performance.now();
     let session: Connection['session'];
     const control = new MonitoredAttempt(address, kind, call);
     try {
@@ -331,24 +336,24 @@ export class RoutedCalls {
         signal,
         control,
       });
-      this.#answered(address, kind);
-      this.trace(path, address, begun);
+      this.#recordSuccess(address, kind);
+      this.trace(path, address, started);
       return result;
     } catch (error) {
-      const failure = errorOfCall(error, kind.errorOf);
+      const failure = toCallError(error, kind.errorOf);
       // Ask this follower to forward future calls to the leader. Calls still try the leader first, and only fall back
       // to the follower if the leader is unreachable.
       if (session !== undefined && failure.code === 'NOT_LEADER') session.forwards = true;
-      if (isAnswerOfLeader(failure)) this.#answered(address, kind);
-      else this.#noteFailure(address, kind, failure);
-      this.trace(path, address, begun, failure);
+      if (isDefinitiveResponse(failure)) this.#recordSuccess(address, kind);
+      else this.#recordFailure(address, kind, failure);
+      this.trace(path, address, started, failure);
       throw failure;
     } finally {
       this.#stalls.end(control);
     }
   }
 
-  #answered(address: string, { prefers }: CallKind): void {
+  #recordSuccess(address: string, { prefers }: CallKind): void {
     this.lastFailure = undefined;
     this.#redials = 0;
     this.#table.served(address);
@@ -363,15 +368,15 @@ export class RoutedCalls {
    * server.
    */
   #redial(): void {
-    const [only, ...others] = this.#connections.standing;
+    const [only, ...others] = this.#connections.readyConnections;
     if (only?.session === undefined || others.length > 0) return;
     const ageMs = backoffMs(limits.redial, this.#redials);
-    if (performance.now() - only.session.begunMs < ageMs) return;
+    if (performance.now() - only.session.startedMs < ageMs) return;
     this.#redials += 1;
     only.redial();
   }
 
-  #isOver(call: CallLimits, kind: CallKind, failure: MokvError): boolean {
+  #shouldGiveUp(call: CallLimits, kind: CallKind, failure: MokvError): boolean {
     const isLate = this.#closing.signal.aborted || Date.now() >= call.deadline;
     return isLate || isFinalLimit(failure, kind, call);
   }
@@ -388,21 +393,21 @@ export class RoutedCalls {
   }
 
   /** Converts a read's per-attempt timeout to a retryable error, so that other servers are tried. */
-  #cutShort(address: string, kind: CallKind, failure: MokvError): MokvError | undefined {
+  #retryableTimeout(address: string, kind: CallKind, failure: MokvError): MokvError | undefined {
     if (kind.repeat !== 'always' || failure.code !== 'DEADLINE_EXCEEDED') return undefined;
     this.#table.failed(address);
     return new MokvError('UNAVAILABLE', failure.message, { hint: failure.hint, cause: failure });
   }
 
-  #noteFailure(address: string, kind: CallKind, failure: MokvError): void {
-    const leader = leaderNamedBy(failure);
+  #recordFailure(address: string, kind: CallKind, failure: MokvError): void {
+    const leader = redirectTarget(failure);
     if (leader !== undefined) this.#table.setLeader(leader);
     else if (failure.code === 'NO_LEADER' || failure.code === 'NOT_LEADER') {
       this.#table.unsetLeader(address);
     } else if (failure.code === 'UNAVAILABLE') {
       this.#table.failed(address);
     }
-    if (canResume(failure) || isOfOtherCluster(failure)) this.#discovery.soon();
+    if (canResume(failure) || isWrongCluster(failure)) this.#discovery.soon();
     // Start discovery now instead of after the first successful call. A pipeline stream through a follower may never
     // finish, and only discovery can detect that the leader is directly reachable.
     if (leader !== undefined) this.#discovery.start();
@@ -410,13 +415,13 @@ export class RoutedCalls {
     this.#table.avoid(address);
     // Look for another server for the watch. Even a lagging server can provide the server list.
     if (this.#table.wasReached) this.#discovery.start();
-    if (this.#connections.standing[0]?.address === address) this.#redial();
+    if (this.#connections.readyConnections[0]?.address === address) this.#redial();
   }
 
   #route({ prefers }: CallKind): Route {
     const order = (): readonly string[] => {
       const servers = this.#table.servers((address) => this.#connections.inFlight(address));
-      const addresses = serversInOrder(prefers, servers, this.#table.answered, Math.random);
+      const addresses = serversInOrder(prefers, servers, this.#table.lastResponder, Math.random);
       const { home } = this.#options;
       if (home === undefined || prefers === 'leader') return addresses;
       const first = formatHostPort(home);
@@ -439,17 +444,20 @@ export class RoutedCalls {
 }
 
 /** Creates the error for a call that timed out. Mentions the idle timeout only if no earlier deadline applied. */
-function givenUp({ call, options, route, begunMs }: Search): MokvError {
-  const isEarly = call.deadline + limits.passMs < begunMs + (options.patienceMs ?? 0);
-  return isEarly ? route.summary() : afterPatience(route.summary(), options);
+function timeoutError({ call, options, route, startedMs }: FailoverState): MokvError {
+  const isEarly = call.deadline + limits.passMs < startedMs + (options.patienceMs ?? 0);
+  return isEarly ? route.summary() : idleTimeoutError(route.summary(), options);
 }
 
 /** Whether the final attempt, cut off by the deadline, has a less informative error than the earlier attempts. */
-function saysLess({ failure: { code }, ms }: FailedAttempt, { kind, route }: Search): boolean {
+function isLessInformative(
+  { failure: { code }, ms }: FailedAttempt,
+  { kind, route }: FailoverState,
+): boolean {
   const isSilent = code === 'DEADLINE_EXCEEDED' && kind.repeat === 'always';
   if (code !== 'UNAVAILABLE' && !isSilent) return false;
   if (route.summary().code === 'NO_LEADER') return true;
-  return !isSilent && route.isRepeating && ms <= limits.attemptMs;
+  return !isSilent && route.isRetrying && ms <= limits.attemptMs;
 }
 
 /**

@@ -3,8 +3,8 @@ import { backoffMs } from '../../shared/async/backoff.ts';
 import { RepeatedTask } from '../../shared/async/repeated-task.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
-import { errorOfCall, readErrorOf } from './call-errors.ts';
-import type { StateReport } from './client-state.ts';
+import { toCallError, toReadError } from './call-errors.ts';
+import type { StateTracker } from './client-state.ts';
 import type { ListedServer, ServerTable } from './server-table.ts';
 
 const limits = {
@@ -18,7 +18,7 @@ const limits = {
   leaderlessMs: 2000,
   /** Minimum interval between queries, no matter how many calls fail. */
   pauseMs: 200,
-  answerMs: 1000,
+  queryTimeoutMs: 1000,
 } as const;
 
 /**
@@ -28,14 +28,14 @@ const limits = {
 export class ServerDiscovery {
   readonly #table: ServerTable;
   readonly #connections: ConnectionPool;
-  readonly #state: StateReport;
+  readonly #state: StateTracker;
   readonly #queries = new RepeatedTask(() => this.#queryAll(), limits.pauseMs);
   #isStarted = false;
   #isClosed = false;
   /** The number of consecutive queries in which the reported leader was unreachable. */
   #misses = 0;
 
-  constructor(table: ServerTable, connections: ConnectionPool, state: StateReport) {
+  constructor(table: ServerTable, connections: ConnectionPool, state: StateTracker) {
     this.#table = table;
     this.#connections = connections;
     this.#state = state;
@@ -71,16 +71,16 @@ export class ServerDiscovery {
   /** @returns the delay until the next query, in milliseconds. */
   async #queryAll(): Promise<number> {
     // A rejected query also counts as a response.
-    let isAnswered = false;
+    let hasResponse = false;
     let isFromLeader = false;
-    let isLed = false;
+    let hasLeader = false;
     let hasNew = false;
     const query = async (address: string): Promise<void> => {
-      const servers = await this.#query(address, { deadline: Date.now() + limits.answerMs });
-      isAnswered ||= servers !== undefined;
+      const servers = await this.#query(address, { deadline: Date.now() + limits.queryTimeoutMs });
+      hasResponse ||= servers !== undefined;
       if (this.#isClosed || isFromLeader || !servers?.length) return;
       isFromLeader = servers.some((one) => one.isLeader && one.address === address);
-      isLed ||= servers.some(({ isLeader }) => isLeader);
+      hasLeader ||= servers.some(({ isLeader }) => isLeader);
       if (this.#table.list(servers)) hasNew = true;
     };
     await Promise.all(this.#table.addresses.map(query));
@@ -88,9 +88,9 @@ export class ServerDiscovery {
     this.#connections.keepOnly(new Set(this.#table.addresses));
     const { reachesLeader } = this.#table;
     if (reachesLeader) this.#connections.stopForwarding();
-    this.#misses = isLed && !reachesLeader ? this.#misses + 1 : 0;
-    if (!isAnswered) this.#state.change('unreachable');
-    else if (isLed) this.#state.change('ready');
+    this.#misses = hasLeader && !reachesLeader ? this.#misses + 1 : 0;
+    if (!hasResponse) this.#state.change('unreachable');
+    else if (hasLeader) this.#state.change('ready');
     if (hasNew) return limits.pauseMs;
     if (reachesLeader) return limits.everyMs;
     return backoffMs({ initialMs: limits.leaderlessMs, maxMs: limits.everyMs }, this.#misses);
@@ -111,7 +111,7 @@ export class ServerDiscovery {
       }
       // Discard very slow samples, which reflect a paused process rather than network latency.
       const rttMs = performance.now() - sentAt;
-      if (rttMs <= limits.answerMs) this.#table.measured(address, rttMs);
+      if (rttMs <= limits.queryTimeoutMs) this.#table.measured(address, rttMs);
       this.#table.reached(address);
       return servers.map(({ id, rpcAddr, isLeader }) => ({
         id: id || undefined,
@@ -120,7 +120,7 @@ export class ServerDiscovery {
       }));
     } catch (error) {
       // Discovery is best effort, because calls can be routed without the list.
-      const { code } = errorOfCall(error, readErrorOf);
+      const { code } = toCallError(error, toReadError);
       if (code === 'CANCELLED') return undefined;
       this.#table.failed(address);
       return code === 'UNAVAILABLE' || code === 'DEADLINE_EXCEEDED' ? undefined : [];

@@ -13,7 +13,7 @@ const limits = {
 } as const;
 
 /** The weight of a new sample in the RTT moving average. */
-const rttShare = 0.3;
+const rttWeight = 0.3;
 
 /** The client's view of one server. */
 export interface KnownServer {
@@ -53,7 +53,7 @@ interface ServerState {
  */
 export class ServerTable {
   /** The address (host:port) of the server that responded most recently. */
-  answered: string | undefined;
+  lastResponder: string | undefined;
   /** Whether any server has ever been reached, which confirms that the addresses and certificates are correct. */
   wasReached = false;
   readonly #seeds: ReadonlySet<string>;
@@ -174,7 +174,7 @@ export class ServerTable {
   /** Records that this server handled an application call, as opposed to a discovery query. */
   served(address: string): void {
     this.reached(address);
-    this.answered = address;
+    this.lastResponder = address;
     const state = this.#servers.get(address);
     if (state !== undefined) state.avoidedUntil = 0;
   }
@@ -198,7 +198,7 @@ export class ServerTable {
     const state = this.#servers.get(address);
     if (state === undefined) return;
     const before = state.rttMs ?? rttMs;
-    state.rttMs = before + (rttMs - before) * rttShare;
+    state.rttMs = before + (rttMs - before) * rttWeight;
   }
 
   #add(endpoint: HostPort): ServerState {
@@ -220,16 +220,16 @@ export class ServerTable {
 }
 
 /**
- * Sorts servers for a call by health, then by the call's preference, then by table order. `answered` is the server that
+ * Sorts servers for a call by health, then by the call's preference, then by table order. `lastResponder` is the server that
  * responded most recently.
  */
 export function serversInOrder(
   prefers: PreferredServer,
   servers: readonly KnownServer[],
-  answered: string | undefined,
+  lastResponder: string | undefined,
   random: Random,
 ): readonly string[] {
-  const preference = preferenceOf(prefers, servers, answered);
+  const preference = preferenceOf(prefers, servers, lastResponder);
   const ranked = servers.map((server, index) => ({
     address: server.address,
     ranks: [healthRank(server), ...preference(server)],
@@ -247,21 +247,21 @@ type Preference = (server: KnownServer) => readonly number[];
 function preferenceOf(
   prefers: PreferredServer,
   servers: readonly KnownServer[],
-  answered: string | undefined,
+  lastResponder: string | undefined,
 ): Preference {
-  const lastAnswered = (server: KnownServer): number => (server.address === answered ? 0 : 1);
+  const recencyRank = (server: KnownServer): number => (server.address === lastResponder ? 0 : 1);
   switch (prefers) {
     case 'leader':
-      return (server) => [server.isLeader ? 0 : 1, lastAnswered(server)];
+      return (server) => [server.isLeader ? 0 : 1, recencyRank(server)];
     case 'follower':
       // Until the leader is known, followers cannot be identified, so prefer the last server that responded.
       return servers.some(({ isLeader }) => isLeader)
         ? (server) => [server.isLeader ? 1 : 0, server.inFlight]
-        : (server) => [lastAnswered(server)];
+        : (server) => [recencyRank(server)];
     case 'nearest':
-      return (server) => [server.rttMs ?? Number.POSITIVE_INFINITY, lastAnswered(server)];
+      return (server) => [server.rttMs ?? Number.POSITIVE_INFINITY, recencyRank(server)];
     case 'any':
-      return (server) => [lastAnswered(server)];
+      return (server) => [recencyRank(server)];
   }
 }
 

@@ -20,7 +20,7 @@ const limits = {
    */
   stallMs: 200,
   /** Interval for probing the other servers while the stalled server is unresponsive or has no leader. */
-  askOthersMs: 200,
+  probeOthersMs: 200,
   /** Delay before probing a server again that turned out to be merely slow. */
   recheckMs: 1000,
 } as const;
@@ -124,7 +124,7 @@ export class StallMonitor {
     // session, which a load balancer may route to a different server.
     const isOrphaned =
       session?.state === 'retired' && isDead({ silentMs: idleMs, rttMs, sentBytes });
-    if (isOrphaned && this.#canMove(attempt)) attempt.abandon?.(`${address} is not responding`);
+    if (isOrphaned && this.#canFailOver(attempt)) attempt.abandon?.(`${address} is not responding`);
     else if (idleMs >= limits.stallMs + 2 * rttMs && !this.#probes.has(address)) {
       void this.#probe(address);
     }
@@ -150,7 +150,8 @@ export class StallMonitor {
     const rttMs = this.#table.rttOf(address);
     let silentMs = 0;
     for (let passedMs = 0; !probe.done.signal.aborted; passedMs += limits.stepMs) {
-      if (passedMs % limits.askOthersMs === 0) this.#askAll(address, probe, passedMs > 2 * rttMs);
+      if (passedMs % limits.probeOthersMs === 0)
+        this.#probeAll(address, probe, passedMs > 2 * rttMs);
       const bytesRead = this.#connections.get(address)?.bytesRead;
       await sleep(limits.stepMs);
       const connection = this.#connections.get(address);
@@ -172,7 +173,7 @@ export class StallMonitor {
     }
   }
 
-  #askAll(address: string, probe: Probe, withOthers: boolean): void {
+  #probeAll(address: string, probe: Probe, withOthers: boolean): void {
     const { signal } = probe.done;
     const servers = withOthers ? this.#table.addresses : [address];
     for (const server of servers.filter((one) => !probe.pending.has(one))) {
@@ -192,19 +193,24 @@ export class StallMonitor {
     const isDeposed = verdict === 'deposed';
     const reason = `${address} ${isDeposed ? 'is not the leader' : 'is not responding'}`;
     for (const attempt of isDeposed ? attempts.filter(needsLeader) : attempts) {
-      if (this.#canMove(attempt)) attempt.abandon?.(reason);
+      if (this.#canFailOver(attempt)) attempt.abandon?.(reason);
     }
   }
 
-  #canMove({ address, kind: { repeat }, hasDeadline, mayHaveEffect }: MonitoredAttempt): boolean {
+  #canFailOver({
+    address,
+    kind: { repeat },
+    hasDeadline,
+    mayHaveEffect,
+  }: MonitoredAttempt): boolean {
     // With no other server to try, keep waiting unless the call has no deadline.
     if (this.#table.size < 2 && hasDeadline) return false;
     if (!mayHaveEffect || repeat === 'always') return true;
     // Retry a write only if the server deduplicates by request ID, which Go mökv does not. A cluster that has a cluster
     // ID has no Go mökv members.
     const { pin } = this.#connections;
-    const keepsIds = pin.id !== undefined || this.#connections.get(address)?.isMokv === true;
-    return repeat === 'by id' && keepsIds;
+    const deduplicates = pin.id !== undefined || this.#connections.get(address)?.isMokv === true;
+    return repeat === 'by id' && deduplicates;
   }
 }
 

@@ -17,7 +17,7 @@ afterEach(() => rm(directory, { recursive: true }));
 const run = async (texts: readonly string[]): Promise<readonly string[]> => {
   const kept = await AdminEvents.open(directory);
   const journal = new Journal(Date.now, kept.past);
-  journal.follow((event) => kept.keep(event));
+  journal.follow((event) => kept.append(event));
   journal.record({ code: 'stopping', node: 'n1' });
   for (const method of texts)
     journal.record({ code: 'admin', method, outcome: 'OK', actor: 'n1', object: {} });

@@ -2,7 +2,7 @@ import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { readSmallText } from '../../shared/files/small-file.ts';
-import { jsonOrNothing } from '../../shared/formats/json.ts';
+import { tryParseJson } from '../../shared/formats/json.ts';
 import type { JournalEvent } from '../observability/journal.ts';
 import { writeDataFile } from '../storage/directory.ts';
 
@@ -13,7 +13,7 @@ const limits = {
 
 export type AdminEvent = Omit<JournalEvent, 'cursor'>;
 
-const keptEvent = z.object({
+const storedEventSchema = z.object({
   timeMs: z.number(),
   type: z.literal('admin'),
   text: z.string(),
@@ -29,20 +29,20 @@ export class AdminEvents {
   #lines: string[];
   #inFile: number;
   /** Number of lines at the end of `#lines` that have not been written to the file yet. */
-  #due = 0;
+  #pending = 0;
   #work: Promise<void> | undefined;
 
   private constructor(path: string, text: string) {
     const lines = text.split('\n');
-    const isCutOff = lines.pop() !== '';
+    const isTruncated = lines.pop() !== '';
     const events = lines
-      .flatMap((line) => keptEvent.safeParse(jsonOrNothing(line)).data ?? [])
+      .flatMap((line) => storedEventSchema.safeParse(tryParseJson(line)).data ?? [])
       .slice(-limits.eventsMax);
     this.past = events;
     this.#path = path;
     this.#lines = events.map((event) => JSON.stringify(event));
     // Appending to a truncated line would corrupt the next event, so force the next write to replace the file.
-    this.#inFile = isCutOff ? limits.eventsMax * 2 : lines.length;
+    this.#inFile = isTruncated ? limits.eventsMax * 2 : lines.length;
   }
 
   static async open(dataDir: string): Promise<AdminEvents> {
@@ -52,10 +52,10 @@ export class AdminEvents {
     return new AdminEvents(path, text);
   }
 
-  keep({ cursor: _, ...event }: JournalEvent): void {
+  append({ cursor: _, ...event }: JournalEvent): void {
     if (event.type !== 'admin') return;
     this.#lines.push(JSON.stringify(event));
-    this.#due += 1;
+    this.#pending += 1;
     this.#work ??= this.#write();
   }
 
@@ -65,13 +65,13 @@ export class AdminEvents {
   }
 
   async #write(): Promise<void> {
-    while (this.#due > 0) {
-      const due = Math.min(this.#due, limits.eventsMax);
-      this.#due = 0;
+    while (this.#pending > 0) {
+      const pending = Math.min(this.#pending, limits.eventsMax);
+      this.#pending = 0;
       this.#lines = this.#lines.slice(-limits.eventsMax);
-      const isFull = this.#inFile + due > limits.eventsMax * 2;
-      const text = (isFull ? this.#lines : this.#lines.slice(-due)).join('\n');
-      this.#inFile = isFull ? this.#lines.length : this.#inFile + due;
+      const isFull = this.#inFile + pending > limits.eventsMax * 2;
+      const text = (isFull ? this.#lines : this.#lines.slice(-pending)).join('\n');
+      this.#inFile = isFull ? this.#lines.length : this.#inFile + pending;
       const written = isFull
         ? writeDataFile(this.#path, `${text}\n`)
         : appendFile(this.#path, `${text}\n`, { mode: 0o600 });

@@ -1,9 +1,9 @@
 import type { AdminAction } from '../../shared/events/cluster-event.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { LineWriter } from '../observability/line-writer.ts';
-import type { AuditedAct, AuditedCaller, AuditObject, AuditRecorder } from '../server/audit.ts';
+import type { AuditedAction, AuditedCaller, AuditObject, AuditRecorder } from '../server/audit.ts';
 import { KeyScope } from '../server/audit.ts';
-import { type Actor, type AuditRecord, lineOf } from './audit-record.ts';
+import { type Actor, type AuditRecord, formatAuditLine } from './audit-record.ts';
 
 export interface AuditLogOptions {
   readonly nodeName: string;
@@ -35,39 +35,39 @@ export class AuditLog implements AuditRecorder {
     return this.#options.writer.failure;
   }
 
-  record({ caller, ...act }: AuditedAct): void {
-    this.add(this.#recordOf(act, this.#actorOf(caller)));
+  record({ caller, ...act }: AuditedAction): void {
+    this.add(this.#buildRecord(act, this.#actorOf(caller)));
   }
 
   /** Records a membership, policy or certificate change initiated by the node itself. */
-  did(method: string, object: AuditObject, outcome = 'OK'): void {
+  recordNodeAction(method: string, object: AuditObject, outcome = 'OK'): void {
     this.add({ ...this.#ownRecord('admin', method, object), outcome });
   }
 
   /** Records node startup or shutdown. */
-  ran(method: 'Start' | 'Stop', object: AuditObject): void {
+  recordLifecycle(method: 'Start' | 'Stop', object: AuditObject): void {
     this.add(this.#ownRecord('node', method, object));
   }
 
   /** Returns the placeholder line for records that could not be written. */
-  lineOfLost(records: number): string {
-    return lineOf(this.#ownRecord('node', 'LoseRecords', { records }));
+  formatLostRecords(records: number): string {
+    return formatAuditLine(this.#ownRecord('node', 'LoseRecords', { records }));
   }
 
   /** Adds a prebuilt record, such as one for an offline operation. */
   add(record: AuditRecord): void {
     const { writer, journal } = this.#options;
-    writer.write(lineOf(record));
-    const event = eventOf(record);
+    writer.write(formatAuditLine(record));
+    const event = toAdminEvent(record);
     if (event !== undefined) journal.record(event);
   }
 
   #ownRecord(kind: AuditRecord['kind'], method: string, object: AuditObject): AuditRecord {
     const act = { kind, method: `node/${method}`, object, outcome: 'OK' };
-    return this.#recordOf(act, { node: this.#options.nodeName });
+    return this.#buildRecord(act, { node: this.#options.nodeName });
   }
 
-  #recordOf(act: Omit<AuditRecord, 'time' | 'node' | 'actor'>, actor: Actor): AuditRecord {
+  #buildRecord(act: Omit<AuditRecord, 'time' | 'node' | 'actor'>, actor: Actor): AuditRecord {
     const { nodeName: node } = this.#options;
     return { ...act, time: this.#time(), node, cluster: this.clusterId(), actor };
   }
@@ -102,20 +102,20 @@ export class AuditLog implements AuditRecorder {
 }
 
 /** Audit record fields to omit from events, because they contain access rules, which reveal key names. */
-const rulesOfPolicy = new Set(['added', 'removed']);
+const policyRuleFields = new Set(['added', 'removed']);
 
 /**
  * Builds the `mokv events` entry for an admin action. Omits key names, because anyone with the observe permission can
  * read events. Returns undefined for other records and for denied calls, which already have an event.
  */
-function eventOf(record: AuditRecord): AdminAction | undefined {
+function toAdminEvent(record: AuditRecord): AdminAction | undefined {
   const { kind, method, object, outcome, actor } = record;
   if (kind !== 'admin' || outcome === 'PERMISSION_DENIED' || outcome === 'UNAUTHENTICATED') {
     return undefined;
   }
   const details = Object.entries(object)
-    .filter(([name]) => !rulesOfPolicy.has(name))
-    .map(([name, value]) => [name, shown(`${value}`)]);
+    .filter(([name]) => !policyRuleFields.has(name))
+    .map(([name, value]) => [name, abbreviateDigest(`${value}`)]);
   return {
     code: 'admin',
     method,
@@ -126,7 +126,7 @@ function eventOf(record: AuditRecord): AdminAction | undefined {
 }
 
 /** Shortens a SHA-256 digest and returns other values unchanged. */
-function shown(value: string): string {
+function abbreviateDigest(value: string): string {
   return /^[0-9a-f]{64}$/.test(value) ? value.slice(0, 12) : value;
 }
 

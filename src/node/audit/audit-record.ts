@@ -1,8 +1,8 @@
 import { appendFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readSmallText } from '../../shared/files/small-file.ts';
-import { jsonOrNothing } from '../../shared/formats/json.ts';
-import type { AuditedAct } from '../server/audit.ts';
+import { tryParseJson } from '../../shared/formats/json.ts';
+import type { AuditedAction } from '../server/audit.ts';
 
 /** Who performed an action: a client, the node itself, or an OS user running an offline command. */
 export type Actor =
@@ -16,13 +16,13 @@ export type Actor =
   | { readonly system_user: string; readonly host: string };
 
 /** One line of the audit log. docs/running/audit.md describes its fields. */
-export interface AuditRecord extends Omit<AuditedAct, 'caller' | 'kind'> {
+export interface AuditRecord extends Omit<AuditedAction, 'caller' | 'kind'> {
   /** ISO 8601 in UTC, with milliseconds. */
   readonly time: string;
   readonly node: string;
   readonly cluster?: string | undefined;
   /** `node` marks lifecycle events such as startup. */
-  readonly kind: AuditedAct['kind'] | 'node';
+  readonly kind: AuditedAction['kind'] | 'node';
   readonly actor: Actor;
 }
 
@@ -32,19 +32,19 @@ const actorTexts = new WeakMap<Actor, string>();
  * Formats a record as one line of JSON. Built by hand because JSON.stringify on the whole record is three times slower,
  * mostly due to the actor, which is cached per connection. The interpolated fields never need escaping.
  */
-export function lineOf(record: AuditRecord): string {
+export function formatAuditLine(record: AuditRecord): string {
   const { time, node, cluster, kind, actor, method, operation, object, outcome, revision } = record;
   let actorText = actorTexts.get(actor);
   if (actorText === undefined) {
     actorText = JSON.stringify(actor);
     actorTexts.set(actor, actorText);
   }
-  const place = cluster === undefined ? '' : `"cluster":"${cluster}",`;
-  const what = operation === undefined ? '' : `"operation":"${operation}",`;
-  const end = revision === undefined ? '' : `,"revision":${revision}`;
+  const clusterField = cluster === undefined ? '' : `"cluster":"${cluster}",`;
+  const operationField = operation === undefined ? '' : `"operation":"${operation}",`;
+  const revisionField = revision === undefined ? '' : `,"revision":${revision}`;
   return (
-    `{"time":"${time}","node":"${node}",${place}"kind":"${kind}","actor":${actorText},` +
-    `"method":"${method}",${what}"object":${JSON.stringify(object)},"outcome":"${outcome}"${end}}\n`
+    `{"time":"${time}","node":"${node}",${clusterField}"kind":"${kind}","actor":${actorText},` +
+    `"method":"${method}",${operationField}"object":${JSON.stringify(object)},"outcome":"${outcome}"${revisionField}}\n`
   );
 }
 
@@ -57,14 +57,14 @@ export class OfflineRecords {
   }
 
   /** Resolves once the record is flushed to disk. */
-  async leave(record: AuditRecord): Promise<void> {
-    await appendFile(this.#path, lineOf(record), { mode: 0o600, flush: true });
+  async append(record: AuditRecord): Promise<void> {
+    await appendFile(this.#path, formatAuditLine(record), { mode: 0o600, flush: true });
   }
 
   async read(): Promise<readonly AuditRecord[]> {
     const text = await readSmallText(this.#path).catch(() => '');
     // A power failure may have left the last line incomplete.
-    return text.split('\n').flatMap((line) => jsonOrNothing(line) ?? []) as AuditRecord[];
+    return text.split('\n').flatMap((line) => tryParseJson(line) ?? []) as AuditRecord[];
   }
 
   async remove(): Promise<void> {

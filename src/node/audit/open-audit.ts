@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/files/file-error.ts';
+import { toFileError } from '../../shared/files/file-error.ts';
 import { version } from '../../shared/version.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { Alarms } from '../observability/alarms.ts';
@@ -11,7 +11,7 @@ import type { Metrics } from '../observability/metrics.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import { onSpareThread } from '../runtime/spare-threads.ts';
-import type { Reserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/reserve.ts';
 import { AdminEvents } from './admin-events.ts';
 import { AuditLog } from './audit-log.ts';
 import { OfflineRecords } from './audit-record.ts';
@@ -20,7 +20,7 @@ export interface OpenAuditOptions {
   readonly config: Pick<NodeConfig, 'audit' | 'dataDir' | 'nodeName'>;
   readonly log: Logger;
   readonly metrics: Metrics;
-  readonly reserve: Reserve;
+  readonly reserve: DiskReserve;
 }
 
 const streams: Readonly<Record<string, number>> = { stdout: 1, stderr: 2 };
@@ -36,50 +36,50 @@ export async function openAudit(
 ): Promise<{ readonly audit: AuditLog; readonly journal: Journal; readonly alarms: Alarms }> {
   const { audit: settings, dataDir, nodeName } = config;
   const file = new LineFile(streams[settings.file] ?? settings.file, reserve);
-  await file.follow().catch((error: unknown) => refuseWrongFile(settings.file, error));
-  const kept = await AdminEvents.open(dataDir);
-  shutdown.addWriter(() => kept.close());
-  const journal = new Journal(Date.now, kept.past);
-  journal.follow((event) => kept.keep(event));
+  await file.ensureOpen().catch((error: unknown) => rejectUnusableAuditFile(settings.file, error));
+  const adminEvents = await AdminEvents.open(dataDir);
+  shutdown.addWriter(() => adminEvents.close());
+  const journal = new Journal(Date.now, adminEvents.past);
+  journal.follow((event) => adminEvents.append(event));
   const alarms = new Alarms(log, journal);
   const writer = new LineWriter({
     file,
     // Bypass the shared I/O queue if the audit file is in the data directory. Such a file hangs only if the whole node
     // does, so it should not wait behind I/O on other mounts.
     onThread: dirname(settings.file) === dataDir ? (work) => work() : onSpareThread,
-    lostLine: (count) => audit.lineOfLost(count),
+    lostLine: (count) => audit.formatLostRecords(count),
     onLost: () => metrics.auditRecordLost(),
     onFailed: (reason) => {
       log.error({ file: settings.file, reason }, 'audit records are not written');
       journal.record({ code: 'audit-failed', message: reason });
     },
-    onWorksAgain: () => {
+    onRecovered: () => {
       log.info({ file: settings.file }, 'audit records are written again');
       journal.record({ code: 'audit-resumed' });
     },
   });
   const audit = new AuditLog({ nodeName, keys: settings, writer, journal });
   shutdown.addWriter(async () => {
-    audit.ran('Stop', {});
+    audit.recordLifecycle('Stop', {});
     const lost = await writer.close();
     if (lost > 0) log.error({ file: settings.file, lost }, 'audit records are lost');
   });
-  const left = new OfflineRecords(dataDir);
-  const records = await left.read();
+  const offline = new OfflineRecords(dataDir);
+  const records = await offline.read();
   for (const record of records) audit.add(record);
-  audit.ran('Start', { version });
+  audit.recordLifecycle('Start', { version });
   if (records.length > 0) {
     // Delete the file of offline records once they are in the audit log. If that fails, the next startup logs them
     // again.
     void writer
       .whenWritten()
-      .then((isWritten) => (isWritten ? left.remove().catch(() => undefined) : undefined));
+      .then((isWritten) => (isWritten ? offline.remove().catch(() => undefined) : undefined));
   }
   return { audit, journal, alarms };
 }
 
-export function refuseWrongFile(file: string, cause: unknown): void {
-  const { code, message } = fileErrorOf(cause, 'write', file);
+export function rejectUnusableAuditFile(file: string, cause: unknown): void {
+  const { code, message } = toFileError(cause, 'write', file);
   // A full disk must not block startup. The writer reports the failure and retries.
   if (code === 'DISK') return;
   throw new MokvError(code, `audit-file: ${message}`, {

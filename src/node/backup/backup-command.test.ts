@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { runBackupCommand, wordsWithoutShell } from './backup-command.ts';
+import { runBackupCommand, splitCommand } from './backup-command.ts';
 
 const never = new AbortController().signal;
 let dir: string;
@@ -51,13 +51,8 @@ it('kills the whole process tree', async () => {
 it('accepts a program and its arguments when there is no shell', () => {
   // biome-ignore lint/suspicious/noTemplateCurlyInString: this is a shell variable
   const command = ' /bin/up "$MOKV_BACKUP_FILE"  --from=${MOKV_BACKUP_FILE} s3://b/';
-  expect(wordsWithoutShell(command, '/a $&')).toEqual([
-    '/bin/up',
-    '/a $&',
-    '--from=/a $&',
-    's3://b/',
-  ]);
-  expect(() => wordsWithoutShell('gzip < $MOKV_BACKUP_FILE', '/a')).toThrow(
+  expect(splitCommand(command, '/a $&')).toEqual(['/bin/up', '/a $&', '--from=/a $&', 's3://b/']);
+  expect(() => splitCommand('gzip < $MOKV_BACKUP_FILE', '/a')).toThrow(
     'backup-command contains shell syntax (<), but /bin/sh does not exist',
   );
 });

@@ -31,7 +31,7 @@ export async function runBackupCommand(
 ): Promise<void> {
   const [program = '', ...words] = existsSync(shell)
     ? [shell, '-c', command]
-    : wordsWithoutShell(command, file);
+    : splitCommand(command, file);
   // biome-ignore lint/style/noProcessEnv: an upload needs the credentials and the PATH of the service
   const { env, mark } = markEnvironment({ ...process.env, [fileVariable]: file });
   const child = spawn(program, words, { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
@@ -41,14 +41,14 @@ export async function runBackupCommand(
       output = (output + text).slice(-limits.outputCharacters);
     });
   }
-  const ending = await endOf(child, mark, signal);
-  if (ending === undefined) return;
+  const failure = await waitForFailure(child, mark, signal);
+  if (failure === undefined) return;
   const printed = output.trim().replaceAll(/\s+/g, ' ');
-  throw new Error(`backup-command ${ending}${printed && `: ${printed}`}`);
+  throw new Error(`backup-command ${failure}${printed && `: ${printed}`}`);
 }
 
 /** Resolves to a description of the failure, or undefined on success. */
-async function endOf(
+async function waitForFailure(
   child: ChildProcess,
   mark: TreeMark,
   signal: AbortSignal,
@@ -75,7 +75,7 @@ async function endOf(
 }
 
 /** Splits the command into a program and arguments on systems with no shell. Only $MOKV_BACKUP_FILE is expanded. */
-export function wordsWithoutShell(command: string, file: string): string[] {
+export function splitCommand(command: string, file: string): string[] {
   const variable = new RegExp(`("?)\\$(?:${fileVariable}\\b|\\{${fileVariable}\\})\\1`, 'g');
   const [syntax] = /[|&;<>$`'"\\]/.exec(command.replaceAll(variable, '')) ?? [];
   if (syntax !== undefined) {

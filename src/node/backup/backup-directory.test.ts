@@ -6,7 +6,7 @@ import { readSnapshotFile } from '../../api/snapshot-file.ts';
 import { drainKeys } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
-import { Reserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/reserve.ts';
 import { BackupDirectory } from './backup-directory.ts';
 
 const origin = { node: 'db-1.lan', timeMs: Date.UTC(2026, 0, 2, 3, 4, 5, 6), index: 12 };
@@ -17,7 +17,7 @@ let directory: BackupDirectory;
 
 beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'mokv-backups-'));
-  directory = new BackupDirectory(dir, 'c1', new Reserve());
+  directory = new BackupDirectory(dir, 'c1', new DiskReserve());
 });
 
 afterEach(() => rm(dir, { recursive: true }));
@@ -40,8 +40,8 @@ it('removes a file that fails verification', async () => {
 });
 
 it('removes a file that would use the space reserved for the data directory', async () => {
-  const reserve = new Reserve();
-  await reserve.keepFor(dir);
+  const reserve = new DiskReserve();
+  await reserve.enableFor(dir);
   reserve.snapshotBytes = () => Number.MAX_SAFE_INTEGER;
   const parts = snapshotParts(new Store().view(), source);
   const saved = new BackupDirectory(dir, 'c1', reserve).save(origin, parts, never);

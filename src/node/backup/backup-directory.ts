@@ -8,7 +8,7 @@ import {
 } from '../../api/snapshot-file.ts';
 import { failedTo } from '../../shared/files/file-error.ts';
 import { onSpareThread } from '../runtime/spare-threads.ts';
-import type { Reserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/reserve.ts';
 
 /** Matches backup file names: mokv-SERIES-TIME-INDEX-NODE.snap, with a .part suffix until the file is verified. */
 const namePattern = /^mokv-([0-9a-z]+)-\d{8}T\d{6}Z-(\d+)-(.+)\.snap(\.part)?$/;
@@ -21,7 +21,7 @@ export interface BackupOrigin {
   readonly index: number;
 }
 
-interface Found {
+interface BackupFile {
   readonly name: string;
   readonly index: number;
   readonly node: string;
@@ -35,9 +35,9 @@ interface Found {
 export class BackupDirectory {
   readonly #path: string;
   readonly #series: string;
-  readonly #reserve: Pick<Reserve, 'check'>;
+  readonly #reserve: Pick<DiskReserve, 'check'>;
 
-  constructor(path: string, series: string, reserve: Pick<Reserve, 'check'>) {
+  constructor(path: string, series: string, reserve: Pick<DiskReserve, 'check'>) {
     this.#path = path;
     this.#series = series;
     this.#reserve = reserve;
@@ -55,9 +55,9 @@ export class BackupDirectory {
   ): Promise<{ readonly file: string; readonly bytes: number }> {
     const time = new Date(timeMs).toISOString().replaceAll(/[-:]|\.\d+/g, '');
     const file = join(this.#path, `mokv-${this.#series}-${time}-${index}-${node}.snap`);
-    const goOn = (): void => signal.throwIfAborted();
-    const verify = (part: string) => readSnapshotFile(part, goOn);
-    const pieces = this.#whileThereIsRoom(snapshotBytes(parts, goOn));
+    const checkAborted = (): void => signal.throwIfAborted();
+    const verify = (part: string) => readSnapshotFile(part, checkAborted);
+    const pieces = this.#withSpaceCheck(snapshotBytes(parts, checkAborted));
     return { file, bytes: await onSpareThread(() => writeSnapshotFile(file, pieces, verify)) };
   }
 
@@ -70,19 +70,19 @@ export class BackupDirectory {
   }
 
   /** Removes partial backups that the matching nodes left behind in a crash. */
-  async removePartial(isOf: (node: string) => boolean): Promise<void> {
+  async removePartial(matchesNode: (node: string) => boolean): Promise<void> {
     const found = await this.#list();
-    await this.#remove(found.filter(({ isPartial, node }) => isPartial && isOf(node)));
+    await this.#remove(found.filter(({ isPartial, node }) => isPartial && matchesNode(node)));
   }
 
-  async *#whileThereIsRoom(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  async *#withSpaceCheck(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const piece of pieces) {
       await this.#reserve.check(this.#path, piece.length);
       yield piece;
     }
   }
 
-  async #list(): Promise<Found[]> {
+  async #list(): Promise<BackupFile[]> {
     const names = await onSpareThread(() => readdir(this.#path)).catch(
       failedTo('read', this.#path),
     );
@@ -93,7 +93,7 @@ export class BackupDirectory {
     });
   }
 
-  async #remove(files: readonly Found[]): Promise<void> {
+  async #remove(files: readonly BackupFile[]): Promise<void> {
     for (const { name } of files) {
       const path = join(this.#path, name);
       // In a shared directory, another node may already have removed the file.

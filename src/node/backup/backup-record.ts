@@ -28,15 +28,15 @@ export function emptyRecord(cluster: string | undefined): BackupRecord {
 
 /** Returns undefined if the file is missing or corrupt. At worst, this causes one extra backup. */
 export function readRecord(dataDir: string): Promise<BackupRecord | undefined> {
-  return readSmallText(pathIn(dataDir))
+  return readSmallText(recordPath(dataDir))
     .then((text) => recordSchema.parse(JSON.parse(text)))
     .catch(() => undefined);
 }
 
 export function writeRecord(dataDir: string, record: BackupRecord): Promise<void> {
-  return writeDataFile(pathIn(dataDir), `${JSON.stringify(record)}\n`);
+  return writeDataFile(recordPath(dataDir), `${JSON.stringify(record)}\n`);
 }
 
-function pathIn(dataDir: string): string {
+function recordPath(dataDir: string): string {
   return join(dataDir, 'backup.json');
 }

@@ -7,7 +7,7 @@ import { until } from '../../../test/support/poll.ts';
 import { FakeNode } from '../../../test/support/server/fake-node.ts';
 import { readSnapshotFile } from '../../api/snapshot-file.ts';
 import { Journal } from '../observability/journal.ts';
-import { Reserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/reserve.ts';
 import { readRecord } from './backup-record.ts';
 import { Backups } from './backups.ts';
 
@@ -69,7 +69,7 @@ async function createPlace({ onTestFinished }: TestContext) {
       journal,
       log: new CapturedLog(),
       record: undefined,
-      reserve: new Reserve(),
+      reserve: new DiskReserve(),
       settings: { directory, everyMs: 1000, keep: 1, command },
       readiness: { hasCaughtUp: true },
     });

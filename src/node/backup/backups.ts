@@ -5,29 +5,29 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { version } from '../../shared/version.ts';
 import type { BackupSettings } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
-import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
+import { gossipTags, isInOtherCluster } from '../membership/reconcile-steps.ts';
 import type { Journal } from '../observability/journal.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
 import { BackupData } from '../server/backup-data.ts';
 import type { LocalNode } from '../server/local-node.ts';
-import type { Reserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/reserve.ts';
 import { runBackupCommand } from './backup-command.ts';
 import { BackupDirectory } from './backup-directory.ts';
 import { type BackupRecord, emptyRecord, writeRecord } from './backup-record.ts';
 import {
   advance,
   type Clock,
-  firstSchedule,
-  isOfLaterPeriod,
-  isOfThisPeriod,
+  formatReportTag,
+  initialSchedule,
+  isInCurrentPeriod,
+  isInFuturePeriod,
   isOwnTurn,
+  parseReportTag,
   type Report,
-  reportOf,
   retryMs,
   type Schedule,
-  tagOf,
 } from './schedule.ts';
 
 const limits = {
@@ -40,12 +40,12 @@ const limits = {
 export interface BackupsOptions {
   readonly settings: BackupSettings;
   readonly dataDir: string;
-  readonly reserve: Pick<Reserve, 'check'>;
+  readonly reserve: Pick<DiskReserve, 'check'>;
   /** The state persisted by the node's previous run. */
   readonly record: BackupRecord | undefined;
   readonly node: Pick<
     LocalNode,
-    'id' | 'isOutvoted' | 'clusterId' | 'status' | 'readBarrier' | 'view' | 'views' | 'spools'
+    'id' | 'isDiverged' | 'clusterId' | 'status' | 'readBarrier' | 'view' | 'views' | 'spools'
   >;
   readonly readiness: { readonly hasCaughtUp: boolean };
   readonly journal: Journal;
@@ -62,9 +62,9 @@ type Saved = NonNullable<BackupRecord['saved']>;
 /** Runs scheduled backups: publishes this node's backup status over gossip, and saves a backup when its turn comes. */
 export class Backups {
   readonly #options: BackupsOptions;
-  readonly #inTurn = serialQueue();
+  readonly #serialize = serialQueue();
   /** The record waiting to be written to disk. */
-  #wanted: BackupRecord | undefined;
+  #pending: BackupRecord | undefined;
   /** The record last written to disk. */
   #written: BackupRecord | undefined;
   #record: BackupRecord;
@@ -84,7 +84,7 @@ export class Backups {
     this.#options = options;
     this.#record =
       record && record.cluster === node.clusterId ? record : emptyRecord(node.clusterId);
-    this.#schedule = firstSchedule(this.#record.newest);
+    this.#schedule = initialSchedule(this.#record.newest);
   }
 
   get record(): BackupRecord {
@@ -110,9 +110,9 @@ export class Backups {
   /** Aborts any backup in progress without waiting for it. Another node takes over. */
   async close(): Promise<void> {
     this.#timer?.close();
-    const written = this.#keep(this.#record);
+    const written = this.#persist(this.#record);
     this.#isClosed = true;
-    this.#step?.abort(stopping());
+    this.#step?.abort(shutdownError());
     await written;
   }
 
@@ -120,17 +120,19 @@ export class Backups {
     const { node, readiness } = this.#options;
     const clock = this.#clock();
     const { leader, configuration } = node.status().raft;
-    this.#forgetOutdated(clock);
+    this.#clearOutdated(clock);
     this.#others = pool.members().flatMap((member) => {
       const { name, status, tags } = member;
       const isMember = configuration.servers.some(({ id }) => id === name);
-      const counts = isMember && status === 'alive' && !isOfOtherCluster(member, node.clusterId);
-      return (counts && name !== node.id && reportOf(name, tags.get(gossipTags.backup))) || [];
+      const counts = isMember && status === 'alive' && !isInOtherCluster(member, node.clusterId);
+      return (
+        (counts && name !== node.id && parseReportTag(name, tags.get(gossipTags.backup))) || []
+      );
     });
     const { saved, failure } = this.#record;
     const times = { savedMs: saved?.timeMs ?? 0, failedMs: failure?.timeMs ?? 0 };
     const own = { node: node.id, ...times, isSaving: this.#isSaving };
-    pool.setTag(gossipTags.backup, tagOf(own));
+    pool.setTag(gossipTags.backup, formatReportTag(own));
     this.#schedule = advance(this.#schedule, {
       ...clock,
       self: node.id,
@@ -142,19 +144,19 @@ export class Backups {
     if (!this.#isBusy && readiness.hasCaughtUp) void this.#work(clock);
   }
 
-  #forgetOutdated(clock: Clock): void {
+  #clearOutdated(clock: Clock): void {
     const { clusterId } = this.#options.node;
     if (this.#record.cluster !== clusterId) {
       this.#record = emptyRecord(clusterId);
-      this.#schedule = firstSchedule(undefined);
+      this.#schedule = initialSchedule(undefined);
     }
     const { newest, saved, failure } = this.#record;
-    if (saved && isOfLaterPeriod(saved.timeMs, clock)) this.#change({ saved: undefined });
+    if (saved && isInFuturePeriod(saved.timeMs, clock)) this.#change({ saved: undefined });
     // Clear this node's failure once any node has saved a backup in a later period. Otherwise it could be reported for
     // months, because a fallback node rarely saves a backup itself.
-    const isOvertaken =
-      isOfThisPeriod(newest?.timeMs, clock) && !isOfThisPeriod(failure?.timeMs, clock);
-    if (failure && isOvertaken) this.#change({ failure: undefined });
+    const isSuperseded =
+      isInCurrentPeriod(newest?.timeMs, clock) && !isInCurrentPeriod(failure?.timeMs, clock);
+    if (failure && isSuperseded) this.#change({ failure: undefined });
   }
 
   async #work(clock: Clock): Promise<void> {
@@ -164,11 +166,11 @@ export class Backups {
     try {
       if (!this.#isPrepared) await this.#prepare();
       else if (isOwnTurn(this.#schedule, clock)) await this.#backUp();
-      else if (failure?.ofCommand && saved && isOfThisPeriod(saved.timeMs, clock)) {
+      else if (failure?.ofCommand && saved && isInCurrentPeriod(saved.timeMs, clock)) {
         await this.#runCommand(saved);
       }
     } catch (error) {
-      this.#failed(messageOf(error), { ofCommand: false });
+      this.#recordFailure(messageOf(error), { ofCommand: false });
     } finally {
       this.#isBusy = false;
     }
@@ -191,12 +193,12 @@ export class Backups {
   async #backUp(): Promise<void> {
     const { node, settings } = this.#options;
     const timeMs = Date.now();
-    if (!(await this.#hasEverything())) return;
+    if (!(await this.#confirmTurn())) return;
     this.#isSaving = true;
     try {
       // Record a failure up front in case the node crashes. Any other result overwrites it.
       const reason = 'the node exited while saving a backup or running backup-command';
-      await this.#keep({ ...this.#record, failure: { timeMs, reason, ofCommand: false } });
+      await this.#persist({ ...this.#record, failure: { timeMs, reason, ofCommand: false } });
       const directory = this.#directory();
       const saved = await this.#save(directory, timeMs);
       if (saved === undefined) return;
@@ -217,9 +219,9 @@ export class Backups {
    * Waits until all acknowledged writes are applied, then returns whether it is still this node's turn. A lagging,
    * partitioned or diverged node skips its turn without recording a failure.
    */
-  #hasEverything(): Promise<boolean> {
+  #confirmTurn(): Promise<boolean> {
     return this.#options.node.readBarrier().then(
-      () => !this.#options.node.isOutvoted && isOwnTurn(this.#schedule, this.#clock()),
+      () => !this.#options.node.isDiverged && isOwnTurn(this.#schedule, this.#clock()),
       () => false,
     );
   }
@@ -234,7 +236,7 @@ export class Backups {
     let saving: Promise<{ readonly file: string; readonly bytes: number }> | undefined;
     try {
       using data = new BackupData(node, view, { cancel: (error) => this.#step?.abort(error) });
-      const { file, bytes } = await this.#inTime((signal) => {
+      const { file, bytes } = await this.#withTimeout((signal) => {
         saving = directory
           .removePartial((name) => name === node.id)
           .then(() => directory.save(origin, snapshotParts(view, source, data), signal));
@@ -249,7 +251,7 @@ export class Backups {
       journal.record({ code: 'backup-saved', file, keys, revision });
       return { timeMs, file, bytes, durationMs };
     } catch (error) {
-      this.#failed(`no backup was saved: ${messageOf(error)}`, { ofCommand: false });
+      this.#recordFailure(`no backup was saved: ${messageOf(error)}`, { ofCommand: false });
       // Let other nodes take over now, since the directory may hang for hours.
       this.#isSaving = false;
       await saving?.catch(() => undefined);
@@ -263,17 +265,17 @@ export class Backups {
     const { command } = settings;
     try {
       if (command !== undefined) {
-        await this.#inTime((signal) => runBackupCommand(command, saved.file, signal));
+        await this.#withTimeout((signal) => runBackupCommand(command, saved.file, signal));
         journal.record({ code: 'backup-command-succeeded', file: saved.file });
       }
       this.#change({ saved, failure: undefined });
     } catch (error) {
-      this.#failed(messageOf(error), { ofCommand: true });
+      this.#recordFailure(messageOf(error), { ofCommand: true });
       this.#change({ saved });
     }
   }
 
-  #failed(reason: string, { ofCommand }: { readonly ofCommand: boolean }): void {
+  #recordFailure(reason: string, { ofCommand }: { readonly ofCommand: boolean }): void {
     if (this.#isClosed) return;
     const { settings, journal, log } = this.#options;
     this.#retryAtMs = performance.now() + retryMs(settings.everyMs);
@@ -284,27 +286,27 @@ export class Backups {
 
   #change(change: Partial<BackupRecord>): void {
     this.#record = { ...this.#record, ...change };
-    void this.#keep(this.#record);
+    void this.#persist(this.#record);
   }
 
-  async #keep(record: BackupRecord): Promise<void> {
+  async #persist(record: BackupRecord): Promise<void> {
     if (this.#isClosed) return;
     const { dataDir, log } = this.#options;
-    this.#wanted = record;
+    this.#pending = record;
     // Coalesce queued writes on a slow disk, and skip the write at shutdown if the record is unchanged.
     const write = async (): Promise<void> => {
-      const wanted = this.#wanted ?? record;
+      const wanted = this.#pending ?? record;
       if (wanted !== this.#written) await writeRecord(dataDir, wanted);
       this.#written = wanted;
     };
-    await this.#inTurn(write).catch((error: unknown) =>
+    await this.#serialize(write).catch((error: unknown) =>
       log.warn({ reason: messageOf(error) }, 'the state of the backups was not written'),
     );
   }
 
   /** Runs a step with a signal that aborts on timeout or shutdown. */
-  async #inTime<Result>(run: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
-    if (this.#isClosed) throw stopping();
+  async #withTimeout<Result>(run: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    if (this.#isClosed) throw shutdownError();
     const { everyMs } = this.#options.settings;
     const limitMs = Math.min(Math.max(everyMs / 3, limits.stepMsMin), limits.stepMsMax);
     const step = new AbortController();
@@ -330,6 +332,6 @@ export class Backups {
   }
 }
 
-function stopping(): MokvError {
+function shutdownError(): MokvError {
   return new MokvError('UNAVAILABLE', 'the node is shutting down');
 }

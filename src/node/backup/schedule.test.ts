@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import {
   advance,
-  firstSchedule,
+  formatReportTag,
+  initialSchedule,
   isOwnTurn,
+  parseReportTag,
   type Report,
-  reportOf,
   retryMs,
   type Schedule,
-  tagOf,
 } from './schedule.ts';
 
 const everyMs = 600_000;
@@ -16,7 +16,7 @@ const savingMs = 20_000;
 
 class TestNode {
   report: Report;
-  schedule: Schedule = firstSchedule(undefined);
+  schedule: Schedule = initialSchedule(undefined);
   /** `cutOff` and `lagging` nodes are both alive in the gossip pool, but a `cutOff` node has no leader. */
   state: 'up' | 'down' | 'cutOff' | 'lagging' | 'failing' = 'up';
   clockOffsetMs = 0;
@@ -29,7 +29,7 @@ class TestNode {
   }
 
   restart(): void {
-    this.schedule = firstSchedule(this.schedule.newest);
+    this.schedule = initialSchedule(this.schedule.newest);
     this.report = { ...this.report, isSaving: false };
     this.state = 'up';
   }
@@ -183,7 +183,10 @@ describe('the schedule', () => {
 
 it('parses its own tag and tags with extra fields, and rejects others', () => {
   const report = { node: 'n1', savedMs: 1_798_000_000_000, failedMs: 0, isSaving: true };
-  expect(reportOf('n1', tagOf(report))).toEqual(report);
-  expect(reportOf('n1', `${tagOf(report)},more`)).toEqual(report);
-  expect([reportOf('n1', undefined), reportOf('n1', 'daily')]).toEqual([undefined, undefined]);
+  expect(parseReportTag('n1', formatReportTag(report))).toEqual(report);
+  expect(parseReportTag('n1', `${formatReportTag(report)},more`)).toEqual(report);
+  expect([parseReportTag('n1', undefined), parseReportTag('n1', 'daily')]).toEqual([
+    undefined,
+    undefined,
+  ]);
 });

@@ -42,7 +42,7 @@ export interface Clock {
 }
 
 /** A node's current view of the cluster: the input to each scheduling step. */
-export interface Moment extends Clock {
+export interface ScheduleInput extends Clock {
   readonly self: string;
   /** Undefined while this node has no leader or has not caught up since startup. */
   readonly leader: string | undefined;
@@ -55,36 +55,36 @@ export interface Schedule {
   /** The latest cluster backup known to this node. */
   readonly newest: Success | undefined;
   /** This node's zero-based queue position and when it was assigned. Undefined while the node is not queued. */
-  readonly line: { readonly place: number; readonly sinceMs: number } | undefined;
+  readonly queue: { readonly position: number; readonly sinceMs: number } | undefined;
   /** The earliest monotonic time at which this node may join the queue. */
   readonly notBeforeMs: number;
 }
 
-export function firstSchedule(newest: Success | undefined): Schedule {
-  return { newest, line: undefined, notBeforeMs: 0 };
+export function initialSchedule(newest: Success | undefined): Schedule {
+  return { newest, queue: undefined, notBeforeMs: 0 };
 }
 
-export function advance(schedule: Schedule, moment: Moment): Schedule {
-  const { everyMs, nowMs, monotonicMs } = moment;
-  const newest = newestOf(schedule.newest, moment);
-  if (isOfThisPeriod(newest?.timeMs, moment)) {
-    if (newest === schedule.newest) return { ...schedule, line: undefined };
+export function advance(schedule: Schedule, input: ScheduleInput): Schedule {
+  const { everyMs, nowMs, monotonicMs } = input;
+  const newest = findNewest(schedule.newest, input);
+  if (isInCurrentPeriod(newest?.timeMs, input)) {
+    if (newest === schedule.newest) return { ...schedule, queue: undefined };
     // Wait after each new backup, so that a clock that jumps back and forth between periods does not trigger continuous
     // backups. The wait ends within the current period, so it has no effect if the clock is correct.
     const pauseMs = Math.min(everyMs / 4, everyMs - (nowMs % everyMs));
-    return { newest, line: undefined, notBeforeMs: monotonicMs + pauseMs };
+    return { newest, queue: undefined, notBeforeMs: monotonicMs + pauseMs };
   }
-  const place = monotonicMs < schedule.notBeforeMs ? undefined : placeOf(moment);
-  if (place === schedule.line?.place) return { ...schedule, newest };
-  const line = place === undefined ? undefined : { place, sinceMs: monotonicMs };
-  return { ...schedule, newest, line };
+  const position = monotonicMs < schedule.notBeforeMs ? undefined : queuePosition(input);
+  if (position === schedule.queue?.position) return { ...schedule, newest };
+  const queue = position === undefined ? undefined : { position: position, sinceMs: monotonicMs };
+  return { ...schedule, newest, queue };
 }
 
-export function isOwnTurn({ line }: Schedule, clock: Clock): boolean {
-  if (line === undefined) return false;
+export function isOwnTurn({ queue }: Schedule, clock: Clock): boolean {
+  if (queue === undefined) return false;
   // Even the first node in the queue waits half a time slot, because right after startup it has not yet received the
   // other nodes' backup reports.
-  return clock.monotonicMs - line.sinceMs >= (line.place + 0.5) * turnMs(clock.everyMs);
+  return clock.monotonicMs - queue.sinceMs >= (queue.position + 0.5) * turnMs(clock.everyMs);
 }
 
 function turnMs(everyMs: number): number {
@@ -96,7 +96,7 @@ export function retryMs(everyMs: number): number {
   return Math.min(Math.max(everyMs / 10, limits.retryMsMin), limits.retryMsMax);
 }
 
-export function isOfThisPeriod(timeMs: number | undefined, { everyMs, nowMs }: Clock): boolean {
+export function isInCurrentPeriod(timeMs: number | undefined, { everyMs, nowMs }: Clock): boolean {
   return timeMs !== undefined && Math.floor(timeMs / everyMs) === Math.floor(nowMs / everyMs);
 }
 
@@ -104,15 +104,15 @@ export function isOfThisPeriod(timeMs: number | undefined, { everyMs, nowMs }: C
  * Whether the time is in a future backup period, i.e. it came from a clock that is or was ahead. A backup with that
  * timestamp must not suppress the backups due before then.
  */
-export function isOfLaterPeriod(timeMs: number, { everyMs, nowMs }: Clock): boolean {
+export function isInFuturePeriod(timeMs: number, { everyMs, nowMs }: Clock): boolean {
   return Math.floor(timeMs / everyMs) > Math.floor(nowMs / everyMs);
 }
 
-function newestOf(known: Success | undefined, moment: Moment): Success | undefined {
+function findNewest(known: Success | undefined, input: ScheduleInput): Success | undefined {
   let newest = known;
-  for (const { node, savedMs } of moment.reports) {
-    if (savedMs === 0 || isOfLaterPeriod(savedMs, moment)) continue;
-    if (newest === undefined || savedMs > newest.timeMs || isOfLaterPeriod(newest.timeMs, moment)) {
+  for (const { node, savedMs } of input.reports) {
+    if (savedMs === 0 || isInFuturePeriod(savedMs, input)) continue;
+    if (newest === undefined || savedMs > newest.timeMs || isInFuturePeriod(newest.timeMs, input)) {
       newest = { node, timeMs: savedMs };
     }
   }
@@ -123,22 +123,22 @@ function newestOf(known: Success | undefined, moment: Moment): Success | undefin
  * Returns this node's position in the backup queue: followers by name, then the leader, then nodes whose backup failed
  * in this period.
  */
-function placeOf(moment: Moment): number | undefined {
-  const { self, leader, reports } = moment;
+function queuePosition(input: ScheduleInput): number | undefined {
+  const { self, leader, reports } = input;
   if (leader === undefined || reports.some(({ isSaving }) => isSaving)) return undefined;
   const rankOf = ({ node, failedMs }: Report): number =>
-    (isOfThisPeriod(failedMs, moment) ? 2 : 0) + (node === leader ? 1 : 0);
+    (isInCurrentPeriod(failedMs, input) ? 2 : 0) + (node === leader ? 1 : 0);
   return reports
     .toSorted((a, b) => rankOf(a) - rankOf(b) || (a.node < b.node ? -1 : 1))
     .findIndex(({ node }) => node === self);
 }
 
 /** The value of the gossip tag. Later versions may append fields. */
-export function tagOf({ savedMs, failedMs, isSaving }: Report): string {
+export function formatReportTag({ savedMs, failedMs, isSaving }: Report): string {
   return [savedMs, failedMs, isSaving ? 1 : 0].join();
 }
 
-export function reportOf(node: string, tag: string | undefined): Report | undefined {
+export function parseReportTag(node: string, tag: string | undefined): Report | undefined {
   const [, saved, failed, saving] = /^(\d{1,15}),(\d{1,15}),([01])/.exec(tag ?? '') ?? [];
   if (saved === undefined) return undefined;
   return { node, savedMs: Number(saved), failedMs: Number(failed), isSaving: saving === '1' };

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Spool } from '../server/local-node.ts';
-import type { Reserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/reserve.ts';
 import { UnlinkedFile } from '../storage/unlinked-file.ts';
 
 const limits = {
@@ -22,14 +22,14 @@ const limits = {
  */
 export class Spools {
   readonly #dataDir: string;
-  readonly #reserve: Pick<Reserve, 'check'>;
+  readonly #reserve: Pick<DiskReserve, 'check'>;
   /**
    * Serializes file I/O. Does not use `onSpareThread`, because a hung backup directory can block all of its threads.
    */
-  readonly #inTurn = serialQueue();
+  readonly #serialize = serialQueue();
   #count = 0;
 
-  constructor(dataDir: string, reserve: Pick<Reserve, 'check'>) {
+  constructor(dataDir: string, reserve: Pick<DiskReserve, 'check'>) {
     this.#dataDir = dataDir;
     this.#reserve = reserve;
   }
@@ -61,16 +61,16 @@ export class Spools {
       return chunk;
     };
     const close = async (): Promise<void> => {
-      await this.#inTurn(async () => opened?.file.close()).catch(() => undefined);
-      await this.#inTurn(async () => opened?.unlinked.free(), 'free').catch(() => undefined);
+      await this.#serialize(async () => opened?.file.close()).catch(() => undefined);
+      await this.#serialize(async () => opened?.unlinked.free(), 'free').catch(() => undefined);
       this.#count -= 1;
     };
     return {
       get length() {
         return lengths.length;
       },
-      write: (chunk) => this.#inTurn(() => write(chunk)),
-      read: () => this.#inTurn(read),
+      write: (chunk) => this.#serialize(() => write(chunk)),
+      read: () => this.#serialize(read),
       close: () => void close(),
     };
   }

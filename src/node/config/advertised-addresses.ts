@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort, isEveryAddress } from '../../shared/net/host-port.ts';
-import type { Place } from './value-rules.ts';
+import { formatHostPort, type HostPort, isWildcardAddress } from '../../shared/net/host-port.ts';
+import type { AdvertisedAddress } from './value-rules.ts';
 
 /** Debian's /etc/hosts maps the hostname to this loopback address, which other machines cannot reach. */
-export const debianOwnAddress = '127.0.1.1';
+export const debianHostnameAddress = '127.0.1.1';
 
 /** The addresses that the node advertises to peers and clients. */
 export interface AdvertisedValues {
@@ -15,7 +15,9 @@ export interface AdvertisedValues {
   readonly 'advertise-client-addr': HostPort;
 }
 
-type Written = { readonly [Name in keyof AdvertisedValues]: Place | undefined } & {
+type ConfiguredAddresses = {
+  readonly [Name in keyof AdvertisedValues]: AdvertisedAddress | undefined;
+} & {
   readonly 'bind-addr': HostPort;
   readonly 'rpc-port': number;
 };
@@ -26,28 +28,34 @@ type Written = { readonly [Name in keyof AdvertisedValues]: Place | undefined } 
  * @throws CONFIG if the machine has no address.
  */
 export function advertisedValues(
-  values: Written,
-  chosen: (bound: string) => string | undefined = ownAddress,
+  values: ConfiguredAddresses,
+  chosen: (bound: string) => string | undefined = detectLocalAddress,
 ): AdvertisedValues {
   const bound = values['bind-addr'];
-  const gossip = placed(values['advertise-addr'] ?? reachable(bound, chosen), bound.port);
-  const rpc = placed(values['advertise-rpc-addr'] ?? { host: gossip.host }, values['rpc-port']);
+  const gossip = withDefaultPort(values['advertise-addr'] ?? reachable(bound, chosen), bound.port);
+  const rpc = withDefaultPort(
+    values['advertise-rpc-addr'] ?? { host: gossip.host },
+    values['rpc-port'],
+  );
   return {
     'advertise-addr': gossip,
     'advertise-rpc-addr': rpc,
-    'advertise-client-addr': placed(values['advertise-client-addr'] ?? rpc, rpc.port),
+    'advertise-client-addr': withDefaultPort(values['advertise-client-addr'] ?? rpc, rpc.port),
   };
 }
 
-function placed({ host, port }: Partial<Place> & Pick<Place, 'host'>, usual: number): HostPort {
-  return { host, port: port ?? usual };
+function withDefaultPort(
+  { host, port }: Partial<AdvertisedAddress> & Pick<AdvertisedAddress, 'host'>,
+  defaultPort: number,
+): HostPort {
+  return { host, port: port ?? defaultPort };
 }
 
 function reachable(
   bound: HostPort,
   chosen: (bound: string) => string | undefined,
-): Pick<Place, 'host'> {
-  if (!isEveryAddress(bound.host)) return bound;
+): Pick<AdvertisedAddress, 'host'> {
+  if (!isWildcardAddress(bound.host)) return bound;
   const host = chosen(bound.host);
   if (host !== undefined) return { host };
   const message = `bind-addr ${formatHostPort(bound)} is a wildcard, but this machine has no address to advertise`;
@@ -71,8 +79,11 @@ interface Routes {
  * Picks the local address that other machines are most likely to reach, or undefined if there is none. `bound` is
  * 0.0.0.0 or ::. Reads only local tables and sends no packets.
  */
-export function ownAddress(bound: string): string | undefined {
-  const routes = { ipv4: textOf('/proc/net/route'), ipv6: textOf('/proc/net/ipv6_route') };
+export function detectLocalAddress(bound: string): string | undefined {
+  const routes = {
+    ipv4: readProcFile('/proc/net/route'),
+    ipv6: readProcFile('/proc/net/ipv6_route'),
+  };
   return chooseAddress(networkInterfaces(), routes, bound);
 }
 
@@ -82,12 +93,12 @@ export function chooseAddress(
   routes: Routes,
   bound: string,
 ): string | undefined {
-  const [leaving4, leaving6] = [defaultInterface4(routes.ipv4), defaultInterface6(routes.ipv6)];
+  const [default4, default6] = [defaultInterface4(routes.ipv4), defaultInterface6(routes.ipv6)];
   const candidates = Object.entries(interfaces).flatMap(([name, addresses = []]) =>
     addresses.map(({ address, internal }) => {
-      const isOld = isIPv4(address);
-      const isLeaving = name === (isOld ? leaving4 : leaving6);
-      return { address, rank: (internal ? 4 : isLeaving ? 0 : 2) + (isOld ? 0 : 1) };
+      const isV4 = isIPv4(address);
+      const isDefaultRoute = name === (isV4 ? default4 : default6);
+      return { address, rank: (internal ? 4 : isDefaultRoute ? 0 : 2) + (isV4 ? 0 : 1) };
     }),
   );
   return candidates
@@ -105,10 +116,10 @@ function isLinkLocal(address: string): boolean {
  * counters, metric, mask.
  */
 function defaultInterface4(table: string): string | undefined {
-  const routes = rowsOf(table).flatMap(([name, destination, , , , , metric, mask]) =>
+  const routes = parseRows(table).flatMap(([name, destination, , , , , metric, mask]) =>
     destination === '00000000' && mask === '00000000' ? [{ name, metric: Number(metric) }] : [],
   );
-  return cheapest(routes);
+  return lowestMetric(routes);
 }
 
 /**
@@ -116,25 +127,25 @@ function defaultInterface4(table: string): string | undefined {
  * prefix length, next hop, metric, two counters, flags, interface.
  */
 function defaultInterface6(table: string): string | undefined {
-  const routes = rowsOf(table).flatMap((row) => {
+  const routes = parseRows(table).flatMap((row) => {
     const [destination = '', length, , , , metric = '', , , , name] = row;
     const isDefault = /^0+$/.test(destination) && length === '00' && name !== 'lo';
     return isDefault ? [{ name, metric: Number.parseInt(metric, 16) }] : [];
   });
-  return cheapest(routes);
+  return lowestMetric(routes);
 }
 
-function cheapest(
+function lowestMetric(
   routes: readonly { readonly name: string | undefined; readonly metric: number }[],
 ): string | undefined {
   return routes.toSorted((a, b) => a.metric - b.metric)[0]?.name;
 }
 
-function rowsOf(table: string): readonly (readonly string[])[] {
+function parseRows(table: string): readonly (readonly string[])[] {
   return table.split('\n').map((line) => line.trim().split(/\s+/));
 }
 
-function textOf(path: string): string {
+function readProcFile(path: string): string {
   try {
     return readFileSync(path, 'latin1');
   } catch {

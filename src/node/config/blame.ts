@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { type ConfigKeyName, configKeys } from './config-keys.ts';
-import { lineOf } from './config-source.ts';
+import { formatLinePrefix } from './config-source.ts';
 import type { LoadedConfig } from './load-config.ts';
 
 /**
@@ -15,16 +15,16 @@ export function blame(
   return (error) => {
     if (!(error instanceof MokvError)) throw error;
     const { code, message, hint, cause } = error;
-    const placeOf = (key: ConfigKeyName): number => {
+    const positionInMessage = (key: ConfigKeyName): number => {
       const at = message.indexOf(String(values[key]));
       return at === -1 ? message.length : at;
     };
-    const [named] = keys.toSorted((a, b) => placeOf(a) - placeOf(b));
+    const [named] = keys.toSorted((a, b) => positionInMessage(a) - positionInMessage(b));
     if (named === undefined) throw error;
     const isInCertDir =
       sources[named].type === 'default' && typeof configKeys[named].default === 'object';
     const key = isInCertDir ? 'cert-dir' : named;
-    const line = lineOf(sources, [key]);
+    const line = formatLinePrefix(sources, [key]);
     if (line === '') throw error;
     const text = message.startsWith(`${key}: `) ? message : `${key}: ${message}`;
     throw new MokvError(code, `${line}${text}`, { hint, cause });

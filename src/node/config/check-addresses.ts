@@ -1,10 +1,10 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { type HostPort, isEveryAddress, isLoopback } from '../../shared/net/host-port.ts';
+import { type HostPort, isLoopback, isWildcardAddress } from '../../shared/net/host-port.ts';
 import { listenError } from '../../shared/net/listen.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { debianOwnAddress } from './advertised-addresses.ts';
+import { debianHostnameAddress } from './advertised-addresses.ts';
 import { blame } from './blame.ts';
 import type { LoadedConfig } from './load-config.ts';
 
@@ -21,24 +21,24 @@ export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise
   if (metricsAddress !== undefined) {
     await tryListening(metricsAddress).catch(blame(loaded, ['metrics-addr', 'metrics-port']));
   }
-  if (bound === debianOwnAddress && bindAddress.host !== bound) {
+  if (bound === debianHostnameAddress && bindAddress.host !== bound) {
     const warning =
       `bind-addr: /etc/hosts maps ${bindAddress.host} to ${bound}, which other machines cannot reach; ` +
       `use 0.0.0.0:${bindAddress.port} to listen on all interfaces`;
     log.warn({ warning }, 'address');
   }
-  if (isBeforeNetwork(loaded)) blame(loaded, ['bind-addr'])(noNetwork());
+  if (isNetworkNotReady(loaded)) blame(loaded, ['bind-addr'])(noNetworkError());
 }
 
 /** Detects a startup before the network is up, which would leave the node advertising 127.0.0.1 until restarted. */
-function isBeforeNetwork({ config, sources }: LoadedConfig): boolean {
+function isNetworkNotReady({ config, sources }: LoadedConfig): boolean {
   const isChosen =
-    isEveryAddress(config.bindAddress.host) && sources['advertise-addr'].type === 'default';
+    isWildcardAddress(config.bindAddress.host) && sources['advertise-addr'].type === 'default';
   const joinsOthers = config.startJoinAddresses.some(({ host }) => !isLoopback(host));
   return isChosen && joinsOthers && isLoopback(config.advertised.gossip.host);
 }
 
-function noNetwork(): MokvError {
+function noNetworkError(): MokvError {
   return new MokvError(
     'UNAVAILABLE',
     'this machine does not have an address reachable by other nodes yet',

@@ -12,7 +12,7 @@ import {
   type KeyedCertificate,
   type NewAuthority,
 } from '../../pki/authority.ts';
-import { subjectAltNameOf } from '../../pki/certificate-names.ts';
+import { toSubjectAltName } from '../../pki/certificate-names.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import type { KeyPurpose } from '../../pki/sign-certificate.ts';
 import { checkTlsFiles } from './check-tls-files.ts';
@@ -59,7 +59,7 @@ function issueFor(...purposes: readonly KeyPurpose[]): Promise<KeyedCertificate>
 
 /** Issues a server certificate without the shared server name, as older releases did. */
 function issueOldServer(): Promise<KeyedCertificate> {
-  const names = ['localhost', '127.0.0.1', '::1', 'node1.example.com'].map(subjectAltNameOf);
+  const names = ['localhost', '127.0.0.1', '::1', 'node1.example.com'].map(toSubjectAltName);
   return issueCertificate(ca.authority, {
     subject: builtInProfiles.server.subject,
     role: { type: 'leaf', purposes: ['serverAuth'], names },

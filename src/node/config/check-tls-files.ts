@@ -3,15 +3,15 @@ import { isIP } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
 import {
-  type CertificateFacts,
+  allowsPurpose,
+  type CertificateDetails,
   inspectCertificate,
-  mayServe,
 } from '../../pki/inspect-certificate.ts';
 import { anyServerName } from '../../shared/cluster/names.ts';
 import { MokvError, withHint } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import {
-  endsSoon,
+  expiresSoon,
   notAfterOf,
   notBeforeOf,
   validityOf,
@@ -46,7 +46,10 @@ export async function checkServerFiles(
 ): Promise<CheckedFiles> {
   const content = await readTlsFiles(serverTls, tlsProtocol);
   const pair = usablePair(content, 'serverAuth', now);
-  return { ...content, warnings: [...warningsOf(content, now), ...warningsOfHost(pair, config)] };
+  return {
+    ...content,
+    warnings: [...certificateWarnings(content, now), ...checkHostName(pair, config)],
+  };
 }
 
 /** Loads and validates the peer TLS files at startup and on reload. */
@@ -59,16 +62,16 @@ export async function checkPeerFiles(
   const pair = usablePair(content, 'clientAuth', now);
   return {
     ...content,
-    warnings: [...warningsOf(content, now), ...warningsOfNodeName(pair, nodeName)],
+    warnings: [...certificateWarnings(content, now), ...checkPeerNodeName(pair, nodeName)],
   };
 }
 
 /** Returns why the certificate fails verification against its own CA file, or undefined if it passes. */
-export function trustDefectOf(content: TlsContent, now: Date): string | undefined {
-  const { files, trustedChain, shown } = content;
+export function findTrustError(content: TlsContent, now: Date): string | undefined {
+  const { files, trustedChain, firstExpiring } = content;
   if (trustedChain.length === 0)
     return `${files.certFile} was not issued by any CA in ${files.caFile}`;
-  const invalid = [shown, ...trustedChain].find(
+  const invalid = [firstExpiring, ...trustedChain].find(
     (one) => one.ca && (now < notBeforeOf(one) || now > notAfterOf(one)),
   );
   if (invalid === undefined) return undefined;
@@ -76,16 +79,16 @@ export function trustDefectOf(content: TlsContent, now: Date): string | undefine
   return `${files.certFile} was issued by CA ${quoted(invalid.subject)}, which is only valid from ${span}`;
 }
 
-function warningsOf(content: TlsContent, now: Date): string[] {
-  const { files, shown, authority } = content;
-  const defect = trustDefectOf(content, now);
-  const ending = [
-    { what: files.certFile, certificate: shown },
+function certificateWarnings(content: TlsContent, now: Date): string[] {
+  const { files, firstExpiring, authority } = content;
+  const defect = findTrustError(content, now);
+  const expiring = [
+    { what: files.certFile, certificate: firstExpiring },
     { what: `the CA in ${files.caFile}`, certificate: authority },
-  ].filter(({ certificate }) => endsSoon(validityOf(certificate), now.getTime()));
+  ].filter(({ certificate }) => expiresSoon(validityOf(certificate), now.getTime()));
   return [
     ...(defect === undefined ? [] : [defect]),
-    ...ending.map(
+    ...expiring.map(
       ({ what, certificate }) => `${what} expires on ${notAfterOf(certificate).toISOString()}`,
     ),
   ];
@@ -108,7 +111,7 @@ interface Pair {
   readonly path: string;
   readonly keyPath: string;
   readonly certificate: TlsContent['certificate'];
-  readonly facts: CertificateFacts;
+  readonly facts: CertificateDetails;
 }
 
 function usablePair(
@@ -118,12 +121,12 @@ function usablePair(
 ): Pair {
   const facts = inspectCertificate(certificate, now);
   const pair = { path: files.certFile, keyPath: files.keyFile, certificate, facts };
-  refuseWrongTime(pair, now);
-  refuseWrongPurpose(pair, purpose);
+  checkValidityPeriod(pair, now);
+  checkPurpose(pair, purpose);
   return pair;
 }
 
-function refuseWrongTime(pair: Pair, now: Date): void {
+function checkValidityPeriod(pair: Pair, now: Date): void {
   const { path, facts } = pair;
   const today = now.toISOString();
   if (now < facts.notBefore) {
@@ -140,8 +143,8 @@ function refuseWrongTime(pair: Pair, now: Date): void {
   }
 }
 
-function refuseWrongPurpose({ path, facts }: Pair, purpose: 'serverAuth' | 'clientAuth'): void {
-  if (mayServe(facts, purpose)) return;
+function checkPurpose({ path, facts }: Pair, purpose: 'serverAuth' | 'clientAuth'): void {
+  if (allowsPurpose(facts, purpose)) return;
   const found = facts.purposes.join(', ');
   throw new MokvError('CONFIG', `${path} is valid for ${found}, but ${purpose} is required`, {
     hint: "mokv cert inspect shows a certificate's key usages",
@@ -153,7 +156,7 @@ function refuseWrongPurpose({ path, facts }: Pair, purpose: 'serverAuth' | 'clie
  * the advertised client host. If that host differs from bind-addr, a mismatch is only a warning, because clients may
  * dial another name that the certificate covers.
  */
-function warningsOfHost(pair: Pair, { bindAddress, advertised }: NodeConfig): string[] {
+function checkHostName(pair: Pair, { bindAddress, advertised }: NodeConfig): string[] {
   const { path, certificate, facts } = pair;
   const { host } = advertised.clients;
   if (certificate.checkHost(anyServerName, { subject: 'never' }) !== undefined) return [];
@@ -172,7 +175,7 @@ function warningsOfHost(pair: Pair, { bindAddress, advertised }: NodeConfig): st
   });
 }
 
-function warningsOfNodeName({ path, certificate }: Pair, nodeName: string): string[] {
+function checkPeerNodeName({ path, certificate }: Pair, nodeName: string): string[] {
   const nodeId = nodeIdOfCertificate(certificate);
   if (nodeId === nodeName) return [];
   if (nodeId === undefined) {
@@ -184,8 +187,8 @@ function warningsOfNodeName({ path, certificate }: Pair, nodeName: string): stri
     'CONFIG',
     `${path} was issued for node ${nodeId}, but node-name is ${nodeName}`,
     {
-      hint: hasAuthorityKey(path)
-        ? ownPairHint(path, nodeName)
+      hint: hasCaKey(path)
+        ? newPeerPairHint(path, nodeName)
         : `set node-name to ${nodeId} if this is that node; otherwise run 'mokv cert node ${nodeName}' ` +
           'on the machine with the CA key and use the new files',
     },
@@ -194,8 +197,8 @@ function warningsOfNodeName({ path, certificate }: Pair, nodeName: string): stri
 
 function expiryHint(pair: Pair): string {
   const directory = dirname(pair.path);
-  if (!isOurs(pair)) return renewalHint(pair, hostsOf(pair.facts));
-  if (hasAuthorityKey(pair.path)) return `mokv cert renew --dir ${directory}`;
+  if (!isIssuedByMokv(pair)) return renewalHint(pair, hostsOf(pair.facts));
+  if (hasCaKey(pair.path)) return `mokv cert renew --dir ${directory}`;
   return `run 'mokv cert renew' on the machine with the CA key, then copy the new certificate and key to ${directory}`;
 }
 
@@ -205,18 +208,20 @@ function expiryHint(pair: Pair): string {
  */
 function renewalHint(pair: Pair, hosts: readonly string[]): string {
   const { path } = pair;
-  if (!isOurs(pair))
+  if (!isIssuedByMokv(pair))
     return `replace the certificate with one issued by its CA for ${hosts.join(', ')}`;
   return `mokv cert server --dir ${dirname(path)} --name ${basename(path, '.pem')} --host ${hosts.join(',')} --force`;
 }
 
 /** Guesses from the certificate's kind and file names whether `mokv cert` issued it. */
-function isOurs({ path, keyPath, facts }: Pair): boolean {
-  const isOfNode = facts.kind === 'server' || facts.kind === 'peer';
-  return isOfNode && path.endsWith('.pem') && keyPath === path.replace(/\.pem$/, '-key.pem');
+function isIssuedByMokv({ path, keyPath, facts }: Pair): boolean {
+  const isNodeCertificate = facts.kind === 'server' || facts.kind === 'peer';
+  return (
+    isNodeCertificate && path.endsWith('.pem') && keyPath === path.replace(/\.pem$/, '-key.pem')
+  );
 }
 
-function hasAuthorityKey(certFile: string): boolean {
+function hasCaKey(certFile: string): boolean {
   return existsSync(join(dirname(certFile), 'ca-key.pem'));
 }
 
@@ -224,7 +229,7 @@ function hasAuthorityKey(certFile: string): boolean {
  * Returns the hint for a peer certificate that belongs to another node. It suggests new file names, because that node
  * may still need the existing certificate and key.
  */
-function ownPairHint(path: string, nodeName: string): string {
+function newPeerPairHint(path: string, nodeName: string): string {
   const directory = dirname(path);
   const base = join(directory, `${nodeName}-peer`);
   return (
@@ -233,7 +238,7 @@ function ownPairHint(path: string, nodeName: string): string {
   );
 }
 
-function hostsOf({ names }: CertificateFacts): string[] {
+function hostsOf({ names }: CertificateDetails): string[] {
   const hosts = names.filter(({ type }) => type !== 'uri').map(({ value }) => value);
   return hosts.filter((host) => host !== anyServerName);
 }

@@ -3,20 +3,23 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { RawValue } from './config-file.ts';
 import { configKeys, flagNameOf } from './config-keys.ts';
-import { locate, type WrittenValue, wrongValue } from './config-source.ts';
+import { invalidValueError, locate, type RawSetting } from './config-source.ts';
 import { expandPath, type PathContext } from './expand-path.ts';
 import type { ValueRule } from './value-rules.ts';
 
 /** Parses and validates a setting's raw value. @throws USAGE or CONFIG if it is invalid. */
-export function checkValue(written: WrittenValue, context: PathContext): unknown {
+export function checkValue(written: RawSetting, context: PathContext): unknown {
   const { key, raw, source } = written;
   const rule: ValueRule<unknown> = configKeys[key].rule;
-  const result = rule.schema.safeParse(rule.form === 'list' ? itemsOf(raw) : raw);
+  const result = rule.schema.safeParse(rule.form === 'list' ? splitList(raw) : raw);
   if (!result.success) {
-    const found = wrongPartOf(result.error) ?? raw;
+    const found = invalidPartOf(result.error) ?? raw;
     const shown =
       typeof found === 'string' ? quoted(found) : `the list [${found.map(quoted).join(', ')}]`;
-    throw wrongValue(source, `${locate(source, key)}: expected ${rule.expected}, got ${shown}`);
+    throw invalidValueError(
+      source,
+      `${locate(source, key)}: expected ${rule.expected}, got ${shown}`,
+    );
   }
   const { data } = result;
   const isPath = rule.form === 'path' && !rule.words?.includes(String(data));
@@ -24,21 +27,21 @@ export function checkValue(written: WrittenValue, context: PathContext): unknown
 }
 
 /** Returns the invalid part of the value, if the rule reports one. */
-function wrongPartOf({ issues: [issue] }: ZodError): string | undefined {
+function invalidPartOf({ issues: [issue] }: ZodError): string | undefined {
   const found: unknown = issue?.code === 'custom' ? issue.params?.found : undefined;
   return typeof found === 'string' ? found : undefined;
 }
 
-function itemsOf(raw: RawValue): readonly string[] {
+function splitList(raw: RawValue): readonly string[] {
   if (typeof raw !== 'string') return raw;
   return raw.trim() === '' ? [] : raw.split(',').map((item) => item.trim());
 }
 
-function checkPath({ key, source }: WrittenValue, text: string, context: PathContext): string {
+function checkPath({ key, source }: RawSetting, text: string, context: PathContext): string {
   const expanded = expandPath(text, context);
   if (expanded.type === 'path') return expanded.path;
   if (source.type !== 'default') {
-    throw wrongValue(source, `${locate(source, key)}: ${quoted(text)}: ${expanded.reason}`);
+    throw invalidValueError(source, `${locate(source, key)}: ${quoted(text)}: ${expanded.reason}`);
   }
   throw new MokvError('CONFIG', `${key}: cannot use the default ${text}: ${expanded.reason}`, {
     hint: `set HOME, or pass ${flagNameOf(key)}`,

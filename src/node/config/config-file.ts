@@ -1,7 +1,7 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, visit } from 'yaml';
 import { MokvError } from '../../shared/errors.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
-import { decodeText, type TextPlace } from '../../shared/formats/text.ts';
+import { decodeText, type TextPosition } from '../../shared/formats/text.ts';
 import { parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
@@ -34,49 +34,50 @@ export interface ConfigEntry {
  * @throws CONFIG with file, line and column for anything else.
  */
 export function parseConfigText(text: string, path: string): readonly ConfigEntry[] {
-  const { document, placeOf } = parseYamlDocument(
+  const { document, positionOf } = parseYamlDocument(
     text,
     { schema: 'failsafe', uniqueKeys: false },
-    (place, what) => wrong({ path, ...place }, what),
+    (place, what) => syntaxError({ path, ...place }, what),
   );
-  const at = (offset: number | undefined): Place => ({ path, ...placeOf(offset) });
+  const at = (offset: number | undefined): FilePosition => ({ path, ...positionOf(offset) });
   const [warning] = document.warnings;
-  if (warning !== undefined) throw wrong(at(warning.pos[0]), warning.message);
-  refuseSpecialNodes(document, at);
+  if (warning !== undefined) throw syntaxError(at(warning.pos[0]), warning.message);
+  rejectSpecialNodes(document, at);
   const { contents } = document;
   if (contents === null || (isScalar(contents) && contents.value === '')) return [];
   if (!isMap(contents))
-    throw wrong(at(contents.range?.[0]), 'expected lines of the form key: value');
-  const entries = contents.items.map((pair) => entryOf(pair, at));
-  refuseDuplicates(entries, path);
+    throw syntaxError(at(contents.range?.[0]), 'expected lines of the form key: value');
+  const entries = contents.items.map((pair) => parseEntry(pair, at));
+  rejectDuplicates(entries, path);
   return entries;
 }
 
-interface Place extends TextPlace {
+interface FilePosition extends TextPosition {
   readonly path: string;
 }
 
-type PlaceOf = (offset: number | undefined) => Place;
+type PositionAt = (offset: number | undefined) => FilePosition;
 
 /**
  * Rejects YAML anchors and aliases, which can expand a small file to a huge document, and tags, which change a value's
  * type.
  */
-function refuseSpecialNodes(document: Document.Parsed, at: PlaceOf): void {
+function rejectSpecialNodes(document: Document.Parsed, at: PositionAt): void {
   visit(document, {
     Node: (_key, node) => {
       const place = at(node.range?.[0]);
-      if (isAlias(node)) throw wrong(place, 'aliases are not supported');
-      if (node.anchor !== undefined) throw wrong(place, 'anchors are not supported');
-      if (node.tag !== undefined) throw wrong(place, 'tags are not supported');
+      if (isAlias(node)) throw syntaxError(place, 'aliases are not supported');
+      if (node.anchor !== undefined) throw syntaxError(place, 'anchors are not supported');
+      if (node.tag !== undefined) throw syntaxError(place, 'tags are not supported');
     },
   });
 }
 
-function entryOf(pair: Pair, at: PlaceOf): ConfigEntry {
+function parseEntry(pair: Pair, at: PositionAt): ConfigEntry {
   const { key, value } = pair as Pair<Node, Node | null>;
   const place = at(key.range?.[0]);
-  if (!isScalar(key) || typeof key.value !== 'string') throw wrong(place, 'expected a plain key');
+  if (!isScalar(key) || typeof key.value !== 'string')
+    throw syntaxError(place, 'expected a plain key');
   const name = key.value;
   if (isSeq(value)) {
     return {
@@ -85,32 +86,38 @@ function entryOf(pair: Pair, at: PlaceOf): ConfigEntry {
       line: place.line,
     };
   }
-  if (isMap(value)) throw wrong(place, `${quoted(name)}: expected a value, got a map`);
+  if (isMap(value)) throw syntaxError(place, `${quoted(name)}: expected a value, got a map`);
   return { key: name, value: scalarText(value, name, place), line: place.line };
 }
 
-function scalarText(node: unknown, key: string, place: Place): string {
+function scalarText(node: unknown, key: string, place: FilePosition): string {
   if (!isScalar(node))
-    throw wrong(place, `${quoted(key)}: list items must be plain values, not nested lists or maps`);
+    throw syntaxError(
+      place,
+      `${quoted(key)}: list items must be plain values, not nested lists or maps`,
+    );
   const text = String(node.value);
   const isPlain = node.type === undefined || node.type === 'PLAIN';
   if (isPlain && /^(|~|null|Null|NULL)$/.test(text)) {
-    throw wrong(place, `${quoted(key)}: expected a value, got nothing`);
+    throw syntaxError(place, `${quoted(key)}: expected a value, got nothing`);
   }
   return text;
 }
 
-function refuseDuplicates(entries: readonly ConfigEntry[], path: string): void {
+function rejectDuplicates(entries: readonly ConfigEntry[], path: string): void {
   const lineOfKey = new Map<string, number>();
   for (const { key, line } of entries) {
     const first = lineOfKey.get(key);
     if (first !== undefined) {
-      throw wrong({ path, line, col: 1 }, `${quoted(key)} is set twice, first on line ${first}`);
+      throw syntaxError(
+        { path, line, col: 1 },
+        `${quoted(key)} is set twice, first on line ${first}`,
+      );
     }
     lineOfKey.set(key, line);
   }
 }
 
-function wrong({ path, line, col }: Place, what: string): MokvError {
+function syntaxError({ path, line, col }: FilePosition, what: string): MokvError {
   return new MokvError('CONFIG', `${path}:${line}:${col}: ${what}`);
 }

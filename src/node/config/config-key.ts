@@ -4,7 +4,7 @@ import type { FleetLimits } from './fleet-limits.ts';
 import type { ValueRule } from './value-rules.ts';
 
 /** Inputs for computing a setting's default. */
-export interface DefaultSituation {
+export interface DefaultsContext {
   readonly hostname: string;
   /** True if there is no configuration file and none of start-join-addrs, founders and statefulset is set. */
   readonly alone: boolean;
@@ -33,7 +33,7 @@ export interface ConfigKey<T = unknown> {
   /** The default as a user would write it, or a file name in cert-dir. */
   readonly default:
     | string
-    | ((situation: DefaultSituation) => string)
+    | ((situation: DefaultsContext) => string)
     | { readonly inCertDir: string };
   /** How help describes the default when the raw value is not self-explanatory. */
   readonly defaultHelp?: string;

@@ -1,6 +1,6 @@
 import { nodeNameOfHost } from '../../shared/cluster/names.ts';
 import { defaultGossipPort, defaultPort } from '../../shared/net/host-port.ts';
-import type { ConfigKey, DefaultSituation } from './config-key.ts';
+import type { ConfigKey, DefaultsContext } from './config-key.ts';
 import { limitKeys } from './limit-keys.ts';
 import {
   advertisedAddressRule,
@@ -50,7 +50,7 @@ export const configKeys = {
   'node-name': {
     topic: 'node',
     rule: nodeNameValueRule,
-    default: ({ hostname }: DefaultSituation) => nodeNameOfHost(hostname),
+    default: ({ hostname }: DefaultsContext) => nodeNameOfHost(hostname),
     defaultHelp: "the machine's host name",
     help: 'node name; must be unique in the cluster and must never change',
   },
@@ -96,7 +96,7 @@ export const configKeys = {
   bootstrap: {
     topic: 'cluster',
     rule: switchRule,
-    default: ({ alone }: DefaultSituation) => String(alone),
+    default: ({ alone }: DefaultsContext) => String(alone),
     defaultHelp: 'true unless a config file, start-join-addrs, founders or statefulset is set',
     help: 'start a new cluster with this node as its first voter',
   },
@@ -222,7 +222,7 @@ export const configKeys = {
   'insecure-gossip': {
     topic: 'gossip',
     rule: switchRule,
-    default: ({ keyless }: DefaultSituation) => String(keyless),
+    default: ({ keyless }: DefaultsContext) => String(keyless),
     defaultHelp: 'true if insecure is set and gossip-key-file is not',
     help: 'disable gossip encryption; anyone who can reach the gossip port can join and evict members',
   },

@@ -52,7 +52,7 @@ export function locate(source: ConfigSource, key: ConfigKeyName | typeof configF
 }
 
 /** Returns `file:line: ` for whichever of `keys` appears last in the config file, or '' if none does. */
-export function lineOf(sources: ConfigSources, keys: readonly ConfigKeyName[]): string {
+export function formatLinePrefix(sources: ConfigSources, keys: readonly ConfigKeyName[]): string {
   const written = keys.map((key) => sources[key]).filter((source) => source.type === 'file');
   const last = written.toSorted((a, b) => a.line - b.line).at(-1);
   return last === undefined ? '' : `${last.path}:${last.line}: `;
@@ -71,7 +71,7 @@ export interface ConfigInput {
 }
 
 /** A setting's raw value, before validation. */
-export interface WrittenValue {
+export interface RawSetting {
   readonly key: ConfigKeyName;
   readonly raw: RawValue;
   readonly source: ConfigSource;
@@ -84,15 +84,15 @@ export function configFilePath({ flags, env, home, cwd }: ConfigInput): string |
   if (flag === undefined && !variable) return undefined;
   const source: ConfigSource = { type: flag === undefined ? 'environment' : 'flag' };
   const text = typeof flag === 'string' ? flag : (variable ?? '');
-  const place = locate(source, configFileKey);
-  if (text === '') throw wrongValue(source, `${place}: expected a path, got ""`);
+  const location = locate(source, configFileKey);
+  if (text === '') throw invalidValueError(source, `${location}: expected a path, got ""`);
   const expanded = expandPath(text, { home, base: cwd });
   if (expanded.type === 'path') return expanded.path;
-  throw wrongValue(source, `${place}: ${expanded.reason}`);
+  throw invalidValueError(source, `${location}: ${expanded.reason}`);
 }
 
-export function writtenFlags({ flags }: ConfigInput): WrittenValue[] {
-  return configKeyNames.flatMap((key): WrittenValue[] => {
+export function settingsFromFlags({ flags }: ConfigInput): RawSetting[] {
+  return configKeyNames.flatMap((key): RawSetting[] => {
     const value = flags[key];
     if (value === undefined) return [];
     const raw = typeof value === 'boolean' ? String(value) : value;
@@ -100,25 +100,25 @@ export function writtenFlags({ flags }: ConfigInput): WrittenValue[] {
   });
 }
 
-export function writtenVariables({ env }: ConfigInput): WrittenValue[] {
-  return configKeyNames.flatMap((key): WrittenValue[] => {
+export function settingsFromEnv({ env }: ConfigInput): RawSetting[] {
+  return configKeyNames.flatMap((key): RawSetting[] => {
     const raw = env[environmentNameOf(key)];
     return raw ? [{ key, raw, source: { type: 'environment' } }] : [];
   });
 }
 
 /** @throws CONFIG for an unknown key, suggesting the closest match. */
-export function writtenEntries(path: string, entries: readonly ConfigEntry[]): WrittenValue[] {
-  return entries.map(({ key, value, line }): WrittenValue => {
+export function settingsFromFile(path: string, entries: readonly ConfigEntry[]): RawSetting[] {
+  return entries.map(({ key, value, line }): RawSetting => {
     const known = configKeyNames.find((name) => name === key);
-    if (known === undefined) throw unknownKey(key, `${path}:${line}`);
+    if (known === undefined) throw unknownKeyError(key, `${path}:${line}`);
     return { key: known, raw: value, source: { type: 'file', path, line } };
   });
 }
 
-function unknownKey(key: string, place: string): MokvError {
+function unknownKeyError(key: string, location: string): MokvError {
   const nearest = nearestName(key, configKeyNames);
-  return new MokvError('CONFIG', `${place}: unknown key ${quoted(key)}`, {
+  return new MokvError('CONFIG', `${location}: unknown key ${quoted(key)}`, {
     hint: nearest
       ? `did you mean ${nearest}?`
       : 'valid keys are the flag names listed by mokv serve --help',
@@ -126,7 +126,7 @@ function unknownKey(key: string, place: string): MokvError {
 }
 
 /** Creates a USAGE error for an invalid flag, or a CONFIG error for a value from any other source. */
-export function wrongValue(
+export function invalidValueError(
   source: ConfigSource,
   message: string,
   hint = 'see mokv serve --help for all settings',

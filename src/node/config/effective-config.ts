@@ -22,13 +22,13 @@ export function effectiveConfig({
 /** Returns each setting's value as a one-line string, for operators querying a running node. */
 export function configurationTexts(loaded: LoadedConfig): Readonly<Record<string, string>> {
   const entries = Object.entries(effectiveConfig(loaded));
-  return Object.fromEntries(entries.map(([key, { value }]) => [key, textOf(value)]));
+  return Object.fromEntries(entries.map(([key, { value }]) => [key, formatValue(value)]));
 }
 
 /** Renders one line per setting with its value and source, for `mokv serve --check-config`. */
 export function renderEffective(loaded: LoadedConfig): string {
   const rows = Object.entries(effectiveConfig(loaded)).map(([key, { value, source }]) => {
-    const text = textOf(value);
+    const text = formatValue(value);
     return [key, text === '' ? '-' : text, source] as const;
   });
   const keyWidth = Math.max(...rows.map(([key]) => key.length));
@@ -40,23 +40,23 @@ export function renderEffective(loaded: LoadedConfig): string {
     .join('\n');
 }
 
-function textOf(value: EffectiveValue): string {
+function formatValue(value: EffectiveValue): string {
   return typeof value === 'object' ? value.join(', ') : String(value);
 }
 
 function plainValue(values: ConfigValues, key: ConfigKeyName): EffectiveValue {
-  const value: string | number | boolean | Listed | readonly Listed[] | undefined = values[key];
+  const value: string | number | boolean | ListItem | readonly ListItem[] | undefined = values[key];
   if (value === undefined) return 'never';
   if (typeof value !== 'object') return value;
-  return isList(value) ? value.map(listedText) : listedText(value);
+  return isList(value) ? value.map(formatListItem) : formatListItem(value);
 }
 
-type Listed = string | HostPort;
+type ListItem = string | HostPort;
 
-function listedText(value: Listed): string {
+function formatListItem(value: ListItem): string {
   return typeof value === 'string' ? value : formatHostPort(value);
 }
 
-function isList(value: Listed | readonly Listed[]): value is readonly Listed[] {
+function isList(value: ListItem | readonly ListItem[]): value is readonly ListItem[] {
   return Array.isArray(value);
 }

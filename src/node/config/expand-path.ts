@@ -16,8 +16,9 @@ export type ExpandedPath =
  * otherwise create a directory with that literal name.
  */
 export function expandPath(text: string, { home, base }: PathContext): ExpandedPath {
-  const foreign = foreignVariable(text);
-  if (foreign !== undefined) return refused(`only $HOME and ~ are expanded, not ${foreign}`);
+  const unsupported = findUnsupportedVariable(text);
+  if (unsupported !== undefined)
+    return refused(`only $HOME and ~ are expanded, not ${unsupported}`);
   const needsHome = /^~|\$/.test(text.replace(/\$(?![A-Za-z_{])/g, ''));
   if (needsHome && home === undefined) return refused('HOME is not set');
   const expanded = text.replace(/^~(?=\/|$)|\$HOME\b|\$\{HOME\}/g, () => home ?? '');
@@ -27,7 +28,7 @@ export function expandPath(text: string, { home, base }: PathContext): ExpandedP
   return { type: 'path', path: resolve(base, expanded) };
 }
 
-function foreignVariable(text: string): string | undefined {
+function findUnsupportedVariable(text: string): string | undefined {
   const variables = text.match(/\$(?:\{[^}]*\}?|[A-Za-z_]\w*)/g) ?? [];
   const user = /^~[^/]+/.exec(text)?.[0];
   return variables.find((name) => name !== '$HOME' && name !== `\${HOME}`) ?? user;

@@ -1,22 +1,22 @@
 import { expect, it } from 'vitest';
-import { budgetOf, clientCosts } from '../memory/budget.ts';
-import { clientBytesOf, fleetLimitsOf } from './fleet-limits.ts';
+import { clientCosts, computeBudget } from '../memory/budget.ts';
+import { clientBytesOf, computeFleetLimits } from './fleet-limits.ts';
 
 const memoryOf = (gibibytes: number) =>
-  budgetOf({ bytes: gibibytes * 2 ** 30, heapBytes: 2 ** 30 });
+  computeBudget({ bytes: gibibytes * 2 ** 30, heapBytes: 2 ** 30 });
 
 it('has room for 10,000 clients of one user and address in 6 GiB', () => {
-  const { listsPerUser: _, ...others } = fleetLimitsOf(memoryOf(6), 15_000, undefined);
+  const { listsPerUser: _, ...others } = computeFleetLimits(memoryOf(6), 15_000, undefined);
   expect(Math.min(...Object.values(others))).toBeGreaterThan(10_000);
 });
 
 it('has no more connections than memory and files allow', () => {
-  expect(fleetLimitsOf(memoryOf(2), 15_000, undefined).connections).toBe(4096);
-  expect(fleetLimitsOf(memoryOf(64), 3072, undefined).connections).toBe(3072);
+  expect(computeFleetLimits(memoryOf(2), 15_000, undefined).connections).toBe(4096);
+  expect(computeFleetLimits(memoryOf(64), 3072, undefined).connections).toBe(3072);
 });
 
 it('keeps the limits of 0.2.0 on a small node', () => {
-  expect(fleetLimitsOf(memoryOf(0.25), 15_000, undefined)).toMatchObject({
+  expect(computeFleetLimits(memoryOf(0.25), 15_000, undefined)).toMatchObject({
     connections: 2048,
     watches: 20_000,
   });
@@ -26,7 +26,7 @@ it.each([
   [500, 500],
   [32_000, 30_000],
 ])('gives one address most of a connections-max of %i', (set, ofAddress) => {
-  expect(fleetLimitsOf(memoryOf(1), 15_000, set).connectionsPerAddress).toBe(ofAddress);
+  expect(computeFleetLimits(memoryOf(1), 15_000, set).connectionsPerAddress).toBe(ofAddress);
 });
 
 it('has room for all connections and watches of 0.2.0 together in 2 GiB', () => {

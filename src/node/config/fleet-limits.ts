@@ -10,19 +10,19 @@ const costs = {
 } as const;
 
 /** Lower bounds for the default limits. These were the fixed limits in release 0.2.0. */
-const least = { connections: 2048, watches: 20_000 } as const;
+const minimums = { connections: 2048, watches: 20_000 } as const;
 
 /** Share of all connections that one address may use. The rest is left for other clients, such as an operator. */
 const addressShare = 15 / 16;
 
-export type FleetLimits = ReturnType<typeof fleetLimitsOf>;
+export type FleetLimits = ReturnType<typeof computeFleetLimits>;
 
 /**
  * Computes defaults for the limits that scale with the number of clients. The per-user and per-address limits are
  * generous, because all clients may share one user and one IP address.
  * @param connectionsSet the configured connections-max, if any
  */
-export function fleetLimitsOf(
+export function computeFleetLimits(
   memory: MemoryBudget,
   connectionFiles: number,
   connectionsSet: number | undefined,
@@ -30,20 +30,20 @@ export function fleetLimitsOf(
   const fitting = Math.min(memory.clientBytes / costs.clientBytes, connectionFiles);
   // The default never drops below the lower bound. If the open file limit cannot support that many connections, the
   // listener logs a warning and lowers the limit.
-  const connections = connectionsSet ?? Math.floor(Math.max(fitting, least.connections));
-  const watches = between(least.watches, memory.clientBytes / costs.watchBytes, 100_000);
+  const connections = connectionsSet ?? Math.floor(Math.max(fitting, minimums.connections));
+  const watches = clamp(minimums.watches, memory.clientBytes / costs.watchBytes, 100_000);
   return {
     connections,
     // etcd tools open many connections: `etcdctl check perf` uses up to 1,000.
-    connectionsPerAddress: between(1024, addressShare * connections, connections),
+    connectionsPerAddress: clamp(1024, addressShare * connections, connections),
     watches,
     watchesPerUser: Math.floor(watches / 2),
     // Cap concurrent list calls: each one uses CPU time on every event loop tick, so allowing more would slow down
     // other calls.
-    listsPerUser: between(4, memory.floors.pinned / costs.listBytes, 32),
+    listsPerUser: clamp(4, memory.floors.pinned / costs.listBytes, 32),
     // Allow two writes per connection, since each client may have a lease renewal and a write in flight at the same
     // time.
-    writesPerUser: between(4096, 2 * connections, 32_768),
+    writesPerUser: clamp(4096, 2 * connections, 32_768),
   };
 }
 
@@ -52,7 +52,7 @@ export function clientBytesOf(
   memory: MemoryBudget,
   limits: { readonly connectionsMax: number; readonly watchesMax: number },
 ): number {
-  const { connections, watches } = fleetLimitsOf(memory, Number.POSITIVE_INFINITY, undefined);
+  const { connections, watches } = computeFleetLimits(memory, Number.POSITIVE_INFINITY, undefined);
   return (
     memory.clientBytes +
     Math.max(limits.connectionsMax - connections, 0) * costs.clientBytes +
@@ -61,6 +61,6 @@ export function clientBytesOf(
 }
 
 /** Clamps and rounds down. If the bounds conflict, `max` wins. */
-function between(min: number, wanted: number, max: number): number {
+function clamp(min: number, wanted: number, max: number): number {
   return Math.floor(Math.min(Math.max(wanted, min), max));
 }

@@ -1,9 +1,10 @@
 import { dirname, join } from 'node:path';
-import { budgetOf, stateLimitsOf } from '../memory/budget.ts';
+import { computeBudget, computeStateLimits } from '../memory/budget.ts';
 import { findMemory } from '../memory/find-memory.ts';
 import { openFilesMax } from '../runtime/open-files.ts';
 import { advertisedValues } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
+import { rejectConflicts } from './config-conflicts.ts';
 import { readConfigFile } from './config-file.ts';
 import type { ConfigKey } from './config-key.ts';
 import { type ConfigKeyName, configKeyNames, configKeys, securityKeys } from './config-keys.ts';
@@ -12,19 +13,18 @@ import {
   type ConfigSource,
   type ConfigSources,
   configFilePath,
-  type WrittenValue,
-  writtenEntries,
-  writtenFlags,
-  writtenVariables,
+  type RawSetting,
+  settingsFromEnv,
+  settingsFromFile,
+  settingsFromFlags,
 } from './config-source.ts';
-import { refuseContradictions } from './contradictions.ts';
-import { fleetLimitsOf } from './fleet-limits.ts';
+import { computeFleetLimits } from './fleet-limits.ts';
 import {
   auditFileIn,
   type ConfigValues,
   type NodeConfig,
-  nodeConfigOf,
-  type WrittenValues,
+  type ParsedValues,
+  toNodeConfig,
 } from './node-config.ts';
 
 export interface LoadedConfig {
@@ -47,20 +47,20 @@ export interface LoadedConfig {
  */
 export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   const file = configFilePath(input);
-  const entries = file === undefined ? [] : writtenEntries(file, await readConfigFile(file));
+  const entries = file === undefined ? [] : settingsFromFile(file, await readConfigFile(file));
   const checked = new Map<ConfigKeyName, CheckedValue>();
-  const check = (written: WrittenValue): void => {
+  const check = (written: RawSetting): void => {
     const base = written.source.type === 'file' && file !== undefined ? dirname(file) : input.cwd;
     const value = checkValue(written, { home: input.home, base });
     checked.set(written.key, { value, source: written.source });
   };
   for (const written of entries) check(written);
-  for (const written of writtenVariables(input)) check(written);
-  for (const written of writtenFlags(input)) check(written);
+  for (const written of settingsFromEnv(input)) check(written);
+  for (const written of settingsFromFlags(input)) check(written);
   const alone = file === undefined && !clusterKeys.some((key) => isSet(checked, key));
   const keyless = checked.get('insecure')?.value === true && !checked.has('gossip-key-file');
-  const { memory, stateLimits } = memoryOf(checked);
-  const fleet = fleetLimitsOf(
+  const { memory, stateLimits } = resolveMemory(checked);
+  const fleet = computeFleetLimits(
     memory,
     (await openFilesMax()).connections,
     checked.get('connections-max')?.value as number | undefined,
@@ -68,16 +68,23 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   const situation = { hostname: input.hostname, alone, keyless, memory, stateLimits, fleet };
   // Without HOME, cert-dir has no default, which is only an error if a file in it is needed.
   if (input.home === undefined && !checked.has('cert-dir') && !usesCertDir(checked)) {
-    checked.set('cert-dir', { value: '', source: byDefault });
+    checked.set('cert-dir', { value: '', source: defaultSource });
   }
   for (const key of configKeyNames.filter((name) => !checked.has(name))) {
     const given: ConfigKey['default'] = configKeys[key].default;
     if (typeof given !== 'object') {
-      check({ key, raw: typeof given === 'string' ? given : given(situation), source: byDefault });
+      check({
+        key,
+        raw: typeof given === 'string' ? given : given(situation),
+        source: defaultSource,
+      });
       continue;
     }
     const directory = String(checked.get('cert-dir')?.value);
-    checked.set(key, { value: directory && join(directory, given.inCertDir), source: byDefault });
+    checked.set(key, {
+      value: directory && join(directory, given.inCertDir),
+      source: defaultSource,
+    });
   }
   return assemble(checked, alone, memory);
 }
@@ -87,7 +94,7 @@ interface CheckedValue {
   readonly source: ConfigSource;
 }
 
-const byDefault: ConfigSource = { type: 'default' };
+const defaultSource: ConfigSource = { type: 'default' };
 
 type CheckedValues = ReadonlyMap<ConfigKeyName, CheckedValue>;
 
@@ -103,12 +110,12 @@ function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boole
  * Resolves the memory budget and the size limits for history and client sessions. The other default limits are derived
  * from these.
  */
-function memoryOf(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLimits'> {
+function resolveMemory(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLimits'> {
   const sizeOf = (key: ConfigKeyName) => checked.get(key)?.value as number | undefined;
   const found = findMemory(sizeOf('memory-max'));
-  const unset = stateLimitsOf(found);
+  const unset = computeStateLimits(found);
   return {
-    memory: { ...found, ...budgetOf(found) },
+    memory: { ...found, ...computeBudget(found) },
     stateLimits: {
       historyBytes: sizeOf('history-bytes-max') ?? unset.historyBytes,
       sessionsBytes: sizeOf('sessions-bytes-max') ?? unset.sessionsBytes,
@@ -127,20 +134,20 @@ function usesCertDir(checked: CheckedValues): boolean {
 /** Builds the final config. Only a standalone node may generate its own certificates. */
 function assemble(
   checked: CheckedValues,
-  isAlone: boolean,
+  isStandalone: boolean,
   memory: NodeConfig['memory'],
 ): LoadedConfig {
   const pick = (name: keyof CheckedValue): unknown =>
     Object.fromEntries([...checked].map(([key, one]) => [key, one[name]]));
   // The cast is safe because each value was validated against its setting's schema.
-  const written = pick('value') as WrittenValues;
+  const written = pick('value') as ParsedValues;
   const auditFile = written['audit-file'] || auditFileIn(written['data-dir']);
   const values = { ...written, ...advertisedValues(written), 'audit-file': auditFile };
   const sources = pick('source') as ConfigSources;
-  const config = nodeConfigOf(values, sources, memory);
-  refuseContradictions(config, values, sources);
+  const config = toNodeConfig(values, sources, memory);
+  rejectConflicts(config, values, sources);
   const untouched = securityKeys.every((key) => sources[key].type === 'default');
-  const mayProvision = isAlone && untouched && config.security !== undefined;
+  const mayProvision = isStandalone && untouched && config.security !== undefined;
   const provisionDirectory = mayProvision ? values['cert-dir'] : undefined;
   return { config, values, sources, provisionDirectory };
 }

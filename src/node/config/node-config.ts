@@ -3,12 +3,12 @@ import { DEFAULT_CIPHERS } from 'node:tls';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import type { StateLimits } from '../kv/state-limits.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
-import type { FoundMemory } from '../memory/find-memory.ts';
+import type { DetectedMemory } from '../memory/find-memory.ts';
 import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { AdvertisedValues } from './advertised-addresses.ts';
 import type { ConfigKeyName, ConfigValue } from './config-keys.ts';
 import type { ConfigSources } from './config-source.ts';
-import { durationMsOf } from './value-rules.ts';
+import { parseDurationOrZero } from './value-rules.ts';
 
 export interface TlsFiles {
   readonly certFile: string;
@@ -22,7 +22,7 @@ export interface NodeSecurity {
   readonly serverTls: TlsFiles;
   readonly peerTls: TlsFiles;
   /** Whether clients may authenticate with a token or password instead of a certificate. */
-  readonly takesTokens: boolean;
+  readonly acceptsTokens: boolean;
   readonly tlsProtocol: TlsProtocol;
   /** Undefined if no revocation list is configured. */
   readonly crlFile: string | undefined;
@@ -84,7 +84,7 @@ export interface NodeConfig {
   /** Undefined if gossip is not encrypted (`insecure-gossip`). */
   readonly gossipKeyFile: string | undefined;
   readonly leaveOnTerminate: boolean;
-  readonly memory: MemoryBudget & FoundMemory;
+  readonly memory: MemoryBudget & DetectedMemory;
   /** This node's size limits for history and client sessions. The cluster uses the lowest values among its members. */
   readonly stateLimits: StateLimits;
   readonly isSessionsLimitSet: boolean;
@@ -104,12 +104,12 @@ export interface NodeConfig {
   readonly electionTimeoutMs: number;
 }
 
-export type WrittenValues = { readonly [Name in ConfigKeyName]: ConfigValue<Name> };
+export type ParsedValues = { readonly [Name in ConfigKeyName]: ConfigValue<Name> };
 
 /** All setting values, with the advertised addresses resolved. */
-export type ConfigValues = Omit<WrittenValues, keyof AdvertisedValues> & AdvertisedValues;
+export type ConfigValues = Omit<ParsedValues, keyof AdvertisedValues> & AdvertisedValues;
 
-export function nodeConfigOf(
+export function toNodeConfig(
   values: ConfigValues,
   sources: ConfigSources,
   memory: NodeConfig['memory'],
@@ -144,7 +144,7 @@ export function nodeConfigOf(
       reads: values['audit-reads'],
     },
     verifyEveryMs:
-      values['verify-every'] === 'never' ? undefined : durationMsOf(values['verify-every']),
+      values['verify-every'] === 'never' ? undefined : parseDurationOrZero(values['verify-every']),
     backup: values['backup-dir'] === '' ? undefined : backupOf(values),
     reflection: values.reflection,
     gossipKeyFile: values['insecure-gossip'] ? undefined : values['gossip-key-file'],
@@ -166,14 +166,14 @@ export function nodeConfigOf(
       connectionsPerAddressMax: values['connections-per-addr-max'],
     },
     removeDeadAfterMs: values['remove-dead-after'],
-    electionTimeoutMs: durationMsOf(values['election-timeout']),
+    electionTimeoutMs: parseDurationOrZero(values['election-timeout']),
   };
 }
 
 function backupOf(values: ConfigValues): BackupSettings {
   return {
     directory: values['backup-dir'],
-    everyMs: durationMsOf(values['backup-every']),
+    everyMs: parseDurationOrZero(values['backup-every']),
     keep: values['backup-keep'],
     command: values['backup-command'] || undefined,
   };
@@ -192,7 +192,7 @@ function securityOf(values: ConfigValues): NodeSecurity {
       keyFile: values['peer-tls-key-file'],
       caFile: values['peer-tls-ca-file'],
     },
-    takesTokens: values['client-auth'].includes('token'),
+    acceptsTokens: values['client-auth'].includes('token'),
     tlsProtocol: tlsProtocolOf(values),
     crlFile: values['tls-crl-file'] || undefined,
   };
@@ -201,14 +201,14 @@ function securityOf(values: ConfigValues): NodeSecurity {
 function tlsProtocolOf(values: ConfigValues): TlsProtocol {
   const named = values['tls-ciphers'];
   // Node.js disables TLS 1.3 if the list has no TLS 1.3 cipher, so add the defaults.
-  const others = named.some(isOfTls13) ? [] : DEFAULT_CIPHERS.split(':').filter(isOfTls13);
+  const others = named.some(isTls13Cipher) ? [] : DEFAULT_CIPHERS.split(':').filter(isTls13Cipher);
   return {
     minVersion: `TLSv${values['tls-min-version']}`,
     ciphers: named.length === 0 ? undefined : [...others, ...named].join(':'),
   };
 }
 
-export function isOfTls13(cipher: string): boolean {
+export function isTls13Cipher(cipher: string): boolean {
   return cipher.startsWith('TLS_');
 }
 

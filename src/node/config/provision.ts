@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { builtInProfiles } from '../../pki/profiles.ts';
-import { errnoCodeOf, fileErrorOf } from '../../shared/files/file-error.ts';
-import { isEveryAddress } from '../../shared/net/host-port.ts';
+import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
+import { isWildcardAddress } from '../../shared/net/host-port.ts';
 import type { LoadedConfig } from './load-config.ts';
 
 /**
@@ -14,13 +14,13 @@ export async function provision(loaded: LoadedConfig, now: Date): Promise<readon
   const { config, provisionDirectory: directory } = loaded;
   if (directory === undefined) return [];
   // Imported lazily so that other nodes don't load the X.509 library.
-  const { makeIdentitySet } = await import('../../pki/identity-set.ts');
+  const { createIdentitySet } = await import('../../pki/identity-set.ts');
   const { rpc, clients } = config.advertised;
   const hosts = [config.bindAddress, rpc, clients].map(({ host }) => host);
-  const { made } = await makeIdentitySet({
+  const { made } = await createIdentitySet({
     directory,
     nodeId: config.nodeName,
-    hosts: [...new Set(hosts)].filter((host) => !isEveryAddress(host)),
+    hosts: [...new Set(hosts)].filter((host) => !isWildcardAddress(host)),
     profiles: builtInProfiles,
     now,
   });
@@ -33,7 +33,7 @@ export async function filesToProvision(loaded: LoadedConfig): Promise<readonly s
   if (directory === undefined) return [];
   const present = await readdir(directory).catch((error: unknown) => {
     if (errnoCodeOf(error) === 'ENOENT' || errnoCodeOf(error) === 'ENOTDIR') return [];
-    throw fileErrorOf(error, 'read', directory);
+    throw toFileError(error, 'read', directory);
   });
   const [{ planIdentitySet }, { authorityBase, certificatePaths, readAuthority }] =
     await Promise.all([

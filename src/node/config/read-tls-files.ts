@@ -1,18 +1,23 @@
 import type { X509Certificate } from 'node:crypto';
-import { chainAbove, firstToEnd, isSameAuthority, lastToEnd } from '../../pki/certificate-chain.ts';
+import {
+  firstToExpire,
+  isSameAuthority,
+  issuerChain,
+  lastToExpire,
+} from '../../pki/certificate-chain.ts';
 import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { readPemFile } from '../../shared/files/small-file.ts';
 import {
-  certificatesIn,
+  buildSecureContext,
   isPrivateKey,
-  keyPairIn,
   type PemCertificate,
+  parseCertificates,
+  parseKeyPair,
   parsePem,
-  secureContextOf,
   tlsPemsOf,
 } from '../../shared/formats/pem.ts';
-import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
+import { buildCaBundle } from '../../shared/net/trusted-authorities.ts';
 import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { TlsFiles } from './node-config.ts';
 
@@ -30,7 +35,7 @@ export interface TlsContent {
   /** The trusted CAs in the certificate's chain, nearest first. Empty if its issuer is not trusted. */
   readonly trustedChain: readonly X509Certificate[];
   /** The earliest-expiring certificate in the presented chain (the leaf and its bundled intermediates). */
-  readonly shown: X509Certificate;
+  readonly firstExpiring: X509Certificate;
   /**
    * The CA whose expiry to monitor: the first in `trustedChain` to expire or, if that is empty, the last in the CA file
    * to expire.
@@ -44,9 +49,9 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   const certificates = await readPemFile(certFile);
   const trusted = await readTrusted(caFile);
   const key = await readSecretFile(keyFile, limits.keyBytesMax);
-  const pair = keyPairIn(certificates, { name: keyFile, content: key });
-  const credentials = { ...protocol, ...tlsPemsOf(pair), ca: trustedPemOf(trusted, Date.now()) };
-  secureContextOf(credentials, certFile);
+  const pair = parseKeyPair(certificates, { name: keyFile, content: key });
+  const credentials = { ...protocol, ...tlsPemsOf(pair), ca: buildCaBundle(trusted, Date.now()) };
+  buildSecureContext(credentials, certFile);
   const [{ certificate }, ...others] = pair.chain;
   const intermediates = others.map((one) => one.certificate);
   const authorities = trusted.map((one) => one.certificate);
@@ -54,7 +59,7 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   const unknown = intermediates.filter(
     (one) => !authorities.some((ca) => isSameAuthority(ca, one)),
   );
-  const chain = chainAbove(certificate, [...unknown, ...authorities]);
+  const chain = issuerChain(certificate, [...unknown, ...authorities]);
   const trustedChain = chain.filter((one) => authorities.includes(one));
   const sent = chain.filter((one) => !authorities.includes(one));
   return {
@@ -64,19 +69,19 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
     authorities,
     trusted,
     trustedChain,
-    shown: firstToEnd([certificate, ...sent]) ?? certificate,
-    authority: firstToEnd(trustedChain) ?? lastToEnd(authorities) ?? certificate,
+    firstExpiring: firstToExpire([certificate, ...sent]) ?? certificate,
+    authority: firstToExpire(trustedChain) ?? lastToExpire(authorities) ?? certificate,
   };
 }
 
 /** Reads a CA file. @throws CONFIG if it contains a non-CA certificate or a private key. */
-export async function readAuthorities(path: string): Promise<readonly X509Certificate[]> {
+export async function readCaCertificates(path: string): Promise<readonly X509Certificate[]> {
   return (await readTrusted(path)).map(({ certificate }) => certificate);
 }
 
 async function readTrusted(path: string): Promise<readonly PemCertificate[]> {
   const source = await readPemFile(path);
-  const trusted = certificatesIn(source);
+  const trusted = parseCertificates(source);
   const leaf = trusted.find(({ certificate }) => !certificate.ca);
   if (leaf !== undefined) {
     throw new MokvError('CONFIG', `${path}:${leaf.line}: not a CA certificate`, {

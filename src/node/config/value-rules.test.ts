@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { loadConfig } from './load-config.ts';
-import { durationMsOf, electionTimeoutRule } from './value-rules.ts';
+import { electionTimeoutRule, parseDurationOrZero } from './value-rules.ts';
 
 type Flags = Readonly<Record<string, string>>;
 
@@ -84,5 +84,5 @@ it('a path of the configuration file must not be empty', async () => {
 it('an election timeout is a time from 1 to 10 seconds', () => {
   const texts = ['1s', '1500ms', '10s', '999ms', '11s', '1.5s', '3', ''];
   const taken = texts.filter((text) => electionTimeoutRule.schema.safeParse(text).success);
-  expect(taken.map(durationMsOf)).toEqual([1000, 1500, 10_000, 1500]);
+  expect(taken.map(parseDurationOrZero)).toEqual([1000, 1500, 10_000, 1500]);
 });

@@ -5,21 +5,21 @@ import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { isNodeName, nodeNameRule } from '../../shared/cluster/names.ts';
 import {
   type HostPort,
-  isEveryAddress,
   isHost,
+  isWildcardAddress,
   parseHostPort,
   parsePort,
 } from '../../shared/net/host-port.ts';
-import { bytesOfSize, millisecondsOf } from '../../shared/text/quantity.ts';
+import { durationToMs, sizeToBytes } from '../../shared/text/quantity.ts';
 
 const limits = {
   /** Minimum for remove-dead-after: long enough for gossip to detect a failure and for a node to restart. */
-  patienceMsMin: 10_000,
+  deadServerMsMin: 10_000,
   /**
    * Maximum for remove-dead-after. Gossip forgets failed members after a day (serf-wire §6), so a longer timeout would
    * never fire.
    */
-  patienceMsMax: 23 * 3_600_000,
+  deadServerMsMax: 23 * 3_600_000,
   backupIntervalMsMin: 1000,
   /** Node.js timers are limited to 24.8 days. */
   backupIntervalMsMax: 24 * 86_400_000,
@@ -118,14 +118,14 @@ export const hostPortsRule: ValueRule<readonly HostPort[]> = {
 };
 
 /** An advertised address. A missing port is derived from other settings. */
-export interface Place {
+export interface AdvertisedAddress {
   readonly host: string;
   readonly port: number | undefined;
 }
 
 /** An empty string parses to undefined. */
-export const advertisedAddressRule: ValueRule<Place | undefined> = {
-  schema: parsedBy(parsePlace).transform(({ place }) => place),
+export const advertisedAddressRule: ValueRule<AdvertisedAddress | undefined> = {
+  schema: parsedBy(parseAdvertisedAddress).transform(({ place }) => place),
   expected: 'a reachable host, host:port or [IPv6]:port (not 0.0.0.0, :: or port 0)',
   placeholder: 'HOST[:PORT]',
 };
@@ -146,15 +146,15 @@ export const optionalPortRule: ValueRule<number> = {
 export const deadServerTimeoutRule: ValueRule<number | undefined> = {
   schema: z
     .literal('never')
-    .or(timeBetween(limits.patienceMsMin, limits.patienceMsMax))
-    .transform((text) => durationMsOf(text) || undefined),
+    .or(durationBetween(limits.deadServerMsMin, limits.deadServerMsMax))
+    .transform((text) => parseDurationOrZero(text) || undefined),
   expected: 'never, or a duration such as 10m, from 10s to 23h',
   placeholder: 'TIME',
 };
 
-/** The duration stays a string so that it is displayed as written. Convert it with `durationMsOf`. */
+/** The duration stays a string so that it is displayed as written. Convert it with `parseDurationOrZero`. */
 export const backupIntervalRule: ValueRule<string> = {
-  schema: timeBetween(limits.backupIntervalMsMin, limits.backupIntervalMsMax),
+  schema: durationBetween(limits.backupIntervalMsMin, limits.backupIntervalMsMax),
   expected: 'a duration such as 30m, 6h or 1d, from 1s to 24d',
   placeholder: 'TIME',
 };
@@ -166,7 +166,7 @@ export const verifyIntervalRule: ValueRule<string> = {
 };
 
 export const electionTimeoutRule: ValueRule<string> = {
-  schema: timeBetween(electionTimeouts.defaultMs, electionTimeouts.msMax),
+  schema: durationBetween(electionTimeouts.defaultMs, electionTimeouts.msMax),
   expected: 'a duration such as 3s or 1500ms, from 1s to 10s',
   placeholder: 'TIME',
 };
@@ -194,8 +194,8 @@ export function sizeRule(min: string, max: string): ValueRule<number> {
   return {
     schema: z
       .string()
-      .transform(bytesOfSize)
-      .pipe(z.int().min(bytesOfSize(min)).max(bytesOfSize(max))),
+      .transform(sizeToBytes)
+      .pipe(z.int().min(sizeToBytes(min)).max(sizeToBytes(max))),
     expected: `a number of bytes, or a size such as 512MiB or 2GB, from ${min} to ${max}`,
     placeholder: 'SIZE',
   };
@@ -279,18 +279,22 @@ function parsedBy<T>(parse: (text: string) => T | undefined): z.ZodType<T, strin
   });
 }
 
-function parsePlace(text: string): { readonly place: Place | undefined } | undefined {
+function parseAdvertisedAddress(
+  text: string,
+): { readonly place: AdvertisedAddress | undefined } | undefined {
   if (text === '') return { place: undefined };
   const host = /^\[([^\]]*:[^\]]*)\]$/.exec(text)?.[1] ?? text;
   const place = isHost(host) ? { host, port: undefined } : parseHostPort(text);
-  return place === undefined || isEveryAddress(place.host) ? undefined : { place };
+  return place === undefined || isWildcardAddress(place.host) ? undefined : { place };
 }
 
 /** Parses a duration such as `10m` to milliseconds. Returns 0 if it is invalid. */
-export function durationMsOf(text: string): number {
-  return Math.round(millisecondsOf(text)) || 0;
+export function parseDurationOrZero(text: string): number {
+  return Math.round(durationToMs(text)) || 0;
 }
 
-function timeBetween(msMin: number, msMax: number): z.ZodString {
-  return z.string().refine((text) => durationMsOf(text) >= msMin && durationMsOf(text) <= msMax);
+function durationBetween(msMin: number, msMax: number): z.ZodString {
+  return z
+    .string()
+    .refine((text) => parseDurationOrZero(text) >= msMin && parseDurationOrZero(text) <= msMax);
 }

@@ -1,17 +1,17 @@
 import { formatHostPort, isLoopback } from '../../shared/net/host-port.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import { stateBytesMin } from '../kv/state-limits.ts';
-import { longLivedBytesOf, storeBudgetOf, storeBytesMin } from '../memory/budget.ts';
-import { wayToMoreMemory } from '../memory/check-fit.ts';
+import { computeStoreBudget, longLivedBytesOf, storeBytesMin } from '../memory/budget.ts';
+import { moreMemoryHint } from '../memory/check-fit.ts';
 import type { NodeConfig } from './node-config.ts';
 
 /** One-line startup warnings for a node without TLS. */
 export function plainTextWarnings({ bindAddress, rpcAddress }: NodeConfig): readonly string[] {
-  const meaning =
+  const warning =
     'insecure: TLS and access control are disabled; anyone who can reach the port can read and modify all data';
-  if (isLoopback(bindAddress.host)) return [meaning];
+  if (isLoopback(bindAddress.host)) return [warning];
   const [rpc, gossip] = [formatHostPort(rpcAddress), formatHostPort(bindAddress)];
-  return [meaning, `insecure: ${rpc} (and gossip on ${gossip}) is exposed to other machines`];
+  return [warning, `insecure: ${rpc} (and gossip on ${gossip}) is exposed to other machines`];
 }
 
 /** One-line warnings for limits that don't fit in the available memory. */
@@ -20,22 +20,22 @@ export function memoryWarnings({
   stateLimits,
   storeBytesMax = 0,
 }: NodeConfig): readonly string[] {
-  const has = `${formatBytes(memory.bytes)} of memory`;
+  const available = `${formatBytes(memory.bytes)} of memory`;
   const keptBytes = stateLimits.historyBytes + stateLimits.sessionsBytes;
-  const budget = storeBudgetOf(memory, stateLimits);
+  const budget = computeStoreBudget(memory, stateLimits);
   const warnings: string[] = [];
   const neededBytes = memory.clientBytes + storeBytesMin;
   if (longLivedBytesOf(memory, stateLimits) < neededBytes) {
-    const least = { historyBytes: stateBytesMin, sessionsBytes: stateBytesMin };
+    const minimums = { historyBytes: stateBytesMin, sessionsBytes: stateBytesMin };
     warnings.push(
-      longLivedBytesOf(memory, least) < neededBytes
-        ? `${has} is not enough for a node under full load: ${wayToMoreMemory(memory)}`
-        : `history and sessions may use ${formatBytes(keptBytes)}, too much for ${has}: lower history-bytes-max and sessions-bytes-max`,
+      longLivedBytesOf(memory, minimums) < neededBytes
+        ? `${available} is not enough for a node under full load: ${moreMemoryHint(memory)}`
+        : `history and sessions may use ${formatBytes(keptBytes)}, too much for ${available}: lower history-bytes-max and sessions-bytes-max`,
     );
   }
   if (storeBytesMax > budget.bytes) {
     warnings.push(
-      `store-bytes-max is ${formatBytes(storeBytesMax)}, but ${has} only supports ${formatBytes(budget.bytes)}: unset it, or ${wayToMoreMemory(memory)}`,
+      `store-bytes-max is ${formatBytes(storeBytesMax)}, but ${available} only supports ${formatBytes(budget.bytes)}: unset it, or ${moreMemoryHint(memory)}`,
     );
   }
   if (memory.suitableHeapBytes !== undefined) {

@@ -32,12 +32,12 @@ interface LogLine extends Omit<LogRecord, 'message' | 'facts'> {
  * Forwards log lines to a target. If the target throws, the error is raised as an uncaught exception so that it does
  * not interrupt the node.
  */
-export function receiverFor(target: LogTarget): LineReceiver {
+export function createLineReceiver(target: LogTarget): LineReceiver {
   return (line) => {
     try {
       const { level, time, node, msg: message, ...facts } = JSON.parse(line) as LogLine;
       if (typeof target === 'function') target({ level, time, node, message, facts });
-      else if (takesFactsFirst(target)) target[level](facts, message);
+      else if (isPinoLogger(target)) target[level](facts, message);
       else target[level](message, facts);
     } catch (error) {
       throwUncaught(error);
@@ -46,6 +46,6 @@ export function receiverFor(target: LogTarget): LineReceiver {
 }
 
 /** Detects pino, which expects the fields first and ignores arguments after the message. */
-function takesFactsFirst(target: LogMethods): target is LogMethods & Logger {
+function isPinoLogger(target: LogMethods): target is LogMethods & Logger {
   return 'bindings' in target;
 }

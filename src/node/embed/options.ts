@@ -1,13 +1,13 @@
 import { MokvError } from '../../shared/errors.ts';
 import {
   type Check,
+  findIntendedField,
   isFunction,
   isPlainObject,
   isWholeNumber,
-  meantField,
   mustBe,
 } from '../../shared/formats/check-fields.ts';
-import { isOtherSpelling, isSlip, nearestName } from '../../shared/text/nearest-name.ts';
+import { isOtherSpelling, isTypo, nearestName } from '../../shared/text/nearest-name.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { configFileKey, configKeyNames } from '../config/config-keys.ts';
 import { logLevels } from '../observability/logger.ts';
@@ -85,9 +85,9 @@ export function checkOptions(options: EmbeddedNodeOptions): void {
     if (isOption(name)) {
       const expected = checks[name](value);
       if (expected !== undefined) throw mustBe(name, expected, value);
-    } else if (mayBeMeant(given, name)) throw unknownOption(name);
+    } else if (isLikelyMistake(given, name)) throw unknownOption(name);
   }
-  refuseContradictions(options);
+  rejectConflicts(options);
   if (options.config !== undefined) checkConfig(options.config, options.port);
 }
 
@@ -95,12 +95,12 @@ export function checkOptions(options: EmbeddedNodeOptions): void {
  * Whether to reject an unknown field. Without `config`, all are rejected, because ignoring a misnamed `dataDir` would
  * lose the node's data.
  */
-function mayBeMeant(given: Readonly<Record<string, unknown>>, name: string): boolean {
+function isLikelyMistake(given: Readonly<Record<string, unknown>>, name: string): boolean {
   const { config } = given;
   if (!isPlainObject(config)) return true;
   const flag = asFlag(name);
   const isMissingKey = keyNames.includes(flag) && !(flag in config);
-  return isMissingKey || meantField(given, name, checks) !== undefined;
+  return isMissingKey || findIntendedField(given, name, checks) !== undefined;
 }
 
 /** Returns the fields in `config` that are not settings and have no effect. */
@@ -131,30 +131,33 @@ function unknownOption(name: string): MokvError {
   return new MokvError('USAGE', `startNode has no option ${quoted(name)}: ${advice}`);
 }
 
-function refuseContradictions(options: EmbeddedNodeOptions): void {
+function rejectConflicts(options: EmbeddedNodeOptions): void {
   const { config, home, dataDir, logger, logFileDescriptor } = options;
-  const refuse = (message: string): never => {
+  const reject = (message: string): never => {
     throw new MokvError('USAGE', message);
   };
   if (config === undefined && home !== undefined) {
-    refuse('home requires config; use dataDir to set the storage location without config');
+    reject('home requires config; use dataDir to set the storage location without config');
   }
   if (config !== undefined && dataDir !== undefined && dataDir !== config['data-dir']) {
-    refuse("dataDir conflicts with config: set 'data-dir' in config instead");
+    reject("dataDir conflicts with config: set 'data-dir' in config instead");
   }
   if (logger !== undefined && logFileDescriptor !== undefined) {
-    refuse('logger and logFileDescriptor are mutually exclusive');
+    reject('logger and logFileDescriptor are mutually exclusive');
   }
 }
 
 function checkConfig(config: EmbeddedConfig, port: number | undefined): void {
   for (const written of ignoredKeys(config)) {
     const missing = keyNames.filter((key) => !(key in config));
-    const meant =
+    const suggestion =
       missing.find((key) => isOtherSpelling(written, key)) ??
-      missing.find((key) => isSlip(written, key));
-    if (meant === undefined) continue;
-    throw new MokvError('USAGE', `config has no key ${quoted(written)}: did you mean '${meant}'?`);
+      missing.find((key) => isTypo(written, key));
+    if (suggestion === undefined) continue;
+    throw new MokvError(
+      'USAGE',
+      `config has no key ${quoted(written)}: did you mean '${suggestion}'?`,
+    );
   }
   for (const key of keyNames) {
     const value = config[key];

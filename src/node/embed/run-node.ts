@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { ClientOptions, KvClient } from 'mokv';
 import { certificatePaths } from '../../pki/certificate-files.ts';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { configurationTexts } from '../config/effective-config.ts';
@@ -12,8 +12,8 @@ import { poll } from '../runtime/poll.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import { prepareStart } from '../start/prepare-start.ts';
 import { startNode } from '../start/start-node.ts';
-import { Reserve } from '../storage/reserve.ts';
-import { receiverFor } from './log-target.ts';
+import { DiskReserve } from '../storage/reserve.ts';
+import { createLineReceiver } from './log-target.ts';
 import { type EmbeddedConfig, type EmbeddedNodeOptions, ignoredKeys } from './options.ts';
 
 const limits = {
@@ -61,14 +61,14 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   const loaded = await loadConfig({ flags, env: {}, home, cwd, hostname: hostname() });
   const { config } = loaded;
   const { logger: target, logFileDescriptor: fileDescriptor = 2 } = options;
-  const reserve = new Reserve();
+  const reserve = new DiskReserve();
   const file = { fileDescriptor, isTerminal: false, reserve };
-  const logger = createLogger(config, target === undefined ? file : receiverFor(target));
+  const logger = createLogger(config, target === undefined ? file : createLineReceiver(target));
   shutdown.add(() => logger.close());
   for (const key of ignoredKeys(flags)) {
     logger.log.warn({ key }, 'ignoring a key of config that is no flag of mokv serve');
   }
-  const made = await prepareStart(loaded, logger.log);
+  const created = await prepareStart(loaded, logger.log);
   const clients = new EmbeddedClients(loaded);
   shutdown.add(() => clients.close());
   const failures: unknown[] = [];
@@ -79,7 +79,7 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
     reserve,
     onLeft,
     configuration: configurationTexts(loaded),
-    isUnknown: isNew || made.length > 0,
+    hasNewIdentity: isNew || created.length > 0,
     onFailure: (error) => {
       failures.push(error);
       if (!isStarting) onFailure(error);
@@ -88,9 +88,9 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   shutdown.add(() => node.stop());
   if (isAlone) {
     const isDecided = () => failures.length > 0 || node.isReady() || undefined;
-    const isInTime = await poll(scaled(limits.readyMs, config), isDecided, limits.pollMs);
+    const isInTime = await poll(scaleTimeout(limits.readyMs, config), isDecided, limits.pollMs);
     if (failures.length > 0) throw failures[0];
-    if (!isInTime) throw needsOthers(config.dataDir);
+    if (!isInTime) throw notSingleNodeError(config.dataDir);
     isStarting = false;
   }
   await logger.flush();
@@ -111,7 +111,7 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   };
 }
 
-function needsOthers(dataDir: string): MokvError {
+function notSingleNodeError(dataDir: string): MokvError {
   const message = `the node in ${dataDir} cannot become leader: its cluster has other members`;
   return new MokvError('NO_LEADER', message, {
     hint: "run 'mokv data recover' to convert the data to a single-node cluster, or pass config to start as a member",
@@ -156,13 +156,13 @@ class EmbeddedClients {
   }
 
   async connect(options: ClientOptions = {}): Promise<KvClient> {
-    this.#refuseWhenClosed();
+    this.#throwIfClosed();
     // Import the same client library that the application uses. It is not minified, so its stack traces are readable.
     const { connect } = await import('mokv');
     const { advertised, security } = this.#loaded.config;
     const identity = security === undefined ? ({ tls: false } as const) : this.certificates;
     const client = await connect(formatHostPort(advertised.clients), { ...options, ...identity });
-    this.#refuseWhenClosed();
+    this.#throwIfClosed();
     this.#open = [...this.#open.filter(({ state }) => state !== 'closed'), client];
     return client;
   }
@@ -172,7 +172,7 @@ class EmbeddedClients {
     for (const client of this.#open) client.close();
   }
 
-  #refuseWhenClosed(): void {
+  #throwIfClosed(): void {
     if (!this.#isClosed) return;
     throw new MokvError('UNAVAILABLE', `${this.#loaded.config.nodeName} has been stopped`);
   }

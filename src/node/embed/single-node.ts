@@ -1,14 +1,14 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { makeIdentitySet } from '../../pki/identity-set.ts';
+import { createIdentitySet } from '../../pki/identity-set.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import { parsePort } from '../../shared/net/host-port.ts';
 import { freePorts } from '../../shared/net/listen.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import { ownerOfData } from '../storage/node-file.ts';
+import { readDataOwner } from '../storage/node-file.ts';
 import type { EmbeddedNodeOptions } from './options.ts';
 import { type EmbeddedNode, runNode } from './run-node.ts';
 
@@ -17,7 +17,7 @@ const limits = {
 } as const;
 
 /** The node name for a new data directory. Fixed, because the host name may change. Existing data keeps its name. */
-const firstName = 'embedded';
+const defaultNodeName = 'embedded';
 
 /** Runs a single-node cluster on loopback, with all of its files in one directory. */
 export async function runSingleNode(
@@ -27,11 +27,11 @@ export async function runSingleNode(
   const isNew = dataDir === undefined;
   const home = isNew ? await temporaryDirectory(shutdown) : resolve(dataDir);
   const directory = join(home, '.mokv');
-  if (isNew) await writeTemporaryIdentity(directory, firstName);
-  const name = (await ownerOfData(join(directory, 'data'))) ?? firstName;
+  if (isNew) await writeTemporaryIdentity(directory, defaultNodeName);
+  const name = (await readDataOwner(join(directory, 'data'))) ?? defaultNodeName;
   const portFile = join(directory, 'port');
   const isLogWanted = (options.logger ?? options.logFileDescriptor) !== undefined;
-  return withFreePorts(await portIn(portFile), async (freePort, gossipPort) => {
+  return withFreePorts(await readSavedPort(portFile), async (freePort, gossipPort) => {
     const rpcPort = port || freePort;
     const flags = {
       'node-name': name,
@@ -56,7 +56,7 @@ async function temporaryDirectory(shutdown: Shutdown): Promise<string> {
 }
 
 /** Reads the port saved by the previous run, if any. */
-async function portIn(file: string): Promise<number | undefined> {
+async function readSavedPort(file: string): Promise<number | undefined> {
   const text = await readSmallText(file).catch(() => '');
   return parsePort(text.trim()) || undefined;
 }
@@ -66,26 +66,26 @@ interface IdentityFile {
   readonly text: string;
 }
 
-let made: Promise<readonly IdentityFile[]> | undefined;
+let cachedFiles: Promise<readonly IdentityFile[]> | undefined;
 
 /**
  * Writes certificates, access rules and a gossip key for a temporary node. Generating them dominates startup time, so
  * all temporary nodes in the process share one set.
  */
 async function writeTemporaryIdentity(directory: string, nodeId: string): Promise<void> {
-  made ??= makeFiles(directory, nodeId).catch((error: unknown) => {
-    made = undefined;
+  cachedFiles ??= generateFiles(directory, nodeId).catch((error: unknown) => {
+    cachedFiles = undefined;
     throw error;
   });
-  const files = await made;
+  const files = await cachedFiles;
   const write = ({ name, text }: IdentityFile) =>
     writeFile(join(directory, name), text, { mode: 0o600 });
   await Promise.all(files.map(write));
 }
 
-async function makeFiles(directory: string, nodeId: string): Promise<readonly IdentityFile[]> {
+async function generateFiles(directory: string, nodeId: string): Promise<readonly IdentityFile[]> {
   const set = { directory, nodeId, hosts: ['127.0.0.1'], profiles: builtInProfiles };
-  const { made: paths } = await makeIdentitySet({ ...set, now: new Date(), isTemporary: true });
+  const { made: paths } = await createIdentitySet({ ...set, now: new Date(), isTemporary: true });
   const read = async (path: string): Promise<IdentityFile> => ({
     name: basename(path),
     text: await readSmallText(path),

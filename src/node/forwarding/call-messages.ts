@@ -1,7 +1,7 @@
 import { mokv } from '../../api/gen/messages.js';
 import { StrictReader } from '../../api/strict-reader.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
-import type { CallEnding, ForwardedCall } from '../server/grpc/leader-calls.ts';
+import type { ForwardedCall, LeaderCallResult } from '../server/grpc/leader-calls.ts';
 
 /** A forwarded call as received by the leader. */
 export interface ReceivedCall extends ForwardedCall {
@@ -51,7 +51,7 @@ export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedC
   };
 }
 
-export function encodeEnding(id: number, ending: CallEnding): Uint8Array {
+export function encodeCallResult(id: number, ending: LeaderCallResult): Uint8Array {
   if (ending.type === 'response') {
     return mokv.v1.ForwardedAnswer.encode({ id, response: ending.response }).finish();
   }
@@ -65,7 +65,10 @@ export function encodeEnding(id: number, ending: CallEnding): Uint8Array {
 }
 
 /** @throws if the message is malformed */
-export function decodeEnding(bytes: Buffer): { readonly id: number; readonly ending: CallEnding } {
+export function decodeCallResult(bytes: Buffer): {
+  readonly id: number;
+  readonly ending: LeaderCallResult;
+} {
   const { id, code, details, trailers, response } = mokv.v1.ForwardedAnswer.decode(
     StrictReader.over(bytes),
   );

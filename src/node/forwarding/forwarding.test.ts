@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { callMemory } from '../../../test/support/server/call-memory.ts';
 import { FakeAudit } from '../../../test/support/server/fake-ports.ts';
-import { frameOf } from '../../api/message-frame.ts';
+import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { kvService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { Pacer } from '../pacer/pacer.ts';
@@ -66,7 +66,7 @@ describe('a call for the leader', () => {
     const written = write(n1);
     const failure = expect(written).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
     while (n2.executed.length === 0) await new Promise(setImmediate);
-    n2.breakOff();
+    n2.terminate();
     await failure;
     expect(n2.executed).toHaveLength(1);
   });
@@ -74,7 +74,7 @@ describe('a call for the leader', () => {
   it('is known not to have executed when the leader closes the connection after the handshake', async () => {
     const { n1, n2 } = await nodes();
     const written = write(n1, 100);
-    n2.breakOff();
+    n2.terminate();
     await expect(written).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 
@@ -131,7 +131,7 @@ describe('a call for the leader', () => {
     const { n1, n2 } = await nodes();
     await write(n1);
     const [near, far] = n2.sockets;
-    far?.write(frameOf(Buffer.of(0x7f)));
+    far?.write(encodeMessageFrame(Buffer.of(0x7f)));
     await until('the end of the connection', () => near?.destroyed || undefined);
     await expect(write(n2)).resolves.toMatchObject({ revision: 7 });
   });
@@ -182,7 +182,7 @@ describe('a call whose leader is lost', () => {
     await until('the call', () => n2.executed[1]);
     n1.takeOver();
     await expect(written).resolves.toMatchObject({ revision: 7 });
-    n2.breakOff();
+    n2.terminate();
     await expect(withoutId).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
     expect(n1.executed).toHaveLength(1);
   });
@@ -191,7 +191,7 @@ describe('a call whose leader is lost', () => {
     const { n2, written } = await stalled('by id');
     for (let count = 0; count < 4; count += 1) {
       await until('the call', () => n2.executed[count]);
-      n2.breakOff();
+      n2.terminate();
     }
     await expect(written).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
   });
@@ -237,7 +237,7 @@ function write(node: TestNode, timeoutMs = 10_000) {
 
 class TestNode {
   readonly pacer = new Pacer();
-  readonly isHeldUp = false;
+  readonly isTooSlowForReads = false;
   readonly electionTimeoutMs = 1000;
   readonly status = () => expect.fail('no call requires a leader');
   readonly id: string;
@@ -302,7 +302,7 @@ class TestNode {
     this.forwarding.leaderChanged();
   }
 
-  breakOff(): void {
+  terminate(): void {
     for (const socket of this.sockets) socket.destroy();
   }
 

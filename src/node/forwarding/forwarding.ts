@@ -1,40 +1,40 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { errorOfCallStatus } from '../../api/status-of-error.ts';
-import { notLeader } from '../../shared/cluster/leader-errors.ts';
+import { errorFromCallStatus } from '../../api/error-status.ts';
+import { notLeaderError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { Leader } from '../raft/output.ts';
-import type { Gate } from '../server/grpc/call-context.ts';
+import type { Interceptor } from '../server/grpc/call-context.ts';
 import { ForwardedCalls } from '../server/grpc/forwarded-calls.ts';
 import {
-  endOfLeaderWait,
   type ForwardedCall,
-  failureOf,
   isConclusive,
   isLeaderLost,
-  isRefusal,
+  isNotLeaderFailure,
   type LeaderCalls,
   leaderWait,
+  leaderWaitDeadline,
   type RetrySafety,
+  toFailureResult,
 } from '../server/grpc/leader-calls.ts';
 import type { Rpc } from '../server/grpc/rpc.ts';
 import { UserSemaphore } from '../server/memory/user-semaphore.ts';
 import { writesMaxOf } from '../server/store/store-limits.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
-import { lostLeader } from './leader-connection.ts';
+import { leaderLostFailure } from './leader-connection.ts';
 import { LeaderConnections, type LeaderConnectionsOptions } from './leader-connections.ts';
 import { serveCalls } from './served-connection.ts';
 
 /** Limits how often a call is resent when the connection to the leader keeps breaking. */
 const resendsMax = 3;
 
-type Ending = Awaited<ReturnType<LeaderCalls['execute']>>;
+type ForwardingResult = Awaited<ReturnType<LeaderCalls['execute']>>;
 
 /** A call awaiting a response from a specific leader. */
 interface Attempt {
   readonly call: ForwardedCall;
   readonly leaderId: string;
-  end(ending: Ending): void;
+  end(ending: ForwardingResult): void;
 }
 
 export interface ForwardingOptions extends LeaderConnectionsOptions {
@@ -51,8 +51,8 @@ export interface ForwardingOptions extends LeaderConnectionsOptions {
  */
 export class Forwarding implements LeaderCalls {
   readonly #options: ForwardingOptions;
-  readonly #places: UserSemaphore;
-  #own: ForwardedCalls | undefined;
+  readonly #slots: UserSemaphore;
+  #localCalls: ForwardedCalls | undefined;
   readonly #connections: LeaderConnections;
   readonly #attempts = new Set<Attempt>();
   #pause: Promise<void> | undefined;
@@ -61,7 +61,7 @@ export class Forwarding implements LeaderCalls {
   constructor(options: ForwardingOptions) {
     this.#options = options;
     this.#connections = new LeaderConnections(options);
-    this.#places = new UserSemaphore({
+    this.#slots = new UserSemaphore({
       what: 'calls for the leader',
       perUserMax: options.callsPerUserMax,
       totalMax: writesMaxOf(options.callsPerUserMax),
@@ -74,27 +74,27 @@ export class Forwarding implements LeaderCalls {
    * Registers the RPC methods that forwarded calls can invoke. Must be called before the node accepts connections. If
    * two methods share a path, the last one wins.
    */
-  start(rpcs: readonly Rpc[], gate: Gate): void {
-    this.#own = new ForwardedCalls(rpcs, gate);
+  start(rpcs: readonly Rpc[], interceptor: Interceptor): void {
+    this.#localCalls = new ForwardedCalls(rpcs, interceptor);
   }
 
   /** Serves calls forwarded by a peer. The listener has already verified the peer's certificate. */
   accept({ socket, peerId }: AdmittedConnection): void {
-    const own = this.#own;
+    const own = this.#localCalls;
     invariant(own !== undefined, 'forwarding is started before connections are accepted');
     const memory = own.memory.connect(`node ${peerId}`);
     socket.once('close', () => own.memory.disconnect(memory));
     serveCalls(socket, memory, (call, clusterId) => {
       if (peerId !== undefined && !this.#options.isMember(peerId)) {
         const message = `${peerId} is not a member of this cluster`;
-        return Promise.resolve(failureOf(new MokvError('UNAVAILABLE', message)));
+        return Promise.resolve(toFailureResult(new MokvError('UNAVAILABLE', message)));
       }
       return own.execute(call, clusterId, memory);
     });
   }
 
-  async execute(call: ForwardedCall): Promise<Ending> {
-    using _place = this.#places.take(call.caller.user ?? '');
+  async execute(call: ForwardedCall): Promise<ForwardingResult> {
+    using _slot = this.#slots.take(call.caller.user ?? '');
     return await (call.member ? this.#send(call.member, call) : this.#executeWithResends(call));
   }
 
@@ -113,7 +113,7 @@ export class Forwarding implements LeaderCalls {
     this.#connections.cancelDialsExcept(leaderId);
     for (const attempt of this.#attempts) {
       if (attempt.leaderId === leaderId || safetyOf(attempt.call) === 'never') continue;
-      attempt.end(lostLeader(attempt.leaderId, 'it is no longer the leader'));
+      attempt.end(leaderLostFailure(attempt.leaderId, 'it is no longer the leader'));
     }
   }
 
@@ -123,20 +123,20 @@ export class Forwarding implements LeaderCalls {
   }
 
   /** Resends a call that is safe to retry when its leader is lost. */
-  async #executeWithResends(call: ForwardedCall): Promise<Ending> {
-    let ending = await this.#executeSoon(call);
+  async #executeWithResends(call: ForwardedCall): Promise<ForwardingResult> {
+    let ending = await this.#executeWhenLeaderAvailable(call);
     for (let resends = 0; resends < resendsMax && this.#canResend(call, ending); resends += 1) {
       const isWrite = safetyOf(call) === 'by id';
       if (isWrite) call.onResend?.();
-      const next = await this.#executeSoon(call);
+      const next = await this.#executeWhenLeaderAvailable(call);
       if (!isWrite || isConclusive(next) || wasLost(next)) ending = next;
       else break;
     }
     return ending;
   }
 
-  #canResend(call: ForwardedCall, ending: Ending): boolean {
-    if (!wasLost(ending) || call.repeatsItself || call.isCancelled() || this.#isClosed)
+  #canResend(call: ForwardedCall, ending: ForwardingResult): boolean {
+    if (!wasLost(ending) || call.clientRetries || call.isCancelled() || this.#isClosed)
       return false;
     return safetyOf(call) !== 'never';
   }
@@ -146,21 +146,21 @@ export class Forwarding implements LeaderCalls {
    * library fail immediately instead: the library does its own retries, which lets it distinguish a lost quorum from a
    * lost response.
    */
-  async #executeSoon(call: ForwardedCall): Promise<Ending> {
-    const giveUpMs = endOfLeaderWait(call, this.#options.node);
+  async #executeWhenLeaderAvailable(call: ForwardedCall): Promise<ForwardingResult> {
+    const giveUpMs = leaderWaitDeadline(call, this.#options.node);
     for (;;) {
       const ending = await this.#attempt(call);
-      if (ending.type !== 'failure' || !isRefusal(ending)) return ending;
+      if (ending.type !== 'failure' || !isNotLeaderFailure(ending)) return ending;
       if (Date.now() >= giveUpMs) return ending;
-      await this.#untilLater();
+      await this.#waitBeforeRetry();
       if (call.isCancelled() || this.#isClosed) return ending;
     }
   }
 
-  async #attempt(call: ForwardedCall): Promise<Ending> {
+  async #attempt(call: ForwardedCall): Promise<ForwardingResult> {
     const { leader } = this.#options.node;
-    if (leader === undefined) return failureOf(notLeader(undefined));
-    const { promise, resolve, reject } = Promise.withResolvers<Ending>();
+    if (leader === undefined) return toFailureResult(notLeaderError(undefined));
+    const { promise, resolve, reject } = Promise.withResolvers<ForwardingResult>();
     const attempt = { call, leaderId: leader.id, end: resolve };
     this.#attempts.add(attempt);
     this.#send(leader, call).then(resolve, reject);
@@ -171,24 +171,29 @@ export class Forwarding implements LeaderCalls {
     }
   }
 
-  async #send(leader: Leader, call: ForwardedCall): Promise<Ending> {
+  async #send(leader: Leader, call: ForwardedCall): Promise<ForwardingResult> {
     const { node } = this.#options;
     if (leader.id === node.id)
-      return this.#own?.execute(call, node.clusterId) ?? failureOf(notLeader(undefined));
+      return (
+        this.#localCalls?.execute(call, node.clusterId) ??
+        toFailureResult(notLeaderError(undefined))
+      );
     const ending = await this.#connections.call(leader, call);
-    return ending === 'refused' ? { type: 'refused', error: notLeader(leader) } : ending;
+    return ending === 'refused' ? { type: 'refused', error: notLeaderError(leader) } : ending;
   }
 
   /**
    * Waits before a retry. All waiting calls share one timer and resume through the scheduler, because retrying
    * thousands at the same time would delay the election.
    */
-  async #untilLater(): Promise<void> {
+  async #waitBeforeRetry(): Promise<void> {
     this.#pause ??= delay(leaderWait.pauseMs).then(() => {
       this.#pause = undefined;
     });
     await this.#pause;
-    await new Promise<void>((resolve) => this.#options.node.pacer.crowd.later(resolve));
+    await new Promise<void>((resolve) =>
+      this.#options.node.pacer.connectionScheduler.later(resolve),
+    );
   }
 }
 
@@ -196,6 +201,6 @@ function safetyOf({ retrySafety }: ForwardedCall): RetrySafety {
   return retrySafety?.() ?? 'never';
 }
 
-function wasLost(ending: Ending): boolean {
-  return ending.type === 'failure' && isLeaderLost(errorOfCallStatus(ending.status));
+function wasLost(ending: ForwardingResult): boolean {
+  return ending.type === 'failure' && isLeaderLost(errorFromCallStatus(ending.status));
 }

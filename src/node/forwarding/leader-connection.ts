@@ -2,13 +2,17 @@ import type { Duplex } from 'node:stream';
 import { leaderChange, leaderLost } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { onRetired } from '../runtime/retired-connection.ts';
-import { type CallEnding, type ForwardedCall, failureOf } from '../server/grpc/leader-calls.ts';
-import { decodeEnding, encodeCall } from './call-messages.ts';
+import {
+  type ForwardedCall,
+  type LeaderCallResult,
+  toFailureResult,
+} from '../server/grpc/leader-calls.ts';
+import { decodeCallResult, encodeCall } from './call-messages.ts';
 import { MessageSocket } from './message-socket.ts';
 
 const limits = {
   /** A connection with pending calls is closed after this many consecutive checks with no incoming data. */
-  silentLooksMax: 10,
+  idleChecksMax: 10,
 } as const;
 
 /**
@@ -30,25 +34,25 @@ export interface LeaderConnectionOptions {
   readonly clusterId: () => string | undefined;
 }
 
-type End = (ending: CallEnding) => void;
+type ResolveCall = (ending: LeaderCallResult) => void;
 
 /** A connection for forwarding calls to a peer. It does not reconnect once closed. */
 export class LeaderConnection {
   readonly #options: LeaderConnectionOptions;
-  readonly #open = new Map<number, End>();
-  readonly #dialling = new AbortController();
-  readonly #dialled: Promise<'open' | 'refused' | CallEnding>;
+  readonly #open = new Map<number, ResolveCall>();
+  readonly #dialAbort = new AbortController();
+  readonly #dialed: Promise<'open' | 'refused' | LeaderCallResult>;
   #messages: MessageSocket | undefined;
   #socket: Duplex | undefined;
   #lastId = 0;
-  #silentLooks = 0;
+  #idleChecks = 0;
   #isDialing = true;
   #isClosed = false;
   #isRetired = false;
 
   constructor(options: LeaderConnectionOptions) {
     this.#options = options;
-    this.#dialled = this.#dial();
+    this.#dialed = this.#dial();
   }
 
   /** Whether the connection is still being established, in which case no call has been sent on it. */
@@ -69,11 +73,11 @@ export class LeaderConnection {
   }
 
   /** Resolves with `refused` if the peer's version does not support forwarding. */
-  async call(call: ForwardedCall): Promise<CallEnding | 'refused'> {
-    const dialled = await this.#dialled;
-    if (dialled !== 'open') return dialled;
+  async call(call: ForwardedCall): Promise<LeaderCallResult | 'refused'> {
+    const dialed = await this.#dialed;
+    if (dialed !== 'open') return dialed;
     if (call.isCancelled())
-      return failureOf(new MokvError('CANCELLED', 'the caller canceled the call'));
+      return toFailureResult(new MokvError('CANCELLED', 'the caller canceled the call'));
     return this.#send(call);
   }
 
@@ -81,32 +85,32 @@ export class LeaderConnection {
    * Checks liveness; call once per second. A firewall may silently drop this connection while the Raft connections keep
    * working.
    */
-  look(): void {
+  checkLiveness(): void {
     if (this.#open.size === 0) {
       if (this.#isRetired) this.close('connection replaced');
       return;
     }
-    this.#silentLooks += 1;
-    if (this.#silentLooks > limits.silentLooksMax) this.close('no response');
-    else if (this.#silentLooks === 2) void this.#send(ping);
+    this.#idleChecks += 1;
+    if (this.#idleChecks > limits.idleChecksMax) this.close('no response');
+    else if (this.#idleChecks === 2) void this.#send(ping);
   }
 
   /** Fails pending calls with OUTCOME_UNKNOWN, since the peer may have executed them. */
   close(reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#dialling.abort();
+    this.#dialAbort.abort();
     this.#socket?.destroy();
-    for (const end of this.#open.values()) end(lostLeader(this.#options.peer, reason));
+    for (const end of this.#open.values()) end(leaderLostFailure(this.#options.peer, reason));
     this.#open.clear();
   }
 
-  async #dial(): Promise<'open' | 'refused' | CallEnding> {
+  async #dial(): Promise<'open' | 'refused' | LeaderCallResult> {
     try {
-      const socket = await this.#options.dial(this.#dialling.signal);
+      const socket = await this.#options.dial(this.#dialAbort.signal);
       this.#isClosed ||= socket === undefined;
       if (socket === undefined) return 'refused';
-      this.#use(socket);
+      this.#attach(socket);
       // Ping first: the peer may still reject the connection after the handshake, which would leave the outcome of a
       // real call unknown.
       await this.#send(ping);
@@ -114,29 +118,29 @@ export class LeaderConnection {
       return 'open';
     } catch (error) {
       this.#isClosed = true;
-      return this.#unreached(messageOf(error));
+      return this.#unreachableFailure(messageOf(error));
     }
   }
 
-  #send(call: ForwardedCall): Promise<CallEnding> {
+  #send(call: ForwardedCall): Promise<LeaderCallResult> {
     if (this.#messages === undefined || this.#isClosed) {
-      return Promise.resolve(this.#unreached('the connection is closed'));
+      return Promise.resolve(this.#unreachableFailure('the connection is closed'));
     }
     this.#lastId += 1;
     this.#messages.send(encodeCall(this.#lastId, call, this.#options.clusterId()));
     return new Promise((resolve) => this.#open.set(this.#lastId, resolve));
   }
 
-  #use(socket: Duplex): void {
+  #attach(socket: Duplex): void {
     let reason = 'connection closed';
     this.#socket = socket;
     // No size limit here: a response that is too large for one caller must not close the connection shared by other
     // calls.
     this.#messages = new MessageSocket(socket, Number.POSITIVE_INFINITY, (message) =>
-      this.#ended(message),
+      this.#onResponse(message),
     );
     socket.on('data', () => {
-      this.#silentLooks = 0;
+      this.#idleChecks = 0;
     });
     socket.on('error', (error) => {
       reason = messageOf(error);
@@ -149,25 +153,25 @@ export class LeaderConnection {
     if (this.#isClosed) socket.destroy();
   }
 
-  #ended(message: Buffer): void {
-    const { id, ending } = decodeEnding(message);
+  #onResponse(message: Buffer): void {
+    const { id, ending } = decodeCallResult(message);
     this.#open.get(id)?.(ending);
     this.#open.delete(id);
   }
 
-  #unreached(reason: string): CallEnding {
+  #unreachableFailure(reason: string): LeaderCallResult {
     const message = `the leader ${this.#options.peer} cannot be reached: ${reason}`;
-    return failureOf(
+    return toFailureResult(
       new MokvError('UNAVAILABLE', message, { hint: 'retry', metadata: { reason: leaderChange } }),
     );
   }
 }
 
-export function lostLeader(peer: string, reason: string): CallEnding {
+export function leaderLostFailure(peer: string, reason: string): LeaderCallResult {
   const message = `lost the connection to leader ${peer} (${reason}): the call may or may not have taken effect`;
   const details = {
     hint: 'read the key to check whether the write was applied',
     metadata: { reason: leaderLost },
   };
-  return failureOf(new MokvError('OUTCOME_UNKNOWN', message, details));
+  return toFailureResult(new MokvError('OUTCOME_UNKNOWN', message, details));
 }

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
-import type { CallEnding, ForwardedCall } from '../server/grpc/leader-calls.ts';
+import type { ForwardedCall, LeaderCallResult } from '../server/grpc/leader-calls.ts';
 import { type ConnectionMemory, sizes } from '../server/memory/call-memory.ts';
-import { decodeCall, encodeEnding, type ReceivedCall } from './call-messages.ts';
+import { decodeCall, encodeCallResult, type ReceivedCall } from './call-messages.ts';
 import { MessageSocket } from './message-socket.ts';
 
 const limits = {
@@ -11,7 +11,7 @@ const limits = {
   callBytesMax: 5 * 1024 * 1024,
 } as const;
 
-type Execute = (call: ForwardedCall, clusterId: string | undefined) => Promise<CallEnding>;
+type Execute = (call: ForwardedCall, clusterId: string | undefined) => Promise<LeaderCallResult>;
 
 /** Executes the calls forwarded by a peer until the connection closes. */
 export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Execute): void {
@@ -21,7 +21,7 @@ export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Ex
   const openBytesMax = requests.ceilingBytes + smallRequests.ceilingBytes;
   let open = 0;
   let openBytes = 0;
-  const regulate = (): void => {
+  const applyBackpressure = (): void => {
     const isFull = open >= limits.openMax || openBytes >= openBytesMax;
     if (isFull || socket.writableNeedDrain) socket.pause();
     else if (socket.isPaused()) socket.resume();
@@ -32,23 +32,23 @@ export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Ex
       bytes > sizes.freeBytes ? memory.forRequest(bytes).reserve(bytes) : undefined;
     open += 1;
     openBytes += bytes;
-    if (reservation?.turn !== undefined) await reservation.turn;
-    answer(encodeEnding(call.id, await execute(call, call.clusterId)));
+    if (reservation?.granted !== undefined) await reservation.granted;
+    respond(encodeCallResult(call.id, await execute(call, call.clusterId)));
     reservation?.[Symbol.dispose]();
     open -= 1;
     openBytes -= bytes;
-    regulate();
+    applyBackpressure();
   };
-  const answer = (message: Uint8Array): void => {
+  const respond = (message: Uint8Array): void => {
     const bytes = message.length;
     const reservation = bytes > sizes.freeBytes ? memory.forResponse(bytes).take(bytes) : undefined;
     messages.send(message, reservation && (() => reservation[Symbol.dispose]()));
   };
   const messages = new MessageSocket(socket, limits.callBytesMax, (message) => {
     void serve(decodeCall(message, () => socket.destroyed));
-    regulate();
+    applyBackpressure();
   });
-  socket.on('drain', regulate);
+  socket.on('drain', applyBackpressure);
   socket.on('error', () => {}); // handled through 'close'
   socket.on('end', () => socket.destroy());
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { advertisedEndpoint } from './addresses.ts';
-import { endpointText } from './transport/ip-address.ts';
+import { formatEndpoint } from './transport/ip-address.ts';
 
 const both = [
   { address: 'fd00::7', family: 6 },
@@ -17,7 +17,7 @@ async function toldBy(bound: string, advertised: string, failures = 0): Promise<
       log: new CapturedLog(),
     },
     {
-      patienceMs: 60_000,
+      resolveTimeoutMs: 60_000,
       ownAddress: () => '10.0.0.9',
       resolve: async (host) => {
         left -= 1;
@@ -27,7 +27,7 @@ async function toldBy(bound: string, advertised: string, failures = 0): Promise<
     },
   );
   const { address, port } = endpoint;
-  return address === undefined ? port : endpointText({ address, port: port ?? 0 });
+  return address === undefined ? port : formatEndpoint({ address, port: port ?? 0 });
 }
 
 it('returns an address unchanged, and only the port for the address where the node listens', async () => {
@@ -58,7 +58,7 @@ it('gives up on a name that never resolves', async () => {
       log: new CapturedLog(),
     },
     {
-      patienceMs: 0,
+      resolveTimeoutMs: 0,
       ownAddress: () => undefined,
       resolve: () => Promise.reject(new Error('ENOTFOUND')),
     },

@@ -4,15 +4,15 @@ import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { type HostPort, isEveryAddress } from '../../shared/net/host-port.ts';
-import { debianOwnAddress, ownAddress } from '../config/advertised-addresses.ts';
+import { type HostPort, isWildcardAddress } from '../../shared/net/host-port.ts';
+import { debianHostnameAddress, detectLocalAddress } from '../config/advertised-addresses.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Endpoint } from './core/messages.ts';
-import { bytesOfIp } from './transport/ip-address.ts';
+import { parseIp } from './transport/ip-address.ts';
 
 const limits = {
   /** How long to retry DNS lookups. A container's host name may not resolve until a few seconds after it starts. */
-  patienceMs: 30_000,
+  resolveTimeoutMs: 30_000,
   pauseMs: 250,
 } as const;
 
@@ -26,13 +26,13 @@ interface Resolver {
   resolve(host: string): Promise<readonly LookupAddress[]>;
   /** Best guess at this machine's reachable address when bound to 0.0.0.0 or ::. */
   ownAddress(bound: string): string | undefined;
-  readonly patienceMs: number;
+  readonly resolveTimeoutMs: number;
 }
 
 const system: Resolver = {
   resolve: (host) => lookup(host, { all: true }),
-  ownAddress,
-  patienceMs: limits.patienceMs,
+  ownAddress: detectLocalAddress,
+  resolveTimeoutMs: limits.resolveTimeoutMs,
 };
 
 /**
@@ -46,40 +46,40 @@ export async function advertisedEndpoint(
   if (advertisedAddress === undefined) return {};
   const { host, port } = advertisedAddress;
   if (host === bindAddress.host) return { port };
-  if (isIP(host) !== 0) return endpointOf({ host, port });
-  const found = await addressesOf(host, resolver, log);
+  if (isIP(host) !== 0) return toEndpoint({ host, port });
+  const found = await resolveWithRetries(host, resolver, log);
   // If the name has both IPv4 and IPv6 addresses, prefer the family this node listens on.
-  const family = isEveryAddress(bindAddress.host) ? 4 : isIP(bindAddress.host);
+  const family = isWildcardAddress(bindAddress.host) ? 4 : isIP(bindAddress.host);
   const [first] = found.toSorted(
     (a, b) => Number(b.family === family) - Number(a.family === family),
   );
-  const listening = isEveryAddress(bindAddress.host)
+  const listening = isWildcardAddress(bindAddress.host)
     ? resolver.ownAddress(bindAddress.host)
     : bindAddress.host;
-  const isOwnName = first?.address === debianOwnAddress && isIP(listening ?? '') !== 0;
+  const isOwnName = first?.address === debianHostnameAddress && isIP(listening ?? '') !== 0;
   const address = (isOwnName ? listening : first?.address) ?? '';
   log.info({ host, address }, 'the address that gossip tells the others');
-  return endpointOf({ host: address, port });
+  return toEndpoint({ host: address, port });
 }
 
-async function addressesOf(
+async function resolveWithRetries(
   host: string,
-  { resolve, patienceMs }: Resolver,
+  { resolve, resolveTimeoutMs }: Resolver,
   log: Logger,
 ): Promise<readonly LookupAddress[]> {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + resolveTimeoutMs;
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await resolve(host);
     } catch (cause) {
-      if (performance.now() >= deadline) throw noAddress(host, cause);
+      if (performance.now() >= deadline) throw unresolvedHostError(host, cause);
       if (attempt === 1) log.warn({ host }, 'advertise-addr has no address yet: tries again');
     }
     await delay(limits.pauseMs);
   }
 }
 
-function noAddress(host: string, cause: unknown): MokvError {
+function unresolvedHostError(host: string, cause: unknown): MokvError {
   return new MokvError('UNAVAILABLE', `advertise-addr: cannot resolve host name ${host}`, {
     hint: 'gossip advertises an IP address: specify one, or a host name that this machine can resolve',
     cause,
@@ -87,8 +87,8 @@ function noAddress(host: string, cause: unknown): MokvError {
 }
 
 /** The host must be an IP address. */
-export function endpointOf({ host, port }: HostPort): Endpoint {
-  const address = bytesOfIp(host);
+export function toEndpoint({ host, port }: HostPort): Endpoint {
+  const address = parseIp(host);
   invariant(address !== undefined, `${host} is an IP address`);
   return { address, port };
 }
@@ -97,10 +97,13 @@ export function endpointOf({ host, port }: HostPort): Endpoint {
  * Resolves a host to all its endpoints that are reachable from the bound address. Rejects with UNAVAILABLE if the
  * lookup fails.
  */
-export async function endpointsOf({ host, port }: HostPort, bound: string): Promise<Endpoint[]> {
+export async function resolveEndpoints(
+  { host, port }: HostPort,
+  bound: string,
+): Promise<Endpoint[]> {
   const family = bound === '::' ? 0 : isIP(bound);
   const found = await lookup(host, { all: true, family }).catch((cause: unknown) => {
     throw new MokvError('UNAVAILABLE', `cannot resolve host name ${host}`, { cause });
   });
-  return found.map(({ address }) => endpointOf({ host: address, port }));
+  return found.map(({ address }) => toEndpoint({ host: address, port }));
 }

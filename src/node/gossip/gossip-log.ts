@@ -3,7 +3,7 @@ import type { Logger } from '../runtime/logger.ts';
 import { EventLimiter } from '../transport/transport-event.ts';
 import type { GossipEvent, Member } from './core/output.ts';
 import type { GossipTransportEvent } from './transport/gossip-transport.ts';
-import { endpointText } from './transport/ip-address.ts';
+import { formatEndpoint } from './transport/ip-address.ts';
 
 /** Logs pool events. Events that any remote host can trigger are rate-limited. */
 export class GossipLog {
@@ -18,26 +18,26 @@ export class GossipLog {
     const log = this.#log;
     switch (event.type) {
       case 'memberJoin':
-        log.info(factsOf(event.member), 'gossip member joined');
+        log.info(memberFields(event.member), 'gossip member joined');
         break;
       case 'memberLeave':
-        log.info(factsOf(event.member), 'gossip member left');
+        log.info(memberFields(event.member), 'gossip member left');
         break;
       case 'memberFailed':
-        log.warn(factsOf(event.member), 'gossip member failed');
+        log.warn(memberFields(event.member), 'gossip member failed');
         break;
       case 'memberUpdate':
-        log.info(factsOf(event.member), 'gossip member changed');
+        log.info(memberFields(event.member), 'gossip member changed');
         break;
       case 'memberReap':
-        log.info(factsOf(event.member), 'gossip member forgotten');
+        log.info(memberFields(event.member), 'gossip member forgotten');
         break;
       case 'memberSuspected':
         log.info({ member: event.name, by: event.from }, 'gossip member suspected');
         break;
       case 'joined':
         log.info(
-          { address: endpointText(event.endpoint), nodes: event.nodes },
+          { address: formatEndpoint(event.endpoint), nodes: event.nodes },
           'joined the gossip pool',
         );
         break;
@@ -57,7 +57,7 @@ export class GossipLog {
       case 'pushPullFailed':
       case 'mergeRefused':
       case 'messageRefused':
-        this.#trouble(event);
+        this.#warn(event);
         break;
       case 'userEvent':
       case 'query':
@@ -72,20 +72,20 @@ export class GossipLog {
   }
 
   transportEvent({ type, remote, detail, suppressed }: GossipTransportEvent): void {
-    const facts = { remote, detail, suppressed };
-    this.#log.warn(facts, transportSentences[type]);
+    const fields = { remote, detail, suppressed };
+    this.#log.warn(fields, transportMessages[type]);
   }
 
-  #trouble(event: Trouble): void {
+  #warn(event: WarningEvent): void {
     const suppressed = this.#limiter.admit(event.type, performance.now());
     if (suppressed === undefined) return;
-    this.#log.warn({ ...troubleFacts(event), suppressed }, troubleSentences[event.type]);
+    this.#log.warn({ ...warningFields(event), suppressed }, warningMessages[event.type]);
   }
 }
 
-type Trouble = Extract<GossipEvent, { readonly type: keyof typeof troubleSentences }>;
+type WarningEvent = Extract<GossipEvent, { readonly type: keyof typeof warningMessages }>;
 
-const troubleSentences = {
+const warningMessages = {
   refuted: 'the gossip pool doubted this node, and it objected',
   udpUnreachable: 'a gossip member is reached over TCP but not over UDP: check the firewall',
   nameConflict: 'two nodes claim one name in the gossip pool',
@@ -95,7 +95,7 @@ const troubleSentences = {
   messageRefused: 'a gossip message was refused',
 } as const;
 
-const transportSentences: Readonly<Record<GossipTransportEvent['type'], string>> = {
+const transportMessages: Readonly<Record<GossipTransportEvent['type'], string>> = {
   label: 'a gossip packet of another pool was dropped',
   encryption: 'a gossip packet was dropped: it is not encrypted with a key of this node',
   checksum: 'a damaged gossip packet was dropped',
@@ -111,11 +111,11 @@ const transportSentences: Readonly<Record<GossipTransportEvent['type'], string>>
   listenerFailed: 'the gossip port has an error',
 };
 
-function factsOf({ name, address, port, incarnation }: Member): object {
-  return { member: name, address: endpointText({ address, port }), incarnation };
+function memberFields({ name, address, port, incarnation }: Member): object {
+  return { member: name, address: formatEndpoint({ address, port }), incarnation };
 }
 
-function troubleFacts(event: Trouble): object {
+function warningFields(event: WarningEvent): object {
   switch (event.type) {
     case 'refuted':
       return { accuser: event.accuser, incarnation: event.incarnation };
@@ -123,15 +123,15 @@ function troubleFacts(event: Trouble): object {
       return { member: event.name };
     case 'nameConflict': {
       const { name, known, claimed } = event;
-      return { member: name, known: endpointText(known), claimed: endpointText(claimed) };
+      return { member: name, known: formatEndpoint(known), claimed: formatEndpoint(claimed) };
     }
     case 'joinFailed':
-      return { address: endpointText(event.endpoint), reason: event.reason };
+      return { address: formatEndpoint(event.endpoint), reason: event.reason };
     case 'pushPullFailed':
-      return { address: endpointText(event.to), reason: event.reason };
+      return { address: formatEndpoint(event.to), reason: event.reason };
     case 'mergeRefused':
       return { reason: quoted(event.reason) };
     case 'messageRefused':
-      return { remote: endpointText(event.from), reason: event.reason };
+      return { remote: formatEndpoint(event.from), reason: event.reason };
   }
 }

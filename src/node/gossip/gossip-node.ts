@@ -6,7 +6,7 @@ import type { HostPort } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { advertisedEndpoint, endpointOf, endpointsOf } from './addresses.ts';
+import { advertisedEndpoint, resolveEndpoints, toEndpoint } from './addresses.ts';
 import { limits as clockLimits } from './core/clock.ts';
 import { encodeMessage } from './core/codec/memberlist-codec.ts';
 import { Gossip } from './core/gossip.ts';
@@ -84,7 +84,7 @@ export async function startGossipNode(options: GossipNodeOptions): Promise<Gossi
     // Resolve before binding: the lookup can be slow, and the sockets would go unread in the meantime.
     const advertised = await advertisedEndpoint(options);
     sockets = await bindGossipSockets(options.bindAddress);
-    const endpoint = { ...endpointOf(sockets.address), ...advertised };
+    const endpoint = { ...toEndpoint(sockets.address), ...advertised };
     return new GossipNode(options, { stored, opened, sockets, endpoint });
   } catch (error) {
     sockets?.udp.close();
@@ -119,10 +119,10 @@ export class GossipNode {
   readonly #transport: GossipTransport;
   readonly #opened: OpenedSnapshot | undefined;
   readonly #stored: StoredKeyring | undefined;
-  readonly #inTurn = serialQueue();
+  readonly #runSerially = serialQueue();
   readonly #sentKeyQueries = new SentKeyQueries();
-  readonly #ticking: Interval;
-  readonly #endsOfSeeds: readonly (() => void)[];
+  readonly #tickTimer: Interval;
+  readonly #seedCleanups: readonly (() => void)[];
   readonly #left = Promise.withResolvers<void>();
   readonly #singleTags = new Map<string, string>();
   #tags: ReadonlyMap<string, string>;
@@ -167,13 +167,13 @@ export class GossipNode {
       },
       sockets,
     );
-    this.#ticking = new Interval(
-      () => this.#react((now) => this.#gossip.tick(now)),
+    this.#tickTimer = new Interval(
+      () => this.#guardedInput((now) => this.#gossip.tick(now)),
       clockLimits.tickIntervalMs,
     );
     // Flush the core's initial output: this node's own join event and the first rejoin attempt from the snapshot.
-    queueMicrotask(() => this.#react(() => undefined));
-    this.#endsOfSeeds = options.seeds.map((seed) => this.#follow(seed));
+    queueMicrotask(() => this.#guardedInput(() => undefined));
+    this.#seedCleanups = options.seeds.map((seed) => this.#follow(seed));
   }
 
   /** All members, this node included. */
@@ -204,15 +204,15 @@ export class GossipNode {
    * with UNAVAILABLE if the host name does not resolve.
    */
   async join(seed: HostPort): Promise<readonly Endpoint[]> {
-    const endpoints = await endpointsOf(seed, this.address.host);
-    this.#react((now) => this.#gossip.join(endpoints, now));
+    const endpoints = await resolveEndpoints(seed, this.address.host);
+    this.#guardedInput((now) => this.#gossip.join(endpoints, now));
     return endpoints;
   }
 
   /** Like `join`, for a member that should be in the pool: the address is tried once, and not remembered. */
   async reconnect(address: HostPort): Promise<void> {
-    const endpoints = await endpointsOf(address, this.address.host);
-    this.#react((now) => this.#gossip.reconnect(endpoints, now));
+    const endpoints = await resolveEndpoints(address, this.address.host);
+    this.#guardedInput((now) => this.#gossip.reconnect(endpoints, now));
   }
 
   /** Replaces all tags except those set with `setTag`. Throws INVALID_ARGUMENT if the encoded tags exceed 512 bytes. */
@@ -267,8 +267,8 @@ export class GossipNode {
     if (this.#isStopped) return;
     this.#input((now) => this.#gossip.stopping(now));
     this.#isStopped = true;
-    this.#ticking.close();
-    for (const end of this.#endsOfSeeds) end();
+    this.#tickTimer.close();
+    for (const end of this.#seedCleanups) end();
     this.#sentKeyQueries.close();
     // Wait one event loop tick for the final packets to be sent.
     await setImmediate();
@@ -280,14 +280,14 @@ export class GossipNode {
     return followSeed(seed, {
       bound: this.address,
       log: this.#options.log,
-      resolve: (name) => endpointsOf(name, this.address.host),
+      resolve: (name) => resolveEndpoints(name, this.address.host),
       isAlone: () => this.#gossip.status().members.alive <= 1,
-      join: (endpoints) => this.#react((now) => this.#gossip.join(endpoints, now)),
+      join: (endpoints) => this.#guardedInput((now) => this.#gossip.join(endpoints, now)),
     });
   }
 
   #messagesReceived(from: Endpoint, messages: readonly Uint8Array[]): void {
-    this.#react((now) => {
+    this.#guardedInput((now) => {
       for (const message of messages) this.#gossip.receive(from, message, now);
     });
   }
@@ -296,7 +296,7 @@ export class GossipNode {
    * Feeds a network or timer event to the gossip core. Errors go to `onFailure`, since there is no caller to catch
    * them.
    */
-  #react(work: (now: number) => void): void {
+  #guardedInput(work: (now: number) => void): void {
     if (this.#isStopped) return;
     try {
       this.#input(work);
@@ -308,11 +308,11 @@ export class GossipNode {
   /** Feeds an input to the core and immediately processes the output. */
   #input<T>(work: (now: number) => T): T {
     const result = work(performance.now());
-    this.#carryOut(this.#gossip.takeOutput());
+    this.#processOutput(this.#gossip.takeOutput());
     return result;
   }
 
-  #carryOut({ packets, exchanges, events, records }: GossipOutput): void {
+  #processOutput({ packets, exchanges, events, records }: GossipOutput): void {
     for (const packet of packets) this.#transport.send(packet);
     for (const exchange of exchanges) void this.#exchange(exchange);
     if (records.length > 0) this.#opened?.snapshot.append(records);
@@ -322,13 +322,13 @@ export class GossipNode {
   async #exchange(exchange: Exchange): Promise<void> {
     const { id } = exchange;
     const done = await this.#transport.exchange(exchange).then(
-      (answer) => (now: number) => this.#gossip.exchangeAnswered(id, answer, now),
+      (response) => (now: number) => this.#gossip.exchangeCompleted(id, response, now),
       (error: unknown) => (now: number) => {
         if (!(error instanceof MokvError)) throw error;
         this.#gossip.exchangeFailed(id, error.message, now);
       },
     );
-    this.#react(done);
+    this.#guardedInput(done);
   }
 
   #report(event: GossipEvent): void {
@@ -344,10 +344,10 @@ export class GossipNode {
 
   async #serveKeys(query: KeyQuery): Promise<void> {
     const { operation, sourceNode } = query;
-    const response = await this.#inTurn(() => serveKeyQuery(query, this.#stored));
+    const response = await this.#runSerially(() => serveKeyQuery(query, this.#stored));
     const { result, message } = response;
-    const facts = { operation, by: sourceNode, result, message };
-    this.#options.log.info(facts, 'gossip keys asked for or changed');
-    this.#react((now) => this.#gossip.respondKeys(query.queryId, response, now));
+    const fields = { operation, by: sourceNode, result, message };
+    this.#options.log.info(fields, 'gossip keys asked for or changed');
+    this.#guardedInput((now) => this.#gossip.respondKeys(query.queryId, response, now));
   }
 }

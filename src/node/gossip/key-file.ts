@@ -1,7 +1,7 @@
 import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { replaceFiles } from '../../shared/files/replace-files.ts';
-import { jsonOrNothing } from '../../shared/formats/json.ts';
+import { tryParseJson } from '../../shared/formats/json.ts';
 import { decodeText } from '../../shared/formats/text.ts';
 import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import { Keyring } from './transport/keyring.ts';
@@ -15,8 +15,8 @@ const limits = { fileBytesMax: 64 * 1024 } as const;
  */
 export async function readKeyFile(path: string): Promise<Keyring> {
   const bytes = await readSecretFile(path, limits.fileBytesMax);
-  const [first, ...others] = keyTexts(decodeText(bytes, path), path).map((text) => {
-    const key = keyOf(text);
+  const [first, ...others] = parseKeyList(decodeText(bytes, path), path).map((text) => {
+    const key = decodeKey(text);
     if (key === undefined) throw malformedFile(path, 'a key is not valid base64');
     return key;
   });
@@ -36,16 +36,16 @@ export async function writeKeyFile(path: string, keyring: Keyring): Promise<void
 }
 
 /** The raw key, or undefined when the text is not canonical base64. */
-function keyOf(text: string): Buffer | undefined {
+function decodeKey(text: string): Buffer | undefined {
   const key = Buffer.from(text, 'base64');
   return key.toString('base64') === text ? key : undefined;
 }
 
-function keyTexts(text: string, path: string): readonly string[] {
+function parseKeyList(text: string, path: string): readonly string[] {
   const trimmed = text.trim();
   if (!trimmed.startsWith('[')) return trimmed === '' ? [] : [trimmed];
   // Discard JSON.parse's error, which would leak the keys.
-  const value = jsonOrNothing(trimmed);
+  const value = tryParseJson(trimmed);
   const isKeys = Array.isArray(value) && value.every((one) => typeof one === 'string');
   if (!isKeys) throw malformedFile(path, 'expected a JSON array of keys');
   return value;

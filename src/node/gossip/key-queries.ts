@@ -15,7 +15,7 @@ export async function serveKeyQuery(
   query: KeyQuery,
   stored: StoredKeyring | undefined,
 ): Promise<KeyResponse> {
-  if (stored === undefined) return refusal('encryption is not enabled');
+  if (stored === undefined) return failureResponse('encryption is not enabled');
   const { keyring, path } = stored;
   if (query.operation === 'list') {
     return { ...success, keys: keyring.keys.map(base64), primaryKey: base64(keyring.primary) };
@@ -24,12 +24,14 @@ export async function serveKeyQuery(
     // Write the file first, because a key held only in memory would be lost on restart.
     const next = new Keyring([keyring.primary, ...keyring.keys.slice(1)]);
     next[query.operation](query.key);
-    if (textOf(next) !== textOf(keyring)) await writeKeyFile(path, next);
+    if (serializeKeys(next) !== serializeKeys(keyring)) await writeKeyFile(path, next);
     keyring[query.operation](query.key);
     return success;
   } catch (error) {
     if (!(error instanceof MokvError)) throw error;
-    return refusal(error.code === 'FILE_PERMISSION' ? readOnly(path) : error.message);
+    return failureResponse(
+      error.code === 'FILE_PERMISSION' ? readOnlyMessage(path) : error.message,
+    );
   }
 }
 
@@ -41,15 +43,15 @@ const success: KeyResponse = {
   primaryKey: '',
 };
 
-function refusal(message: string): KeyResponse {
+function failureResponse(message: string): KeyResponse {
   return { ...success, result: false, message };
 }
 
-function readOnly(path: string): string {
+function readOnlyMessage(path: string): string {
   return `${path} is read-only: update its source (such as a Secret) and restart the nodes one at a time; the file accepts a list, ["PRIMARY", "OTHER"]`;
 }
 
-function textOf({ keys }: Keyring): string {
+function serializeKeys({ keys }: Keyring): string {
   return keys.map(base64).join();
 }
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
-import { endpointOf } from './addresses.ts';
+import { toEndpoint } from './addresses.ts';
 import { followSeed } from './seeds.ts';
-import { endpointText } from './transport/ip-address.ts';
+import { formatEndpoint } from './transport/ip-address.ts';
 
 let addresses: readonly string[];
 let joined: string[];
@@ -19,10 +19,10 @@ beforeEach(() => {
       log,
       resolve: async ({ port }) => {
         if (addresses.length === 0) throw new Error('ENOTFOUND');
-        return addresses.map((host) => endpointOf({ host, port }));
+        return addresses.map((host) => toEndpoint({ host, port }));
       },
       isAlone: () => joined.length === 0,
-      join: (endpoints) => joined.push(...endpoints.map(endpointText)),
+      join: (endpoints) => joined.push(...endpoints.map(formatEndpoint)),
     },
   );
 });

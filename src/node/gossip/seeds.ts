@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { formatHostPort, type HostPort, isLoopback } from '../../shared/net/host-port.ts';
-import { debianOwnAddress } from '../config/advertised-addresses.ts';
+import { debianHostnameAddress } from '../config/advertised-addresses.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Endpoint } from './core/messages.ts';
-import { endpointText, ipOf } from './transport/ip-address.ts';
+import { formatEndpoint, formatIp } from './transport/ip-address.ts';
 
 const limits = {
   /** Interval between DNS lookups while the node has no peers. */
@@ -32,29 +32,31 @@ export function followSeed(seed: HostPort, options: SeedOptions): () => void {
   const { bound, log, resolve, isAlone, join } = options;
   let known = new Set<string>();
   let hasWarned = false;
-  let isEnded = false;
+  let isStopped = false;
   let timer: NodeJS.Timeout | undefined;
   const lookUp = async (): Promise<void> => {
     const found = await resolve(seed).catch(() => []);
-    if (isEnded) return;
+    if (isStopped) return;
     if (found.length === 0 && !hasWarned) {
       log.warn({ seeds: [formatHostPort(seed)] }, 'host names of the gossip pool are unknown');
     }
     hasWarned = found.length === 0;
-    const added = found.filter((one) => !known.has(endpointText(one)) && !isOwnPort(one, bound));
-    known = new Set(found.map(endpointText));
+    const added = found.filter((one) => !known.has(formatEndpoint(one)) && !isOwnPort(one, bound));
+    known = new Set(found.map(formatEndpoint));
     if (added.length > 0) join(added);
     if (isIP(seed.host) !== 0) return;
     timer = setTimeout(lookUp, isAlone() ? limits.aloneMs : limits.joinedMs);
   };
   void lookUp();
   return () => {
-    isEnded = true;
+    isStopped = true;
     clearTimeout(timer);
   };
 }
 
 /** Detects this node's own entry in a shared seed list. Debian resolves the machine's own host name to 127.0.1.1. */
 function isOwnPort({ address, port }: Endpoint, bound: HostPort): boolean {
-  return port === bound.port && ipOf(address) === debianOwnAddress && !isLoopback(bound.host);
+  return (
+    port === bound.port && formatIp(address) === debianHostnameAddress && !isLoopback(bound.host)
+  );
 }

@@ -1,13 +1,13 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import type { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf, isMissingFile } from '../../shared/files/file-error.ts';
+import { isMissingFile, toFileError } from '../../shared/files/file-error.ts';
 import { privateMode, replaceFiles } from '../../shared/files/replace-files.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Endpoint } from './core/messages.ts';
 import type { RestoredGossip, SnapshotRecord } from './core/output.ts';
-import { bytesOfIp, endpointText } from './transport/ip-address.ts';
+import { formatEndpoint, parseIp } from './transport/ip-address.ts';
 
 const limits = {
   flushMs: 500,
@@ -40,14 +40,14 @@ interface SnapshotOptions {
  * CONFIG, FILE_PERMISSION or DISK if the file exists but cannot be read.
  */
 export async function openSerfSnapshot(options: SnapshotOptions): Promise<OpenedSnapshot> {
-  const text = await textOf(options.path);
+  const text = await readSnapshotText(options.path);
   const state = new SnapshotState();
   for (const line of text.split('\n')) state.replay(line);
   const restored = state.restored(options.ownName);
   return { snapshot: new SerfSnapshot(options, state, text), restored };
 }
 
-async function textOf(path: string): Promise<string> {
+async function readSnapshotText(path: string): Promise<string> {
   try {
     return await readSmallText(path, { bytesMax: limits.readBytesMax });
   } catch (error) {
@@ -78,7 +78,7 @@ export class SerfSnapshot {
   append(records: readonly SnapshotRecord[]): void {
     for (const record of records) {
       this.#state.apply(record);
-      this.#buffered += lineOf(record);
+      this.#buffered += formatRecord(record);
     }
   }
 
@@ -106,7 +106,7 @@ export class SerfSnapshot {
       else await this.#appendToFile(lines);
     } catch (error) {
       this.#fileBytes = undefined;
-      this.#options.onFailure(fileErrorOf(error, 'write', this.#options.path));
+      this.#options.onFailure(toFileError(error, 'write', this.#options.path));
     }
   }
 
@@ -120,7 +120,7 @@ export class SerfSnapshot {
   async #rewrite(): Promise<void> {
     await this.#file?.close();
     this.#file = undefined;
-    const text = this.#state.records().map(lineOf).join('');
+    const text = this.#state.records().map(formatRecord).join('');
     await replaceFiles({ path: this.#options.path, content: text });
     this.#fileBytes = Buffer.byteLength(text);
   }
@@ -135,13 +135,13 @@ const clockKeys = { clock: 'clock', eventClock: 'event-clock', queryClock: 'quer
  * Formats a record as a line. Returns an empty string if the name contains a line break, which could inject other
  * records.
  */
-function lineOf(record: SnapshotRecord): string {
+function formatRecord(record: SnapshotRecord): string {
   switch (record.type) {
     case 'alive':
-      if (!isLineText(record.name)) return '';
-      return `alive: ${record.name} ${endpointText(record.endpoint)}\n`;
+      if (!isSingleLine(record.name)) return '';
+      return `alive: ${record.name} ${formatEndpoint(record.endpoint)}\n`;
     case 'notAlive':
-      return isLineText(record.name) ? `not-alive: ${record.name}\n` : '';
+      return isSingleLine(record.name) ? `not-alive: ${record.name}\n` : '';
     case 'clock':
     case 'eventClock':
     case 'queryClock':
@@ -188,7 +188,7 @@ class SnapshotState {
 
   /** Applies one line of the file. Corrupt or unknown lines are ignored. */
   replay(line: string): void {
-    const record = recordOf(line);
+    const record = parseRecord(line);
     if (record !== undefined) this.apply(record);
   }
 
@@ -214,10 +214,10 @@ class SnapshotState {
   }
 }
 
-function recordOf(line: string): SnapshotRecord | undefined {
+function parseRecord(line: string): SnapshotRecord | undefined {
   if (line === 'leave') return { type: 'leave' };
   const [, key = '', value = ''] = /^((?:# )?[a-z-]+): (.*)$/.exec(line) ?? [];
-  if (key === 'alive') return aliveOf(value);
+  if (key === 'alive') return parseAliveRecord(value);
   if (key === 'not-alive') return { type: 'notAlive', name: value };
   if (!/^\d{1,16}$/.test(value)) return undefined;
   const number = Math.min(Number(value), Number.MAX_SAFE_INTEGER);
@@ -229,15 +229,15 @@ function recordOf(line: string): SnapshotRecord | undefined {
 }
 
 /** Splits at the last space, because the name may contain spaces. */
-function aliveOf(value: string): SnapshotRecord | undefined {
+function parseAliveRecord(value: string): SnapshotRecord | undefined {
   const space = value.lastIndexOf(' ');
   const hostPort = parseHostPort(value.slice(space + 1));
-  const address = hostPort === undefined ? undefined : bytesOfIp(hostPort.host);
+  const address = hostPort === undefined ? undefined : parseIp(hostPort.host);
   if (space < 1 || hostPort === undefined || address === undefined) return undefined;
   const endpoint = { address, port: hostPort.port };
   return { type: 'alive', name: value.slice(0, space), endpoint };
 }
 
-function isLineText(name: string): boolean {
+function isSingleLine(name: string): boolean {
   return !/[\r\n]/.test(name);
 }

@@ -5,8 +5,8 @@ const limits = {
    * Burst and sustained rate limits for stream errors caused by the peer (CVE-2025-8671). Conforming clients cause
    * none.
    */
-  faultsMax: 1000,
-  faultsPerSecond: 33,
+  streamErrorsMax: 1000,
+  streamErrorsPerSecond: 33,
   /** Burst and sustained rate limits for frames that have no effect. */
   idleFramesMax: 10_000,
   idleFramesPerSecond: 330,
@@ -26,27 +26,27 @@ const limits = {
  * legitimately cancel hundreds per second.
  */
 export class AbuseLimits {
-  readonly #faults = new RateLimit(limits.faultsMax, limits.faultsPerSecond);
+  readonly #streamErrors = new RateLimit(limits.streamErrorsMax, limits.streamErrorsPerSecond);
   readonly #idleFrames = new RateLimit(limits.idleFramesMax, limits.idleFramesPerSecond);
   readonly #changedWindows = new RateLimit(
     limits.changedWindowsMax,
     limits.changedWindowsPerSecond,
   );
-  #idleFramesOfRequests = 0;
+  #idleFrameCredits = 0;
   nowMs = 0;
 
   /** @throws ConnectionError when the limit is exceeded */
-  countFault(): void {
-    if (!this.#faults.take(this.nowMs)) throw enhanceYourCalm('too many stream errors');
+  countStreamError(): void {
+    if (!this.#streamErrors.take(this.nowMs)) throw enhanceYourCalm('too many stream errors');
   }
 
   countRequest(): void {
-    this.#idleFramesOfRequests += limits.idleFramesPerRequest;
+    this.#idleFrameCredits += limits.idleFramesPerRequest;
   }
 
   /** @throws ConnectionError when the limit is exceeded */
   countIdleFrame(): void {
-    if (this.#idleFramesOfRequests > 0) this.#idleFramesOfRequests -= 1;
+    if (this.#idleFrameCredits > 0) this.#idleFrameCredits -= 1;
     else if (!this.#idleFrames.take(this.nowMs)) throw enhanceYourCalm('too many no-op frames');
   }
 
@@ -61,22 +61,22 @@ export class AbuseLimits {
 export class RateLimit {
   readonly #burst: number;
   readonly #perMs: number;
-  #left: number;
+  #tokens: number;
   #atMs = 0;
 
   constructor(burst: number, perSecond: number) {
     this.#burst = burst;
     this.#perMs = perSecond / 1000;
-    this.#left = burst;
+    this.#tokens = burst;
   }
 
   /** @returns false if there are not enough tokens. */
   take(nowMs: number, tokens = 1): boolean {
-    const regained = Math.max(nowMs - this.#atMs, 0) * this.#perMs;
-    this.#left = Math.min(this.#left + regained, this.#burst);
+    const refilled = Math.max(nowMs - this.#atMs, 0) * this.#perMs;
+    this.#tokens = Math.min(this.#tokens + refilled, this.#burst);
     this.#atMs = nowMs;
-    if (this.#left < tokens) return false;
-    this.#left -= tokens;
+    if (this.#tokens < tokens) return false;
+    this.#tokens -= tokens;
     return true;
   }
 }

@@ -20,28 +20,28 @@ export const probePayload = Buffer.from([2, 4, 16, 16, 9, 14, 7, 7]);
  */
 export class BandwidthProbes {
   readonly #writer: FrameWriter;
-  #isOpen = false;
+  #isPending = false;
   /** Total data bytes sent when the last probe was acknowledged. */
-  #answeredBytes = 0;
+  #bytesAtLastAck = 0;
 
   constructor(writer: FrameWriter) {
     this.#writer = writer;
   }
 
   received(): void {
-    this.answer();
-    this.#isOpen = true;
-    this.answerIfDue();
+    this.acknowledge();
+    this.#isPending = true;
+    this.acknowledgeIfDue();
   }
 
-  answerIfDue(): void {
-    if (this.#writer.dataBytes - this.#answeredBytes >= limits.sampleBytesMin) this.answer();
+  acknowledgeIfDue(): void {
+    if (this.#writer.dataBytes - this.#bytesAtLastAck >= limits.sampleBytesMin) this.acknowledge();
   }
 
-  answer(): void {
-    if (!this.#isOpen) return;
-    this.#isOpen = false;
-    this.#answeredBytes = this.#writer.dataBytes;
+  acknowledge(): void {
+    if (!this.#isPending) return;
+    this.#isPending = false;
+    this.#bytesAtLastAck = this.#writer.dataBytes;
     this.#writer.ping(flag.ack, probePayload);
   }
 }

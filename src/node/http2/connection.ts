@@ -25,7 +25,7 @@ import { type StreamOpened, Streams } from './streams.ts';
 export interface ConnectionEvents {
   readonly opened: StreamOpened;
   /** Returns the maximum number of bytes to accept before a reader requests them. */
-  readonly unaskedBytesMax: () => number;
+  readonly unrequestedBytesMax: () => number;
   /** The peer has sent its preface and its first SETTINGS. */
   settingsReceived(): void;
   /** Called when output first becomes available after a call to `takeOutput`. */
@@ -34,7 +34,7 @@ export interface ConnectionEvents {
 
 const pingPayload = Buffer.from('mokvping', 'latin1');
 /** The payload of the PING that follows GOAWAY. Its ACK confirms that the peer has received the GOAWAY. */
-const farewellPayload = Buffer.from('mokvbye!', 'latin1');
+const shutdownPingPayload = Buffer.from('mokvbye!', 'latin1');
 
 /**
  * The server side of an HTTP/2 connection (RFC 9113). Performs no I/O and has no clock or timers: the caller passes in
@@ -45,7 +45,7 @@ const farewellPayload = Buffer.from('mokvbye!', 'latin1');
  */
 export class ServerConnection {
   /** The number of server PINGs that the peer has acknowledged. */
-  answeredPings = 0;
+  ackedPings = 0;
   readonly #events: ConnectionEvents;
   readonly #writer: FrameWriter;
   readonly #streams: Streams;
@@ -61,7 +61,12 @@ export class ServerConnection {
     this.#events = events;
     this.#writer = new FrameWriter(() => events.hasOutput());
     this.#probes = new BandwidthProbes(this.#writer);
-    this.#streams = new Streams(this.#writer, this.#abuse, events.opened, events.unaskedBytesMax);
+    this.#streams = new Streams(
+      this.#writer,
+      this.#abuse,
+      events.opened,
+      events.unrequestedBytesMax,
+    );
   }
 
   /** Sends the server's preface. */
@@ -71,7 +76,7 @@ export class ServerConnection {
       [setting.initialWindowSize, streamWindowBytes],
       [setting.maxHeaderListSize, listBytesMax],
     ]);
-    this.#streams.regulate();
+    this.#streams.updateWindows();
   }
 
   /** Whether the connection is done sending and receiving. The socket is closed once the output is flushed. */
@@ -113,10 +118,10 @@ export class ServerConnection {
    * same write.
    */
   takeOutput(): readonly Buffer[] {
-    if (!this.isFinished) this.#probes.answerIfDue();
+    if (!this.isFinished) this.#probes.acknowledgeIfDue();
     this.#writer.rearm();
     this.#streams.sendFlow.notifySent();
-    this.#streams.resetAnswered();
+    this.#streams.resetCompleted();
     return this.#writer.take();
   }
 
@@ -135,7 +140,7 @@ export class ServerConnection {
   }
 
   ping(): void {
-    this.#probes.answer();
+    this.#probes.acknowledge();
     this.#writer.ping(0, pingPayload);
   }
 
@@ -144,11 +149,11 @@ export class ServerConnection {
    * served, and all streams may run to completion.
    */
   close(): void {
-    if (this.#state === 'preface' || this.#state === 'settings') this.acceptNoMore();
+    if (this.#state === 'preface' || this.#state === 'settings') this.stopAccepting();
     if (this.#state !== 'open') return;
     this.#state = 'leaving';
     this.#writer.goAway(streamIdMax, errorCode.noError, '');
-    this.#writer.ping(0, farewellPayload);
+    this.#writer.ping(0, shutdownPingPayload);
   }
 
   /** Aborts all streams after the connection is lost. */
@@ -158,10 +163,10 @@ export class ServerConnection {
   }
 
   /** Like `close`, but stops accepting streams immediately. The GOAWAY carries the last accepted stream ID. */
-  acceptNoMore(): void {
+  stopAccepting(): void {
     if (this.#state === 'closing' || this.#state === 'finished') return;
     this.#state = 'closing';
-    this.#streams.acceptNoMore();
+    this.#streams.stopAccepting();
     this.#writer.goAway(this.#streams.lastAcceptedId, errorCode.noError, '');
   }
 
@@ -179,14 +184,14 @@ export class ServerConnection {
 
   #frame(frame: Frame): void {
     if (this.isFinished) return;
-    if (this.#state === 'settings') this.#settle(frame);
+    if (this.#state === 'settings') this.#completeHandshake(frame);
     if (this.#headerBlocks.isOpen && frame.type !== frameType.continuation) {
       throw protocolError('expected a CONTINUATION frame');
     }
     switch (frame.type) {
       case frameType.data:
         this.#streams.data(frame);
-        this.#streams.regulate();
+        this.#streams.updateWindows();
         break;
       case frameType.headers:
         this.#headers(frame);
@@ -201,11 +206,11 @@ export class ServerConnection {
         this.#streams.windowUpdate(frame);
         break;
       default:
-        this.#frameOfConnection(frame);
+        this.#handleControlFrame(frame);
     }
   }
 
-  #frameOfConnection(frame: Frame): void {
+  #handleControlFrame(frame: Frame): void {
     switch (frame.type) {
       case frameType.settings:
         this.#settings(frame);
@@ -226,7 +231,7 @@ export class ServerConnection {
     }
   }
 
-  #settle({ type, flags }: Frame): void {
+  #completeHandshake({ type, flags }: Frame): void {
     if (type !== frameType.settings || (flags & flag.ack) !== 0) {
       throw protocolError('the first frame is not SETTINGS');
     }
@@ -254,7 +259,7 @@ export class ServerConnection {
       this.#streams.limit.settingsAcknowledged();
       return;
     }
-    const windowBytes = initialWindowIn(frame);
+    const windowBytes = parseInitialWindow(frame);
     this.#writer.settingsAck(); // the ACK must precede any data that the new settings unblock
     if (windowBytes === undefined) return;
     this.#abuse.countChangedWindows(this.#streams.size);
@@ -270,15 +275,15 @@ export class ServerConnection {
       else this.#writer.ping(flag.ack, payload);
       return;
     }
-    if (payload.equals(pingPayload)) this.answeredPings += 1;
-    if (this.#state === 'leaving' && payload.equals(farewellPayload)) this.acceptNoMore();
+    if (payload.equals(pingPayload)) this.ackedPings += 1;
+    if (this.#state === 'leaving' && payload.equals(shutdownPingPayload)) this.stopAccepting();
   }
 
   /** Handles GOAWAY, after which the peer opens no more streams. */
   #goAway({ streamId, start, end }: Frame): void {
     if (streamId !== 0) throw protocolError('GOAWAY must use stream ID 0');
     if (end - start < 8) throw frameSizeError('GOAWAY');
-    this.acceptNoMore();
+    this.stopAccepting();
   }
 
   /** Validates a PRIORITY frame and otherwise ignores it (RFC 9113 §5.3.2). */
@@ -305,7 +310,7 @@ const largestFrameBytes = 2 ** 24 - 1;
  * server never pushes, exceeds the default frame size limit, or uses the peer's dynamic table.
  * @throws ConnectionError if a value is out of range (RFC 9113 §6.5.2)
  */
-function initialWindowIn({ bytes, start, end }: Frame): number | undefined {
+function parseInitialWindow({ bytes, start, end }: Frame): number | undefined {
   if ((end - start) % settingBytes !== 0) {
     throw new ConnectionError(errorCode.frameSizeError, 'invalid SETTINGS frame size');
   }
@@ -314,15 +319,15 @@ function initialWindowIn({ bytes, start, end }: Frame): number | undefined {
     const value = uint32At(bytes, at + 2);
     switch (bytes.readUInt16BE(at)) {
       case setting.enablePush:
-        if (value > 1) throw badValue(errorCode.protocolError);
+        if (value > 1) throw invalidSettingError(errorCode.protocolError);
         break;
       case setting.initialWindowSize:
-        if (value > windowBytesMax) throw badValue(errorCode.flowControlError);
+        if (value > windowBytesMax) throw invalidSettingError(errorCode.flowControlError);
         initialWindowBytes = value;
         break;
       case setting.maxFrameSize:
         if (value < payloadBytesMax || value > largestFrameBytes) {
-          throw badValue(errorCode.protocolError);
+          throw invalidSettingError(errorCode.protocolError);
         }
         break;
     }
@@ -330,6 +335,6 @@ function initialWindowIn({ bytes, start, end }: Frame): number | undefined {
   return initialWindowBytes;
 }
 
-function badValue(code: ConnectionError['code']): ConnectionError {
+function invalidSettingError(code: ConnectionError['code']): ConnectionError {
   return new ConnectionError(code, 'SETTINGS value out of range');
 }

@@ -195,13 +195,13 @@ class Client {
     for (let index = 0; index < streams; index += 1)
       this.states.set(2 * index + 1, new ReceiveState());
     this.receiving = new ReceiveFlow(this.output, {
-      unaskedBytesMax: () => unaskedBytesMax,
+      unrequestedBytesMax: () => unaskedBytesMax,
       all: () => [...this.states].map(([id, receive]) => ({ id, receive })),
       announceWindow: (bytes) => {
         this.initialWindowBytes = bytes;
       },
     });
-    this.receiving.regulate(this.nowMs);
+    this.receiving.updateWindows(this.nowMs);
   }
 
   /** @returns how many bytes the windows allowed */
@@ -217,7 +217,7 @@ class Client {
     add(this.windows, id, -bytes);
     this.receiving.arrived(bytes);
     if (!this.receiving.arrivedOn(state, bytes, bytes)) throw new Error('the data is refused');
-    this.receiving.regulate(this.nowMs);
+    this.receiving.updateWindows(this.nowMs);
     return bytes + this.send(id, wanted - bytes);
   }
 

@@ -15,7 +15,7 @@ const limits = {
    * Maximum data written in one piece. Larger payloads are split even if they fit the flow-control windows, because the
    * socket buffers whatever it cannot send and TLS keeps a second copy.
    */
-  atOnceBytesMax: 128 * 1024,
+  singleWriteBytesMax: 128 * 1024,
   /**
    * How much a client may send on one stream, and on the whole connection, before the server
    * extends the window.
@@ -29,7 +29,7 @@ const limits = {
 } as const;
 
 /** Data that did not fit into the window. */
-interface Waiting {
+interface QueuedData {
   bytes: Uint8Array;
   readonly sent: (() => void) | undefined;
 }
@@ -38,7 +38,7 @@ interface Waiting {
 export class SendState {
   windowBytes: number;
   /** Queued data. Undefined when empty, to avoid an allocation that most streams never need. */
-  waiting: Waiting[] | undefined;
+  waiting: QueuedData[] | undefined;
   sentBytes = 0;
   /** Trailers to send once all queued data has been sent. */
   trailers: Uint8Array | undefined;
@@ -69,7 +69,7 @@ export class SendFlow {
   readonly #ready = new Set<SendingStream>();
   /** Callbacks to run when the buffered data is handed to the socket. */
   #sent: (() => void)[] = [];
-  #isHeldBack = false;
+  #isPaused = false;
 
   constructor(writer: FrameWriter) {
     this.#writer = writer;
@@ -110,7 +110,7 @@ export class SendFlow {
   /** @throws ConnectionError if the window overflows */
   widen(increment: number): void {
     this.#windowBytes += increment;
-    if (this.#windowBytes > windowBytesMax) throw overflow();
+    if (this.#windowBytes > windowBytesMax) throw windowOverflowError();
     this.#pump();
   }
 
@@ -130,18 +130,18 @@ export class SendFlow {
     this.#streamWindowBytes = bytes;
     if (change === 0) return;
     for (const stream of streams) {
-      if (!this.#widen(stream, change)) throw overflow();
+      if (!this.#widen(stream, change)) throw windowOverflowError();
     }
     this.#pump(); // send only after all windows are updated, so no stream uses its old window
   }
 
   /** Applies socket backpressure: data is queued until `resume` is called. */
   pause(): void {
-    this.#isHeldBack = true;
+    this.#isPaused = true;
   }
 
   resume(): void {
-    this.#isHeldBack = false;
+    this.#isPaused = false;
     this.#pump();
   }
 
@@ -162,38 +162,38 @@ export class SendFlow {
   }
 
   #fits({ windowBytes }: SendState, bytes: number): boolean {
-    const room = Math.min(windowBytes, this.#windowBytes, limits.atOnceBytesMax);
-    return bytes <= room && this.#mayWrite();
+    const available = Math.min(windowBytes, this.#windowBytes, limits.singleWriteBytesMax);
+    return bytes <= available && this.#mayWrite();
   }
 
   #mayWrite(): boolean {
-    return !this.#isHeldBack && this.#writer.sizeBytes < limits.unsentBytesMax;
+    return !this.#isPaused && this.#writer.sizeBytes < limits.unsentBytesMax;
   }
 
   #pump(): void {
     for (const stream of this.#ready) {
       if (this.#windowBytes <= 0 || !this.#mayWrite()) return;
       this.#ready.delete(stream);
-      this.#turn(stream);
+      this.#sendNextFrame(stream);
       // Re-adding moves the stream to the back of the queue, where this loop will visit it again.
       if (stream.send.waiting !== undefined && stream.send.windowBytes > 0) this.#ready.add(stream);
     }
   }
 
   /** Sends one frame. */
-  #turn(stream: SendingStream): void {
+  #sendNextFrame(stream: SendingStream): void {
     const { send } = stream;
     const { waiting = [] } = send;
     const [first] = waiting;
     if (first === undefined) return;
-    const room = Math.min(send.windowBytes, this.#windowBytes, payloadBytesMax);
-    if (first.bytes.length > Math.max(room, 0)) {
-      if (room <= 0) return;
-      this.#write(stream, detached(first.bytes.subarray(0, room)));
-      first.bytes = first.bytes.subarray(room);
+    const available = Math.min(send.windowBytes, this.#windowBytes, payloadBytesMax);
+    if (first.bytes.length > Math.max(available, 0)) {
+      if (available <= 0) return;
+      this.#write(stream, copyIfLargeBuffer(first.bytes.subarray(0, available)));
+      first.bytes = first.bytes.subarray(available);
       return;
     }
-    this.#write(stream, detached(first.bytes));
+    this.#write(stream, copyIfLargeBuffer(first.bytes));
     waiting.shift();
     if (first.sent !== undefined) this.#sent.push(first.sent);
     if (waiting.length > 0) return;
@@ -223,11 +223,11 @@ export class SendFlow {
 }
 
 /** Copies a slice of a large buffer, so a frame queued on a stalled socket does not pin the whole response. */
-function detached(part: Uint8Array): Uint8Array {
-  return part.buffer.byteLength > limits.atOnceBytesMax ? Buffer.from(part) : part;
+function copyIfLargeBuffer(part: Uint8Array): Uint8Array {
+  return part.buffer.byteLength > limits.singleWriteBytesMax ? Buffer.from(part) : part;
 }
 
-function overflow(): ConnectionError {
+function windowOverflowError(): ConnectionError {
   return new ConnectionError(
     errorCode.flowControlError,
     'flow control window exceeds 2^31-1 bytes',
@@ -250,7 +250,7 @@ export class ReceiveState {
 /** The connection interface that `ReceiveFlow` depends on. */
 export interface ReceivingConnection {
   /** Returns the maximum number of bytes to accept before a reader requests them. HTTP/2 always allows 64 KiB. */
-  unaskedBytesMax(): number;
+  unrequestedBytesMax(): number;
   all(): Iterable<{ readonly id: number; readonly receive: ReceiveState }>;
   /** Sends SETTINGS that change the windows of all streams. */
   announceWindow(bytes: number): void;
@@ -268,7 +268,7 @@ export class ReceiveFlow {
   #windowBytes = initialWindowBytes;
   #unreadBytes = 0;
   /** Bytes that readers have requested but not yet received. */
-  #askedBytes = 0;
+  #requestedBytes = 0;
   /** When the stream windows were reduced, or undefined if they are at full size. */
   #narrowedAtMs: number | undefined;
 
@@ -315,16 +315,19 @@ export class ReceiveFlow {
   }
 
   /** Replenishes the connection window and resizes stream windows. Call after delivering data to readers. */
-  regulate(nowMs: number): void {
-    const allowed = Math.max(Math.floor(this.#connection.unaskedBytesMax()), initialWindowBytes);
+  updateWindows(nowMs: number): void {
+    const allowed = Math.max(
+      Math.floor(this.#connection.unrequestedBytesMax()),
+      initialWindowBytes,
+    );
     if (this.#narrowedAtMs === undefined) {
       if (this.#unreadBytes > allowed / 2) this.#narrow(nowMs);
     } else if (this.#unreadBytes === 0 && nowMs - this.#narrowedAtMs >= limits.narrowMsMin) {
       this.#narrowedAtMs = undefined;
       this.#connection.announceWindow(limits.streamWindowBytes);
     }
-    const room = this.#narrowedAtMs === undefined ? allowed - this.#unreadBytes : allowed;
-    const wanted = Math.min(limits.connectionWindowBytes, room + this.#askedBytes);
+    const available = this.#narrowedAtMs === undefined ? allowed - this.#unreadBytes : allowed;
+    const wanted = Math.min(limits.connectionWindowBytes, available + this.#requestedBytes);
     if (this.#windowBytes > wanted / 2) return;
     this.#writer.windowUpdate(0, wanted - this.#windowBytes);
     this.#windowBytes = wanted;
@@ -341,6 +344,6 @@ export class ReceiveFlow {
     state.unreadBytes += bytes;
     const unread = Math.max(state.unreadBytes, 0) - Math.max(before, 0);
     this.#unreadBytes += unread;
-    this.#askedBytes += unread - bytes;
+    this.#requestedBytes += unread - bytes;
   }
 }

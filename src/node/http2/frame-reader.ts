@@ -19,73 +19,73 @@ export interface Frame {
   end: number;
 }
 
-const nothing = Buffer.alloc(0);
+const emptyBuffer = Buffer.alloc(0);
 
 /**
  * Splits received bytes into frames. A frame contained in one chunk is not copied; a frame that spans chunks is
  * reassembled in its own buffer.
  */
 export class FrameReader {
-  readonly #take: (frame: Frame) => void;
-  readonly #frame: Frame = { type: 0, flags: 0, streamId: 0, bytes: nothing, start: 0, end: 0 };
+  readonly #onFrame: (frame: Frame) => void;
+  readonly #frame: Frame = { type: 0, flags: 0, streamId: 0, bytes: emptyBuffer, start: 0, end: 0 };
   readonly #header = Buffer.allocUnsafeSlow(frameHeaderBytes);
   /** The partially received frame. Undefined while its header is still being collected in `#header`. */
-  #held: Buffer | undefined;
-  #heldBytes = 0;
+  #partial: Buffer | undefined;
+  #partialBytes = 0;
 
-  constructor(take: (frame: Frame) => void) {
-    this.#take = take;
+  constructor(onFrame: (frame: Frame) => void) {
+    this.#onFrame = onFrame;
   }
 
   get hasPartialFrame(): boolean {
-    return this.#heldBytes > 0;
+    return this.#partialBytes > 0;
   }
 
   /** Emits each complete frame. @throws ConnectionError if a frame is too long */
   push(chunk: Buffer, start = 0): void {
-    let at = this.#heldBytes > 0 ? this.#complete(chunk, start) : start;
+    let at = this.#partialBytes > 0 ? this.#complete(chunk, start) : start;
     while (chunk.length - at >= frameHeaderBytes) {
       const end = at + frameHeaderBytes + payloadBytesAt(chunk, at);
       if (end > chunk.length) break;
-      this.#give(chunk, at, end);
+      this.#emit(chunk, at, end);
       at = end;
     }
-    if (at < chunk.length) this.#hold(chunk, at);
-    this.#frame.bytes = nothing; // so an idle connection does not retain its last chunk
+    if (at < chunk.length) this.#savePartial(chunk, at);
+    this.#frame.bytes = emptyBuffer; // so an idle connection does not retain its last chunk
   }
 
-  #hold(chunk: Buffer, start: number): void {
-    this.#heldBytes = chunk.length - start;
-    if (this.#heldBytes >= frameHeaderBytes) this.#held = bufferOfFrame(chunk, start);
-    chunk.copy(this.#held ?? this.#header, 0, start);
+  #savePartial(chunk: Buffer, start: number): void {
+    this.#partialBytes = chunk.length - start;
+    if (this.#partialBytes >= frameHeaderBytes) this.#partial = allocateFrame(chunk, start);
+    chunk.copy(this.#partial ?? this.#header, 0, start);
   }
 
   /** @returns the offset of the next frame */
   #complete(chunk: Buffer, start: number): number {
     let at = start;
-    if (this.#held === undefined) {
+    if (this.#partial === undefined) {
       at += this.#add(this.#header, chunk, at);
-      if (this.#heldBytes < frameHeaderBytes) return at;
-      this.#held = bufferOfFrame(this.#header, 0);
-      this.#header.copy(this.#held);
+      if (this.#partialBytes < frameHeaderBytes) return at;
+      this.#partial = allocateFrame(this.#header, 0);
+      this.#header.copy(this.#partial);
     }
-    const frame = this.#held;
+    const frame = this.#partial;
     at += this.#add(frame, chunk, at);
-    if (this.#heldBytes === frame.length) {
-      this.#held = undefined;
-      this.#heldBytes = 0;
-      this.#give(frame, 0, frame.length);
+    if (this.#partialBytes === frame.length) {
+      this.#partial = undefined;
+      this.#partialBytes = 0;
+      this.#emit(frame, 0, frame.length);
     }
     return at;
   }
 
   #add(target: Buffer, chunk: Buffer, at: number): number {
-    const added = chunk.copy(target, this.#heldBytes, at);
-    this.#heldBytes += added;
+    const added = chunk.copy(target, this.#partialBytes, at);
+    this.#partialBytes += added;
     return added;
   }
 
-  #give(bytes: Buffer, start: number, end: number): void {
+  #emit(bytes: Buffer, start: number, end: number): void {
     const frame = this.#frame;
     frame.type = byteAt(bytes, start + 3);
     frame.flags = byteAt(bytes, start + 4);
@@ -93,7 +93,7 @@ export class FrameReader {
     frame.bytes = bytes;
     frame.start = start + frameHeaderBytes;
     frame.end = end;
-    this.#take(frame);
+    this.#onFrame(frame);
   }
 }
 
@@ -107,7 +107,7 @@ export function uint32At(bytes: Buffer, at: number): number {
   return ((high << 16) | (byteAt(bytes, at + 2) << 8) | byteAt(bytes, at + 3)) >>> 0;
 }
 
-function bufferOfFrame(header: Buffer, at: number): Buffer {
+function allocateFrame(header: Buffer, at: number): Buffer {
   return Buffer.allocUnsafeSlow(frameHeaderBytes + payloadBytesAt(header, at));
 }
 
@@ -121,7 +121,7 @@ function payloadBytesAt(bytes: Buffer, at: number): number {
  * Returns the start and end offsets of a frame's payload, excluding padding (RFC 9113 §6.1).
  * @throws ConnectionError
  */
-export function unpadded({ flags, bytes, start, end }: Frame): { start: number; end: number } {
+export function stripPadding({ flags, bytes, start, end }: Frame): { start: number; end: number } {
   if ((flags & flag.padded) === 0) return { start, end };
   if (start === end) throw frameSizeError('padded');
   const contentEnd = end - byteAt(bytes, start);

@@ -10,10 +10,10 @@ const limits = {
   slabBytesMin: 1024,
   slabBytesMax: 16 * 1024,
   /** Payloads of at least this size are written without copying. */
-  ownPieceBytes: 4 * 1024,
+  zeroCopyBytesMin: 4 * 1024,
 } as const;
 
-const nothing = Buffer.alloc(0);
+const emptyBuffer = Buffer.alloc(0);
 
 /** Collects the frames to write in as few buffers as possible. */
 export class FrameWriter {
@@ -24,7 +24,7 @@ export class FrameWriter {
   #hasSentHeaders = false;
   #pieces: Buffer[] = [];
   #pieceBytes = 0;
-  #slab = nothing;
+  #slab = emptyBuffer;
   /** The part of the slab that is not in `#pieces` yet. */
   #start = 0;
   #end = 0;
@@ -65,7 +65,7 @@ export class FrameWriter {
 
   /** Ends a stream that has no trailers. */
   endOfData(streamId: number): void {
-    this.#frame(frameType.data, flag.endStream, streamId, nothing);
+    this.#frame(frameType.data, flag.endStream, streamId, emptyBuffer);
   }
 
   /**
@@ -82,17 +82,17 @@ export class FrameWriter {
     this.#frame(frameType.headers, flags, streamId, block.subarray(0, payloadBytesMax));
     for (let at = payloadBytesMax; at < block.length; at += payloadBytesMax) {
       const end = at + payloadBytesMax;
-      const flagsThen = end < block.length ? 0 : flag.endHeaders;
-      this.#frame(frameType.continuation, flagsThen, streamId, block.subarray(at, end));
+      const continuationFlags = end < block.length ? 0 : flag.endHeaders;
+      this.#frame(frameType.continuation, continuationFlags, streamId, block.subarray(at, end));
     }
   }
 
   reset(streamId: number, code: ErrorCode): void {
-    this.#frameOfNumber(frameType.rstStream, streamId, code);
+    this.#uint32Frame(frameType.rstStream, streamId, code);
   }
 
   windowUpdate(streamId: number, increment: number): void {
-    this.#frameOfNumber(frameType.windowUpdate, streamId, increment);
+    this.#uint32Frame(frameType.windowUpdate, streamId, increment);
   }
 
   settings(values: readonly (readonly [id: number, value: number])[]): void {
@@ -105,7 +105,7 @@ export class FrameWriter {
   }
 
   settingsAck(): void {
-    this.#frame(frameType.settings, flag.ack, 0, nothing);
+    this.#frame(frameType.settings, flag.ack, 0, emptyBuffer);
   }
 
   ping(flags: number, payload: Uint8Array): void {
@@ -121,8 +121,8 @@ export class FrameWriter {
   }
 
   #frame(type: number, flags: number, streamId: number, payload: Uint8Array): void {
-    const isOwnPiece = payload.length >= limits.ownPieceBytes;
-    const at = this.#reserve(frameHeaderBytes + (isOwnPiece ? 0 : payload.length));
+    const isZeroCopy = payload.length >= limits.zeroCopyBytesMin;
+    const at = this.#reserve(frameHeaderBytes + (isZeroCopy ? 0 : payload.length));
     const slab = this.#slab;
     slab[at] = payload.length >> 16;
     slab[at + 1] = payload.length >> 8;
@@ -130,11 +130,11 @@ export class FrameWriter {
     slab[at + 3] = type;
     slab[at + 4] = flags;
     writeUint32(slab, at + 5, streamId);
-    if (isOwnPiece) this.#addPiece(payload);
+    if (isZeroCopy) this.#addPiece(payload);
     else slab.set(payload, at + frameHeaderBytes);
   }
 
-  #frameOfNumber(type: number, streamId: number, value: number): void {
+  #uint32Frame(type: number, streamId: number, value: number): void {
     const at = this.#reserve(frameHeaderBytes + 4);
     const slab = this.#slab;
     slab[at] = 0;

@@ -1,4 +1,4 @@
-import { type Frame, uint32At, unpadded } from './frame-reader.ts';
+import { type Frame, stripPadding, uint32At } from './frame-reader.ts';
 import { type FieldSink, HpackDecoder } from './hpack-decoder.ts';
 import { enhanceYourCalm, flag, frameSizeError, protocolError } from './protocol.ts';
 
@@ -12,7 +12,7 @@ const limits = {
 } as const;
 
 const priorityBytes = 5;
-const nothing: Buffer = Buffer.alloc(0);
+const emptyBuffer: Buffer = Buffer.alloc(0);
 
 /** Reassembles and decodes a connection's header blocks (RFC 9113 §4.3). */
 export class HeaderBlocks {
@@ -20,7 +20,7 @@ export class HeaderBlocks {
   #streamId = 0;
   #endsStream = false;
   #isOpen = false;
-  #bytes = nothing;
+  #bytes = emptyBuffer;
   #start = 0;
   #end = 0;
   #continuations = 0;
@@ -40,7 +40,7 @@ export class HeaderBlocks {
 
   /** @returns whether the block is complete. If so, it must be decoded before the next frame. */
   begin(frame: Frame): boolean {
-    const { start, end } = unpadded(frame);
+    const { start, end } = stripPadding(frame);
     this.#streamId = frame.streamId;
     this.#endsStream = (frame.flags & flag.endStream) !== 0;
     this.#continuations = 0;
@@ -78,7 +78,7 @@ export class HeaderBlocks {
   /** @throws ConnectionError for a malformed block */
   decode(fields: FieldSink): void {
     this.#decoder.decode(this.#bytes, this.#start, this.#end, fields);
-    this.#bytes = nothing;
+    this.#bytes = emptyBuffer;
   }
 
   /** @returns the length of the priority fields, which are ignored */

@@ -89,12 +89,12 @@ export function headerField(name: string, value: string): HeaderField {
   return {
     name,
     value,
-    kind: kindOf(name, value),
+    kind: classifyField(name, value),
     sizeBytes: name.length + value.length + fieldOverheadBytes,
   };
 }
 
-function kindOf(name: string, value: string): FieldKind {
+function classifyField(name: string, value: string): FieldKind {
   if (badValue.test(value)) return 'malformed';
   if (name === 'te') return value === 'trailers' ? 'other' : 'malformed';
   return kinds.get(name) ?? (fieldName.test(name) ? 'other' : 'malformed');

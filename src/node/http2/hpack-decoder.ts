@@ -1,6 +1,6 @@
 import { byteAt } from './frame-reader.ts';
 import { type HeaderField, headerField, staticTable } from './header-field.ts';
-import { huffmanDecoded } from './huffman.ts';
+import { decodeHuffman } from './huffman.ts';
 import { ConnectionError, errorCode } from './protocol.ts';
 
 const limits = {
@@ -32,14 +32,14 @@ export class HpackDecoder {
     this.#end = end;
     this.#sizeUpdates();
     while (this.#at < end) this.#field(fields);
-    this.#bytes = nothing;
+    this.#bytes = emptyBuffer;
   }
 
   /** Size updates may come only before the first field (RFC 7541 §4.2). */
   #sizeUpdates(): void {
     while (this.#at < this.#end && (byteAt(this.#bytes, this.#at) & 0xe0) === 0x20) {
       if (!this.#table.resize(this.#integer(0x1f)))
-        throw damaged('dynamic table size exceeds the limit');
+        throw compressionError('dynamic table size exceeds the limit');
     }
   }
 
@@ -54,7 +54,7 @@ export class HpackDecoder {
     } else if (first < 0x20) {
       fields.add(this.#literal(0x0f));
     } else {
-      throw damaged('dynamic table size update after the first field');
+      throw compressionError('dynamic table size update after the first field');
     }
   }
 
@@ -69,25 +69,25 @@ export class HpackDecoder {
       index <= staticTable.length
         ? staticTable[index - 1]
         : this.#table.get(index - staticTable.length - 1);
-    if (field === undefined) throw damaged('index out of range');
+    if (field === undefined) throw compressionError('index out of range');
     return field;
   }
 
   #string(): string {
     const isHuffman = this.#next() >= 0x80;
     this.#at -= 1;
-    const start = this.#lengthThenStart();
+    const start = this.#skipString();
     const end = this.#at;
     return isHuffman
-      ? huffmanDecoded(this.#bytes, start, end)
+      ? decodeHuffman(this.#bytes, start, end)
       : this.#bytes.toString('latin1', start, end);
   }
 
   /** Reads a string's length and skips past its contents. @returns the string's start offset */
-  #lengthThenStart(): number {
+  #skipString(): number {
     const length = this.#integer(0x7f);
     const start = this.#at;
-    if (length > this.#end - start) throw damaged('truncated string');
+    if (length > this.#end - start) throw compressionError('truncated string');
     this.#at = start + length;
     return start;
   }
@@ -103,23 +103,23 @@ export class HpackDecoder {
       const byte = this.#next();
       value += (byte & 0x7f) * factor;
       if (value > limits.integerMax || factor > limits.integerMax)
-        throw damaged('integer too large');
+        throw compressionError('integer too large');
       if (byte < 0x80) return value;
     }
   }
 
   #next(): number {
-    if (this.#at >= this.#end) throw damaged('unexpected end of block');
+    if (this.#at >= this.#end) throw compressionError('unexpected end of block');
     const byte = byteAt(this.#bytes, this.#at);
     this.#at += 1;
     return byte;
   }
 }
 
-const nothing = Buffer.alloc(0);
+const emptyBuffer = Buffer.alloc(0);
 
-function damaged(how: string): ConnectionError {
-  return new ConnectionError(errorCode.compressionError, `malformed header block: ${how}`);
+function compressionError(reason: string): ConnectionError {
+  return new ConnectionError(errorCode.compressionError, `malformed header block: ${reason}`);
 }
 
 /** The maximum number of table entries (a power of two), since each entry has 32 bytes of overhead. */

@@ -22,25 +22,25 @@ export const noDynamicTable: Buffer = Buffer.of(0x20);
 export function encodeHeaderBlock(
   fields: readonly (readonly [name: string, value: string])[],
 ): Buffer {
-  return Buffer.concat(fields.map(([name, value]) => encodedField(name, value)));
+  return Buffer.concat(fields.map(([name, value]) => encodeField(name, value)));
 }
 
-function encodedField(name: string, value: string): Buffer {
+function encodeField(name: string, value: string): Buffer {
   const index = fieldIndexes.get(`${name}\n${value}`);
-  if (index !== undefined) return encodedInteger(index, 0x80, 0x7f);
+  if (index !== undefined) return encodeInteger(index, 0x80, 0x7f);
   const nameIndex = nameIndexes.get(name);
   return nameIndex === undefined
-    ? Buffer.concat([Buffer.of(0), encodedString(name), encodedString(value)])
-    : Buffer.concat([encodedInteger(nameIndex, 0, 0x0f), encodedString(value)]);
+    ? Buffer.concat([Buffer.of(0), encodeString(name), encodeString(value)])
+    : Buffer.concat([encodeInteger(nameIndex, 0, 0x0f), encodeString(value)]);
 }
 
-function encodedString(text: string): Buffer {
+function encodeString(text: string): Buffer {
   const bytes = Buffer.from(text, 'latin1');
-  return Buffer.concat([encodedInteger(bytes.length, 0, 0x7f), bytes]);
+  return Buffer.concat([encodeInteger(bytes.length, 0, 0x7f), bytes]);
 }
 
 /** Encodes an integer (RFC 7541 §5.1). */
-function encodedInteger(value: number, pattern: number, prefixMask: number): Buffer {
+function encodeInteger(value: number, pattern: number, prefixMask: number): Buffer {
   if (value < prefixMask) return Buffer.of(pattern | value);
   const bytes = [pattern | prefixMask];
   let rest = value - prefixMask;

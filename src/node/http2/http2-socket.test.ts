@@ -13,7 +13,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { TestAuthority } from '../../../test/support/server/tls-identities.ts';
 import { frame, greeting, requestHeaders } from '../../../test/support/transport/http2-frames.ts';
-import { Crowd } from '../pacer/crowd.ts';
+import { ConnectionScheduler } from '../pacer/connection-scheduler.ts';
 import { encodeHeaderBlock } from './hpack-encoder.ts';
 import { Http2Socket } from './http2-socket.ts';
 import { frameType } from './protocol.ts';
@@ -42,9 +42,9 @@ class Echo {
       this.settled += 1;
     };
     this.served.push(
-      new Http2Socket(socket, new Crowd(), {
+      new Http2Socket(socket, new ConnectionScheduler(), {
         opened,
-        unaskedBytesMax: () => 2 ** 24,
+        unrequestedBytesMax: () => 2 ** 24,
         settingsReceived: settled,
       }),
     );

@@ -34,11 +34,11 @@ export const { silentMs } = limits;
 export interface Http2SocketEvents {
   opened(stream: ServerStream, fields: RequestFields): void;
   settingsReceived(): void;
-  readonly unaskedBytesMax: () => number;
+  readonly unrequestedBytesMax: () => number;
 }
 
-/** Decides whether a connection is served immediately or queued behind others (see pacer/crowd.ts). */
-interface Turns {
+/** Decides whether a connection is served immediately or queued behind others (see pacer/connection-scheduler.ts). */
+interface ConnectionScheduler {
   mayStep(): boolean;
   later(step: () => void): void;
 }
@@ -52,13 +52,13 @@ export class Http2Socket {
   readonly #connection: ServerConnection;
   readonly #pingTimer = setInterval(() => this.#ping(), limits.pingMs).unref();
   #lingerTimer: NodeJS.Timeout | undefined;
-  #unansweredPings = 0;
+  #unackedPings = 0;
   #isEnding = false;
-  /** The `answeredPings` count at which the current liveness probe succeeds; undefined if none is in progress. */
+  /** The `ackedPings` count at which the current liveness probe succeeds; undefined if none is in progress. */
   #probeGoal: number | undefined;
   #probedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(socket: Socket, turns: Turns, events: Http2SocketEvents) {
+  constructor(socket: Socket, scheduler: ConnectionScheduler, events: Http2SocketEvents) {
     this.#socket = socket;
     this.#connection = new ServerConnection({
       ...events,
@@ -70,13 +70,13 @@ export class Http2Socket {
       },
     });
     socket.on('data', (chunk: Buffer) => {
-      if (turns.mayStep()) this.#receive(chunk);
-      else this.#receiveLater(chunk, turns);
+      if (scheduler.mayStep()) this.#receive(chunk);
+      else this.#receiveLater(chunk, scheduler);
     });
     socket.on('drain', () => this.#drained());
     socket.on('close', () => {
-      if (turns.mayStep()) this.#closed();
-      else turns.later(() => this.#closed());
+      if (scheduler.mayStep()) this.#closed();
+      else scheduler.later(() => this.#closed());
     });
     socket.resume();
     this.#connection.start();
@@ -101,7 +101,7 @@ export class Http2Socket {
   probe(): boolean {
     if (performance.now() - this.#probedAtMs < limits.probeValidMs) return true;
     if (this.#probeGoal !== undefined) return false;
-    this.#probeGoal = this.#connection.answeredPings + limits.probeRoundTrips;
+    this.#probeGoal = this.#connection.ackedPings + limits.probeRoundTrips;
     this.#connection.ping();
     return false;
   }
@@ -114,7 +114,7 @@ export class Http2Socket {
 
   /** Like `close`, but does not wait for the client's acknowledgment. */
   dismiss(): void {
-    this.#connection.acceptNoMore();
+    this.#connection.stopAccepting();
   }
 
   /** Writes the connection's pending output to the socket. */
@@ -146,26 +146,26 @@ export class Http2Socket {
   }
 
   #receive(chunk: Buffer): void {
-    this.#unansweredPings = 0;
+    this.#unackedPings = 0;
     this.#pingTimer.refresh();
-    const { answeredPings } = this.#connection;
+    const { ackedPings } = this.#connection;
     this.#connection.receive(chunk, performance.now());
-    if (this.#connection.answeredPings > answeredPings) this.#continueProbe();
+    if (this.#connection.ackedPings > ackedPings) this.#continueProbe();
     this.#endIfFinished();
   }
 
   #continueProbe(): void {
     if (this.#probeGoal === undefined || this.#connection.isFinished) return;
-    if (this.#connection.answeredPings < this.#probeGoal) this.#connection.ping();
+    if (this.#connection.ackedPings < this.#probeGoal) this.#connection.ping();
     else {
       this.#probeGoal = undefined;
       this.#probedAtMs = performance.now();
     }
   }
 
-  #receiveLater(chunk: Buffer, turns: Turns): void {
+  #receiveLater(chunk: Buffer, scheduler: ConnectionScheduler): void {
     const socket = this.#socket.pause();
-    turns.later(() => {
+    scheduler.later(() => {
       if (socket.destroyed) return;
       this.#receive(chunk);
       if (socket.writableLength <= limits.unsentBytesMax) socket.resume();
@@ -188,9 +188,9 @@ export class Http2Socket {
   }
 
   #ping(): void {
-    if (this.#unansweredPings * limits.pingMs >= limits.silentMs) this.#socket.destroy();
+    if (this.#unackedPings * limits.pingMs >= limits.silentMs) this.#socket.destroy();
     else this.#connection.ping();
-    this.#unansweredPings += 1;
+    this.#unackedPings += 1;
   }
 }
 

@@ -26,13 +26,13 @@ const symbols = [...codeBits.keys()].sort(
  * For each code length: the number of codes, the first code, and the position of its symbol in
  * `symbols`.
  */
-const lengths = lengthsOf(codeBits);
+const lengths = buildLengthTable(codeBits);
 
 /**
  * Decodes a Huffman-coded string as latin1.
  * @throws ConnectionError on an EOS symbol or invalid padding (RFC 7541 §5.2)
  */
-export function huffmanDecoded(bytes: Buffer, start: number, end: number): string {
+export function decodeHuffman(bytes: Buffer, start: number, end: number): string {
   const text = Buffer.allocUnsafe(Math.ceil(((end - start) * 8) / 5));
   let textBytes = 0;
   let code = 0;
@@ -42,7 +42,7 @@ export function huffmanDecoded(bytes: Buffer, start: number, end: number): strin
     for (let shift = 7; shift >= 0; shift -= 1) {
       code = (code << 1) | ((byte >> shift) & 1);
       bits += 1;
-      const symbol = symbolOf(code, bits);
+      const symbol = lookUpSymbol(code, bits);
       if (symbol === undefined) continue;
       text[textBytes] = symbol;
       textBytes += 1;
@@ -50,28 +50,28 @@ export function huffmanDecoded(bytes: Buffer, start: number, end: number): strin
       bits = 0;
     }
   }
-  if (bits > 7 || code !== (1 << bits) - 1) throw damaged();
+  if (bits > 7 || code !== (1 << bits) - 1) throw invalidCodeError();
   return text.toString('latin1', 0, textBytes);
 }
 
-function symbolOf(code: number, bits: number): number | undefined {
-  const ofLength = lengths[bits];
-  if (ofLength === undefined) throw damaged();
-  const index = code - ofLength.first;
-  if (index >= ofLength.count) return undefined;
-  const symbol = symbols[ofLength.offset + index];
-  if (symbol === endOfString) throw damaged();
+function lookUpSymbol(code: number, bits: number): number | undefined {
+  const range = lengths[bits];
+  if (range === undefined) throw invalidCodeError();
+  const index = code - range.first;
+  if (index >= range.count) return undefined;
+  const symbol = symbols[range.offset + index];
+  if (symbol === endOfString) throw invalidCodeError();
   return symbol;
 }
 
-function lengthsOf(
-  bitsOfSymbols: readonly number[],
+function buildLengthTable(
+  codeLengths: readonly number[],
 ): { count: number; first: number; offset: number }[] {
   const found = [];
   let first = 0;
   let offset = 0;
   for (let bits = 0; bits <= bitsMax; bits += 1) {
-    const count = bitsOfSymbols.filter((one) => one === bits).length;
+    const count = codeLengths.filter((one) => one === bits).length;
     found.push({ count, first, offset });
     first = (first + count) << 1;
     offset += count;
@@ -79,6 +79,6 @@ function lengthsOf(
   return found;
 }
 
-function damaged(): ConnectionError {
+function invalidCodeError(): ConnectionError {
   return new ConnectionError(errorCode.compressionError, 'invalid Huffman code');
 }

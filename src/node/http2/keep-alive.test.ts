@@ -10,7 +10,7 @@ import {
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { greeting } from '../../../test/support/transport/http2-frames.ts';
-import { Crowd } from '../pacer/crowd.ts';
+import { ConnectionScheduler } from '../pacer/connection-scheduler.ts';
 import { Http2Socket } from './http2-socket.ts';
 
 const pingMs = 25_000;
@@ -26,9 +26,9 @@ describe('Http2Socket keepalive', () => {
     settled = promise;
     server = createServer((socket) => {
       socket.on('error', () => {}); // expected when clients are disconnected
-      new Http2Socket(socket, new Crowd(), {
+      new Http2Socket(socket, new ConnectionScheduler(), {
         opened: () => {},
-        unaskedBytesMax: () => 2 ** 24,
+        unrequestedBytesMax: () => 2 ** 24,
         settingsReceived: () => resolve(socket),
       });
     });

@@ -2,7 +2,7 @@ import { ChurningMap } from '../../shared/churning-map.ts';
 import type { ServerStream } from './server-stream.ts';
 
 /** The state of a stream ID that has no open stream. */
-export type Absence =
+export type InactiveState =
   /** The peer has not opened the stream yet. */
   | 'idle'
   /** The server may have reset or never accepted the stream. Frames from the peer may still be in flight. */
@@ -40,7 +40,7 @@ export class StreamTable {
     return this.#open.values();
   }
 
-  absence(id: number): Absence {
+  inactiveState(id: number): InactiveState {
     if (id % 2 === 0 || id > this.#lastId) return 'idle';
     if (id > this.#acceptedMax || id <= this.#lastResetId) return 'ignored';
     return id >= this.#skippedFrom && id < this.#lastId ? 'skipped' : 'closed';
@@ -66,7 +66,7 @@ export class StreamTable {
   }
 
   /** Stops accepting new streams from the peer. */
-  acceptNoMore(): void {
+  stopAccepting(): void {
     this.#acceptedMax = this.lastAcceptedId;
   }
 }

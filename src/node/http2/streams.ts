@@ -1,6 +1,6 @@
 import type { AbuseLimits } from './abuse-limits.ts';
 import { ReceiveFlow, type ReceivingConnection, SendFlow } from './flow-control.ts';
-import { type Frame, uint32At, unpadded } from './frame-reader.ts';
+import { type Frame, stripPadding, uint32At } from './frame-reader.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import {
   ConnectionError,
@@ -31,7 +31,7 @@ export type StreamOpened = (stream: ServerStream, fields: RequestFields) => void
  * stream; any other error closes the connection.
  */
 export class Streams implements StreamHost, ReceivingConnection {
-  readonly unaskedBytesMax: () => number;
+  readonly unrequestedBytesMax: () => number;
   readonly sendFlow: SendFlow;
   readonly limit: StreamLimit;
   readonly #receiveFlow: ReceiveFlow;
@@ -40,16 +40,16 @@ export class Streams implements StreamHost, ReceivingConnection {
   readonly #abuse: AbuseLimits;
   readonly #opened: StreamOpened;
   /** Streams whose response is complete. They are reset if the client is still sending. */
-  #answered: ServerStream[] = [];
+  #completed: ServerStream[] = [];
   #acceptsMore = true;
 
   constructor(
     writer: FrameWriter,
     abuse: AbuseLimits,
     opened: StreamOpened,
-    unaskedBytesMax: () => number,
+    unrequestedBytesMax: () => number,
   ) {
-    this.unaskedBytesMax = unaskedBytesMax;
+    this.unrequestedBytesMax = unrequestedBytesMax;
     this.#writer = writer;
     this.#abuse = abuse;
     this.#opened = opened;
@@ -71,8 +71,8 @@ export class Streams implements StreamHost, ReceivingConnection {
   }
 
   /** Updates the receive windows. Call after delivering data to readers. */
-  regulate(): void {
-    this.#receiveFlow.regulate(this.#abuse.nowMs);
+  updateWindows(): void {
+    this.#receiveFlow.updateWindows(this.#abuse.nowMs);
   }
 
   announceWindow(bytes: number): void {
@@ -80,9 +80,9 @@ export class Streams implements StreamHost, ReceivingConnection {
   }
 
   /** Ignores any streams that the peer opens from now on. */
-  acceptNoMore(): void {
+  stopAccepting(): void {
     this.#acceptsMore = false;
-    this.#streams.acceptNoMore();
+    this.#streams.stopAccepting();
   }
 
   abortAll(): void {
@@ -90,15 +90,15 @@ export class Streams implements StreamHost, ReceivingConnection {
   }
 
   /** Resets streams whose client is still sending after the response (RFC 9113 §8.1), freeing their slots. */
-  resetAnswered(): void {
-    if (this.#answered.length === 0) return;
-    const answered = this.#answered;
-    this.#answered = [];
-    for (const stream of answered) {
+  resetCompleted(): void {
+    if (this.#completed.length === 0) return;
+    const completed = this.#completed;
+    this.#completed = [];
+    for (const stream of completed) {
       if (stream.isClosed) continue;
       this.#writer.reset(stream.id, errorCode.noError);
       this.#streams.ignore(stream.id);
-      this.#forget(stream);
+      this.#remove(stream);
     }
   }
 
@@ -110,34 +110,34 @@ export class Streams implements StreamHost, ReceivingConnection {
       this.#trailers(stream, block, fields);
       return;
     }
-    if (this.#streams.absence(streamId) !== 'idle') {
+    if (this.#streams.inactiveState(streamId) !== 'idle') {
       this.#checkAbsent(streamId, frameType.headers);
       return;
     }
     this.#streams.noteOpened(streamId);
     if (!this.#acceptsMore) return;
-    const refusal = this.#refusalOf(fields);
-    if (refusal === undefined) this.#open(block, fields);
-    else this.#refuse(streamId, refusal);
+    const rejection = this.#validateNewStream(fields);
+    if (rejection === undefined) this.#open(block, fields);
+    else this.#reject(streamId, rejection);
   }
 
   /** Handles DATA. */
   data(frame: Frame): void {
     const { streamId, start, end } = frame;
-    const payload = unpadded(frame);
+    const payload = stripPadding(frame);
     const stream = this.#streams.get(streamId);
     if (stream === undefined) this.#checkAbsent(streamId, frameType.data);
     this.#receiveFlow.arrived(end - start);
     if (stream === undefined) return;
     const dataBytes = payload.end - payload.start;
-    const fault = this.#faultOfData(stream, end - start, dataBytes);
+    const fault = this.#validateData(stream, end - start, dataBytes);
     if (fault !== undefined) {
       this.#resetStream(stream, fault);
       return;
     }
     const endsStream = (frame.flags & flag.endStream) !== 0;
     if (dataBytes < end - start) stream.read(0); // replenish the window, which padding may have used up
-    if (dataBytes > 0) this.#hand(stream, frame.bytes.subarray(payload.start, payload.end));
+    if (dataBytes > 0) this.#deliver(stream, frame.bytes.subarray(payload.start, payload.end));
     else if (!endsStream) this.#abuse.countIdleFrame();
     if (endsStream && !stream.isClosed) this.#peerEnded(stream);
   }
@@ -189,24 +189,24 @@ export class Streams implements StreamHost, ReceivingConnection {
   }
 
   sendingEnded(stream: ServerStream): void {
-    if (stream.receive.hasEnded) this.#forget(stream);
-    else this.#answered.push(stream);
+    if (stream.receive.hasEnded) this.#remove(stream);
+    else this.#completed.push(stream);
   }
 
   read(stream: ServerStream, bytes: number): void {
     this.#receiveFlow.read(stream.id, stream.receive, bytes);
   }
 
-  #refusalOf(fields: RequestFields): ErrorCode | undefined {
+  #validateNewStream(fields: RequestFields): ErrorCode | undefined {
     if (!fields.isRequest) return errorCode.protocolError;
     return this.size >= this.limit.max ? errorCode.refusedStream : undefined;
   }
 
-  #refuse(streamId: number, code: ErrorCode): void {
+  #reject(streamId: number, code: ErrorCode): void {
     this.#writer.reset(streamId, code);
     this.#streams.ignore(streamId);
     // Exceeding the stream limit is not abuse: a well-behaved client may do so before it receives our SETTINGS.
-    if (code !== errorCode.refusedStream) this.#abuse.countFault();
+    if (code !== errorCode.refusedStream) this.#abuse.countStreamError();
   }
 
   #open({ streamId, endsStream }: Block, fields: RequestFields): void {
@@ -225,7 +225,11 @@ export class Streams implements StreamHost, ReceivingConnection {
     else this.#resetStream(stream, errorCode.protocolError);
   }
 
-  #faultOfData(stream: ServerStream, frameBytes: number, dataBytes: number): ErrorCode | undefined {
+  #validateData(
+    stream: ServerStream,
+    frameBytes: number,
+    dataBytes: number,
+  ): ErrorCode | undefined {
     if (stream.receive.hasEnded) return errorCode.streamClosed;
     if (!this.#receiveFlow.arrivedOn(stream.receive, frameBytes, dataBytes)) {
       return errorCode.flowControlError;
@@ -235,7 +239,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     return stream.declaredBytes < 0 ? errorCode.protocolError : undefined;
   }
 
-  #hand(stream: ServerStream, bytes: Buffer): void {
+  #deliver(stream: ServerStream, bytes: Buffer): void {
     if (stream.reader === undefined || stream.isAnswered) stream.read(bytes.length);
     else stream.reader.received(bytes);
   }
@@ -247,7 +251,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     }
     stream.receive.hasEnded = true;
     if (!stream.isAnswered) stream.reader?.ended();
-    else if (stream.send.hasEnded) this.#forget(stream);
+    else if (stream.send.hasEnded) this.#remove(stream);
   }
 
   /**
@@ -256,7 +260,7 @@ export class Streams implements StreamHost, ReceivingConnection {
    */
   #checkAbsent(streamId: number, type: number): void {
     const isLate = type === frameType.rstStream || type === frameType.windowUpdate;
-    switch (this.#streams.absence(streamId)) {
+    switch (this.#streams.inactiveState(streamId)) {
       case 'idle':
         throw protocolError('received a frame for an idle stream');
       case 'ignored':
@@ -272,16 +276,16 @@ export class Streams implements StreamHost, ReceivingConnection {
 
   #resetStream(stream: ServerStream, code: ErrorCode): void {
     this.giveUp(stream, code);
-    this.#abuse.countFault();
+    this.#abuse.countStreamError();
   }
 
   #abort(stream: ServerStream): void {
     const { reader, isAnswered } = stream;
-    this.#forget(stream);
+    this.#remove(stream);
     if (!isAnswered) reader?.aborted();
   }
 
-  #forget(stream: ServerStream): void {
+  #remove(stream: ServerStream): void {
     stream.close();
     this.#streams.remove(stream.id);
     this.sendFlow.drop(stream);

@@ -1,4 +1,4 @@
-import type { CommandOutcome, LoggedCommand, LoggedOf, Refused } from './commands/command.ts';
+import type { CommandOutcome, FailedOutcome, LoggedCommand, LoggedOf } from './commands/command.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
 import { type Past, transact } from './transaction.ts';
@@ -39,7 +39,7 @@ export function applyCommand(keys: Keyspace, past: Past, command: KeyspaceComman
     case 'expire':
       return expire(keys, command.keysMax);
     case 'firstRevision':
-      if (keys.revision === 0) keys.takeRevision();
+      if (keys.revision === 0) keys.forceRevision();
       return { type: 'done', revision: keys.revision };
   }
 }
@@ -75,14 +75,14 @@ function keepLease(keys: Keyspace, leaseId: number): CommandOutcome {
   const lease = keys.leases.get(leaseId);
   if (lease === undefined) return noLease;
   const { ttlMs } = lease;
-  keys.leases.keep(lease, keys.leaseExpiryAfter(ttlMs));
+  keys.leases.renew(lease, keys.leaseExpiryAfter(ttlMs));
   return { type: 'lease', revision: keys.revision, leaseId, ttlMs };
 }
 
 function revokeLease(keys: Keyspace, leaseId: number): CommandOutcome {
   const lease = keys.leases.get(leaseId);
   if (lease === undefined) return noLease;
-  const deleted = keys.endLease(lease);
+  const deleted = keys.deleteLease(lease);
   return { type: 'revoked', revision: keys.revision, deleted };
 }
 
@@ -97,7 +97,7 @@ function expire(keys: Keyspace, keysMax: number): CommandOutcome {
     if (next === undefined) break;
     const isLease = next !== 'key';
     if (steps > 0 && deleted + (isLease ? next.keys.size : 1) > keysMax) break;
-    if (isLease) deleted += keys.endLease(next);
+    if (isLease) deleted += keys.deleteLease(next);
     else {
       keys.expireFirst();
       deleted += 1;
@@ -114,4 +114,4 @@ function firstExpired(keys: Keyspace): 'key' | Lease | undefined {
   return keyMs <= leaseMs ? 'key' : keys.leases.firstExpiring;
 }
 
-const noLease: Refused = { type: 'notFound', what: 'lease' };
+const noLease: FailedOutcome = { type: 'notFound', what: 'lease' };

@@ -2,20 +2,20 @@ import { describe, expect, it } from 'vitest';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
-import { ClientSessions, type RequestMoment, type SessionsView } from './client-sessions.ts';
+import { ClientSessions, type RequestContext, type SessionsView } from './client-sessions.ts';
 import type { CommandOutcome, LoggedRequest } from './commands/command.ts';
 
 const client = byteStringOfText('root\0cli');
 
-const start: RequestMoment = { timeMs: 0, clusterVersion: clusterVersions.current };
+const start: RequestContext = { timeMs: 0, clusterVersion: clusterVersions.current };
 
 describe('cached responses', () => {
   it('are replayed for a retry, but not for a different command', () => {
     const requests = new ClientSessions();
-    expect(requests.answerTo(request(1), start)).toBeUndefined();
+    expect(requests.findResponse(request(1), start)).toBeUndefined();
     requests.remember(request(1), outcome(7), start);
-    expect(requests.answerTo(request(1), start)).toEqual(outcome(7));
-    expect(requests.answerTo({ ...request(1), commandHash: 2 }, start)).toEqual({
+    expect(requests.findResponse(request(1), start)).toEqual(outcome(7));
+    expect(requests.findResponse({ ...request(1), commandHash: 2 }, start)).toEqual({
       type: 'requestReused',
     });
     expect(requests.outcomeOf({ client, sequence: 2 })).toBeUndefined();
@@ -24,20 +24,20 @@ describe('cached responses', () => {
   it('are evicted once acknowledged, regardless of request order', () => {
     const requests = new ClientSessions();
     for (const sequence of [5, 3, 4]) ask(requests, { ...request(sequence), firstOpen: 1 });
-    requests.answerTo({ ...request(6), firstOpen: 5 }, start);
+    requests.findResponse({ ...request(6), firstOpen: 5 }, start);
     expect([3, 4, 5].map((sequence) => requests.outcomeOf({ client, sequence }))).toEqual([
       undefined,
       undefined,
       outcome(5),
     ]);
-    expect(requests.answerTo(request(4), start)).toEqual({ type: 'requestForgotten' });
+    expect(requests.findResponse(request(4), start)).toEqual({ type: 'requestForgotten' });
   });
 
   it('are limited to 1,024 per client, evicting the lowest sequences', () => {
     const requests = new ClientSessions();
     for (let sequence = 1; sequence <= 1025; sequence += 1) ask(requests, request(sequence));
-    expect(requests.answerTo(request(1), start)).toEqual({ type: 'requestForgotten' });
-    expect(requests.answerTo(request(2), start)).toEqual(outcome(2));
+    expect(requests.findResponse(request(1), start)).toEqual({ type: 'requestForgotten' });
+    expect(requests.findResponse(request(2), start)).toEqual(outcome(2));
   });
 
   it('are limited to 8 MiB per client, even with only one client', () => {
@@ -45,10 +45,10 @@ describe('cached responses', () => {
     for (let sequence = 1; sequence <= 9; sequence += 1) {
       ask(requests, request(sequence), withPrevious(1024 * 1024));
     }
-    expect(requests.answerTo(request(2), start)).toEqual({ type: 'requestForgotten' });
-    expect(requests.answerTo(request(3), start)).toEqual(withPrevious(1024 * 1024));
+    expect(requests.findResponse(request(2), start)).toEqual({ type: 'requestForgotten' });
+    expect(requests.findResponse(request(3), start)).toEqual(withPrevious(1024 * 1024));
     ask(requests, request(10), withPrevious(9 * 1024 * 1024));
-    expect(requests.answerTo(request(10), start)).toEqual({ type: 'requestForgotten' });
+    expect(requests.findResponse(request(10), start)).toEqual({ type: 'requestForgotten' });
   });
 
   it('are limited to 128 MiB, evicting from the largest user but keeping its client names', () => {
@@ -61,10 +61,10 @@ describe('cached responses', () => {
       }
     }
     expect(requests.outcomeOf(request(1, of('few', 0)))).toBeDefined();
-    expect(requests.answerTo(request(7, of('many', 0)), start)).toEqual({
+    expect(requests.findResponse(request(7, of('many', 0)), start)).toEqual({
       type: 'requestForgotten',
     });
-    expect(requests.answerTo(request(8, of('many', 0)), start)).toBeUndefined();
+    expect(requests.findResponse(request(8, of('many', 0)), start)).toBeUndefined();
     expect(requests.outcomeOf(request(1, of('many', 1)))).toBeDefined();
   });
 
@@ -72,11 +72,11 @@ describe('cached responses', () => {
     const requests = new ClientSessions();
     ask(requests, request(1, of('few', 0)));
     for (let at = 0; at < 200_000; at += 1) ask(requests, request(1, of('many', at)));
-    expect(requests.answerTo(request(1, of('few', 0)), start)).toEqual(outcome(1));
+    expect(requests.findResponse(request(1, of('few', 0)), start)).toEqual(outcome(1));
     // The limit on retained client names is twice the limit on clients with cached responses.
     expect(requests.size).toBe(3 * 65_536);
     const known = [200_000 - 3 * 65_536, 200_000 - 65_536].map((at) =>
-      requests.answerTo(request(1, of('many', at)), start),
+      requests.findResponse(request(1, of('many', at)), start),
     );
     expect(known).toEqual([undefined, { type: 'requestForgotten' }]);
   });
@@ -95,7 +95,7 @@ describe('cached responses', () => {
       const firstOpen = below(asked.sequence + 1);
       const moment = { ...start, timeMs: 66_000 + at };
       for (const requests of [original, restored]) {
-        const answer = requests.answerTo({ ...asked, firstOpen }, moment);
+        const answer = requests.findResponse({ ...asked, firstOpen }, moment);
         if (answer === undefined) requests.remember(asked, outcome(at), moment);
       }
     }
@@ -125,7 +125,7 @@ describe('cached responses', () => {
         ask(requests, request(1, of(`user ${each % 3}`, each)), outcome(1), at(each * 1000));
       }
       // The first client is seen again, so the second is now the oldest.
-      requests.answerTo(request(1, of('user 0', 0)), at(70_000_000));
+      requests.findResponse(request(1, of('user 0', 0)), at(70_000_000));
       ask(requests, request(1, client), outcome(1), at(70_000_000));
       expect(requests.size).toBe(65_536);
       expect(requests.outcomeOf(request(1, of('user 0', 0)))).toEqual(outcome(1));
@@ -158,7 +158,7 @@ function ask(
   answer = outcome(asked.sequence),
   moment = start,
 ): void {
-  requests.answerTo(asked, moment);
+  requests.findResponse(asked, moment);
   requests.remember(asked, answer, moment);
 }
 

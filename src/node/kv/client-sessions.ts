@@ -1,7 +1,7 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type ByteString, bytesOf } from '../../shared/keys/byte-string.ts';
-import { copyOfPart } from '../../shared/keys/stored-bytes.ts';
+import { copySlice } from '../../shared/keys/stored-bytes.ts';
 import type {
   CommandOutcome,
   LoggedRequest,
@@ -51,10 +51,10 @@ export interface ClientSession {
   /** State machine time at which the client's last request was applied, rounded down to a second. */
   readonly seenMs: number;
   /** Ascending by sequence. */
-  readonly requests: readonly AnsweredRequest[];
+  readonly requests: readonly CompletedRequest[];
 }
 
-export interface AnsweredRequest {
+export interface CompletedRequest {
   readonly sequence: number;
   readonly commandHash: number;
   readonly outcome: CommandOutcome;
@@ -71,7 +71,7 @@ export interface SessionsView {
 }
 
 /** The time and cluster version at which a request is applied. */
-export interface RequestMoment {
+export interface RequestContext {
   /** State machine time. */
   readonly timeMs: number;
   readonly clusterVersion: number;
@@ -92,14 +92,14 @@ export class ClientSessions {
   bytesMax = defaultStateLimits.sessionsBytes;
   /** Number of restores since cluster version 11. Incrementing it invalidates all cached responses in O(1). */
   restores = 0;
-  readonly #clients: OrderedMap<ByteString, HeldSession> = orderedMap(byteOrder);
+  readonly #clients: OrderedMap<ByteString, StoredSession> = orderedMap(byteOrder);
   readonly #users = new SessionsByUser();
   readonly #separate = new SeparateSessions();
   /** Number of clients with cached responses. */
-  #answered = 0;
+  #clientsWithResponses = 0;
   #bytes = 0;
   /** Caches the most recent session, since consecutive requests often come from the same client. */
-  #latest: HeldSession | undefined;
+  #latest: StoredSession | undefined;
   /** Incremented for each view. A session from an older generation is shared with a view and is copied on write. */
   #generation = 0;
 
@@ -113,56 +113,60 @@ export class ClientSessions {
 
   /** Adds a session from a snapshot. */
   add(client: ClientSession): void {
-    this.#queue(this.#hold(client));
+    this.#queue(this.#insert(client));
   }
 
   outcomeOf(request: RequestName): CommandOutcome | undefined {
-    const held = this.#separateSessionOf(request) ?? this.#clients.get(request.client);
-    const known = held && found(held, request.sequence);
-    return known && this.#repeat(known);
+    const session = this.#separateSessionOf(request) ?? this.#clients.get(request.client);
+    const known = session && findRequest(session, request.sequence);
+    return known && this.#replay(known);
   }
 
   /** Returns the response to a duplicate request, or undefined if the request is new and must be applied. */
-  answerTo(request: LoggedRequest, moment: RequestMoment): CommandOutcome | undefined {
+  findResponse(request: LoggedRequest, context: RequestContext): CommandOutcome | undefined {
     const { sequence, firstOpen, commandHash } = request;
-    const held = this.#see(this.#sessionNameFor(request, moment), moment);
-    if (firstOpen > held.firstOpen) this.#forgetBelow(held, firstOpen);
-    const known = found(held, sequence);
-    if (known === undefined && sequence >= held.firstOpen) return undefined;
-    this.#queue(held);
+    const session = this.#touch(this.#sessionNameFor(request, context), context);
+    if (firstOpen > session.firstOpen) this.#evictBelow(session, firstOpen);
+    const known = findRequest(session, sequence);
+    if (known === undefined && sequence >= session.firstOpen) return undefined;
+    this.#queue(session);
     if (known === undefined) return { type: 'requestForgotten' };
-    return known.commandHash === commandHash ? this.#repeat(known) : { type: 'requestReused' };
+    return known.commandHash === commandHash ? this.#replay(known) : { type: 'requestReused' };
   }
 
-  /** Adds the outcome of a request for which `answerTo` has just returned undefined. */
+  /** Adds the outcome of a request for which `findResponse` has just returned undefined. */
   remember(
     { sequence, commandHash }: LoggedRequest,
     outcome: CommandOutcome,
-    { clusterVersion }: RequestMoment,
+    { clusterVersion }: RequestContext,
   ): void {
-    const held = this.#latest && this.#changeable(this.#latest.client);
-    invariant(held !== undefined, 'the session must exist when its request completes');
+    const session = this.#latest && this.#getWritable(this.#latest.client);
+    invariant(session !== undefined, 'the session must exist when its request completes');
     const { restores } = this;
-    const request = { sequence, commandHash, outcome: withOwnValues(outcome), restores };
-    const position = positionOf(held, sequence);
+    const request = { sequence, commandHash, outcome: withCopiedValues(outcome), restores };
+    const position = positionOf(session, sequence);
     // Requests almost always arrive in order, and `splice` would allocate an empty array.
-    if (position === held.requests.length) held.requests.push(request);
-    else held.requests.splice(position, 0, request);
-    this.#count(held, requestBytes(request));
-    while (held.requests.length > limits.requestsMax || held.bytes > limits.clientBytesMax) {
-      const lowest = held.requests[0];
+    if (position === session.requests.length) session.requests.push(request);
+    else session.requests.splice(position, 0, request);
+    this.#count(session, requestBytes(request));
+    while (session.requests.length > limits.requestsMax || session.bytes > limits.clientBytesMax) {
+      const lowest = session.requests[0];
       if (lowest === undefined) break;
-      this.#forgetBelow(held, lowest.sequence + 1);
+      this.#evictBelow(session, lowest.sequence + 1);
     }
-    this.#queue(held);
-    if (clusterVersion >= clusterVersions.guarded) this.#shareMemory(held.user);
-    else while (this.#bytes > this.bytesMax && this.size > 1) this.#forgetOldestBut(held.client);
+    this.#queue(session);
+    if (clusterVersion >= clusterVersions.guarded) this.#enforceLimits(session.user);
+    else
+      while (this.#bytes > this.bytesMax && this.size > 1) this.#evictOldestExcept(session.client);
   }
 
   resize(bytesMax: number): void {
     this.bytesMax = bytesMax;
-    do this.#shareMemory(undefined);
-    while (this.#answered > this.#clientsMax || this.size - this.#answered > this.#namesMax);
+    do this.#enforceLimits(undefined);
+    while (
+      this.#clientsWithResponses > this.#clientsMax ||
+      this.size - this.#clientsWithResponses > this.#namesMax
+    );
   }
 
   /** Returns a point-in-time view in O(1). */
@@ -180,7 +184,7 @@ export class ClientSessions {
     return limits.namesPerClient * this.#clientsMax;
   }
 
-  #repeat({ outcome, restores }: AnsweredRequest): CommandOutcome {
+  #replay({ outcome, restores }: CompletedRequest): CommandOutcome {
     return restores === this.restores ? outcome : { type: 'requestBeforeRestore' };
   }
 
@@ -189,7 +193,7 @@ export class ClientSessions {
    * sequence numbers. A client that does not acknowledge responses (no `firstOpen`) may still send those numbers, so a
    * request from it that skips a number gets a session of its own.
    */
-  #sessionNameFor(request: LoggedRequest, { clusterVersion }: RequestMoment): ByteString {
+  #sessionNameFor(request: LoggedRequest, { clusterVersion }: RequestContext): ByteString {
     const { client, sequence, firstOpen } = request;
     if (clusterVersion < clusterVersions.exactWrites) return client;
     const separate = this.#separateSessionOf(request);
@@ -198,29 +202,29 @@ export class ClientSessions {
     return isShared ? client : separateSessionName(client, sequence);
   }
 
-  #separateSessionOf({ client, sequence }: RequestName): HeldSession | undefined {
+  #separateSessionOf({ client, sequence }: RequestName): StoredSession | undefined {
     if (!this.#separate.existFor(client)) return undefined;
     return this.#clients.get(separateSessionName(client, sequence));
   }
 
   /** Returns the client's session for writing, creating it if needed. A new session is not yet in an eviction queue. */
-  #see(client: ByteString, { timeMs, clusterVersion }: RequestMoment): HeldSession {
+  #touch(client: ByteString, { timeMs, clusterVersion }: RequestContext): StoredSession {
     const seenMs = timeMs - (timeMs % limits.seenStepMs);
-    let held = this.#changeable(client);
-    if (held === undefined) {
+    let session = this.#getWritable(client);
+    if (session === undefined) {
       const isFull = this.size >= this.#clientsMax;
-      if (isFull && clusterVersion < clusterVersions.guarded) this.#forgetOldestBut(client);
-      held = this.#hold({ client, firstOpen: 0, seenMs, requests: [] });
-    } else if (held.seenMs !== seenMs) {
-      this.#unqueue(held);
-      held.seenMs = seenMs;
-      this.#queue(held);
+      if (isFull && clusterVersion < clusterVersions.guarded) this.#evictOldestExcept(client);
+      session = this.#insert({ client, firstOpen: 0, seenMs, requests: [] });
+    } else if (session.seenMs !== seenMs) {
+      this.#unqueue(session);
+      session.seenMs = seenMs;
+      this.#queue(session);
     }
-    this.#latest = held;
-    return held;
+    this.#latest = session;
+    return session;
   }
 
-  #changeable(client: ByteString): HeldSession | undefined {
+  #getWritable(client: ByteString): StoredSession | undefined {
     const known = this.#latest?.client === client ? this.#latest : this.#clients.get(client);
     if (known === undefined || known.generation === this.#generation) return known;
     const copy = { ...known, requests: [...known.requests], generation: this.#generation };
@@ -228,8 +232,8 @@ export class ClientSessions {
     return copy;
   }
 
-  #hold({ client, firstOpen, seenMs, requests }: ClientSession): HeldSession {
-    const held: HeldSession = {
+  #insert({ client, firstOpen, seenMs, requests }: ClientSession): StoredSession {
+    const session: StoredSession = {
       client,
       firstOpen,
       seenMs,
@@ -241,94 +245,98 @@ export class ClientSessions {
     };
     let bytes = client.length + overheadBytes;
     for (const request of requests) bytes += requestBytes(request);
-    this.#count(held, bytes);
-    this.#clients.set(client, held);
+    this.#count(session, bytes);
+    this.#clients.set(client, session);
     this.#separate.count(client, 1);
-    return held;
+    return session;
   }
 
-  #count(held: HeldSession, bytes: number): void {
-    held.bytes += bytes;
-    held.user.bytes += bytes;
+  #count(session: StoredSession, bytes: number): void {
+    session.bytes += bytes;
+    session.user.bytes += bytes;
     this.#bytes += bytes;
   }
 
   /** Moves the session to the right eviction queue, depending on whether it has cached responses or only a name. */
-  #queue(held: HeldSession): void {
-    const queue = held.requests.length > 0 ? held.user.answered : held.user.names;
-    if (held.queue === queue) return;
-    this.#unqueue(held);
-    held.queue = queue;
-    queue.add(held.seenMs, held.client);
-    if (queue === held.user.answered) this.#answered += 1;
+  #queue(session: StoredSession): void {
+    const queue = session.requests.length > 0 ? session.user.withResponses : session.user.names;
+    if (session.queue === queue) return;
+    this.#unqueue(session);
+    session.queue = queue;
+    queue.add(session.seenMs, session.client);
+    if (queue === session.user.withResponses) this.#clientsWithResponses += 1;
   }
 
-  #unqueue(held: HeldSession): void {
-    held.queue?.delete(held.seenMs, held.client);
-    if (held.queue === held.user.answered) this.#answered -= 1;
-    held.queue = undefined;
+  #unqueue(session: StoredSession): void {
+    session.queue?.delete(session.seenMs, session.client);
+    if (session.queue === session.user.withResponses) this.#clientsWithResponses -= 1;
+    session.queue = undefined;
   }
 
-  #forgetBelow(held: HeldSession, firstOpen: number): void {
-    held.firstOpen = firstOpen;
+  #evictBelow(session: StoredSession, firstOpen: number): void {
+    session.firstOpen = firstOpen;
     let bytes = 0;
-    for (const request of held.requests.splice(0, positionOf(held, firstOpen))) {
+    for (const request of session.requests.splice(0, positionOf(session, firstOpen))) {
       bytes += requestBytes(request);
     }
-    this.#count(held, -bytes);
+    this.#count(session, -bytes);
   }
 
-  #shareMemory(writer: UserSessions | undefined): void {
-    if (this.#answered > this.#clientsMax) {
-      this.#forgetAnswers(
-        this.#users.greatest(writer, this.#answered, ({ answered }) => answered.size),
+  #enforceLimits(writer: UserSessions | undefined): void {
+    if (this.#clientsWithResponses > this.#clientsMax) {
+      this.#evictResponses(
+        this.#users.greatest(
+          writer,
+          this.#clientsWithResponses,
+          ({ withResponses }) => withResponses.size,
+        ),
       );
     }
-    const names = this.size - this.#answered;
+    const names = this.size - this.#clientsWithResponses;
     if (names > this.#namesMax) {
-      this.#forgetName(this.#users.greatest(writer, names, (user) => user.names.size));
+      this.#evictName(this.#users.greatest(writer, names, (user) => user.names.size));
     }
     while (this.#bytes > this.bytesMax) {
       const greatest = this.#users.greatest(writer, this.#bytes, ({ bytes }) => bytes);
-      if (greatest.answered.size > 0) this.#forgetAnswers(greatest);
-      else this.#forgetName(greatest);
+      if (greatest.withResponses.size > 0) this.#evictResponses(greatest);
+      else this.#evictName(greatest);
     }
   }
 
   /** Evicts the responses of this user's least recently seen client. */
-  #forgetAnswers({ answered }: UserSessions): void {
-    const held = answered.first && this.#changeable(answered.first.id);
-    const last = held?.requests.at(-1);
-    if (held === undefined || last === undefined) return;
-    this.#forgetBelow(held, last.sequence + 1);
-    this.#queue(held);
+  #evictResponses({ withResponses }: UserSessions): void {
+    const session = withResponses.first && this.#getWritable(withResponses.first.id);
+    const last = session?.requests.at(-1);
+    if (session === undefined || last === undefined) return;
+    this.#evictBelow(session, last.sequence + 1);
+    this.#queue(session);
   }
 
-  #forgetName({ names }: UserSessions): void {
-    if (names.first !== undefined) this.#forget(names.first.id);
+  #evictName({ names }: UserSessions): void {
+    if (names.first !== undefined) this.#evict(names.first.id);
   }
 
-  #forgetOldestBut(spared: ByteString): void {
-    const oldest = this.#users.oldestBut(spared);
-    if (oldest !== undefined) this.#forget(oldest);
+  #evictOldestExcept(spared: ByteString): void {
+    const oldest = this.#users.oldestExcept(spared);
+    if (oldest !== undefined) this.#evict(oldest);
   }
 
-  #forget(client: ByteString): void {
-    const held = this.#clients.get(client);
-    if (held === undefined) return;
-    this.#unqueue(held);
-    this.#count(held, -held.bytes);
+  #evict(client: ByteString): void {
+    const session = this.#clients.get(client);
+    if (session === undefined) return;
+    this.#unqueue(session);
+    this.#count(session, -session.bytes);
     this.#clients.delete(client);
     this.#separate.count(client, -1);
     if (this.#latest?.client === client) this.#latest = undefined;
-    this.#users.release(held.user);
+    this.#users.release(session.user);
   }
 }
 
-interface HeldSession extends ClientSession {
+interface StoredSession extends ClientSession {
   firstOpen: number;
   seenMs: number;
-  readonly requests: AnsweredRequest[];
+  readonly requests: CompletedRequest[];
   bytes: number;
   readonly generation: number;
   readonly user: UserSessions;
@@ -339,23 +347,25 @@ interface HeldSession extends ClientSession {
 type RequestName = Pick<RequestKey, 'client' | 'sequence'>;
 
 /** Whether the session may already have handled this sequence number, or has handled every earlier one. */
-function belongsTo(held: HeldSession | undefined, sequence: number): boolean {
-  if (held === undefined) return sequence === 1;
-  if (sequence < held.firstOpen || found(held, sequence)) return true;
-  const { length } = held.requests;
-  return positionOf(held, sequence) === length && Math.max(held.firstOpen, 1) + length === sequence;
+function belongsTo(session: StoredSession | undefined, sequence: number): boolean {
+  if (session === undefined) return sequence === 1;
+  if (sequence < session.firstOpen || findRequest(session, sequence)) return true;
+  const { length } = session.requests;
+  return (
+    positionOf(session, sequence) === length && Math.max(session.firstOpen, 1) + length === sequence
+  );
 }
 
-function found(held: HeldSession, sequence: number): AnsweredRequest | undefined {
-  const position = positionOf(held, sequence);
+function findRequest(session: StoredSession, sequence: number): CompletedRequest | undefined {
+  const position = positionOf(session, sequence);
   // Fast path for the common case: reading past the end of an array is slow.
-  if (position === held.requests.length) return undefined;
-  const request = held.requests[position];
+  if (position === session.requests.length) return undefined;
+  const request = session.requests[position];
   return request?.sequence === sequence ? request : undefined;
 }
 
 /** Index of the first request whose sequence is at least `sequence`. Usually the end of the array. */
-function positionOf({ requests }: HeldSession, sequence: number): number {
+function positionOf({ requests }: StoredSession, sequence: number): number {
   let low = 0;
   let high = requests.length;
   if ((requests[high - 1]?.sequence ?? 0) < sequence) return high;
@@ -371,33 +381,35 @@ function positionOf({ requests }: HeldSession, sequence: number): number {
  * Copies the values. A value shares memory with its key, which may be much longer and is not counted in the response
  * size.
  */
-function withOwnValues<Result extends CommandOutcome | TransactionResult>(result: Result): Result {
+function withCopiedValues<Result extends CommandOutcome | TransactionResult>(
+  result: Result,
+): Result {
   switch (result.type) {
     case 'set':
     case 'delete':
-      return result.previous ? { ...result, previous: withOwnValue(result.previous) } : result;
+      return result.previous ? { ...result, previous: withCopiedValue(result.previous) } : result;
     case 'get':
-      return { ...result, item: result.item && withOwnValue(result.item) };
+      return { ...result, item: result.item && withCopiedValue(result.item) };
     case 'conditionFailed':
-      return { ...result, current: result.current && withOwnValue(result.current) };
+      return { ...result, current: result.current && withCopiedValue(result.current) };
     case 'txn':
-      return { ...result, results: result.results.map(withOwnValues) };
+      return { ...result, results: result.results.map(withCopiedValues) };
     default:
       return result;
   }
 }
 
-function withOwnValue(item: Item): Item {
+function withCopiedValue(item: Item): Item {
   const { value, leaseAlias } = item;
   if (value.length >= limits.sharedValueBytesMin) return item;
   const stamp = readStamp(stampField(item.stamp));
-  const own = { ...item, stamp, value: copyOfPart(bytesOf(value), 0, value.length) };
+  const own = { ...item, stamp, value: copySlice(bytesOf(value), 0, value.length) };
   return leaseAlias === undefined
     ? own
     : { ...own, leaseAlias: Buffer.from(leaseAlias).toString() };
 }
 
-function requestBytes({ outcome }: AnsweredRequest): number {
+function requestBytes({ outcome }: CompletedRequest): number {
   return overheadBytes + resultBytes(outcome);
 }
 

@@ -4,7 +4,7 @@ import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
 import { countItem, emptyBackupSize } from '../../shared/keys/backup-size.ts';
 import { encodeBatch } from './commands/command-codec.ts';
-import { itemFootprint, leastFootprintOf, withLeases } from './footprint.ts';
+import { estimateMinFootprint, itemFootprint, withLeases } from './footprint.ts';
 import { Store } from './store.ts';
 
 it('is the same on a node that starts from a snapshot, whatever was applied', () => {
@@ -43,8 +43,8 @@ it('is at least what the announced size of a backup implies, and not much more',
         countItem(size, keyBytes + valueBytes, shape.stampBytes, expiresAtMs > 0);
         bytes += itemFootprint({ ...shape, keyBytes, valueBytes, expiresAtMs }).bytes;
       }
-      expect(leastFootprintOf(size).bytes).toBeLessThanOrEqual(bytes);
-      expect(leastFootprintOf(size).bytes).toBeGreaterThanOrEqual(0.92 * bytes);
+      expect(estimateMinFootprint(size).bytes).toBeLessThanOrEqual(bytes);
+      expect(estimateMinFootprint(size).bytes).toBeGreaterThanOrEqual(0.92 * bytes);
     }),
   );
 });

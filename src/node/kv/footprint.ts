@@ -84,7 +84,7 @@ function bufferBytesOf(items: number, packedBytes: number): number {
 }
 
 /** Estimates the footprint from a backup's totals alone. The result is a lower bound, accurate to a few percent. */
-export function leastFootprintOf({
+export function estimateMinFootprint({
   shortItems: short,
   longItems: long,
 }: BackupSize): StoreFootprint {
@@ -105,7 +105,7 @@ export function isLarger(one: Footprint, other: Footprint): boolean {
   return one.bytes > other.bytes || one.heapBytes > other.heapBytes;
 }
 
-export function together(one: StoreFootprint, other: StoreFootprint): StoreFootprint {
+export function addFootprints(one: StoreFootprint, other: StoreFootprint): StoreFootprint {
   return {
     bytes: one.bytes + other.bytes,
     heapBytes: one.heapBytes + other.heapBytes,
@@ -119,10 +119,10 @@ export function withLeases(
   withKeys = leases,
 ): StoreFootprint {
   const bytes = leases * costs.leaseHeap + withKeys * costs.leaseTreeHeap;
-  return together(items, { bytes, heapBytes: bytes, legacyBytes: bytes });
+  return addFootprints(items, { bytes, heapBytes: bytes, legacyBytes: bytes });
 }
 
 /** The minimum heap needed to load this many keys and leases. */
-export function leastHeapBytes(keys: number, leases: number): number {
+export function minHeapBytes(keys: number, leases: number): number {
   return keys * costs.keyHeapMin + leases * costs.leaseHeapMin;
 }

@@ -6,8 +6,8 @@ import {
   covers,
   intersection,
   rangeOfKey,
-  rangeOfName,
   rangeOfPrefix,
+  resolveRangeSpec,
 } from './key-range.ts';
 
 const key = fc
@@ -26,7 +26,7 @@ describe('key ranges', () => {
     [{ prefix: 'a/', end: 'a/m' }, 'a/', 'a/m'],
     [{ start: 'd', end: 'b' }, 'd', 'b'],
   ])('of %j are from %j up to %j', (range, start, end) => {
-    expect(rangeOfName(range)).toEqual({
+    expect(resolveRangeSpec(range)).toEqual({
       start: byteStringOfText(start),
       end: end === undefined ? undefined : byteStringOfText(end),
     });

@@ -7,17 +7,17 @@ export interface KeyRange {
 }
 
 /** A user-specified range: the keys that match every field given, or all keys if none is given. */
-export interface RangeName {
+export interface RangeSpec {
   readonly prefix?: string | null;
   readonly start?: string | null;
   readonly end?: string | null;
 }
 
-export function rangeOfName(name: RangeName): KeyRange {
-  const ofPrefix = rangeOfPrefix(byteStringOfText(name.prefix ?? ''));
+export function resolveRangeSpec(name: RangeSpec): KeyRange {
+  const prefixRange = rangeOfPrefix(byteStringOfText(name.prefix ?? ''));
   return {
-    start: higher(ofPrefix.start, byteStringOfText(name.start ?? '')),
-    end: lower(ofPrefix.end, name.end ? byteStringOfText(name.end) : undefined),
+    start: higher(prefixRange.start, byteStringOfText(name.start ?? '')),
+    end: lower(prefixRange.end, name.end ? byteStringOfText(name.end) : undefined),
   };
 }
 

@@ -1,6 +1,6 @@
 import { type ByteString, copyOf } from '../../shared/keys/byte-string.ts';
 import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
-import type { LoggedOf, Refused, Write, WriteOutcome } from './commands/command.ts';
+import type { FailedOutcome, LoggedOf, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
 import { incremented, type NoCounter } from './commands/increment.ts';
 import { type StoreFootprint, withLeases } from './footprint.ts';
@@ -15,8 +15,8 @@ import type { PackedItem } from './tree/packed-item.ts';
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
 type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
-type NotFound = Extract<Refused, { type: 'notFound' }>;
-type ConditionFailed = Extract<Refused, { type: 'conditionFailed' }>;
+type NotFound = Extract<FailedOutcome, { type: 'notFound' }>;
+type ConditionFailed = Extract<FailedOutcome, { type: 'conditionFailed' }>;
 
 /** Holds the keys and leases and applies writes to them. All writes between two commits share one revision. */
 export class Keyspace {
@@ -134,12 +134,12 @@ export class Keyspace {
   }
 
   /** Forces the next commit to create a revision even if nothing is written. */
-  takeRevision(): void {
+  forceRevision(): void {
     this.#events ??= [];
   }
 
   /** Returns notFound if the set requires a lease or key that does not exist. */
-  missingFor({ key, leaseId, leaseAlias, mustExist }: LoggedOf<'set'>): NotFound | undefined {
+  findMissing({ key, leaseId, leaseAlias, mustExist }: LoggedOf<'set'>): NotFound | undefined {
     const lease = leaseAlias ?? leaseId;
     if (lease !== undefined && !this.leases.term(lease)) return { type: 'notFound', what: 'lease' };
     return mustExist && !this.get(key) ? { type: 'notFound', what: 'key' } : undefined;
@@ -191,9 +191,9 @@ export class Keyspace {
   }
 
   /** Deletes a lease and its keys. Keys are deleted in byte order so that all nodes emit events in the same order. */
-  endLease(lease: Lease): number {
+  deleteLease(lease: Lease): number {
     const { size, span } = lease.keys;
-    if (span !== undefined) this.#addRemoval(this.#takeKeysOf(lease, span), true);
+    if (span !== undefined) this.#addRemoval(this.#removeLeaseKeys(lease, span), true);
     this.leases.delete(lease);
     return size;
   }
@@ -202,7 +202,7 @@ export class Keyspace {
    * Removes and returns a lease's keys. If no other keys lie between them, as is usual for a large lease, they are
    * removed as one range in O(log n).
    */
-  #takeKeysOf({ keys }: Lease, { start, end }: KeyRange): Items {
+  #removeLeaseKeys({ keys }: Lease, { start, end }: KeyRange): Items {
     const { size } = keys;
     if (size > 1 && this.#items.count(start, end) === size)
       return this.#items.removeRange(start, end);
@@ -216,7 +216,7 @@ export class Keyspace {
     if (condition !== undefined && !conditionHolds(condition, previous)) {
       return this.#failed(previous);
     }
-    const missing = this.missingFor(write);
+    const missing = this.findMissing(write);
     if (missing !== undefined) return missing;
     if (write.increment !== undefined) return this.#increment(write, stored, write.increment);
     this.#put(key, stored, this.#contentOf(write, previous));

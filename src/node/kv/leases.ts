@@ -13,14 +13,14 @@ export interface Lease {
   /** Expiry time on the lease clock, which advances only while the cluster has a leader (keyspace.ts). */
   readonly expiresAtMs: number;
   /** The attached keys. This is a live reference that reflects later writes. */
-  readonly keys: Omit<KeysOfLease, 'add' | 'delete'>;
+  readonly keys: Omit<LeaseKeySet, 'add' | 'delete'>;
 }
 
 /** Placeholder owner for leases imported from etcd, where leases have no owner. */
 export const noOwner = '' as ByteString;
 
 /** A reference to a lease from a command or item. The alias takes precedence if both are set. */
-export interface LeaseName {
+export interface LeaseRef {
   readonly leaseId?: number;
   readonly leaseAlias?: string;
 }
@@ -30,7 +30,7 @@ export function isAlias(text: string): boolean {
 }
 
 /** The 64-bit lease ID as seen by etcd clients, or 0 for no lease. */
-export function wideLeaseId(name: LeaseName | undefined): bigint {
+export function wideLeaseId(name: LeaseRef | undefined): bigint {
   return BigInt(name?.leaseAlias ?? name?.leaseId ?? 0);
 }
 
@@ -48,7 +48,7 @@ export function noLeases(): LeaseTerms {
 export const leaseBytes = 200;
 
 /** The keys attached to a lease, in byte order. Values are held only in the store. */
-class KeysOfLease implements Iterable<ByteString> {
+class LeaseKeySet implements Iterable<ByteString> {
   readonly #keys: OrderedMap<ByteString, undefined> = orderedMap(byteOrder);
 
   get size(): number {
@@ -78,9 +78,9 @@ class KeysOfLease implements Iterable<ByteString> {
 /** The active leases. */
 export class Leases {
   readonly #terms: LeaseTerms;
-  readonly #keys = new Map<number, KeysOfLease>();
+  readonly #keys = new Map<number, LeaseKeySet>();
   readonly #expiries = new TimeOrder<number>();
-  readonly #idOfAlias = new Map<string, number>();
+  readonly #idsByAlias = new Map<string, number>();
   #lastId: number;
   #bytes = 0;
 
@@ -121,7 +121,7 @@ export class Leases {
 
   /** Looks up a lease by ID or alias. */
   term(name: number | string): LeaseTerm | undefined {
-    return this.#terms.get(typeof name === 'number' ? name : (this.#idOfAlias.get(name) ?? 0));
+    return this.#terms.get(typeof name === 'number' ? name : (this.#idsByAlias.get(name) ?? 0));
   }
 
   /** Looks up a lease by ID or alias. */
@@ -156,7 +156,7 @@ export class Leases {
   }
 
   /** Renews the lease until `expiresAtMs`. */
-  keep({ keys: _, ...term }: Lease, expiresAtMs: number): void {
+  renew({ keys: _, ...term }: Lease, expiresAtMs: number): void {
     this.#expiries.delete(term.expiresAtMs, term.id);
     this.#terms.set(term.id, { ...term, expiresAtMs });
     this.#expiries.add(expiresAtMs, term.id);
@@ -164,7 +164,7 @@ export class Leases {
 
   /** The caller is responsible for deleting the lease's keys. */
   delete({ id, alias, expiresAtMs, owner }: Lease): void {
-    if (alias !== undefined) this.#idOfAlias.delete(alias);
+    if (alias !== undefined) this.#idsByAlias.delete(alias);
     this.#terms.delete(id);
     this.#keys.delete(id);
     this.#expiries.delete(expiresAtMs, id);
@@ -172,7 +172,7 @@ export class Leases {
   }
 
   attach(id: number, key: ByteString): void {
-    const keys = this.#keys.get(id) ?? new KeysOfLease();
+    const keys = this.#keys.get(id) ?? new LeaseKeySet();
     this.#keys.set(id, keys);
     keys.add(key);
   }
@@ -184,10 +184,10 @@ export class Leases {
   }
 
   #index({ id, alias, expiresAtMs, owner }: LeaseTerm): void {
-    if (alias !== undefined) this.#idOfAlias.set(alias, id);
+    if (alias !== undefined) this.#idsByAlias.set(alias, id);
     this.#expiries.add(expiresAtMs, id);
     this.#bytes += leaseBytes + owner.length;
   }
 }
 
-const noKeys = new KeysOfLease();
+const noKeys = new LeaseKeySet();

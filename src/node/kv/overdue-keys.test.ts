@@ -7,7 +7,7 @@ import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Command, CommandOutcome, TransactionOperation } from './commands/command.ts';
 import { rangeOfKey, rangeOfPrefix } from './key-range.ts';
-import { authorOf, type Stamp } from './stamp.ts';
+import { decodeAuthor, type Stamp } from './stamp.ts';
 import type { Store } from './store.ts';
 
 const [key, user, value] = [bytes('s/a'), bytes('ann'), Buffer.from('7')];
@@ -70,7 +70,10 @@ describe('a write that uses an overdue key', () => {
       { revision: 3, events: [{ key, item: undefined, expired: true }] },
       { revision: 4, events: [{ key, item, previous: undefined }] },
     ]);
-    expect(changes.map(({ events }) => authorOf(events.stamp as Stamp).user)).toEqual(['', 'ann']);
+    expect(changes.map(({ events }) => decodeAuthor(events.stamp as Stamp).user)).toEqual([
+      '',
+      'ann',
+    ]);
     expect([...restartOf(store).history.since(3)].map(listed)).toEqual(changes.map(listed));
   });
 

@@ -117,14 +117,14 @@ export class FieldReader {
   }
 
   /** Skips the tag if it comes next, and returns whether it did. */
-  takes(tag: number, end: number): boolean {
+  consumeTag(tag: number, end: number): boolean {
     if (this.at >= end || this.buffer[this.at] !== tag) return false;
     this.at += 1;
     return true;
   }
 
-  /** Like `takes`, for a two-byte tag. */
-  takesBoth(first: number, second: number, end: number): boolean {
+  /** Like `consumeTag`, for a two-byte tag. */
+  consumeTwoByteTag(first: number, second: number, end: number): boolean {
     if (this.at + 1 >= end || this.buffer[this.at] !== first) return false;
     if (this.buffer[this.at + 1] !== second) return false;
     this.at += 2;

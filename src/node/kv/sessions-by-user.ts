@@ -6,7 +6,7 @@ import { byTimeAndId, type Timed, TimeOrder } from './ordered-map.ts';
 export interface UserSessions {
   readonly name: string;
   /** Clients with cached responses. */
-  readonly answered: TimeOrder<ByteString>;
+  readonly withResponses: TimeOrder<ByteString>;
   /** Clients with no cached responses. */
   readonly names: TimeOrder<ByteString>;
   bytes: number;
@@ -21,15 +21,15 @@ export class SessionsByUser {
     const name = client.slice(0, Math.max(0, client.indexOf('\0')));
     let user = this.#users.get(name);
     if (user === undefined) {
-      user = { name, answered: new TimeOrder(), names: new TimeOrder(), bytes: 0 };
+      user = { name, withResponses: new TimeOrder(), names: new TimeOrder(), bytes: 0 };
       this.#users.set(name, user);
     }
     return user;
   }
 
   /** Removes the user if it has no clients left. */
-  release({ name, answered, names }: UserSessions): void {
-    if (answered.size + names.size === 0) this.#users.delete(name);
+  release({ name, withResponses, names }: UserSessions): void {
+    if (withResponses.size + names.size === 0) this.#users.delete(name);
   }
 
   /**
@@ -52,10 +52,10 @@ export class SessionsByUser {
   }
 
   /** Returns the least recently seen client across all users, excluding `spared`. */
-  oldestBut(spared: ByteString): ByteString | undefined {
+  oldestExcept(spared: ByteString): ByteString | undefined {
     let oldest: Timed<ByteString> | undefined;
-    for (const { answered, names } of this.#users.values()) {
-      for (const order of [answered, names]) {
+    for (const { withResponses, names } of this.#users.values()) {
+      for (const order of [withResponses, names]) {
         const first = order.first?.id === spared ? order.after(order.first) : order.first;
         if (first === undefined) continue;
         if (oldest === undefined || byTimeAndId(first, oldest) < 0) oldest = first;

@@ -1,7 +1,7 @@
 import { type ByteString, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command, LoggedOf, StagedLease } from './commands/command.ts';
 import { readStagedRecords } from './commands/staged-records.ts';
-import { type StoreFootprint, together, withLeases } from './footprint.ts';
+import { addFootprints, type StoreFootprint, withLeases } from './footprint.ts';
 import { type LeaseTerms, leaseBytes, noLeases, noOwner } from './leases.ts';
 import { numberOrder, type OrderedMap, orderedMap } from './ordered-map.ts';
 import { Retention } from './retention/retention.ts';
@@ -53,7 +53,7 @@ export class StagedRestore {
   }
 
   get footprint(): StoreFootprint {
-    return together(
+    return addFootprints(
       withLeases(this.items.footprint, this.leases.size),
       this.retention.kept.footprint,
     );
@@ -89,7 +89,12 @@ export class StagedRestore {
   /**
    * Returns the rejection reason if the restore is not fully staged. The text is replicated state: do not reword it.
    */
-  flawOf({ restoreId, keys, leases = 0, kept = 0 }: LoggedOf<'finishRestore'>): string | undefined {
+  validateFinish({
+    restoreId,
+    keys,
+    leases = 0,
+    kept = 0,
+  }: LoggedOf<'finishRestore'>): string | undefined {
     if (restoreId === noRestore || restoreId !== this.restoreId) return 'no such restore is staged';
     if (this.items.size !== keys) return `${this.items.size} keys are staged, not ${keys}`;
     if (this.leases.size !== leases) return `${this.leases.size} leases are staged, not ${leases}`;

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { byteStringOfText as text } from '../../shared/keys/byte-string.ts';
-import { authorOf, stampOf } from './stamp.ts';
+import { decodeAuthor, encodeStamp } from './stamp.ts';
 
 it('keeps the longest note and changeset within the size that 0.3.0 restores', () => {
   const [note, changeset] = ['n'.repeat(256), `${'9'.repeat(16)}-abcdefgh`];
-  const stamp = stampOf(1, {
+  const stamp = encodeStamp(1, {
     user: text('u'.repeat(300)),
     note: text(note),
     changeset: text(changeset),
   });
   expect(stamp).toHaveLength(519);
-  expect(authorOf(stamp)).toEqual({ timeMs: 1, user: 'u'.repeat(230), note, changeset });
+  expect(decodeAuthor(stamp)).toEqual({ timeMs: 1, user: 'u'.repeat(230), note, changeset });
 });

@@ -18,7 +18,7 @@ export interface Author {
 }
 
 /** A command's author fields. The timestamp comes from its batch. */
-export interface Signature {
+export interface AuthorFields {
   readonly user?: ByteString | undefined;
   readonly note?: ByteString | undefined;
   readonly changeset?: ByteString | undefined;
@@ -37,7 +37,7 @@ export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;
 
 const scratch = Buffer.allocUnsafeSlow(stampBytesMax);
 
-export function stampOf(timeMs: number, { user, note, changeset }: Signature): Stamp {
+export function encodeStamp(timeMs: number, { user, note, changeset }: AuthorFields): Stamp {
   let end = scratch.writeUIntBE(Math.min(timeMs, 256 ** timeBytes - 1), 0, timeBytes);
   const userBytes = changeset ? userBytesMax - 1 - changesetBytesMax : userBytesMax;
   if (user) end += scratch.write(user, end, userBytes, 'latin1');
@@ -53,14 +53,14 @@ export function timeOf(stamp: Stamp): number {
   return timeMs;
 }
 
-export function onlyTimeOf(stamp: Stamp | undefined): Stamp | undefined {
+export function stripAuthor(stamp: Stamp | undefined): Stamp | undefined {
   return stamp?.slice(0, timeBytes) as Stamp | undefined;
 }
 
-export function authorOf(stamp: Stamp): Author {
+export function decodeAuthor(stamp: Stamp): Author {
   const marker = stamp.indexOf(changesetMarker, timeBytes);
   if (marker !== -1)
-    return { ...authorOf(stamp.slice(0, marker) as Stamp), changeset: stamp.slice(marker + 1) };
+    return { ...decodeAuthor(stamp.slice(0, marker) as Stamp), changeset: stamp.slice(marker + 1) };
   const text = textOf(stamp.slice(timeBytes) as ByteString);
   const timeMs = timeOf(stamp);
   const userEnd = text.indexOf('\0');
@@ -84,9 +84,9 @@ export function stampField(stamp: Stamp | undefined): Buffer | null {
 
 /** Caches the last `Stamp`, since most commands in a batch have the same author. */
 export class Stamper {
-  #last: Signature & { readonly timeMs: number; readonly stamp?: Stamp } = { timeMs: -1 };
+  #last: AuthorFields & { readonly timeMs: number; readonly stamp?: Stamp } = { timeMs: -1 };
 
-  stampOf(timeMs: number, { user, note, changeset }: Signature): Stamp {
+  encodeStamp(timeMs: number, { user, note, changeset }: AuthorFields): Stamp {
     const last = this.#last;
     const isSame =
       last.timeMs === timeMs &&
@@ -94,7 +94,7 @@ export class Stamper {
       last.note === note &&
       last.changeset === changeset;
     if (isSame && last.stamp) return last.stamp;
-    const stamp = stampOf(timeMs, { user, note, changeset });
+    const stamp = encodeStamp(timeMs, { user, note, changeset });
     this.#last = { timeMs, user, note, changeset, stamp };
     return stamp;
   }

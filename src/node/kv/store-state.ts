@@ -76,7 +76,7 @@ export interface StoreView extends KeyReads {
   /** The hash of every command applied so far (running-hash.ts), equal on all nodes at the same index. */
   readonly appliedHash: bigint;
   /** When the lease expires unless renewed, in Unix milliseconds. Undefined if the lease does not exist. */
-  leaseEndMs(id: number): number | undefined;
+  leaseExpiresAtMs(id: number): number | undefined;
   /** Undefined until a log entry sets the cluster identity. */
   readonly cluster: ClusterIdentity | undefined;
 }

@@ -17,19 +17,19 @@ import type {
   RequestKey,
 } from './commands/command.ts';
 import { decodeCommands } from './commands/command-codec.ts';
-import { unknownIn } from './commands/command-versions.ts';
-import { type StoreFootprint, together } from './footprint.ts';
+import { findUnsupportedFeature } from './commands/command-versions.ts';
+import { addFootprints, type StoreFootprint } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
 import type { KeyRange } from './key-range.ts';
 import { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
 import { withinCeiling } from './retention/ceiling.ts';
-import type { Since } from './retention/kept-record.ts';
+import type { Since } from './retention/retained-record.ts';
 import type { Retention } from './retention/retention.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
-import { type Signature, Stamper } from './stamp.ts';
+import { type AuthorFields, Stamper } from './stamp.ts';
 import { type StateLimits, withoutCeiling } from './state-limits.ts';
 import {
   type AppliedEntry,
@@ -40,7 +40,7 @@ import {
   type StoreView,
   treesOf,
 } from './store-state.ts';
-import { type SubjectChange, type Subjects, subjectsAfter, subjectsAt } from './subjects.ts';
+import { type SubjectChange, type Subjects, subjectsAt, withSubjectChange } from './subjects.ts';
 import {
   advanceTimeline,
   type BatchTimes,
@@ -106,7 +106,7 @@ export class Store {
 
   /** Memory used by the keys, leases and retained versions. */
   get footprint(): StoreFootprint {
-    return together(this.#keys.footprint, this.#retention.kept.footprint);
+    return addFootprints(this.#keys.footprint, this.#retention.kept.footprint);
   }
 
   /** The size of the keys and values of an unfinished restore. */
@@ -196,7 +196,7 @@ export class Store {
     const nextMs = Math.min(
       firstExpiryMs,
       this.#retention.kept.firstDropMs,
-      this.#has('etcd') ? never : leases.firstExpiryMs,
+      this.#supports('etcd') ? never : leases.firstExpiryMs,
     );
     return nextMs === never ? undefined : nextMs;
   }
@@ -204,7 +204,7 @@ export class Store {
   /** Time until the next lease expires. Undefined if there are no leases, or before cluster version `etcd`. */
   get firstLeaseLeftMs(): number | undefined {
     const leftMs = this.#keys.leases.firstExpiryMs - this.#keys.leaseClockMs;
-    return this.#has('etcd') && Number.isFinite(leftMs) ? leftMs : undefined;
+    return this.#supports('etcd') && Number.isFinite(leftMs) ? leftMs : undefined;
   }
 
   get(key: ByteString): Item | undefined {
@@ -256,7 +256,7 @@ export class Store {
     this.#advanceClocks(batch);
     this.#changes = [];
     this.#restored = false;
-    const outcomes = batch.commands.map((command) => this.#answer(command));
+    const outcomes = batch.commands.map((command) => this.#process(command));
     this.past.forgetBefore(this.#history.compactedRevision);
     return { outcomes, changes: this.#changes, restored: this.#restored };
   }
@@ -265,7 +265,7 @@ export class Store {
   applyCluster(entry: { readonly index: number; readonly data: Uint8Array }): void {
     this.advanceTo(entry.index);
     this.#appliedHash = extendHash(this.#appliedHash, entry.index, entry.data);
-    if (!this.#has('etcd')) this.#history.shareFromHere();
+    if (!this.#supports('etcd')) this.#history.shareFromHere();
     this.#cluster = identityAfter(this.#cluster, decodeClusterIdentity(entry.data));
   }
 
@@ -299,7 +299,7 @@ export class Store {
       subjects: this.#subjects,
       appliedHash: BigInt(this.#appliedHash),
       cluster: this.#cluster,
-      leaseEndMs: (id) => {
+      leaseExpiresAtMs: (id) => {
         const lease = leases.get(id);
         return lease && timeMs + lease.expiresAtMs - leaseClockMs;
       },
@@ -316,7 +316,7 @@ export class Store {
       cluster: this.#cluster,
       timeline: this.#timeline,
       limits: this.#limits,
-      history: this.#has('etcd') ? this.#history.state() : noHistory(this.revision),
+      history: this.#supports('etcd') ? this.#history.state() : noHistory(this.revision),
       retention: this.#retention.clone(),
       subjects: this.#subjects,
       sessions: this.#sessions.view(),
@@ -344,22 +344,22 @@ export class Store {
   }
 
   /** Whether the cluster version is at least `version`. */
-  #has(version: keyof typeof clusterVersions): boolean {
+  #supports(version: keyof typeof clusterVersions): boolean {
     return this.clusterVersion >= clusterVersions[version];
   }
 
   /** Older versions ignore the changeset, so it is recorded only once all members support it. */
-  #signatureOf(command: Signature): Signature {
-    const isSkipped = command.changeset && !this.#has('wallClock');
+  #authorFields(command: AuthorFields): AuthorFields {
+    const isSkipped = command.changeset && !this.#supports('wallClock');
     return isSkipped ? { user: command.user, note: command.note } : command;
   }
 
   #advanceClocks(batch: BatchTimes): void {
     const { timeMs, elapsedMs = 0 } = batch;
-    this.#timeline = this.#has('wallClock')
+    this.#timeline = this.#supports('wallClock')
       ? advanceTimeline(this.#timeline, this.#keys, batch)
       : steadyTimeline(Math.max(timeMs, this.timeMs));
-    this.#keys.advance(timeMs, this.#has('etcd') ? elapsedMs : undefined);
+    this.#keys.advance(timeMs, this.#supports('etcd') ? elapsedMs : undefined);
   }
 
   readonly #sharedPast: Past = {
@@ -370,30 +370,30 @@ export class Store {
         : this.past.rangesAt(revision, this.#keys.items(), this.#history),
   };
 
-  #answer(command: LoggedCommand): CommandOutcome {
+  #process(command: LoggedCommand): CommandOutcome {
     if (command.type === 'rejected') return command;
-    const unknown = unknownIn(this.clusterVersion, command);
+    const unknown = findUnsupportedFeature(this.clusterVersion, command);
     if (unknown !== undefined) return { type: 'rejected', reason: unknown };
     return command.request === undefined
       ? withinCeiling(this, () => this.#execute(command))
-      : this.#answerOnce(command, command.request);
+      : this.#executeOnce(command, command.request);
   }
 
-  #answerOnce(
+  #executeOnce(
     command: Exclude<LoggedCommand, { type: 'rejected' }>,
     request: LoggedRequest,
   ): CommandOutcome {
-    const moment = { timeMs: this.#keys.timeMs, clusterVersion: this.clusterVersion };
-    const answer = this.#sessions.answerTo(request, moment);
-    if (answer !== undefined) return answer;
+    const context = { timeMs: this.#keys.timeMs, clusterVersion: this.clusterVersion };
+    const cached = this.#sessions.findResponse(request, context);
+    if (cached !== undefined) return cached;
     const outcome = withinCeiling(this, () => this.#execute(command));
-    this.#sessions.remember(request, outcome, moment);
+    this.#sessions.remember(request, outcome, context);
     return outcome;
   }
 
   #execute(command: Exclude<LoggedCommand, { type: 'rejected' }>): CommandOutcome {
-    if (this.#has('exactWrites') && expireUsedKeys(this.#keys, command)) {
-      this.#keys.stamp = this.#stamper.stampOf(this.wallMs, {});
+    if (this.#supports('exactWrites') && expireUsedKeys(this.#keys, command)) {
+      this.#keys.stamp = this.#stamper.encodeStamp(this.wallMs, {});
       this.#record(this.#keys.commit());
     }
     switch (command.type) {
@@ -411,8 +411,8 @@ export class Store {
       case 'purge':
         return this.#changeRetention(command);
       default: {
-        if (this.#has('authors'))
-          this.#keys.stamp = this.#stamper.stampOf(this.wallMs, this.#signatureOf(command));
+        if (this.#supports('authors'))
+          this.#keys.stamp = this.#stamper.encodeStamp(this.wallMs, this.#authorFields(command));
         if (command.type === 'expire') this.#retention.ageOut(this.timeMs, command.keysMax);
         const outcome = applyCommand(this.#keys, this.#sharedPast, command);
         this.#record(this.#keys.commit());
@@ -439,7 +439,7 @@ export class Store {
   }
 
   #setLimits(limits: StateLimits): CommandOutcome {
-    this.#limits = this.#has('exactWrites') ? limits : withoutCeiling(limits);
+    this.#limits = this.#supports('exactWrites') ? limits : withoutCeiling(limits);
     this.#history.resize(limits.historyBytes);
     this.#sessions.resize(limits.sessionsBytes);
     return { type: 'done', revision: this.revision };
@@ -448,7 +448,7 @@ export class Store {
   #setSubject(change: SubjectChange): CommandOutcome {
     if (change.version !== this.#subjects.version)
       return { type: 'rejected', reason: 'the users and roles have changed meanwhile' };
-    this.#subjects = subjectsAfter(this.#subjects, change);
+    this.#subjects = withSubjectChange(this.#subjects, change);
     return { type: 'done', revision: this.revision };
   }
 
@@ -470,8 +470,8 @@ export class Store {
   }
 
   #finishRestore(command: LoggedOf<'finishRestore'>): CommandOutcome {
-    const flaw = this.#staged.flawOf(command);
-    if (flaw !== undefined) return { type: 'rejected', reason: flaw };
+    const problem = this.#staged.validateFinish(command);
+    if (problem !== undefined) return { type: 'rejected', reason: problem };
     const before = this.#keys;
     const revision = Math.max(before.revision, command.revision) + 1;
     this.#keys = new Keyspace({
@@ -481,11 +481,11 @@ export class Store {
       lastLeaseId: Math.max(before.leases.lastId, command.lastLeaseId ?? 0),
       revision,
     });
-    if (this.#has('authors')) {
+    if (this.#supports('authors')) {
       this.#retention = this.#staged.retention.restoredAt(this.#now, this.#retention.rules);
     }
-    if (this.#has('wallClock')) this.#timeline = restoredTimeline(revision, this.wallMs);
-    if (this.#has('exactWrites')) this.#sessions.restores += 1;
+    if (this.#supports('wallClock')) this.#timeline = restoredTimeline(revision, this.wallMs);
+    if (this.#supports('exactWrites')) this.#sessions.restores += 1;
     if (command.subjects) this.#subjects = subjectsAt(this.#subjects.version + 1, command.subjects);
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);
@@ -497,7 +497,7 @@ export class Store {
   #record(change: RevisionChange | undefined): void {
     if (change === undefined) return;
     this.#history.add(change);
-    this.#retention.add(change, this.timeMs, this.#has('wallClock'));
+    this.#retention.add(change, this.timeMs, this.#supports('wallClock'));
     this.#changes.push(change);
   }
 }

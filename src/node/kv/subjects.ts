@@ -52,7 +52,7 @@ export interface SubjectChange {
   readonly loginKey: string;
 }
 
-export function subjectsAfter(before: Subjects, change: SubjectChange): Subjects {
+export function withSubjectChange(before: Subjects, change: SubjectChange): Subjects {
   const byName = new Map(before.byName);
   if (change.subject === undefined) byName.delete(change.name);
   else byName.set(change.name, change.subject);
@@ -71,7 +71,7 @@ export function subjectsAt(version: number, { subjects, loginKey }: RestoredSubj
 }
 
 /** Includes the login key, so it must not be used for backups. */
-export function messageOfSubjects({ byName, ...rest }: Subjects): mokv.v1.IStoredSubjects {
+export function toSubjectsMessage({ byName, ...rest }: Subjects): mokv.v1.IStoredSubjects {
   return { ...rest, subjects: [...byName.values()] };
 }
 
@@ -105,6 +105,6 @@ export function readSubject(message: mokv.v1.IStoredSubject): Subject {
 }
 
 /** Encoded size of the users and roles in a backup. */
-export function bytesOfSubjects({ byName }: Pick<Subjects, 'byName'>): number {
+export function encodedSubjectsBytes({ byName }: Pick<Subjects, 'byName'>): number {
   return mokv.v1.StoredSubjects.encode({ subjects: [...byName.values()] }).finish().length;
 }

@@ -2,8 +2,8 @@ import { invariant } from '../../shared/invariant.ts';
 import { type ByteString, byteStringOf } from '../../shared/keys/byte-string.ts';
 import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
 import type {
+  FailedOutcome,
   RangeRead,
-  Refused,
   Transaction,
   TransactionOperation,
   TransactionOutcome,
@@ -27,11 +27,11 @@ const limits = {
 } as const;
 
 type PastView = Pick<ItemsView, 'entries'>;
-type Found = () => ItemRange;
+type LazyRange = () => ItemRange;
 
 export interface Past extends Pick<History, 'since'> {
   /** Returns the keys at a past revision, or the reason they are unavailable. */
-  at(revision: number): PastView | Refused;
+  at(revision: number): PastView | FailedOutcome;
 }
 
 /** The steps a transaction will run, with all branches resolved. */
@@ -44,7 +44,7 @@ interface Plan {
 type Step =
   | Exclude<TransactionOperation<StoredBytes>, { type: 'txn' }>
   | Plan
-  | { readonly type: 'past'; readonly found: Found };
+  | { readonly type: 'past'; readonly found: LazyRange };
 
 /**
  * Runs a transaction atomically. All comparisons, including nested ones, see the state before the transaction. Each
@@ -54,10 +54,10 @@ export function transact(
   keys: Keyspace,
   past: Past,
   transaction: Transaction<StoredBytes>,
-): TransactionOutcome | Refused {
+): TransactionOutcome | FailedOutcome {
   const plan = new Planner(keys, past).plan(transaction);
   if ('refused' in plan) return plan.refused;
-  const failure = failingStep(keys, plan);
+  const failure = findFailure(keys, plan);
   if (failure !== undefined) return failure;
   const outcome = run(keys, plan);
   keys.mergeEvents();
@@ -84,7 +84,7 @@ export function canFail<Part extends { readonly type: string }>(
   return hasEmptyCondition(part) || isIncrement(part);
 }
 
-type OrRefused<Part> = Part | { readonly refused: Refused };
+type OrFailure<Part> = Part | { readonly refused: FailedOutcome };
 
 /** Resolves a transaction's branches and detects failures before anything is written. */
 class Planner {
@@ -98,24 +98,24 @@ class Planner {
     this.#past = past;
   }
 
-  plan({ compares, success, failure }: Transaction<StoredBytes>): OrRefused<Plan> {
+  plan({ compares, success, failure }: Transaction<StoredBytes>): OrFailure<Plan> {
     const succeeded = compares.every((compare) => this.#holds(compare));
     if (this.#visitsLeft < 0) return { refused: tooMuchWork };
     const steps: Step[] = [];
     for (const operation of succeeded ? success : failure) {
-      const step = this.#stepOf(operation);
+      const step = this.#planStep(operation);
       if ('refused' in step) return step;
       steps.push(step);
     }
     return { type: 'plan', succeeded, steps };
   }
 
-  #stepOf(operation: TransactionOperation<StoredBytes>): OrRefused<Step> {
+  #planStep(operation: TransactionOperation<StoredBytes>): OrFailure<Step> {
     switch (operation.type) {
       case 'txn':
         return this.plan(operation);
       case 'set': {
-        const refused = this.#keys.missingFor(operation);
+        const refused = this.#keys.findMissing(operation);
         return refused === undefined ? operation : { refused };
       }
       case 'range': {
@@ -124,14 +124,14 @@ class Planner {
         const view = this.#views?.get(revision) ?? this.#newView(revision);
         return 'type' in view
           ? { refused: view }
-          : { type: 'past', found: foundIn(view, operation) };
+          : { type: 'past', found: readRange(view, operation) };
       }
       default:
         return operation;
     }
   }
 
-  #newView(revision: number): PastView | Refused {
+  #newView(revision: number): PastView | FailedOutcome {
     const view = this.#past.at(revision);
     if ('type' in view) return view;
     if (this.#views !== undefined) {
@@ -158,7 +158,7 @@ class Planner {
   }
 }
 
-const tooMuchWork: Refused = {
+const tooMuchWork: FailedOutcome = {
   type: 'rejected',
   reason: `the transaction looks at more than ${limits.visitsMax} keys and events: compare smaller ranges, or read fewer old revisions`,
 };
@@ -167,7 +167,7 @@ const tooMuchWork: Refused = {
  * Dry-runs each increment and condition against the value left by earlier steps. These operations are never nested or
  * combined with etcd options.
  */
-function failingStep(keys: Keyspace, { steps }: Plan): Refused | undefined {
+function findFailure(keys: Keyspace, { steps }: Plan): FailedOutcome | undefined {
   const fallible = steps.filter(canFail);
   if (fallible.length === 0) return undefined;
   const values = new Map(fallible.map(({ key }) => [key, keys.get(key)?.value]));
@@ -178,12 +178,12 @@ function failingStep(keys: Keyspace, { steps }: Plan): Refused | undefined {
       const value = incremented(step.key, values.get(step.key), step.increment);
       if (typeof value !== 'string') return value;
       values.set(step.key, value);
-    } else foresee(values, step);
+    } else simulateStep(values, step);
   }
   return undefined;
 }
 
-function foresee(values: Map<ByteString, StoredBytes | undefined>, step: Step): void {
+function simulateStep(values: Map<ByteString, StoredBytes | undefined>, step: Step): void {
   if (step.type === 'set') values.set(step.key, step.value);
   if (step.type === 'delete') values.delete(step.key);
   if (step.type !== 'deleteRange') return;
@@ -191,18 +191,18 @@ function foresee(values: Map<ByteString, StoredBytes | undefined>, step: Step): 
 }
 
 function run(keys: Keyspace, { succeeded, steps }: Plan): TransactionOutcome {
-  const results = steps.map((step) => resultOf(keys, step));
+  const results = steps.map((step) => runStep(keys, step));
   return { type: 'txn', revision: keys.revision, succeeded, results };
 }
 
-function resultOf(keys: Keyspace, step: Step): TransactionResult {
+function runStep(keys: Keyspace, step: Step): TransactionResult {
   switch (step.type) {
     case 'plan':
       return run(keys, step);
     case 'get':
       return { type: 'get', item: keys.get(step.key) };
     case 'range':
-      return { type: 'range', revision: keys.revision, entries: foundNow(keys, step) };
+      return { type: 'range', revision: keys.revision, entries: readCurrentRange(keys, step) };
     case 'past':
       return { type: 'range', revision: keys.revision, entries: step.found };
     default: {
@@ -217,12 +217,12 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
 }
 
 /** Most ranges cover a single key, which can be read without creating a view. */
-function foundNow(keys: Keyspace, range: RangeRead): Found {
-  if (!isOneKey(range)) return foundIn(keys.items(), range);
+function readCurrentRange(keys: Keyspace, range: RangeRead): LazyRange {
+  if (!isOneKey(range)) return readRange(keys.items(), range);
   const packed = keys.packed(range.start);
   return () => ItemRange.of(packed === undefined ? [] : [packed]);
 }
 
-function foundIn(view: PastView, { start, end }: RangeRead): Found {
+function readRange(view: PastView, { start, end }: RangeRead): LazyRange {
   return () => view.entries(start, end);
 }

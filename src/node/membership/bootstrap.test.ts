@@ -153,7 +153,10 @@ describe('startBootstrap', () => {
     ]);
   });
 
-  function start({ isUnknown = false, ...keys }: { isUnknown?: boolean } & Partial<NodeConfig>) {
+  function start({
+    isUnknown: hasNewIdentity = false,
+    ...keys
+  }: { isUnknown?: boolean } & Partial<NodeConfig>) {
     const rpc = { host: '10.0.0.1', port: 8400 };
     const advertised = { gossip: { ...rpc, port: 8401 }, rpc, clients: rpc };
     end = startBootstrap({
@@ -167,7 +170,7 @@ describe('startBootstrap', () => {
         electionTimeoutMs: 1000,
         ...keys,
       },
-      isUnknown,
+      hasNewIdentity,
       replica: {
         status: () => ({ term }) as RaftStatus,
         bootstrap: ({ servers }) => {

@@ -1,4 +1,4 @@
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { majorityOf } from '../../shared/cluster/majority.ts';
 import { formatHostPort, isLoopback } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
@@ -6,13 +6,13 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import {
   type Configuration,
-  faultOfConfiguration,
+  findConfigurationError,
   type Server,
 } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { foundersTagOf, gossipTags, knowsCluster } from './reconcile-steps.ts';
+import { foundersTagOf, gossipTags, hasClusterData } from './reconcile-steps.ts';
 
 /** All values except `pollMs` scale with the election timeout. */
 const limits = {
@@ -20,7 +20,7 @@ const limits = {
    * How long to wait before bootstrapping. If this node is a cluster member that lost its disk, its leader contacts it
    * within a second, which keeps it from creating a second cluster.
    */
-  hearingMs: 1200,
+  leaderContactMs: 1200,
   /** How long a majority waits for the remaining founding members, in case one already belongs to a cluster. */
   missingFounderMs: 2000,
   pollMs: 100,
@@ -43,7 +43,7 @@ export interface BootstrapOptions {
     | 'electionTimeoutMs'
   >;
   /** True if the node's certificates were just generated, so it cannot be a member of any existing cluster. */
-  readonly isUnknown: boolean;
+  readonly hasNewIdentity: boolean;
   readonly replica: Pick<Replica, 'bootstrap' | 'status'>;
   members(): readonly Member[];
   readonly log: Logger;
@@ -55,28 +55,28 @@ export interface BootstrapOptions {
  * @returns a function that cancels the wait.
  */
 export function startBootstrap(options: BootstrapOptions): () => void {
-  const { config, isUnknown, replica } = options;
+  const { config, hasNewIdentity, replica } = options;
   const { nodeName, founders } = config;
   if (replica.status().term > 0) return () => undefined;
   if (config.bootstrap) {
-    const waitMs = isUnknown ? 0 : scaled(limits.hearingMs, config);
+    const waitMs = hasNewIdentity ? 0 : scaleTimeout(limits.leaderContactMs, config);
     const timer = setTimeout(() => bootstrapWith([nodeName], options), waitMs);
     return () => clearTimeout(timer);
   }
   if (!founders.includes(nodeName)) return awaitCluster(options);
   let awaited = logMissing(options, '');
-  const warnedOf = new Set<string>();
+  const warned = new Set<string>();
   let waitedMs = 0;
   const timer = setInterval(() => {
-    warnOfOtherFounders(options, warnedOf);
-    if (!isTime(options)) {
+    warnOnFoundersMismatch(options, warned);
+    if (!canBootstrap(options)) {
       awaited = logMissing(options, awaited);
       waitedMs = 0;
       return;
     }
     waitedMs += limits.pollMs;
-    const isPatient = waitedMs < scaled(limits.missingFounderMs, config);
-    if (isPatient && missingFounders(options).length > 0) return;
+    const isWithinGrace = waitedMs < scaleTimeout(limits.missingFounderMs, config);
+    if (isWithinGrace && missingFounders(options).length > 0) return;
     clearInterval(timer);
     bootstrapWith(founders, options);
   }, limits.pollMs);
@@ -95,7 +95,7 @@ function awaitCluster(options: BootstrapOptions): () => void {
       if (reason !== warned) log.warn({ reason, hint }, 'waits for a cluster to add this node');
       warned = reason;
     },
-    scaled(limits.addedMs, config),
+    scaleTimeout(limits.addedMs, config),
   );
   return () => clearInterval(timer);
 }
@@ -135,15 +135,15 @@ export function foundersTag(founders: readonly string[]): string {
   return sha256Of(founders.toSorted().join('\n')).slice(0, 12);
 }
 
-function warnOfOtherFounders(
+function warnOnFoundersMismatch(
   { config, members, log }: BootstrapOptions,
-  warnedOf: Set<string>,
+  warned: Set<string>,
 ): void {
   const own = foundersTag(config.founders);
   for (const member of members()) {
     const { name } = member;
-    if ((foundersTagOf(member) ?? own) === own || warnedOf.has(name)) continue;
-    warnedOf.add(name);
+    if ((foundersTagOf(member) ?? own) === own || warned.has(name)) continue;
+    warned.add(name);
     log.warn(
       { member: name },
       'it has other founders in its configuration, and founds nothing here',
@@ -152,14 +152,14 @@ function warnOfOtherFounders(
 }
 
 /** Whether a majority of the founding members are in the gossip pool and no member has ever belonged to a cluster. */
-function isTime(options: BootstrapOptions): boolean {
+function canBootstrap(options: BootstrapOptions): boolean {
   const { founders } = options.config;
   const present = founders.length - missingFounders(options).length;
   return !isClusterKnown(options) && present >= majorityOf(founders.length);
 }
 
 function isClusterKnown({ config, members }: BootstrapOptions): boolean {
-  return members().some((member) => member.name !== config.nodeName && knowsCluster(member));
+  return members().some((member) => member.name !== config.nodeName && hasClusterData(member));
 }
 
 function missingFounders({ config: { nodeName, founders }, members }: BootstrapOptions): string[] {
@@ -185,8 +185,8 @@ export function bootstrapWith(founders: readonly string[], options: BootstrapOpt
     log.info({}, 'a cluster counts on this node: it founds none');
     return;
   }
-  const configuration = configurationOf(founders, options);
-  const fault = faultOfConfiguration(configuration);
+  const configuration = initialConfiguration(founders, options);
+  const fault = findConfigurationError(configuration);
   if (fault !== undefined) log.error({ founders, fault }, 'no cluster can be founded');
   else if (replica.bootstrap(configuration)) {
     log.info({ founders, address: formatHostPort(config.advertised.rpc) }, 'cluster founded');
@@ -197,7 +197,7 @@ export function bootstrapWith(founders: readonly string[], options: BootstrapOpt
  * Builds the initial configuration. A founding member that is not in the gossip pool yet uses its name as a placeholder
  * host. Once it appears, the leader corrects the address and demotes it until it catches up.
  */
-function configurationOf(
+function initialConfiguration(
   founders: readonly string[],
   { config, members }: BootstrapOptions,
 ): Configuration {

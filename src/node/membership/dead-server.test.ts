@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodeInOrder, peerInOrder } from '../../../test/support/raft/leader-status.ts';
+import { healthyNodeFields, healthyPeerFields } from '../../../test/support/raft/leader-status.ts';
 import type { Member, MemberStatus } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
@@ -98,7 +98,7 @@ function clusterOf(situation: typeof usual): {
     durableIndex: 10,
     snapshotIndex: 0,
     logBytes: 0,
-    ...nodeInOrder,
+    ...healthyNodeFields,
     peers: ids.slice(1).map((id) => peerOf(id, isDead(id) ? contactMs : 10)),
   };
   const members = ids.map((id) => memberOf(id, isDead(id) ? situation.member : 'alive'));
@@ -107,7 +107,7 @@ function clusterOf(situation: typeof usual): {
 
 function peerOf(id: string, lastContactMs: number | undefined): PeerStatus {
   const place = { state: 'pipeline', matchIndex: 10, nextIndex: 11, inflight: 0 } as const;
-  return { id, ...place, ...peerInOrder, lastContactMs, acceptsHeartbeats: true };
+  return { id, ...place, ...healthyPeerFields, lastContactMs, acceptsHeartbeats: true };
 }
 
 function memberOf(name: string, status: MemberStatus): Member {

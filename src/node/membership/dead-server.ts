@@ -13,7 +13,7 @@ const limits = {
 } as const;
 
 /** Inputs for measuring how long a server has been unreachable, in milliseconds. */
-export interface Silence {
+export interface Downtime {
   /** How long this node has seen the member as failed in gossip. */
   failedMs(id: ServerId): number;
   /** How long this node has been the leader. */
@@ -34,7 +34,7 @@ export interface DeadServer {
 export function findDeadServer(
   members: readonly Member[],
   status: RaftStatus,
-  silence: Silence,
+  downtime: Downtime,
   afterMs: number,
 ): DeadServer | undefined {
   const { role, configuration, configurationIndex, commitIndex, peers } = status;
@@ -43,7 +43,7 @@ export function findDeadServer(
     const member = members.find(({ name }) => name === id);
     const peer = peers.find((one) => one.id === id);
     if (member?.status !== 'failed' || peer === undefined) continue;
-    const silentMs = Math.min(silence.failedMs(id), peer.lastContactMs ?? silence.leadingMs);
+    const silentMs = Math.min(downtime.failedMs(id), peer.lastContactMs ?? downtime.leadingMs);
     if (silentMs < afterMs) continue;
     const voters = voterStates(status, id).length;
     const { ok, reason } = okToStop(voterStates(status), [id]);

@@ -59,7 +59,7 @@ describe('a node registered at a different address', () => {
       log,
       replica: {
         status,
-        addressProbed: (address, found) => found !== 'underWay' && told.push(`${address} ${found}`),
+        addressProbed: (address, found) => found !== 'pending' && told.push(`${address} ${found}`),
       },
       transport: {
         ownerOf: async (address) => {

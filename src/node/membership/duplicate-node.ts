@@ -26,15 +26,15 @@ export interface DuplicateOptions {
  */
 export function watchForDuplicate(options: DuplicateOptions): () => void {
   const { replica, transport, log } = options;
-  let isLooking = false;
+  let isProbing = false;
   let loggedAddress: string | undefined;
-  const look = async (): Promise<void> => {
+  const probe = async (): Promise<void> => {
     const { addressToProbe: address } = replica.status();
     if (address === undefined) return;
-    replica.addressProbed(address, 'underWay');
+    replica.addressProbed(address, 'pending');
     const owner = await transport.ownerOf(address);
     if (owner === 'other') {
-      options.onFailure(copied(options, address));
+      options.onFailure(duplicateNodeError(options, address));
       return;
     }
     replica.addressProbed(address, owner);
@@ -45,20 +45,23 @@ export function watchForDuplicate(options: DuplicateOptions): () => void {
     );
     loggedAddress = address;
   };
-  const lookOnce = (): void => {
-    if (isLooking) return;
-    isLooking = true;
-    void look().finally(() => {
-      isLooking = false;
+  const probeIfIdle = (): void => {
+    if (isProbing) return;
+    isProbing = true;
+    void probe().finally(() => {
+      isProbing = false;
     });
   };
-  lookOnce();
-  const timer = new Interval(lookOnce, limits.pollMs);
+  probeIfIdle();
+  const timer = new Interval(probeIfIdle, limits.pollMs);
   return () => timer.close();
 }
 
-function copied({ id, address }: DuplicateOptions, place: string): MokvError {
-  const message = `${id} is already running at its registered address ${place}; the node at ${address} has a copy of its data`;
+function duplicateNodeError(
+  { id, address }: DuplicateOptions,
+  registeredAddress: string,
+): MokvError {
+  const message = `${id} is already running at its registered address ${registeredAddress}; the node at ${address} has a copy of its data`;
   return new MokvError('CONFIG', message, {
     hint: 'to replace the other node, stop it first; to add a node, give it its own name, certificate and empty data-dir',
   });

@@ -4,7 +4,7 @@ import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { GossipEvent, Member } from '../gossip/core/output.ts';
 import type { GossipNode } from '../gossip/gossip-node.ts';
-import { endpointText } from '../gossip/transport/ip-address.ts';
+import { formatEndpoint } from '../gossip/transport/ip-address.ts';
 import { poll } from '../runtime/poll.ts';
 import type {
   GossipOperations,
@@ -20,7 +20,7 @@ const limits = {
   joinMs: 11_000,
 } as const;
 
-interface Opened {
+interface OpenPool {
   readonly pool: GossipNode;
   /** Leaves the gossip pool and the Raft cluster. */
   readonly leave: () => Promise<void>;
@@ -32,7 +32,7 @@ export class GossipAccess implements GossipOperations {
   readonly #onLeft: () => void;
   readonly #listeners = new Set<PoolListener<PoolChange>>();
   readonly #eventListeners = new Set<(event: GossipEvent) => void>();
-  #opened: Opened | undefined;
+  #opened: OpenPool | undefined;
   #leaving: Promise<void> | undefined;
 
   /** `onLeft` shuts down the process. */
@@ -41,7 +41,7 @@ export class GossipAccess implements GossipOperations {
     this.#onLeft = onLeft;
   }
 
-  open(opened: Opened): void {
+  open(opened: OpenPool): void {
     this.#opened = opened;
   }
 
@@ -55,7 +55,7 @@ export class GossipAccess implements GossipOperations {
   onEvent(event: GossipEvent): void {
     for (const listener of this.#eventListeners) listener(event);
     if (this.#listeners.size === 0) return;
-    const change = this.#changeOf(event);
+    const change = this.#toPoolChange(event);
     if (change === undefined) return;
     for (const listener of this.#listeners) listener.received(change);
   }
@@ -65,7 +65,7 @@ export class GossipAccess implements GossipOperations {
   }
 
   members(): readonly PoolMember[] {
-    return this.#pool.members().map((member) => this.#memberOf(member));
+    return this.#pool.members().map((member) => this.#toPoolMember(member));
   }
 
   /** Returns the member's latest RPC address, or undefined if it is not in the pool. */
@@ -89,7 +89,7 @@ export class GossipAccess implements GossipOperations {
   }
 
   async join(addresses: readonly string[]): Promise<mokv.v1.IJoinResult[]> {
-    const targets = addresses.map((addr) => ({ addr, target: parsed(addr) }));
+    const targets = addresses.map((addr) => ({ addr, target: parseJoinAddress(addr) }));
     return Promise.all(
       targets.map(async ({ addr, target }) => ({ addr, failure: await this.#join(target) })),
     );
@@ -195,7 +195,7 @@ export class GossipAccess implements GossipOperations {
     return this.#ready().pool;
   }
 
-  #ready(): Opened {
+  #ready(): OpenPool {
     if (this.#opened !== undefined) return this.#opened;
     throw new MokvError(
       'UNAVAILABLE',
@@ -222,14 +222,14 @@ export class GossipAccess implements GossipOperations {
 
   /** Returns why the join failed, or '' on success. Succeeds if any of the host's addresses responds. */
   async #join(target: HostPort): Promise<string> {
-    const own = endpointText(this.#member(this.id));
+    const own = formatEndpoint(this.#member(this.id));
     const events: GossipEvent[] = [];
     const onEvent = (event: GossipEvent): void => void events.push(event);
     this.#eventListeners.add(onEvent);
     try {
-      const endpoints = (await this.#pool.join(target)).map(endpointText);
+      const endpoints = (await this.#pool.join(target)).map(formatEndpoint);
       if (endpoints.includes(own)) return "this is the node's own address";
-      const outcome = await poll(limits.joinMs, () => outcomeOf(events, endpoints));
+      const outcome = await poll(limits.joinMs, () => joinResult(events, endpoints));
       return outcome ?? 'timed out waiting for a response';
     } catch (error) {
       return messageOf(error);
@@ -238,18 +238,18 @@ export class GossipAccess implements GossipOperations {
     }
   }
 
-  #memberOf(member: Member): PoolMember {
+  #toPoolMember(member: Member): PoolMember {
     const { name, status, tags, incarnation } = member;
     const rttMs = this.#opened?.pool.estimatedRttMs(this.id, name);
-    return { name, address: endpointText(member), status, tags, incarnation, rttMs };
+    return { name, address: formatEndpoint(member), status, tags, incarnation, rttMs };
   }
 
-  #changeOf(event: GossipEvent): PoolChange | undefined {
+  #toPoolChange(event: GossipEvent): PoolChange | undefined {
     if (event.type === 'userEvent') {
       return { type: 'user', name: event.name, payload: event.payload };
     }
     if (!('member' in event)) return undefined;
-    return { type: changeTypes[event.type], member: this.#memberOf(event.member) };
+    return { type: changeTypes[event.type], member: this.#toPoolMember(event.member) };
   }
 }
 
@@ -261,7 +261,7 @@ const changeTypes = {
   memberReap: 'reap',
 } as const;
 
-function parsed(address: string): HostPort {
+function parseJoinAddress(address: string): HostPort {
   const target = parseHostPort(address);
   if (target !== undefined) return target;
   throw new MokvError('INVALID_ARGUMENT', `invalid address ${quoted(address)}`, {
@@ -270,14 +270,14 @@ function parsed(address: string): HostPort {
 }
 
 /** Why the join failed: '' on success, undefined while it is in progress. */
-function outcomeOf(
+function joinResult(
   events: readonly GossipEvent[],
   endpoints: readonly string[],
 ): string | undefined {
   const failures = new Map<string, string>();
   for (const event of events) {
     if (event.type !== 'joined' && event.type !== 'joinFailed') continue;
-    const endpoint = endpointText(event.endpoint);
+    const endpoint = formatEndpoint(event.endpoint);
     if (!endpoints.includes(endpoint)) continue;
     if (event.type === 'joined') return '';
     failures.set(endpoint, event.reason);

@@ -51,7 +51,7 @@ describe('the leader of a cluster with an ID', () => {
   it('admits a node without a cluster, and a returning member', async () => {
     for (const clusterId of [undefined, harness.replica.clusterId]) {
       const found = { speaksMokv: true, clusterId, clusterVersion: 2 };
-      const proved = await membershipThatFinds(found).prove(newMember);
+      const proved = await membershipThatFinds(found).verify(newMember);
       expect(proved).toMatchObject(found);
     }
   });
@@ -95,7 +95,7 @@ it('a leader rejects an older node while a higher cluster version is being commi
   replica.propose({ type: 'set', key: bytes('a'), value: Buffer.from('1') }, () => {});
   harness.turn();
   const older = { id: 'n2', address: 'host:2', speaksMokv: true, clusterVersion: 1 };
-  const added = new MemberChanges(replica, () => Promise.reject()).addProved(
+  const added = new MemberChanges(replica, () => Promise.reject()).addVerified(
     { ...older, clusterId: undefined },
     { nonVoter: true },
   );

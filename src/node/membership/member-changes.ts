@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
-import { absentMember, notLeader } from '../../shared/cluster/leader-errors.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
+import { absentMember, notLeaderError } from '../../shared/cluster/leader-errors.ts';
 import {
   okToStop,
   type Quorum,
@@ -22,7 +22,7 @@ import {
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
-import { errorOfRefusal } from '../replica/proposals.ts';
+import { toRejectionError } from '../replica/proposals.ts';
 import type { Replica } from '../replica/replica.ts';
 import { poll } from '../runtime/poll.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
@@ -32,19 +32,19 @@ import type { ProbedPeer } from '../transport/probe-peer.ts';
 const limits = {
   probeMs: 200,
   /** How long a membership change waits for the previous change, or a new leader's first entry, to commit. */
-  turnMs: 10_000,
+  pendingChangeMs: 10_000,
   /** Timeout for a new member to receive the snapshot and the log. */
   catchUpMs: 60_000,
   /** How long the target of a leadership transfer has to win its election. Slow disks can delay this considerably. */
   transferMs: 60_000,
   /** How long a new leader waits for its first heartbeat responses. */
-  firstAnswersMs: 1000,
+  firstResponsesMs: 1000,
 } as const;
 
 type Address = Pick<NewMember, 'id' | 'address'>;
 
 /** A server that responded at this address with a certificate for its name, along with its probe response. */
-export type ProvedMember = Address & ProbedPeer;
+export type VerifiedMember = Address & ProbedPeer;
 
 type Probe = (peer: Address, term: number) => Promise<ProbedPeer>;
 
@@ -66,24 +66,29 @@ export class MemberChanges implements ClusterMembership {
   async add(member: NewMember, waitMs?: number): Promise<void> {
     const { id, address, nonVoter } = member;
     checkMember(id, address);
-    if (!this.#isAt(id, address)) await this.addProved(await this.prove(member, waitMs), member);
+    if (!this.#isAt(id, address)) await this.addVerified(await this.verify(member, waitMs), member);
     else if (!nonVoter) await this.promote(id);
   }
 
   /** Verifies that the server at `address` has a peer certificate for `id` and is compatible with this cluster. */
-  async prove({ id, address }: Address, waitMs?: number): Promise<ProvedMember> {
+  async verify({ id, address }: Address, waitMs?: number): Promise<VerifiedMember> {
     checkMember(id, address);
-    this.#leading();
-    const proved = { id, address, ...(await this.#prove({ id, address }, waitMs)) };
-    this.#refuseUnfit(proved);
-    return proved;
+    this.#requireLeader();
+    const verified = { id, address, ...(await this.#probeWithRetry({ id, address }, waitMs)) };
+    this.#rejectIncompatible(verified);
+    return verified;
   }
 
-  async addProved(member: ProvedMember, { nonVoter }: Pick<NewMember, 'nonVoter'>): Promise<void> {
+  async addVerified(
+    member: VerifiedMember,
+    { nonVoter }: Pick<NewMember, 'nonVoter'>,
+  ): Promise<void> {
     const { id, address } = member;
     if (!this.#isAt(id, address)) {
       // Check again: the cluster version may have been raised while this change was queued.
-      await this.#change({ type: 'addNonvoter', id, address }, () => this.#refuseUnfit(member));
+      await this.#change({ type: 'addNonvoter', id, address }, () =>
+        this.#rejectIncompatible(member),
+      );
     }
     if (!nonVoter) await this.promote(id);
   }
@@ -96,7 +101,7 @@ export class MemberChanges implements ClusterMembership {
   async promote(id: ServerId): Promise<void> {
     const { address, suffrage } = this.#server(id);
     if (suffrage === 'voter') return;
-    await this.#caughtUp(id);
+    await this.#awaitCatchUp(id);
     // A server removed in the meantime may have stopped, and must not be re-added as a voter.
     const requireMember = (): void => void this.#server(id);
     await this.#change({ type: 'addVoter', id, address }, requireMember).catch((error: unknown) => {
@@ -106,7 +111,7 @@ export class MemberChanges implements ClusterMembership {
   }
 
   async demote(id: ServerId): Promise<void> {
-    await this.#refuseQuorumLoss(this.#server(id));
+    await this.#rejectQuorumLoss(this.#server(id));
     await this.#change({ type: 'demoteVoter', id });
   }
 
@@ -115,11 +120,11 @@ export class MemberChanges implements ClusterMembership {
    * leader, which makes the change.
    */
   async remove(id: ServerId, isExpulsion = false): Promise<void> {
-    await this.#refuseQuorumLoss(this.#server(id));
-    const { leader, configuration } = this.#leading();
+    await this.#rejectQuorumLoss(this.#server(id));
+    const { leader, configuration } = this.#requireLeader();
     if (leader?.id === id && votersOf(configuration).length > 1) {
       const successor = await this.transferLeadership(undefined);
-      throw notLeader(serverOf(configuration, successor));
+      throw notLeaderError(serverOf(configuration, successor));
     }
     await this.#change({ type: 'removeServer', id, isExpulsion });
   }
@@ -127,36 +132,36 @@ export class MemberChanges implements ClusterMembership {
   async transferLeadership(target: ServerId | undefined): Promise<ServerId> {
     if (target !== undefined) this.#server(target);
     const answer = this.#replica.transferLeadership(target);
-    if (answer.type !== 'transferring' || !('target' in answer)) throw errorOfRefusal(answer);
-    const ending = await poll(this.#scaled(limits.transferMs), () => {
+    if (answer.type !== 'transferring' || !('target' in answer)) throw toRejectionError(answer);
+    const settled = await poll(this.#scaled(limits.transferMs), () => {
       const status = this.#replica.status();
       return status.isTransferring || status.leader === undefined ? undefined : status;
     });
-    if (ending?.role === 'follower' && ending.leader !== undefined) return ending.leader.id;
+    if (settled?.role === 'follower' && settled.leader !== undefined) return settled.leader.id;
     throw new MokvError('UNAVAILABLE', `leadership transfer to ${answer.target} timed out`, {
       hint: "check that the target is up to date with 'mokv raft info', then retry",
     });
   }
 
   async stepDown(): Promise<void> {
-    this.#leading();
+    this.#requireLeader();
     this.#replica.stepDown('an operator asked for it');
   }
 
   okToStop(ids: readonly ServerId[]): StopVerdict {
     for (const id of ids) this.#server(id);
-    return okToStop(voterStates(this.#leading()), ids);
+    return okToStop(voterStates(this.#requireLeader()), ids);
   }
 
   /** Probes the server until it responds with a certificate for its name. */
-  async #prove(peer: Address, waitMs = Number.POSITIVE_INFINITY): Promise<ProbedPeer> {
-    const deadline = performance.now() + Math.min(waitMs, this.#scaled(limits.turnMs));
+  async #probeWithRetry(peer: Address, waitMs = Number.POSITIVE_INFINITY): Promise<ProbedPeer> {
+    const deadline = performance.now() + Math.min(waitMs, this.#scaled(limits.pendingChangeMs));
     for (;;) {
       try {
-        return await this.#probe(peer, this.#leading().term);
+        return await this.#probe(peer, this.#requireLeader().term);
       } catch (error) {
-        this.#leading();
-        if (performance.now() > deadline) throw unproven(peer, error);
+        this.#requireLeader();
+        if (performance.now() > deadline) throw unverifiedMemberError(peer, error);
         await delay(limits.probeMs);
       }
     }
@@ -166,42 +171,44 @@ export class MemberChanges implements ClusterMembership {
    * Rejects a server that is incompatible with this cluster's Raft log. It would raise the quorum size without ever
    * storing an entry.
    */
-  #refuseUnfit({ id, speaksMokv, clusterId, clusterVersion }: ProvedMember): void {
-    const { cluster } = this.#leading();
+  #rejectIncompatible({ id, speaksMokv, clusterId, clusterVersion }: VerifiedMember): void {
+    const { cluster } = this.#requireLeader();
     const needed = cluster?.version ?? clusterVersions.first;
     if (clusterId !== undefined && clusterId !== cluster?.id) {
-      throw ofOtherCluster(id, clusterId, cluster?.id);
+      throw clusterMismatchError(id, clusterId, cluster?.id);
     }
     const cannotFollow = clusterVersion < needed;
-    if (!speaksMokv && (cannotFollow || this.#replica.logHoldsBatches())) throw cannotReadLog(id);
-    if (cannotFollow) throw tooOld(id, clusterVersion, needed);
+    if (!speaksMokv && (cannotFollow || this.#replica.logHoldsBatches()))
+      throw incompatibleLogError(id);
+    if (cannotFollow) throw versionTooOldError(id, clusterVersion, needed);
   }
 
   /** Waits for any pending change, proposes `change`, and resolves once it is applied. */
   async #change(change: ConfigurationChange, check = (): void => {}): Promise<void> {
-    const answer = await poll(this.#scaled(limits.turnMs), () => {
+    const answer = await poll(this.#scaled(limits.pendingChangeMs), () => {
       check();
       const attempt = this.#replica.changeConfiguration(change);
       return attempt.type === 'changeInProgress' ? undefined : attempt;
     });
-    if (answer?.type !== 'proposed') throw errorOfRefusal(answer ?? { type: 'changeInProgress' });
+    if (answer?.type !== 'proposed') throw toRejectionError(answer ?? { type: 'changeInProgress' });
     await promisify(this.#replica.awaitApplied).call(this.#replica, answer);
   }
 
   /** Resolves once the server has all currently committed entries and, if it started with an empty disk, can vote. */
-  async #caughtUp(id: ServerId): Promise<void> {
-    const { commitIndex } = this.#leading();
-    const peer = (): PeerStatus | undefined => this.#leading().peers.find((one) => one.id === id);
+  async #awaitCatchUp(id: ServerId): Promise<void> {
+    const { commitIndex } = this.#requireLeader();
+    const peer = (): PeerStatus | undefined =>
+      this.#requireLeader().peers.find((one) => one.id === id);
     const matchIndex = (): number => peer()?.matchIndex ?? 0;
     const done = await poll(limits.catchUpMs, () => {
       this.#server(id);
       return (matchIndex() >= commitIndex && peer()?.acceptsHeartbeats === true) || undefined;
     });
     if (done) return;
-    const held = `replicated ${matchIndex()} of ${commitIndex} entries`;
+    const progress = `replicated ${matchIndex()} of ${commitIndex} entries`;
     throw new MokvError(
       'DEADLINE_EXCEEDED',
-      `${id} is a non-voter and still catching up: ${held}`,
+      `${id} is a non-voter and still catching up: ${progress}`,
       {
         hint: `when it has caught up, run 'mokv member promote ${id}'`,
       },
@@ -209,21 +216,21 @@ export class MemberChanges implements ClusterMembership {
   }
 
   #scaled(ms: number): number {
-    return scaled(ms, this.#replica.settings);
+    return scaleTimeout(ms, this.#replica.settings);
   }
 
-  #leading(): RaftStatus {
+  #requireLeader(): RaftStatus {
     const status = this.#replica.status();
-    if (status.role !== 'leader') throw notLeader(status.leader);
+    if (status.role !== 'leader') throw notLeaderError(status.leader);
     return status;
   }
 
   #isAt(id: ServerId, address: string): boolean {
-    return serverOf(this.#leading().configuration, id)?.address === address;
+    return serverOf(this.#requireLeader().configuration, id)?.address === address;
   }
 
   #server(id: ServerId): Server {
-    const { configuration } = this.#leading();
+    const { configuration } = this.#requireLeader();
     const server = serverOf(configuration, id);
     if (server !== undefined) return server;
     const names = configuration.servers.map((one) => one.id).join(', ');
@@ -236,11 +243,11 @@ export class MemberChanges implements ClusterMembership {
    * Rejects removing or demoting a voter if the remaining voters could not form a quorum. Voters that cannot vote yet,
    * because they started with an empty disk or at a new address, are not counted.
    */
-  async #refuseQuorumLoss({ id, suffrage }: Server): Promise<void> {
+  async #rejectQuorumLoss({ id, suffrage }: Server): Promise<void> {
     if (suffrage !== 'voter') return;
-    const remaining = (): Quorum => quorumOf(voterStates(this.#leading(), id));
+    const remaining = (): Quorum => quorumOf(voterStates(this.#requireLeader(), id));
     const hasQuorum = (): true | undefined => remaining().failureTolerance >= 0 || undefined;
-    if (await poll(this.#scaled(limits.firstAnswersMs), hasQuorum)) return;
+    if (await poll(this.#scaled(limits.firstResponsesMs), hasQuorum)) return;
     const { voters, voting, needed } = remaining();
     const arithmetic = `${voting} of ${voters} remaining voters can vote, but a quorum needs ${needed}`;
     throw new MokvError(
@@ -253,7 +260,7 @@ export class MemberChanges implements ClusterMembership {
   }
 }
 
-function unproven({ id, address }: Address, cause: unknown): MokvError {
+function unverifiedMemberError({ id, address }: Address, cause: unknown): MokvError {
   const reason = messageOf(cause);
   return new MokvError('UNAVAILABLE', `cannot find ${id} at ${address}: ${reason}`, {
     hint: `check the host and rpc-port, and that ${id} is running with a peer certificate for that name`,
@@ -262,7 +269,7 @@ function unproven({ id, address }: Address, cause: unknown): MokvError {
   });
 }
 
-function cannotReadLog(id: ServerId): MokvError {
+function incompatibleLogError(id: ServerId): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
     `${id} is a mökv node and cannot read this cluster's log`,
@@ -274,7 +281,7 @@ function cannotReadLog(id: ServerId): MokvError {
   );
 }
 
-function ofOtherCluster(id: ServerId, clusterId: string, own: string | undefined): MokvError {
+function clusterMismatchError(id: ServerId, clusterId: string, own: string | undefined): MokvError {
   const message = `${id} belongs to cluster ${clusterId}, not to ${own ?? 'this one'}`;
   return new MokvError('CONDITION_FAILED', message, {
     hint:
@@ -283,7 +290,7 @@ function ofOtherCluster(id: ServerId, clusterId: string, own: string | undefined
   });
 }
 
-function tooOld(id: ServerId, clusterVersion: number, needed: number): MokvError {
+function versionTooOldError(id: ServerId, clusterVersion: number, needed: number): MokvError {
   const message = `${id} runs an older version: it supports cluster version ${clusterVersion}, but this cluster requires ${needed}`;
   return new MokvError('CONDITION_FAILED', message, {
     hint: `upgrade ${id} to the version that the other members run`,

@@ -5,10 +5,10 @@ import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { loadConfig } from '../config/load-config.ts';
 import type { Command } from '../kv/commands/command.ts';
 import { Store } from '../kv/store.ts';
-import { memberBudgetOf } from '../memory/member-budget.ts';
+import { computeMemberBudget } from '../memory/member-budget.ts';
 import { MemoryPool } from '../memory/pool.ts';
 import { StoreQuota } from '../memory/store-quota.ts';
-import { followMemberMemory, type MemberMemoryOptions, memoryTagOf } from './member-memory.ts';
+import { encodeMemoryTag, type MemberMemoryOptions, trackMemberMemory } from './member-memory.ts';
 
 const MiB = 1024 * 1024;
 
@@ -22,8 +22,8 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
       const where = { env: {}, home: '/h', cwd: '/w', hostname: name };
       const { config } = await loadConfig({ flags: flags ?? {}, ...where });
       const memory = new MemoryPool(config.memory, config.stateLimits);
-      const budget = () => memberBudgetOf(name, memory, config.memory);
-      const tag = () => memoryTagOf(config, budget());
+      const budget = () => computeMemberBudget(name, memory, config.memory);
+      const tag = () => encodeMemoryTag(config, budget());
       const tags = new Map(flags ? [['memory', tag()]] : []);
       return { id: name, name, status: 'alive', tags, config, memory, budget, tag };
     }),
@@ -42,7 +42,7 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
     },
   };
   vi.useFakeTimers();
-  followMemberMemory({
+  trackMemberMemory({
     config: leader.config,
     gossip: { setTag },
     pool: { members: () => members },

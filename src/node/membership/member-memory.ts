@@ -8,9 +8,9 @@ import {
   stateBytesMin,
 } from '../kv/state-limits.ts';
 import {
+  computeMemberBudget,
   fixedBudget,
   type MemberBudget,
-  memberBudgetOf,
   withoutClients,
 } from '../memory/member-budget.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
@@ -19,7 +19,7 @@ import type { StoreSummary } from '../replica/store-summary.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { GossipAccess } from './gossip-access.ts';
-import { gossipTags, isOfOtherCluster, joinTokenOf } from './reconcile-steps.ts';
+import { gossipTags, isInOtherCluster, joinTokenOf } from './reconcile-steps.ts';
 import type { GossipPool } from './reconciler.ts';
 
 const limits = {
@@ -44,7 +44,7 @@ interface MemberMemory extends StateLimits {
 }
 
 /** Encodes the `memory` gossip tag. Version 0.3.0 sends the first five fields and ignores the rest. */
-export function memoryTagOf(
+export function encodeMemoryTag(
   { stateLimits, isSessionsLimitSet }: NodeConfig,
   { present, max, heapBytes }: MemberBudget,
 ): string {
@@ -61,7 +61,7 @@ export function memoryTagOf(
 }
 
 /** Parses the `memory` gossip tag. Returns undefined if it has no budget, as with 0.2.0 and earlier. */
-function memoryOfTag(member: string, tag = ''): MemberMemory | undefined {
+function parseMemoryTag(member: string, tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
   const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0, isSet] = numbers;
   const isValid =
@@ -95,7 +95,7 @@ export interface MemberMemoryOptions {
  * over gossip, and the leader commits the lowest limits to the Raft log.
  * @returns a function that stops polling.
  */
-export function followMemberMemory(options: MemberMemoryOptions): () => void {
+export function trackMemberMemory(options: MemberMemoryOptions): () => void {
   const { config, pool, gossip, replica, quota, log } = options;
   const id = config.nodeName;
   /**
@@ -105,16 +105,16 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
   const known = new Map<string, MemberMemory>();
   let isProposing = false;
   const advertise = (): void => {
-    const before = memoryTagOf(config, quota.own);
-    quota.own = memberBudgetOf(id, replica.memory, config.memory);
-    const tag = memoryTagOf(config, quota.own);
+    const before = encodeMemoryTag(config, quota.own);
+    quota.own = computeMemberBudget(id, replica.memory, config.memory);
+    const tag = encodeMemoryTag(config, quota.own);
     if (tag !== before) gossip.setTag(gossipTags.memory, tag);
   };
   const learn = (members: readonly string[], clusterId: string | undefined): void => {
-    const peers = pool.members().filter((one) => !isOfOtherCluster(one, clusterId));
+    const peers = pool.members().filter((one) => !isInOtherCluster(one, clusterId));
     const alive = new Set(peers.filter(({ status }) => status === 'alive').map(({ name }) => name));
     for (const member of peers) {
-      const memory = memoryOfTag(member.name, member.tags.get(gossipTags.memory));
+      const memory = parseMemoryTag(member.name, member.tags.get(gossipTags.memory));
       if (member.status === 'left') known.delete(member.name);
       // Ignore joining nodes, so that one with too little memory cannot block the cluster's writes.
       else if (memory && joinTokenOf(member) === undefined) known.set(member.name, memory);
@@ -129,12 +129,12 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
     const members = configuration.servers.map((server) => server.id);
     advertise();
     learn(members, cluster?.id);
-    const { clusterVersion, limits: inForce } = replica.summary;
+    const { clusterVersion, limits: active } = replica.summary;
     if (role !== 'leader' || isProposing || clusterVersion < clusterVersions.longRun) return;
-    const wanted = members.map((name) => wantedBy(known.get(name), replica.summary));
+    const wanted = members.map((name) => requestedLimits(known.get(name), replica.summary));
     const ceiling = nextCeiling(replica.summary, quota);
-    const next = { ...nextLimits(inForce, wanted), ...(ceiling && { ceiling }) };
-    if (areSameLimits(next, inForce)) return;
+    const next = { ...nextLimits(active, wanted), ...(ceiling && { ceiling }) };
+    if (areSameLimits(next, active)) return;
     isProposing = true;
     replica.propose({ type: 'setLimits', limits: next }, (error) => {
       isProposing = false;
@@ -150,14 +150,14 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
  * derived from its memory rather than configured, the cluster keeps the default limit until the session data actually
  * exceeds the member's limit, which is rare.
  */
-function wantedBy(
+function requestedLimits(
   member: MemberMemory | undefined,
-  { limits: inForce, sessionsBytes }: StoreSummary,
+  { limits: active, sessionsBytes }: StoreSummary,
 ): StateLimits {
-  if (member === undefined) return inForce;
-  const hasDefault = inForce.sessionsBytes === defaultStateLimits.sessionsBytes;
+  if (member === undefined) return active;
+  const hasDefault = active.sessionsBytes === defaultStateLimits.sessionsBytes;
   const mayStay = hasDefault && !member.isSessionsLimitSet && sessionsBytes <= member.sessionsBytes;
-  return mayStay ? { ...member, sessionsBytes: inForce.sessionsBytes } : member;
+  return mayStay ? { ...member, sessionsBytes: active.sessionsBytes } : member;
 }
 
 /**
@@ -176,8 +176,8 @@ function nextCeiling(
   return isNeeded ? ceiling : undefined;
 }
 
-function nextLimits(inForce: StateLimits, wanted: readonly StateLimits[]): StateLimits {
+function nextLimits(active: StateLimits, wanted: readonly StateLimits[]): StateLimits {
   const next = (name: 'historyBytes' | 'sessionsBytes'): number =>
-    Math.max(Math.min(...wanted.map((one) => one[name])), inForce[name] - limits.shrinkBytesMax);
+    Math.max(Math.min(...wanted.map((one) => one[name])), active[name] - limits.shrinkBytesMax);
   return { historyBytes: next('historyBytes'), sessionsBytes: next('sessionsBytes') };
 }

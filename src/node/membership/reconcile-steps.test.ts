@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Member, MemberStatus } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
-import { gossipTags, movesTogether, nextStep, type Step } from './reconcile-steps.ts';
+import { batchableMoves, gossipTags, nextStep, type Step } from './reconcile-steps.ts';
 
 const voter: Server = { id: 'n2', address: '10.0.0.2:8400', suffrage: 'voter' };
 const others: readonly Server[] = [
@@ -18,7 +18,7 @@ describe('batched moves', () => {
       ['n1', '10.0.0.2:8400'],
       ['n2', '10.0.0.1:8400'],
     ]);
-    expect(movesTogether(moves, { servers })).toEqual(moves);
+    expect(batchableMoves(moves, { servers })).toEqual(moves);
   });
 
   it('exclude moves to an occupied address, and moves that depend on them', () => {
@@ -26,7 +26,7 @@ describe('batched moves', () => {
       ['n1', '10.0.0.2:8400'],
       ['n2', '10.0.0.3:8400'],
     ]);
-    expect(movesTogether(moves, { servers })).toEqual(new Map());
+    expect(batchableMoves(moves, { servers })).toEqual(new Map());
   });
 });
 

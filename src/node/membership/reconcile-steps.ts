@@ -54,7 +54,7 @@ export function nextStep(
   const joined = joinedTokens(members);
   for (const member of members) {
     const server = serverOf(configuration, member.name);
-    const step = member.name === self ? moveOf(member, server) : stepFor(member, server, joined);
+    const step = member.name === self ? moveStep(member, server) : stepFor(member, server, joined);
     if (step !== undefined && isDue(step)) return step;
   }
   return undefined;
@@ -73,13 +73,13 @@ function stepFor(
   if (status === 'left') return server === undefined ? undefined : { type: 'remove', id };
   const address = tags.get(gossipTags.rpcAddress);
   if (status !== 'alive' || address === undefined) return undefined;
-  const wish = joinWish(tags);
-  if (wish !== undefined && !joined.has(wish.token)) {
+  const request = joinRequest(tags);
+  if (request !== undefined && !joined.has(request.token)) {
     const type = server?.suffrage === 'voter' ? 'readd' : 'add';
-    return { type, id, address, nonVoter: wish.nonVoter };
+    return { type, id, address, nonVoter: request.nonVoter };
   }
   // Go mökv nodes never set the `join` tag, so add them as soon as they appear in the gossip pool.
-  if (server !== undefined) return moveOf(member, server);
+  if (server !== undefined) return moveStep(member, server);
   return tags.has(gossipTags.version) ? undefined : { type: 'add', id, address, nonVoter: false };
 }
 
@@ -87,7 +87,7 @@ function stepFor(
  * Returns a `move` step if the RPC address that the server advertises over gossip differs from its address in the Raft
  * configuration. The reconciler verifies a remote server's certificate before applying the step.
  */
-function moveOf({ name: id, tags }: Member, server: Server | undefined): Step | undefined {
+function moveStep({ name: id, tags }: Member, server: Server | undefined): Step | undefined {
   const address = tags.get(gossipTags.rpcAddress);
   if (server === undefined || address === undefined || server.address === address) return undefined;
   return { type: 'move', id, address };
@@ -97,17 +97,17 @@ function moveOf({ name: id, tags }: Member, server: Server | undefined): Step | 
  * Selects the address changes that can be committed as one configuration change. Addresses must be unique, so a change
  * is deferred if the new address still belongs to a server that is not also moving.
  */
-export function movesTogether(
+export function batchableMoves(
   moves: ReadonlyMap<string, string>,
   { servers }: Configuration,
 ): ReadonlyMap<string, string> {
   const staying = new Set(servers.filter(({ id }) => !moves.has(id)).map(({ address }) => address));
   const possible = new Map([...moves].filter(([, address]) => !staying.has(address)));
-  return possible.size === moves.size ? possible : movesTogether(possible, { servers });
+  return possible.size === moves.size ? possible : batchableMoves(possible, { servers });
 }
 
 /** Returns the node's join request, or undefined if it is not requesting to join. */
-function joinWish(
+function joinRequest(
   tags: Member['tags'],
 ): { readonly token: string; readonly nonVoter: boolean } | undefined {
   const voter = tags.get(gossipTags.join);
@@ -122,14 +122,15 @@ export function foundersTagOf({ status, tags }: Member): string | undefined {
 }
 
 /** Whether the member had cluster data when last seen. Go mökv nodes don't report this and are assumed to have data. */
-export function knowsCluster({ status, tags }: Member): boolean {
+export function hasClusterData({ status, tags }: Member): boolean {
   if (status === 'left') return false;
   return (
-    tags.has(gossipTags.cluster) || (!tags.has(gossipTags.founding) && joinWish(tags) === undefined)
+    tags.has(gossipTags.cluster) ||
+    (!tags.has(gossipTags.founding) && joinRequest(tags) === undefined)
   );
 }
 
-export function isOfOtherCluster(
+export function isInOtherCluster(
   { tags }: Pick<Member, 'tags'>,
   clusterId: string | undefined,
 ): boolean {
@@ -149,5 +150,5 @@ export function joinTokens(members: readonly Member[]): ReadonlySet<string> {
 }
 
 export function joinTokenOf({ tags }: Member): string | undefined {
-  return joinWish(tags)?.token;
+  return joinRequest(tags)?.token;
 }

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { until } from '../../../test/support/poll.ts';
-import { nodeInOrder } from '../../../test/support/raft/leader-status.ts';
+import { healthyNodeFields } from '../../../test/support/raft/leader-status.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { AuditObject } from '../server/audit.ts';
-import { MembershipReconciler, tagsOf } from './reconciler.ts';
+import { buildGossipTags, MembershipReconciler } from './reconciler.ts';
 
 /** In-memory gossip pool and Raft, in which membership changes apply immediately. */
 class World {
@@ -24,17 +24,17 @@ class World {
 
   run(id: string, joinToken?: string): void {
     const tags = { rpcAddress: `${id}:8400`, joinToken };
-    this.members.set(id, tagsOf(tags, []));
+    this.members.set(id, buildGossipTags(tags, []));
     const pool = {
       members: () => [...this.members].map(([name, shown]) => memberOf(name, shown)),
       setTags: (shown: ReadonlyMap<string, string>) => void this.members.set(id, shown),
     };
     const membership = {
-      prove: async (member: { readonly id: string; readonly address: string }) => {
+      verify: async (member: { readonly id: string; readonly address: string }) => {
         if (this.hanging.has(member.id)) await new Promise(() => {});
         return { ...member, speaksMokv: true, clusterId: undefined, clusterVersion: 2 };
       },
-      addProved: async ({ id: added }: { readonly id: string }) => this.#change('add', added),
+      addVerified: async ({ id: added }: { readonly id: string }) => this.#change('add', added),
       move: async (moves: ReadonlyMap<string, string>) => {
         this.changes.push(`move ${[...moves.keys()].join(' ')}`);
         this.servers = this.servers.map((one) => ({
@@ -54,7 +54,7 @@ class World {
     this.#running.push(new MembershipReconciler({ ...options, removeDeadAfterMs: undefined }));
   }
 
-  did(method: string, { member }: AuditObject): void {
+  recordNodeAction(method: string, { member }: AuditObject): void {
     this.deeds.push(`${method} ${member}`);
   }
 
@@ -193,7 +193,7 @@ function statusOf(role: RaftStatus['role'], servers: readonly Server[]): RaftSta
     role,
     term: 1,
     leader: undefined,
-    ...nodeInOrder,
+    ...healthyNodeFields,
     leaderContactMs: 0,
     isBlank: false,
     isRemoved: false,

@@ -1,6 +1,6 @@
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { commit, version } from '../../shared/version.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
@@ -13,12 +13,12 @@ import { isBootstrapPending } from './bootstrap.ts';
 import { findDeadServer } from './dead-server.ts';
 import type { MemberChanges } from './member-changes.ts';
 import {
+  batchableMoves,
   gossipTags,
-  isOfOtherCluster,
+  isInOtherCluster,
   joinedTokens,
   joinTokenOf,
   joinTokens,
-  movesTogether,
   nextStep,
   type Step,
 } from './reconcile-steps.ts';
@@ -65,12 +65,12 @@ export interface ReconcilerOptions {
   readonly tags: NodeTags;
   readonly pool: GossipPool;
   readonly raft: () => RaftStatus;
-  readonly membership: Pick<MemberChanges, 'prove' | 'addProved' | 'demote' | 'move' | 'remove'>;
+  readonly membership: Pick<MemberChanges, 'verify' | 'addVerified' | 'demote' | 'move' | 'remove'>;
   /** How long a server must be down before it is removed. Undefined disables removal. */
   readonly removeDeadAfterMs: number | undefined;
   readonly log: Logger;
   /** Records automatic membership changes. */
-  readonly audit: Pick<AuditLog, 'did'>;
+  readonly audit: Pick<AuditLog, 'recordNodeAction'>;
 }
 
 /**
@@ -85,17 +85,17 @@ export class MembershipReconciler {
   /** When each voter was first seen requesting to join, which means that it lost its disk. */
   readonly #emptySince = new Map<string, number>();
   readonly #failedSince = new Map<string, number>();
-  readonly #underWay = new Set<string>();
+  readonly #inProgress = new Set<string>();
   /** Verified new addresses of relocated servers. */
   readonly #moves = new Map<string, string>();
   #leadingSince: number | undefined;
   #tags: NodeTags;
   /** Removed nodes whose request to join again has been logged. */
-  readonly #warnedOf = new Set<string>();
+  readonly #warned = new Set<string>();
   #joined: readonly string[] = [];
 
   /** Serializes configuration changes. */
-  readonly #inTurn = serialQueue();
+  readonly #enqueue = serialQueue();
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
@@ -112,33 +112,33 @@ export class MembershipReconciler {
     const status = this.#options.raft();
     const now = performance.now();
     this.#updateTags(members, status);
-    this.#noteFailures(members, now);
+    this.#trackFailures(members, now);
     if (status.role !== 'leader') {
       this.#emptySince.clear();
       this.#leadingSince = undefined;
       return;
     }
     this.#leadingSince ??= now;
-    this.#takeSteps(members, now);
-    if (this.#underWay.size === 0) this.#removeDead(members, status, now - this.#leadingSince);
+    this.#startSteps(members, now);
+    if (this.#inProgress.size === 0) this.#removeDead(members, status, now - this.#leadingSince);
   }
 
   /** Excludes members of other clusters, whose names may collide with ours. */
   #members(): readonly Member[] {
     const { pool, raft } = this.#options;
     const { cluster } = raft();
-    return pool.members().filter((member) => !isOfOtherCluster(member, cluster?.id));
+    return pool.members().filter((member) => !isInOtherCluster(member, cluster?.id));
   }
 
-  #takeSteps(members: readonly Member[], now: number): void {
+  #startSteps(members: readonly Member[], now: number): void {
     const isDue = (step: Step): boolean =>
       now >= (this.#retries.get(step.id)?.at ?? 0) &&
-      !this.#underWay.has(step.id) &&
+      !this.#inProgress.has(step.id) &&
       this.#hasSettled(step, now);
-    while (this.#underWay.size < limits.stepsMax) {
+    while (this.#inProgress.size < limits.stepsMax) {
       const step = this.#nextStep(members, isDue);
       if (step === undefined) return;
-      void this.#carryOut(step.id, step.type, () => this.#take(step, members));
+      void this.#runWithBackoff(step.id, step.type, () => this.#runStep(step, members));
     }
   }
 
@@ -154,8 +154,8 @@ export class MembershipReconciler {
 
   /** Logs a removed node's join request only once, since the node repeats it for as long as it runs. */
   #warnOfExpelled({ id: member, address }: Extract<Step, { type: 'add' }>): void {
-    if (this.#warnedOf.has(member)) return;
-    this.#warnedOf.add(member);
+    if (this.#warned.has(member)) return;
+    this.#warned.add(member);
     const remedy = `mokv member add ${member} ${address}`;
     this.#options.log.warn({ member, remedy }, 'a node that was removed asks to join again');
   }
@@ -164,7 +164,7 @@ export class MembershipReconciler {
     if (type !== 'readd') return true;
     const since = this.#emptySince.get(id) ?? now;
     this.#emptySince.set(id, since);
-    return now - since >= scaled(limits.emptyVoterMs, this.#options.raft());
+    return now - since >= scaleTimeout(limits.emptyVoterMs, this.#options.raft());
   }
 
   /**
@@ -173,14 +173,14 @@ export class MembershipReconciler {
    */
   #updateTags(members: readonly Member[], status: RaftStatus): void {
     const { configuration, isBlank, cluster } = status;
-    const asking = joinTokens(members);
-    const joined = this.#joined.filter((token) => asking.has(token));
+    const pendingTokens = joinTokens(members);
+    const joined = this.#joined.filter((token) => pendingTokens.has(token));
     const suffrage = isBlank ? undefined : serverOf(configuration, this.#options.id)?.suffrage;
     // A non-voter that is alone in the gossip pool must have been added manually. Treat its join as complete, so that
     // the operator decides whether to promote it.
-    const isIn = suffrage === 'voter' || (suffrage !== undefined && members.length === 1);
+    const hasJoined = suffrage === 'voter' || (suffrage !== undefined && members.length === 1);
     const { joinToken, founding, clusterId } = this.#tags;
-    const isDone = joinToken !== undefined && (isIn || joinedTokens(members).has(joinToken));
+    const isDone = joinToken !== undefined && (hasJoined || joinedTokens(members).has(joinToken));
     const isFounded = founding !== undefined && !isBootstrapPending(status);
     const isSame = joined.length === this.#joined.length && cluster?.id === clusterId;
     if (!isDone && !isFounded && isSame) return;
@@ -195,10 +195,10 @@ export class MembershipReconciler {
 
   #setTags(joined: readonly string[]): void {
     this.#joined = joined.slice(-limits.joinedTokensMax);
-    this.#options.pool.setTags(tagsOf(this.#tags, this.#joined));
+    this.#options.pool.setTags(buildGossipTags(this.#tags, this.#joined));
   }
 
-  #noteFailures(members: readonly Member[], now: number): void {
+  #trackFailures(members: readonly Member[], now: number): void {
     const failed = new Set(
       members.filter(({ status }) => status === 'failed').map(({ name }) => name),
     );
@@ -218,10 +218,10 @@ export class MembershipReconciler {
     const dead = findDeadServer(members, status, { failedMs, leadingMs }, afterMs);
     if (dead === undefined || now < (this.#retries.get(dead.id)?.at ?? 0)) return;
     const { id: member, reason } = dead;
-    void this.#carryOut(member, 'remove', async () => {
-      await this.#inTurn(() => membership.remove(member));
+    void this.#runWithBackoff(member, 'remove', async () => {
+      await this.#enqueue(() => membership.remove(member));
       log.warn({ member, silentMs: afterMs, reason }, 'a dead server was removed');
-      audit.did('RemoveMember', { member, reason: `dead for ${afterMs / 1000} s` });
+      audit.recordNodeAction('RemoveMember', { member, reason: `dead for ${afterMs / 1000} s` });
     });
   }
 
@@ -229,37 +229,38 @@ export class MembershipReconciler {
    * Applies one membership change. Identity checks run concurrently, so that an unresponsive member does not delay the
    * others.
    */
-  async #take(step: Step, members: readonly Member[]): Promise<void> {
+  async #runStep(step: Step, members: readonly Member[]): Promise<void> {
     const { log, membership, audit } = this.#options;
     if (step.type === 'move') return this.#move(step);
-    const proved = step.type === 'remove' ? undefined : await membership.prove(step);
-    await this.#inTurn(async () => {
+    const proved = step.type === 'remove' ? undefined : await membership.verify(step);
+    await this.#enqueue(async () => {
       if (!this.#isStillDue(step)) return;
       if (step.type === 'remove') await membership.remove(step.id);
       if (step.type === 'readd') await membership.demote(step.id);
-      if (step.type !== 'remove' && proved !== undefined) await membership.addProved(proved, step);
+      if (step.type !== 'remove' && proved !== undefined)
+        await membership.addVerified(proved, step);
       this.#emptySince.delete(step.id);
       const member = members.find(({ name }) => name === step.id);
       const token = member && joinTokenOf(member);
       if (token !== undefined) this.#setTags([...this.#joined, token]);
       log.info({ member: step.id, step: step.type }, 'membership follows gossip');
-      audit.did(auditMethods[step.type], { member: step.id, reason: 'gossip' });
+      audit.recordNodeAction(auditMethods[step.type], { member: step.id, reason: 'gossip' });
     });
   }
 
   async #move(step: Step & { readonly type: 'move' }): Promise<void> {
     const { id, log, membership, raft, audit } = this.#options;
-    if (step.id !== id) await membership.prove(step);
+    if (step.id !== id) await membership.verify(step);
     this.#moves.set(step.id, step.address);
-    await this.#inTurn(async () => {
+    await this.#enqueue(async () => {
       const dueMoves = new Map([...this.#moves].filter((move) => this.#isStillAt(...move)));
       if (!dueMoves.has(step.id)) return;
-      const moves = movesTogether(dueMoves, raft().configuration);
-      if (!moves.has(step.id)) throw placeTaken(step);
+      const moves = batchableMoves(dueMoves, raft().configuration);
+      if (!moves.has(step.id)) throw addressConflictError(step);
       await membership.move(moves);
       for (const [member, address] of moves) {
         this.#moves.delete(member);
-        audit.did('MoveMember', { member, address, reason: 'gossip' });
+        audit.recordNodeAction('MoveMember', { member, address, reason: 'gossip' });
       }
       log.info({ moved: Object.fromEntries(moves) }, 'the configuration follows those that moved');
     });
@@ -279,8 +280,12 @@ export class MembershipReconciler {
     return this.#nextStep(this.#members(), (step) => step.id === id);
   }
 
-  async #carryOut(member: string, step: Step['type'], work: () => Promise<void>): Promise<void> {
-    this.#underWay.add(member);
+  async #runWithBackoff(
+    member: string,
+    step: Step['type'],
+    work: () => Promise<void>,
+  ): Promise<void> {
+    this.#inProgress.add(member);
     try {
       await work();
       this.#retries.delete(member);
@@ -291,17 +296,17 @@ export class MembershipReconciler {
       const facts = { member, step, reason: messageOf(error), delayMs };
       this.#options.log.warn(facts, 'membership does not follow gossip yet');
     }
-    this.#underWay.delete(member);
+    this.#inProgress.delete(member);
   }
 }
 
-function placeTaken({ id, address }: Step & { readonly type: 'move' }): MokvError {
+function addressConflictError({ id, address }: Step & { readonly type: 'move' }): MokvError {
   const message = `${id} moved to ${address}, which the configuration still assigns to another server`;
   return new MokvError('CONDITION_FAILED', message);
 }
 
 /** Builds this node's gossip tags. */
-export function tagsOf(
+export function buildGossipTags(
   { rpcAddress, clientAddress, joinToken, nonVoter, founding, clusterId, memory }: NodeTags,
   joined: readonly string[],
 ): ReadonlyMap<string, string> {

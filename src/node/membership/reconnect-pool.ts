@@ -2,7 +2,7 @@ import { backoffMs } from '../../shared/async/backoff.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import type { Member } from '../gossip/core/output.ts';
-import { ipOf } from '../gossip/transport/ip-address.ts';
+import { formatIp } from '../gossip/transport/ip-address.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { Interval } from '../runtime/interval.ts';
@@ -99,6 +99,6 @@ async function reconnect(peer: Peer, options: ReconnectOptions): Promise<void> {
   const { gossipAddress = '' } = await transport.probe(peer, raft().term);
   const known = pool.members().find(({ name }) => name === peer.id);
   const address =
-    parseHostPort(gossipAddress) ?? (known && { host: ipOf(known.address), port: known.port });
+    parseHostPort(gossipAddress) ?? (known && { host: formatIp(known.address), port: known.port });
   if (address !== undefined) await pool.reconnect(address);
 }

@@ -6,7 +6,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { writeDataFile } from '../storage/directory.ts';
-import { gossipTags, isOfOtherCluster } from './reconcile-steps.ts';
+import { gossipTags, isInOtherCluster } from './reconcile-steps.ts';
 
 const limits = { pollMs: 250 } as const;
 
@@ -19,7 +19,7 @@ export interface RestoredNodeOptions {
 
 /** Marks the directory as a restored backup that no other node has joined yet. */
 export function markRestored(dataDir: string, clusterId: string): Promise<void> {
-  return writeDataFile(markIn(dataDir), clusterId);
+  return writeDataFile(markerPath(dataDir), clusterId);
 }
 
 /**
@@ -30,35 +30,38 @@ export function markRestored(dataDir: string, clusterId: string): Promise<void> 
  */
 export async function watchRestoredNode(options: RestoredNodeOptions): Promise<() => void> {
   const { config, raft, members, onFailure } = options;
-  const mark = markIn(config.dataDir);
-  const clusterId = await readSmallText(mark).catch(() => undefined);
+  const marker = markerPath(config.dataDir);
+  const clusterId = await readSmallText(marker).catch(() => undefined);
   if (clusterId === undefined) return () => undefined;
   const timer = setInterval(() => {
     const { cluster, configuration } = raft();
     if (cluster?.id !== clusterId || configuration.servers.length > 1) {
       clearInterval(timer);
       // If this fails, the next startup removes the marker.
-      void rm(mark).catch(() => undefined);
+      void rm(marker).catch(() => undefined);
       return;
     }
     const other = members().find(
       (member) =>
         member.status === 'alive' &&
         config.founders.includes(member.name) &&
-        isOfOtherCluster(member, clusterId),
+        isInOtherCluster(member, clusterId),
     );
     if (other === undefined) return;
     clearInterval(timer);
-    onFailure(twoClusters(config.nodeName, other));
+    onFailure(splitClusterError(config.nodeName, other));
   }, limits.pollMs);
   return () => clearInterval(timer);
 }
 
-function markIn(dataDir: string): string {
+function markerPath(dataDir: string): string {
   return join(dataDir, 'restored');
 }
 
-function twoClusters(nodeName: string, { name, tags }: Pick<Member, 'name' | 'tags'>): MokvError {
+function splitClusterError(
+  nodeName: string,
+  { name, tags }: Pick<Member, 'name' | 'tags'>,
+): MokvError {
   const other = tags.get(gossipTags.cluster);
   const message = `${nodeName} was restored from a backup, but founding member ${name} belongs to another cluster, ${other}`;
   return new MokvError('CONFIG', message, {

@@ -18,7 +18,7 @@ describe('a node that is about to stop', () => {
     closed = 0;
   });
 
-  async function retired(isSpent = () => false): Promise<Readiness> {
+  async function retired(isExpired = () => false): Promise<Readiness> {
     const readiness = new Readiness(new FakeNode());
     const transport = {
       close: async () => {
@@ -26,7 +26,7 @@ describe('a node that is about to stop', () => {
       },
     };
     const parts = { log: new CapturedLog(), journal: new Journal(Date.now), readiness, transport };
-    await retire({ id: 'n1', replica: harness.replica, isSpent, ...parts });
+    await retire({ id: 'n1', replica: harness.replica, isExpired, ...parts });
     readiness.close();
     return readiness;
   }
@@ -77,7 +77,7 @@ describe('a node that is about to stop', () => {
     {
       when: 'the deadline is near',
       next: { ...campaign, paceMs: 1200 },
-      isSpent: true,
+      isExpired: true,
       limitMs: 1000,
     },
     { when: 'the transfer has failed', next: failedTransfer, limitMs: 0 },
@@ -110,7 +110,7 @@ describe('a node that is about to stop', () => {
       polls += 1;
       return polls <= 0 ? { ...leading, peers } : { ...leading, ...row.next };
     });
-    await retired(() => row.isSpent ?? false);
+    await retired(() => row.isExpired ?? false);
     // The last read of the status comes after the wait.
     expect({ waitedMs: (polls - 2) * 200, closed }).toEqual({ waitedMs: row.limitMs, closed: 1 });
   });

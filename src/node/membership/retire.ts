@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { quorumOf } from '../../shared/cluster/member-state.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { Readiness } from '../observability/readiness.ts';
-import { diskMs } from '../raft/current.ts';
+import { diskMs } from '../raft/freshness.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -33,7 +33,7 @@ export interface RetireOptions {
   readonly replica: Replica;
   readonly transport: Pick<RaftTransport, 'close'>;
   /** Whether the shutdown deadline leaves no more time for the leadership transfer. */
-  isSpent(): boolean;
+  isExpired(): boolean;
 }
 
 /**
@@ -44,14 +44,14 @@ export interface RetireOptions {
  * directs clients to another node.
  */
 export async function retire(options: RetireOptions): Promise<void> {
-  const { id, log, journal, readiness, replica, transport, isSpent } = options;
+  const { id, log, journal, readiness, replica, transport, isExpired } = options;
   journal.record({ code: 'stopping', node: id });
   readiness.retire();
   // Yield so that journal and health subscribers are notified before their streams close.
   await setImmediate();
   const { term } = replica.status();
   if (!replica.retire()) return;
-  await awaitSuccessor(replica, term, isSpent);
+  await awaitSuccessor(replica, term, isExpired);
   const { role, leader } = replica.status();
   if (role !== 'leader' && leader !== undefined) {
     log.info({ leader: leader.id }, 'leadership handed over');
@@ -66,11 +66,11 @@ export async function retire(options: RetireOptions): Promise<void> {
 async function awaitSuccessor(
   replica: Replica,
   oldTerm: number,
-  isSpent: () => boolean,
+  isExpired: () => boolean,
 ): Promise<void> {
-  const begunMs = performance.now();
-  const phaseMs = scaled(limits.phaseMs, replica.settings);
-  let electionBegunMs: number | undefined;
+  const startedMs = performance.now();
+  const phaseMs = scaleTimeout(limits.phaseMs, replica.settings);
+  let electionStartedMs: number | undefined;
   let writeMs = 0;
   let hadQuorum = false;
   // Only a leader knows whether a quorum is reachable, so after stepping down, reuse the last result until a new leader
@@ -83,12 +83,14 @@ async function awaitSuccessor(
     const nowMs = performance.now();
     const status = replica.status();
     writeMs = Math.max(writeMs, status.paceMs, diskMs(status.disk));
-    if (status.term > oldTerm) electionBegunMs ??= nowMs;
+    if (status.term > oldTerm) electionStartedMs ??= nowMs;
     const awaitsWrites = hasQuorum(status) && replica.hasOpenProposals;
     if (!awaitsWrites && isDecided(status, oldTerm)) return true;
-    if (nowMs - begunMs >= phaseMs && isSpent()) return true;
-    const limitMs = awaitsWrites ? scaled(limits.phaseWithWritesMs, replica.settings) : phaseMs;
-    return nowMs - (electionBegunMs ?? begunMs) >= limitMs + limits.phaseWrites * writeMs;
+    if (nowMs - startedMs >= phaseMs && isExpired()) return true;
+    const limitMs = awaitsWrites
+      ? scaleTimeout(limits.phaseWithWritesMs, replica.settings)
+      : phaseMs;
+    return nowMs - (electionStartedMs ?? startedMs) >= limitMs + limits.phaseWrites * writeMs;
   };
   await poll(Number.POSITIVE_INFINITY, () => isOver() || undefined);
 }

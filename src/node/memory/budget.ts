@@ -57,7 +57,7 @@ export const clientCosts = {
   watchBytes: 2 * 1024,
 } as const;
 
-export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
+export function computeBudget({ bytes, heapBytes }: Memory): MemoryBudget {
   const share = (fraction: number, ceiling: number): number =>
     Math.floor(Math.min(fraction * scalingBytes(bytes), ceiling));
   const garbageBytes = share(1 / 8, 1.5 * gibibyte);
@@ -91,7 +91,7 @@ export function longLivedBytesOf({ poolBytes, floors }: MemoryBudget, limits: St
 }
 
 /** The memory budget for keys, values and leases. A full store still leaves half of `clientBytes` for clients. */
-export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footprint {
+export function computeStoreBudget(memory: MemoryBudget, limits: StateLimits): Footprint {
   const bytes = Math.min(
     (memory.bytes - costs.baseBytes) / 2,
     longLivedBytesOf(memory, limits) - memory.clientBytes / 2,
@@ -103,7 +103,10 @@ export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footpr
 }
 
 /** The default limits, used when neither `history-bytes-max` nor `sessions-bytes-max` is set. */
-export function stateLimitsOf({ bytes }: Memory): StateLimits {
-  const room = Math.max(Math.floor(scalingBytes(bytes) / 16), stateBytesMin);
-  return { ...defaultStateLimits, sessionsBytes: Math.min(defaultStateLimits.sessionsBytes, room) };
+export function computeStateLimits({ bytes }: Memory): StateLimits {
+  const availableBytes = Math.max(Math.floor(scalingBytes(bytes) / 16), stateBytesMin);
+  return {
+    ...defaultStateLimits,
+    sessionsBytes: Math.min(defaultStateLimits.sessionsBytes, availableBytes),
+  };
 }

@@ -2,15 +2,15 @@ import { expect, it } from 'vitest';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { formatChangesetId } from '../../shared/keys/changeset.ts';
 import { type Footprint, itemFootprint } from '../kv/footprint.ts';
-import { stampOf } from '../kv/stamp.ts';
-import { budgetOf, stateLimitsOf, storeBudgetOf } from './budget.ts';
+import { encodeStamp } from '../kv/stamp.ts';
+import { computeBudget, computeStateLimits, computeStoreBudget } from './budget.ts';
 
 const MiB = 1024 * 1024;
 const keyBytes = 23;
 
 /** The footprint of a key written by `mokv import` into a new cluster. A plain Set has no changeset and uses less. */
 function footprintOfKey(valueBytes: number): Footprint {
-  const stampBytes = stampOf(0, {
+  const stampBytes = encodeStamp(0, {
     user: byteStringOfText('anonymous'),
     changeset: byteStringOfText(formatChangesetId(0, 'x7Qa')),
   }).length;
@@ -25,7 +25,7 @@ it.each([
 ])('%i MiB hold %i small keys, or values of 4 KiB in %d of the memory', (size, keys, share) => {
   // V8's default heap limit is at least half of the memory, up to 4 GiB.
   const memory = { bytes: size * MiB, heapBytes: Math.min(size / 2, 4096) * MiB };
-  const budget = storeBudgetOf(budgetOf(memory), stateLimitsOf(memory));
+  const budget = computeStoreBudget(computeBudget(memory), computeStateLimits(memory));
   const capacityFor = ({ bytes, heapBytes }: Footprint): number =>
     Math.min(budget.bytes / bytes, budget.heapBytes / heapBytes);
   expect(capacityFor(footprintOfKey(100))).toBeGreaterThan(keys);

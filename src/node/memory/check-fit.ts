@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import type { Footprint } from '../kv/footprint.ts';
-import type { FoundMemory } from './find-memory.ts';
+import type { DetectedMemory } from './find-memory.ts';
 
 /**
  * Lower bounds on memory usage. They are deliberately low, so that a store that exceeds its budget but fits in memory
@@ -12,7 +12,7 @@ const costs = {
   perStoredByte: 1.1,
 } as const;
 
-const remedies: Readonly<Record<FoundMemory['source'], string>> = {
+const fixes: Readonly<Record<DetectedMemory['source'], string>> = {
   'memory-max': 'raise memory-max',
   container: 'raise the memory limit of the container or service',
   'parent-cgroup': 'raise the memory limit of the parent cgroup (systemd slice, pod or ECS task)',
@@ -22,24 +22,32 @@ const remedies: Readonly<Record<FoundMemory['source'], string>> = {
 };
 
 /** Returns a hint for giving this node more memory. */
-export function wayToMoreMemory({ source }: Pick<FoundMemory, 'source'>): string {
-  return remedies[source];
+export function moreMemoryHint({ source }: Pick<DetectedMemory, 'source'>): string {
+  return fixes[source];
 }
 
 /**
  * @throws CONFIG if the stored data cannot fit in memory. Otherwise the node would be OOM-killed with no explanation.
  */
-export function checkFit(memory: FoundMemory, stored: Footprint): void {
+export function checkFit(memory: DetectedMemory, stored: Footprint): void {
   const bytes = costs.idleBytes + costs.perStoredByte * stored.bytes;
   if (bytes > memory.bytes) {
-    throw unfit(`${formatBytes(bytes)} of memory`, memory.bytes, memory.source);
+    throw insufficientMemoryError(`${formatBytes(bytes)} of memory`, memory.bytes, memory.source);
   }
   if (stored.heapBytes > memory.heapBytes) {
-    throw unfit(`${formatBytes(stored.heapBytes)} of heap`, memory.heapBytes, 'heap');
+    throw insufficientMemoryError(
+      `${formatBytes(stored.heapBytes)} of heap`,
+      memory.heapBytes,
+      'heap',
+    );
   }
 }
 
-function unfit(needed: string, bytes: number, source: FoundMemory['source']): MokvError {
+function insufficientMemoryError(
+  needed: string,
+  bytes: number,
+  source: DetectedMemory['source'],
+): MokvError {
   const message = `the data needs more than ${needed}, but this node has only ${formatBytes(bytes)}`;
-  return new MokvError('CONFIG', message, { hint: `no data was lost; ${remedies[source]}` });
+  return new MokvError('CONFIG', message, { hint: `no data was lost; ${fixes[source]}` });
 }

@@ -19,7 +19,7 @@ interface Limit {
 }
 
 /** `source` identifies the lowest limit. */
-export interface FoundMemory extends Memory, Limit {
+export interface DetectedMemory extends Memory, Limit {
   /** The heap size appropriate for the real limit. Set only if V8 sized its heap from a cgroup v1 soft limit. */
   readonly suitableHeapBytes?: number;
 }
@@ -36,7 +36,7 @@ export interface MemoryFacts {
 export function findMemory(
   settingBytes = Number.POSITIVE_INFINITY,
   { limits, heapBytes, heapBasisBytes }: MemoryFacts = readFacts(),
-): FoundMemory {
+): DetectedMemory {
   const real = limits.reduce(lower, { source: 'memory-max', bytes: settingBytes });
   const found = lower(real, { source: 'heap', bytes: bytesPerHeapByte * heapBytes });
   const suitableHeapBytes = Math.min(real.bytes / 2, defaultHeapBytesMax);

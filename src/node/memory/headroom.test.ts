@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { memoryPool } from '../../../test/support/server/memory-pool.ts';
-import { followHeadroom } from './headroom.ts';
+import { monitorHeadroom } from './headroom.ts';
 
 it('stops the pool from lending when the process is at its limit, and leaves the store its budget', async (test) => {
   test.skip(process.platform !== 'linux', 'only Linux reports anonymous memory');
   const [tight, ample] = [memoryPool(), memoryPool()];
-  onTestFinished(followHeadroom(tight, 2 ** 20));
-  onTestFinished(followHeadroom(ample, 2 ** 40));
+  onTestFinished(monitorHeadroom(tight, 2 ** 20));
+  onTestFinished(monitorHeadroom(ample, 2 ** 40));
   await expect.poll(() => tight.limitOf('pinned')).toBe(tight.floors.pinned);
   await expect.poll(() => ample.headroomBytes).toBeLessThan(2 ** 40);
   expect(ample.limitOf('pinned')).toBeGreaterThan(ample.floors.pinned);

@@ -28,7 +28,7 @@ const statusFile = '/proc/self/status';
  * limit, trims the allocator; if that is not enough, stops the pool from handing out spare memory. Linux only, since
  * other systems do not report unreclaimable memory.
  */
-export function followHeadroom(
+export function monitorHeadroom(
   pool: Pick<MemoryPool, 'headroomBytes'>,
   limitBytes: number,
 ): () => void {

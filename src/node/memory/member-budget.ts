@@ -42,7 +42,7 @@ export interface MemberBudget {
   readonly isLegacy: boolean;
 }
 
-export function memberBudgetOf(
+export function computeMemberBudget(
   member: string,
   pool: MemoryPool,
   { clientBytes }: MemoryBudget,

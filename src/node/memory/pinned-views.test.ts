@@ -114,7 +114,7 @@ it('throttles applying near the limit, blocks it beyond, and resumes as the hold
   const pieces = drainable();
   overwrite(0, 35);
   const quickReader = read();
-  expect([views.isUrgent, views.isTight, views.mayApply()]).toEqual([true, true, false]);
+  expect([views.isUrgent, views.isNearLimit, views.mayApply()]).toEqual([true, true, false]);
   nowMs += 101;
   expect([views.mayApply(), views.mayApply()]).toEqual([true, false]);
   overwrite(35, 36);
@@ -135,5 +135,5 @@ it('counts the history that a snapshot holds, but does not pause applying for it
   expect(pinned()).toBe(0);
   applyBatches(store, [[{ type: 'compact', revision: store.revision }]]);
   expect(pinned()).toBeGreaterThan(90);
-  expect([views.isTight, views.mayApply()]).toEqual([true, true]);
+  expect([views.isNearLimit, views.mayApply()]).toEqual([true, true]);
 });

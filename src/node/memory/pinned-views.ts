@@ -1,12 +1,12 @@
-import { overloaded } from '../../shared/cluster/leader-errors.ts';
+import { overloadError } from '../../shared/cluster/leader-errors.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { Tree } from '../kv/tree/unshared-bytes.ts';
 import type { MemoryPool } from './pool.ts';
 import {
-  type Held,
   type Reader,
   sizeOf,
+  type TrackedView,
   totalOf,
   type Usage,
   type ViewHolder,
@@ -92,7 +92,7 @@ export class PinnedViews {
   #dueMs = 0;
   #measurementMs = 0;
   #isUrgent = false;
-  #isTight = false;
+  #isNearLimit = false;
   #writes: 'free' | 'throttled' | 'blocked' = 'free';
   #pausedSinceMs: number | undefined;
   #isPolling = false;
@@ -112,8 +112,8 @@ export class PinnedViews {
    * Whether tasks that cannot be canceled, such as snapshots, are near their pinned memory limit. If so, large writes
    * should wait.
    */
-  get isTight(): boolean {
-    return this.#isTight;
+  get isNearLimit(): boolean {
+    return this.#isNearLimit;
   }
 
   /** Whether log application has been paused for longer than `throttledPauseMs`. */
@@ -127,7 +127,7 @@ export class PinnedViews {
     const held = this.#meter.add(holder, this.#changedBytes);
     return {
       throwIfCancelled: () => {
-        if (held.isCancelled) throw tooOld();
+        if (held.isCancelled) throw viewTooOldError();
       },
       [Symbol.dispose]: () => this.#meter.remove(held),
     };
@@ -175,7 +175,7 @@ export class PinnedViews {
   /** Measures pinned memory if a measurement is due. Call every few tens of milliseconds. */
   tick(): void {
     if (this.#isPolling) return;
-    if (this.#isTight || this.#options.ports.now() >= this.#dueMs) this.#measure();
+    if (this.#isNearLimit || this.#options.ports.now() >= this.#dueMs) this.#measure();
   }
 
   /** Whether the replica may apply log entries now. Call before each time slice. */
@@ -228,13 +228,13 @@ export class PinnedViews {
     if (draining > drainingMax) this.#writes = 'blocked';
     else this.#writes = draining > limits.throttleShare * drainingMax ? 'throttled' : 'free';
     if (this.#writes === 'free') this.#endPause();
-    this.#isTight = draining + history > limits.throttleShare * leftBytes(readers);
+    this.#isNearLimit = draining + history > limits.throttleShare * leftBytes(readers);
     pool.used.pinned = totalOf(usage);
     const headroom = this.#meter.held.size === 0 ? pool.floors.pinned : limit - pool.used.pinned;
     this.#dueBytes = this.#changedBytes + Math.max(headroom / 2, this.#meter.stepBytes);
     this.#dueMs = startMs + limits.intervalMs;
     this.#measurementMs = Math.min(ports.now() - startMs, limits.measurementMsMax);
-    if (!this.#isTight) for (const done of this.#waiting.splice(0)) done();
+    if (!this.#isNearLimit) for (const done of this.#waiting.splice(0)) done();
   }
 
   /** Drops cached views and cancels readers as needed to meet the limit. Returns the remaining usage. */
@@ -254,7 +254,7 @@ export class PinnedViews {
       this.cancelledReaders += 1;
       const { reader } = held.holder;
       // Deferred so that calls are not canceled in the middle of a replica loop iteration.
-      ports.defer(() => reader?.cancel(tooOld()));
+      ports.defer(() => reader?.cancel(viewTooOldError()));
       usage = this.#meter.usage();
     }
     return usage;
@@ -264,7 +264,7 @@ export class PinnedViews {
    * The memory that read calls may always pin, taken from the store's unused budget. Without it, a burst of other calls
    * could shrink the limit and get a slow list request canceled.
    */
-  #guaranteedBytes(readers: readonly Held[]): number {
+  #guaranteedBytes(readers: readonly TrackedView[]): number {
     const { storeMax, used } = this.#options.pool;
     const largest = readers.reduce((max, { holder }) => Math.max(max, sizeOf(holder.trees)), 0);
     return Math.min(limits.readerStoresMin * largest, storeMax.bytes - used.store - used.incoming);
@@ -273,8 +273,8 @@ export class PinnedViews {
 
 const polling: Reader = { cancel: () => undefined };
 
-function tooOld(): MokvError {
-  return overloaded(
+function viewTooOldError(): MokvError {
+  return overloadError(
     'too much of the store was overwritten while this call was reading it',
     'nothing was changed; read faster, request fewer keys, or raise memory-max',
   );

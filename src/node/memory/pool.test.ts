@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { budgetOf, clientCosts, stateLimitsOf } from './budget.ts';
+import { clientCosts, computeBudget, computeStateLimits } from './budget.ts';
 import { clientOvershoot, MemoryPool } from './pool.ts';
 
 const MiB = 2 ** 20;
 
 function poolOf(mebibytes: number, historyBytes = 64 * MiB) {
   const memory = { bytes: mebibytes * MiB, heapBytes: 4096 * MiB };
-  const limits = { ...stateLimitsOf(memory), historyBytes };
-  return new MemoryPool(budgetOf(memory), limits);
+  const limits = { ...computeStateLimits(memory), historyBytes };
+  return new MemoryPool(computeBudget(memory), limits);
 }
 
 /** The fixed shares of 0.3.0. */

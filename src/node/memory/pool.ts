@@ -1,10 +1,10 @@
 import type { Footprint } from '../kv/footprint.ts';
 import type { StateLimits } from '../kv/state-limits.ts';
 import {
+  computeStoreBudget,
   type Floors,
   longLivedBytesOf,
   type MemoryBudget,
-  storeBudgetOf,
   storeBytesMin,
 } from './budget.ts';
 
@@ -102,7 +102,7 @@ export class MemoryPool {
     this.bytes = budget.poolBytes + this.longLivedBytes - fittingBytes;
     this.processBytes = budget.bytes;
     this.floors = budget.floors;
-    this.storeMax = storeBudgetOf(budget, stateLimits);
+    this.storeMax = computeStoreBudget(budget, stateLimits);
     this.clientHeapBytesMax = Math.max(
       limits.clientHeapShare * budget.heapBytes,
       budget.clientBytes,

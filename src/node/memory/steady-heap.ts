@@ -37,12 +37,12 @@ const limits = {
    */
   countedHeapsMax: 1.75,
   /**
-   * Poll each time usage changes by this share of `garbageBytes`, capped at `lookBytesMax`. A poll takes up to 0.1 ms.
+   * Poll each time usage changes by this share of `garbageBytes`, capped at `pollBytesMax`. A poll takes up to 0.1 ms.
    */
-  lookShare: 1 / 32,
-  lookBytesMax: 8 * mebibyte,
-  lookMsMin: 2,
-  lookMsMax: 100,
+  pollShare: 1 / 32,
+  pollBytesMax: 8 * mebibyte,
+  pollMsMin: 2,
+  pollMsMax: 100,
 } as const;
 
 const v8Version = Number.parseFloat(process.versions.v8);
@@ -50,7 +50,7 @@ const v8Version = Number.parseFloat(process.versions.v8);
  * Only V8 13.6 has a flag for counting buffers toward its heap limit. Earlier versions never count them; later ones
  * always do.
  */
-const hasChoice = v8Version === 13.6;
+const hasAccountingFlag = v8Version === 13.6;
 
 /**
  * Keeps garbage within the node's budget (docs/internals/decisions.md, "Heap sizing"). By default, V8 sizes the heap
@@ -65,22 +65,22 @@ export function keepHeapSteady(budget: MemoryBudget): void {
   // each scavenge; the flags for other parallel phases must not change after startup.
   setFlagsFromString('--no-parallel-scavenge');
   const collector = new Collector();
-  const lookBytes = Math.min(limits.lookShare * budget.garbageBytes, limits.lookBytesMax);
-  let inForce = '';
-  const look = (waitedMs: number, bytesBefore: number): void => {
+  const pollBytes = Math.min(limits.pollShare * budget.garbageBytes, limits.pollBytesMax);
+  let activeFlags = '';
+  const poll = (waitedMs: number, bytesBefore: number): void => {
     const used = usedBytes();
     const wanted = growthFlags(used, budget);
-    if (wanted !== inForce) setFlagsFromString(wanted);
-    inForce = wanted;
+    if (wanted !== activeFlags) setFlagsFromString(wanted);
+    activeFlags = wanted;
     collectIfDue(collector, used, budget);
-    const factor = Math.min(lookBytes / Math.abs(used.all - bytesBefore), 2);
+    const factor = Math.min(pollBytes / Math.abs(used.all - bytesBefore), 2);
     const waitMs = Math.min(
-      Math.max(Math.round(factor * waitedMs), limits.lookMsMin),
-      limits.lookMsMax,
+      Math.max(Math.round(factor * waitedMs), limits.pollMsMin),
+      limits.pollMsMax,
     );
-    setTimeout(look, alignedMs(waitMs), waitMs, used.all).unref();
+    setTimeout(poll, alignedMs(waitMs), waitMs, used.all).unref();
   };
-  look(limits.lookMsMin, 0);
+  poll(limits.pollMsMin, 0);
 }
 
 /** Heap space sizes are fixed at startup, but V8 rereads the growth factors at each collection. */
@@ -91,7 +91,8 @@ function growthFlags(used: UsedBytes, budget: MemoryBudget): string {
     `--heap-growing-percent=${Math.ceil(100 * growth)}`,
     `--semi-space-growth-factor=${used.newSpace < newSpaceBytesMax ? 2 : 1}`,
   ];
-  if (hasChoice) flags.push(`--${isCounted ? '' : 'no-'}external-memory-accounted-in-global-limit`);
+  if (hasAccountingFlag)
+    flags.push(`--${isCounted ? '' : 'no-'}external-memory-accounted-in-global-limit`);
   return flags.join(' ');
 }
 
@@ -117,5 +118,5 @@ function growthBytes({ all }: UsedBytes, { garbageBytes }: MemoryBudget): number
 }
 
 function countsBuffers({ all }: UsedBytes, { heapBytes }: MemoryBudget): boolean {
-  return hasChoice ? all < limits.countedHeapsMax * heapBytes : v8Version > 13.6;
+  return hasAccountingFlag ? all < limits.countedHeapsMax * heapBytes : v8Version > 13.6;
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { defaultStateLimits } from '../kv/state-limits.ts';
 import { storeAlarms } from '../observability/store-alarms.ts';
-import { budgetOf, stateLimitsOf, storeBudgetOf } from './budget.ts';
+import { computeBudget, computeStateLimits, computeStoreBudget } from './budget.ts';
 import { checkFit } from './check-fit.ts';
-import { fixedBudget, memberBudgetOf } from './member-budget.ts';
+import { computeMemberBudget, fixedBudget } from './member-budget.ts';
 import { MemoryPool } from './pool.ts';
 import { StoreQuota } from './store-quota.ts';
 
@@ -36,89 +36,85 @@ describe('without a setting', () => {
   ])('the limit is derived from the memory cost of %s', (_, store, most, isFull) => {
     const quota = quotaOf(store);
     expect([Math.round(quota.bytesMax / MiB), quota.isFull]).toEqual([most, isFull]);
-    expect(quota.refusalToGrow(0) !== undefined).toBe(isFull);
+    expect(quota.checkGrowth(0) !== undefined).toBe(isFull);
   });
 
   it('the smallest member sets the limit and is named in the error', () => {
     const quota = quotaOf(held(60));
     quota.others = [sized('n2', 50), sized('n3', 55)];
-    expect(quota.refusalToGrow(0)).toMatchObject({
+    expect(quota.checkGrowth(0)).toMatchObject({
       metadata: { reason: 'store-full' },
       hint: expect.stringContaining('give n2 more memory'),
     });
   });
 
   it('a burst cannot push the store far beyond the limit', () => {
-    expect(quotaOf(held(60)).refusalToGrow(60 * MiB)).toBeUndefined();
-    expect(quotaOf(held(60)).refusalToGrow(70 * MiB)?.hint).toContain('try again');
+    expect(quotaOf(held(60)).checkGrowth(60 * MiB)).toBeUndefined();
+    expect(quotaOf(held(60)).checkGrowth(70 * MiB)?.hint).toContain('try again');
   });
 });
 
 it('a member of 0.3.0 is checked in its own units', () => {
   const withLegacy = (store: ReturnType<typeof held>) =>
     Object.assign(quotaOf(store), { others: [sized('n2', 50, true)] });
-  expect(withLegacy(held(20, 41, 0, 49.9)).refusalToGrow(0)).toBeUndefined();
-  expect(withLegacy(held(20, 41, 0, 50)).refusalToGrow(0)?.hint).toContain('upgrade n2');
+  expect(withLegacy(held(20, 41, 0, 49.9)).checkGrowth(0)).toBeUndefined();
+  expect(withLegacy(held(20, 41, 0, 50)).checkGrowth(0)?.hint).toContain('upgrade n2');
   const full = withLegacy(held(50));
-  expect(full.refusalToRestore(held(62))).toBeUndefined();
-  expect(full.refusalToRestore(held(51, 51, 0, 63))?.hint).toContain('upgrade n2');
+  expect(full.checkRestore(held(62))).toBeUndefined();
+  expect(full.checkRestore(held(51, 51, 0, 63))?.hint).toContain('upgrade n2');
 });
 
 describe('with the budget of a pool', () => {
   /** All in MiB. */
   function pooled(size: number, store: number, { clients = 0, staged = 0 } = {}): StoreQuota {
-    const budget = budgetOf({ bytes: size * MiB, heapBytes: 4096 * MiB });
-    const pool = new MemoryPool(budget, stateLimitsOf(budget));
+    const budget = computeBudget({ bytes: size * MiB, heapBytes: 4096 * MiB });
+    const pool = new MemoryPool(budget, computeStateLimits(budget));
     pool.used.clients = clients * MiB;
     const contents = { ...held(store), stagedFootprint: held(staged).footprint };
-    return new StoreQuota(() => contents, memberBudgetOf('n1', pool, budget), undefined);
+    return new StoreQuota(() => contents, computeMemberBudget('n1', pool, budget), undefined);
   }
 
   it('clients lower the limit, and the error and the alarm say so', () => {
-    expect(pooled(1024, 300, { clients: 100 }).refusalToGrow(0)).toBeUndefined();
+    expect(pooled(1024, 300, { clients: 100 }).checkGrowth(0)).toBeUndefined();
     const quota = pooled(1024, 300, { clients: 250 });
-    const refusal = quota.refusalToGrow(0);
+    const refusal = quota.checkGrowth(0);
     expect(refusal?.message).toContain('given the connections and watches on n1');
     expect(refusal?.hint).toContain('close connections or watches on n1');
     expect(storeAlarms({ storeBytes: 300 * MiB, quota }, memory)).toMatchObject([
       { kind: 'store-full', remedy: expect.stringContaining('close connections') },
     ]);
-    expect(quota.refusalToRestore(held(400), true)?.hint).toContain('close connections');
+    expect(quota.checkRestore(held(400), true)?.hint).toContain('close connections');
     expect(quota.ceiling).toEqual(pooled(1024, 300).ceiling);
   });
 
   it('clients are not blamed for a store that is full without them', () => {
-    expect(pooled(1024, 400, { clients: 250 }).refusalToGrow(0)?.hint).not.toContain('connections');
+    expect(pooled(1024, 400, { clients: 250 }).checkGrowth(0)?.hint).not.toContain('connections');
   });
 
   it('writes cannot use the memory of a staged restore', () => {
-    expect(pooled(1024, 100, { staged: 380 }).refusalToGrow(0)).toBeUndefined();
-    expect(pooled(1024, 100, { staged: 380 }).refusalToGrow(30 * MiB)?.message).toContain(
-      'restore',
-    );
-    expect(pooled(1024, 130, { staged: 380 }).refusalToGrow(0)?.message).toContain('restore');
+    expect(pooled(1024, 100, { staged: 380 }).checkGrowth(0)).toBeUndefined();
+    expect(pooled(1024, 100, { staged: 380 }).checkGrowth(30 * MiB)?.message).toContain('restore');
+    expect(pooled(1024, 130, { staged: 380 }).checkGrowth(0)?.message).toContain('restore');
   });
 
   it('two full stores do not fit, unless one is discarded', () => {
     const quota = pooled(1024, 380);
-    expect(quota.refusalToRestore(held(380))?.hint).toContain('--discard-existing');
-    expect(quota.refusalToRestore(held(380), true)).toBeUndefined();
+    expect(quota.checkRestore(held(380))?.hint).toContain('--discard-existing');
+    expect(quota.checkRestore(held(380), true)).toBeUndefined();
   });
 
   const sizes = [256, 384, 512, 768, 1024, 2048, 4096, 8192, 16_384, 24_576, 32_768, 65_536];
 
   it.each(sizes)('the largest store of %i MiB is restored into an empty one', (size) => {
     const quota = pooled(size, 0, { clients: 1 });
-    expect(
-      quota.refusalToRestore(held((1.25 * quota.own.max.storeBytes) / MiB + 1)),
-    ).toBeUndefined();
+    expect(quota.checkRestore(held((1.25 * quota.own.max.storeBytes) / MiB + 1))).toBeUndefined();
   });
 
   it.each(sizes)('%i MiB admit what 0.3.0 did, next to all of its clients', (size) => {
     const { store, clients } = releasedBudgetOf(size);
     const quota = pooled(size, store - 0.1, { clients, staged: 1.25 * store });
-    expect(quota.refusalToRestore(held(1.25 * store))).toBeUndefined();
-    expect(quota.refusalToGrow(0)).toBeUndefined();
+    expect(quota.checkRestore(held(1.25 * store))).toBeUndefined();
+    expect(quota.checkGrowth(0)).toBeUndefined();
   });
 });
 
@@ -134,7 +130,7 @@ function releasedBudgetOf(size: number): { store: number; clients: number } {
 
 it('store-bytes-max overrides the memory-based limit, and 0 disables it', () => {
   const isRefused = (size: number, setting: number) =>
-    quotaOf(held(size), setting).refusalToGrow(1000 * MiB) !== undefined;
+    quotaOf(held(size), setting).checkGrowth(1000 * MiB) !== undefined;
   expect([isRefused(150, 200), isRefused(200, 200), isRefused(900, 0)]).toEqual([
     false,
     true,
@@ -149,7 +145,7 @@ it.each([
   [140, 200, false],
   [900, 0, false],
 ])('a restore of %i MiB with a setting of %s is rejected: %s', (size, setting, isRefused) => {
-  expect(quotaOf(held(0), setting).refusalToRestore(held(size)) !== undefined).toBe(isRefused);
+  expect(quotaOf(held(0), setting).checkRestore(held(size)) !== undefined).toBe(isRefused);
 });
 
 it.each([
@@ -169,8 +165,8 @@ it.each([512, 1024, 4096, 32_768])(
   'a node with %i MiB can restart with the largest store it allows',
   (size) => {
     const found = { ...memory, bytes: size * MiB };
-    const budget = budgetOf(found);
-    const store = storeBudgetOf(budget, defaultStateLimits);
+    const budget = computeBudget(found);
+    const store = computeStoreBudget(budget, defaultStateLimits);
     const { historyBytes, sessionsBytes } = defaultStateLimits;
     const bytes = 1.25 * store.bytes + historyBytes + sessionsBytes + budget.floors.log;
     expect(() => checkFit(found, { ...store, bytes })).not.toThrow();

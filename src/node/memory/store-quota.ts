@@ -1,4 +1,4 @@
-import { overloaded } from '../../shared/cluster/leader-errors.ts';
+import { overloadError } from '../../shared/cluster/leader-errors.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { withoutStack } from '../../shared/errors.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
@@ -21,12 +21,12 @@ const limits = {
 } as const;
 
 /** The size of a store or of a staged restore. */
-export interface Held {
+export interface StoreSize {
   readonly bytes: number;
   readonly footprint: StoreFootprint;
 }
 
-export interface QuotaStore extends Held {
+export interface QuotaStore extends StoreSize {
   readonly retention?: Retention;
   readonly stagedFootprint?: StoreFootprint;
 }
@@ -83,17 +83,17 @@ export class StoreQuota {
     };
   }
 
-  get wayToShrink(): string {
+  get shrinkHint(): string {
     const keptBytes = this.#store().retention?.kept.bytes ?? 0;
     const purge = `, free ${formatBytes(keptBytes)} of retained versions with 'mokv retention purge'`;
     return `delete keys or leases${keptBytes > 0 ? purge : ''}`;
   }
 
-  get remedy(): string {
-    if (this.isSet) return `${this.wayToShrink}, or raise store-bytes-max on every node`;
+  get fix(): string {
+    if (this.isSet) return `${this.shrinkHint}, or raise store-bytes-max on every node`;
     const { budget } = this.#smallest();
-    const close = this.isLimitedByClients(budget) ? `${closeClients(budget)}, ` : '';
-    return `${close}${this.wayToShrink}, or ${moreMemory(budget)}; store-bytes-max overrides this limit`;
+    const close = this.isLimitedByClients(budget) ? `${closeClientsHint(budget)}, ` : '';
+    return `${close}${this.shrinkHint}, or ${addMemoryHint(budget)}; store-bytes-max overrides this limit`;
   }
 
   /**
@@ -106,23 +106,23 @@ export class StoreQuota {
   }
 
   /** Returns an error if the store cannot grow, given `inFlightBytes` of uncommitted writes. */
-  refusalToGrow(inFlightBytes: number): MokvError | undefined {
+  checkGrowth(inFlightBytes: number): MokvError | undefined {
     if (this.#setting === 0) return undefined;
     const [{ bytes }, { bytesMax }] = [this.#store(), this];
     if (bytes >= bytesMax) {
       const { budget } = this.#smallest();
-      const isOfClients = !this.isSet && this.isLimitedByClients(budget);
-      const cause = isOfClients ? ` ${nextToClients(budget)}` : '';
+      const isDueToClients = !this.isSet && this.isLimitedByClients(budget);
+      const cause = isDueToClients ? ` ${formatClientCause(budget)}` : '';
       const message = `the store is full: ${bytes} bytes used, limit is ${bytesMax}${cause}`;
-      return full(message, this.remedy);
+      return storeFullError(message, this.fix);
     }
     if (this.isSet) return undefined;
     if (bytes + inFlightBytes < limits.overshoot * bytesMax)
-      return this.#refusalDuringRestore(inFlightBytes);
-    return overloaded('in-flight writes could fill the store', tryLater);
+      return this.#checkGrowthDuringRestore(inFlightBytes);
+    return overloadError('in-flight writes could fill the store', tryLater);
   }
 
-  #refusalDuringRestore(inFlightBytes: number): MokvError | undefined {
+  #checkGrowthDuringRestore(inFlightBytes: number): MokvError | undefined {
     const store = this.#store();
     const stagedBytes = store.stagedFootprint?.bytes ?? 0;
     if (stagedBytes === 0) return undefined;
@@ -132,7 +132,7 @@ export class StoreQuota {
     const budget = this.#all().find(({ present }) => bytes >= present.withRestoreBytes);
     return (
       budget &&
-      overloaded(
+      overloadError(
         `a restore in progress is using the free memory on ${budget.member}`,
         `${tryLater}; if the restore was interrupted, 'mokv leader transfer' frees that memory`,
       )
@@ -143,32 +143,33 @@ export class StoreQuota {
    * Returns an error if the staged restore does not fit. `discardsStore` means that the existing data is dropped first.
    * `store-bytes-max` can raise the memory-based limit for a restore, but not lower it.
    */
-  refusalToRestore(staged: Held, discardsStore = false): MokvError | undefined {
+  checkRestore(staged: StoreSize, discardsStore = false): MokvError | undefined {
     const setting = this.#setting;
     if (setting === 0 || staged.bytes < limits.overshoot * (setting ?? 0)) return undefined;
     const all = this.#all();
     const tooSmall = all.find((budget) => !fitsAlone(staged, withoutClients(budget)));
     if (tooSmall) {
       const bytesMax = Math.max(fittingBytes(staged, withoutClients(tooSmall)), setting ?? 0);
-      return full(
+      return storeFullError(
         `the keys to restore exceed the store limit of ${formatBytes(bytesMax)}`,
-        `nothing was changed; ${moreMemory(tooSmall)}, or raise store-bytes-max`,
+        `nothing was changed; ${addMemoryHint(tooSmall)}, or raise store-bytes-max`,
       );
     }
     const busy = all.find((budget) => !fitsAlone(staged, budget));
     if (busy) {
-      return full(
-        `the keys to restore do not fit in memory ${nextToClients(busy)}`,
-        `nothing was changed; ${closeClients(busy)}, or ${moreMemory(busy)}`,
+      return storeFullError(
+        `the keys to restore do not fit in memory ${formatClientCause(busy)}`,
+        `nothing was changed; ${closeClientsHint(busy)}, or ${addMemoryHint(busy)}`,
       );
     }
     const bytes = staged.footprint.bytes + (discardsStore ? 0 : this.#store().footprint.bytes);
-    const crowded = all.find(({ present }) => bytes > present.withRestoreBytes);
-    if (crowded === undefined) return undefined;
-    const close = bytes > crowded.max.withRestoreBytes ? '' : `, ${closeClients(crowded)}`;
-    return full(
-      `the keys to restore do not fit alongside the existing data: together they need at least ${formatBytes(bytes)} of memory, but ${crowded.member} has ${formatBytes(crowded.present.withRestoreBytes)}`,
-      `nothing was changed; save a backup, then discard the existing data first with 'mokv snapshot restore FILE --discard-existing'${close}, or ${moreMemory(crowded)}`,
+    const overBudget = all.find(({ present }) => bytes > present.withRestoreBytes);
+    if (overBudget === undefined) return undefined;
+    const close =
+      bytes > overBudget.max.withRestoreBytes ? '' : `, ${closeClientsHint(overBudget)}`;
+    return storeFullError(
+      `the keys to restore do not fit alongside the existing data: together they need at least ${formatBytes(bytes)} of memory, but ${overBudget.member} has ${formatBytes(overBudget.present.withRestoreBytes)}`,
+      `nothing was changed; save a backup, then discard the existing data first with 'mokv snapshot restore FILE --discard-existing'${close}, or ${addMemoryHint(overBudget)}`,
     );
   }
 
@@ -192,7 +193,7 @@ export class StoreQuota {
  * Estimates the total size of keys and values that fits in the budget, assuming that new data resembles the existing
  * data. If the budget is already exhausted, the result is at most the current size.
  */
-function fittingBytes({ bytes, footprint }: Held, budget: MemberBudget): number {
+function fittingBytes({ bytes, footprint }: StoreSize, budget: MemberBudget): number {
   const usedBytes = budget.isLegacy ? footprint.legacyBytes : footprint.bytes;
   const growth = Math.min(
     (budget.present.storeBytes - usedBytes) / (usedBytes + limits.priorBytes),
@@ -202,7 +203,7 @@ function fittingBytes({ bytes, footprint }: Held, budget: MemberBudget): number 
 }
 
 /** Whether a restore fits in an empty store. Members running 0.3.0 are checked by that version's rule. */
-function fitsAlone(staged: Held, budget: MemberBudget): boolean {
+function fitsAlone(staged: StoreSize, budget: MemberBudget): boolean {
   if (budget.isLegacy) return staged.bytes < limits.overshoot * fittingBytes(staged, budget);
   const { bytes, heapBytes } = staged.footprint;
   return (
@@ -213,20 +214,20 @@ function fitsAlone(staged: Held, budget: MemberBudget): boolean {
 
 const tryLater = 'nothing was written; try again later';
 
-function nextToClients({ member }: MemberBudget): string {
+function formatClientCause({ member }: MemberBudget): string {
   return `given the connections and watches on ${member}`;
 }
 
-function closeClients({ member }: MemberBudget): string {
+function closeClientsHint({ member }: MemberBudget): string {
   return `close connections or watches on ${member}`;
 }
 
-function moreMemory({ member, isLegacy }: MemberBudget): string {
+function addMemoryHint({ member, isLegacy }: MemberBudget): string {
   return isLegacy
     ? `upgrade ${member} or give it more memory (memory-max)`
     : `give ${member} more memory (memory-max)`;
 }
 
-function full(message: string, hint: string): MokvError {
+function storeFullError(message: string, hint: string): MokvError {
   return withoutStack('RESOURCE_EXHAUSTED', message, { hint, metadata: { reason: 'store-full' } });
 }

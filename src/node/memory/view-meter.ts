@@ -43,7 +43,7 @@ export interface ViewHolder {
   readonly history?: HistoryState;
 }
 
-export interface Held {
+export interface TrackedView {
   readonly id: number;
   readonly holder: ViewHolder;
   /** Upper bound on the memory pinned by all writes made before this view. */
@@ -68,7 +68,7 @@ export interface Usage {
 /** Totals the memory pinned by views, counting shared pages once. */
 export class ViewMeter {
   /** Oldest first. */
-  readonly held = new Set<Held>();
+  readonly held = new Set<TrackedView>();
   /** The minimum amount of memory that writes must potentially have pinned to trigger a new measurement. */
   readonly stepBytes: number;
   readonly #strideBytesMin: number;
@@ -82,9 +82,9 @@ export class ViewMeter {
     this.#store = store;
   }
 
-  add(holder: ViewHolder, changedBytes: number): Held {
+  add(holder: ViewHolder, changedBytes: number): TrackedView {
     this.#lastId += 1;
-    const held: Held = {
+    const held: TrackedView = {
       id: this.#lastId,
       holder,
       changedBytes,
@@ -97,7 +97,7 @@ export class ViewMeter {
     return held;
   }
 
-  remove(held: Held): void {
+  remove(held: TrackedView): void {
     this.held.delete(held);
   }
 
@@ -105,7 +105,7 @@ export class ViewMeter {
    * Removes a canceled view. Its measurement may have stood in for similar views that were skipped, so the next
    * immutable view is measured in its place.
    */
-  cancel(held: Held): void {
+  cancel(held: TrackedView): void {
     this.remove(held);
     held.isCancelled = true;
     const next = [...this.held].find(({ id, holder }) => id > held.id && holder.isFrozen);
@@ -142,8 +142,8 @@ export class ViewMeter {
     const frozen = this.#distinctFrozen();
     // Count shared memory once, against the newest view that references it. Comparing with the next view is enough: a
     // page is in the store for one continuous period, so only consecutive views can share it.
-    for (const [place, held] of frozen.entries()) {
-      const newer = frozen[place + 1];
+    for (const [index, held] of frozen.entries()) {
+      const newer = frozen[index + 1];
       const basis = newer ? `${newer.id}` : `round ${this.#round}`;
       usage.readers += this.#bytesOf(held, basis, [...live, ...treesOfAll([newer])]);
     }
@@ -156,7 +156,7 @@ export class ViewMeter {
       const basis = `round ${this.#round} ${older?.id} ${newer?.id} ${counted.length}`;
       const bytes = this.#bytesOf(held, basis, [...counted, ...treesOfAll([older, newer])]);
       usage[reader ? 'readers' : 'draining'] += bytes;
-      usage.history += forgottenBytes(history, store);
+      usage.history += pinnedHistoryBytes(history, store);
       counted.push(...trees);
     }
     for (const tree of store.past.trees) {
@@ -171,8 +171,8 @@ export class ViewMeter {
    * Returns one measured, immutable view per tree root. Reads of the same revision share a tree, even if other views
    * were created between them.
    */
-  #distinctFrozen(): Held[] {
-    const byRoot = new Map<unknown, Held>();
+  #distinctFrozen(): TrackedView[] {
+    const byRoot = new Map<unknown, TrackedView>();
     for (const held of this.held) {
       const { isFrozen, trees } = held.holder;
       if (isFrozen && held.isMeasured && !byRoot.has(trees[0]?.root))
@@ -181,7 +181,7 @@ export class ViewMeter {
     return [...byRoot.values()];
   }
 
-  #bytesOf(held: Held, basis: string, others: readonly Tree[]): number {
+  #bytesOf(held: TrackedView, basis: string, others: readonly Tree[]): number {
     if (held.basis !== basis) held.bytes = this.#estimate(held.holder.trees, others, held.id);
     held.basis = basis;
     return held.bytes;
@@ -204,7 +204,7 @@ export function sizeOf(trees: readonly Tree[]): number {
   return trees.reduce((sum, { root }) => sum + root.memoryBytes, 0);
 }
 
-function treesOfAll(views: readonly (Held | undefined)[]): Tree[] {
+function treesOfAll(views: readonly (TrackedView | undefined)[]): Tree[] {
   return views.flatMap((held) => held?.holder.trees ?? []);
 }
 
@@ -212,7 +212,7 @@ function treesOfAll(views: readonly (Held | undefined)[]): Tree[] {
  * Size of the history that the store has evicted but the view still pins. If the store's revision is below the view's,
  * the store was discarded to load a snapshot, so the view's whole history counts.
  */
-function forgottenBytes(held: HistoryState | undefined, store: Store): number {
+function pinnedHistoryBytes(held: HistoryState | undefined, store: Store): number {
   if (held?.bytesUpTo === undefined) return 0;
   return held.bytesUpTo(
     store.revision < held.revision ? held.revision : store.history.compactedRevision,

@@ -5,7 +5,7 @@ import type { Journal } from './journal.ts';
 const limits = {
   pollMs: 500,
   /** An alarm clears only after its cause has been absent this long, so that a flapping alarm is logged once. */
-  calmMs: 5000,
+  clearDelayMs: 5000,
 } as const;
 
 type Severity = 'warning' | 'critical';
@@ -125,7 +125,7 @@ export function pollAlarms(alarms: Alarms, diagnose: () => readonly Alarm[]): ()
       seenAt.set(keyOf(alarm), now);
     }
     for (const alarm of alarms.raised) {
-      const isOver = now - (seenAt.get(keyOf(alarm)) ?? now) >= limits.calmMs;
+      const isOver = now - (seenAt.get(keyOf(alarm)) ?? now) >= limits.clearDelayMs;
       if (!isOver && !isSuperseded(alarm)) continue;
       seenAt.delete(keyOf(alarm));
       alarms.clear(alarm.kind, alarm.subject);

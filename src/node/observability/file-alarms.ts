@@ -4,7 +4,7 @@ import type { Alarms } from './alarms.ts';
 import type { NodeLogger } from './logger.ts';
 
 const limits = {
-  lookMs: 1000,
+  pollMs: 1000,
   /**
    * File I/O pending this long is reported as hung. Saving an access policy takes four fsyncs (two for the file, two
    * for its copy), each up to 5 s on a slow disk.
@@ -13,7 +13,7 @@ const limits = {
 } as const;
 
 /** Raises alarms when log output fails or config file I/O hangs. @returns a function that stops polling. */
-export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failure'>): () => void {
+export function pollFileAlarms(alarms: Alarms, logger: Pick<NodeLogger, 'failure'>): () => void {
   const timer = new Interval(() => {
     const { failure } = logger;
     if (failure === undefined) alarms.clear('log-not-written');
@@ -33,6 +33,6 @@ export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failu
         remedy: 'check the file system that contains the file',
       });
     }
-  }, limits.lookMs).unref();
+  }, limits.pollMs).unref();
   return () => timer.close();
 }

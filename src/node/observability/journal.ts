@@ -14,7 +14,7 @@ export interface JournalEvent extends WireEvent {
 export class Journal {
   readonly #now: () => number;
   readonly #events: JournalEvent[];
-  readonly #followers = new Set<(event: JournalEvent) => void>();
+  readonly #listeners = new Set<(event: JournalEvent) => void>();
   #cursor: number;
 
   /**
@@ -35,7 +35,7 @@ export class Journal {
     if (this.#events.length > limits.eventsMax * 1.1) {
       this.#events.splice(0, this.#events.length - limits.eventsMax);
     }
-    for (const follower of this.#followers) follower(event);
+    for (const listener of this.#listeners) listener(event);
   }
 
   /** Returns the retained events after `cursor`, oldest first. */
@@ -47,8 +47,8 @@ export class Journal {
   }
 
   /** Subscribes to new events and returns an unsubscribe function. The listener must not throw. */
-  follow(follower: (event: JournalEvent) => void): () => void {
-    this.#followers.add(follower);
-    return () => this.#followers.delete(follower);
+  follow(listener: (event: JournalEvent) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 }

@@ -4,12 +4,12 @@ import { promisify } from 'node:util';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { privateMode } from '../../shared/files/replace-files.ts';
-import type { Reserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/reserve.ts';
 
 const openFile = promisify(open);
 const writeBytes = promisify(write);
 const closeFile = promisify(close);
-const stateOf = promisify(fstat);
+const statDescriptor = promisify(fstat);
 
 /** Without O_NONBLOCK, opening a named pipe would wait for a reader. */
 const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
@@ -22,7 +22,7 @@ const streams: Readonly<Record<number, () => number>> = {
   2: () => process.stderr.fd,
 };
 
-const turnAtDescriptor = serialQueue();
+const descriptorQueue = serialQueue();
 
 interface OpenFile {
   readonly fd: number;
@@ -31,13 +31,13 @@ interface OpenFile {
 
 /** The file or stream that lines are appended to. */
 export class LineFile {
-  readonly #place: string | number;
-  readonly #reserve: Pick<Reserve, 'check'>;
+  readonly #destination: string | number;
+  readonly #reserve: Pick<DiskReserve, 'check'>;
   #file: OpenFile | undefined;
 
-  /** `place` is a path, or a file descriptor that stays open. */
-  constructor(place: string | number, reserve: Pick<Reserve, 'check'>) {
-    this.#place = place;
+  /** `destination` is a path, or a file descriptor that stays open. */
+  constructor(destination: string | number, reserve: Pick<DiskReserve, 'check'>) {
+    this.#destination = destination;
     this.#reserve = reserve;
   }
 
@@ -45,32 +45,40 @@ export class LineFile {
    * Opens the file, or reopens it if it was renamed or removed (e.g. by logrotate). Resolves with whether a file was
    * opened, and rejects with the raw system error.
    */
-  async follow(): Promise<boolean> {
-    const place = this.#place;
-    if (typeof place === 'number') {
-      this.#file ??= { fd: streams[place]?.() ?? place, state: await stateOf(place) };
+  async ensureOpen(): Promise<boolean> {
+    const destination = this.#destination;
+    if (typeof destination === 'number') {
+      this.#file ??= {
+        fd: streams[destination]?.() ?? destination,
+        state: await statDescriptor(destination),
+      };
       return false;
     }
     const before = this.#file;
-    if (before !== undefined && (await isAt(place, before.state))) return false;
-    const fd = await openFile(place, flags, privateMode);
-    const state = await stateOf(fd);
+    if (before !== undefined && (await isSameFile(destination, before.state))) return false;
+    const fd = await openFile(destination, flags, privateMode);
+    const state = await statDescriptor(fd);
     this.#file = { fd, state };
     if (before !== undefined) await closeFile(before.fd);
-    if (await endsMidLine(place, state)) await writeBytes(fd, '\n');
+    if (await endsMidLine(destination, state)) await writeBytes(fd, '\n');
     return true;
   }
 
   /** Serializes writers that share a descriptor, because partial writes to a pipe would interleave their lines. */
-  inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    return typeof this.#place === 'number' ? turnAtDescriptor(work, `${this.#place}`) : work();
+  withLock<Result>(work: () => Promise<Result>): Promise<Result> {
+    return typeof this.#destination === 'number'
+      ? descriptorQueue(work, `${this.#destination}`)
+      : work();
   }
 
   /** Rejects with RESOURCE_EXHAUSTED if writing `bytes` would use disk space reserved for the data directory. */
-  async checkRoom(bytes: number): Promise<void> {
-    const place = this.#place;
+  async checkFreeSpace(bytes: number): Promise<void> {
+    const destination = this.#destination;
     if (!this.#file?.state.isFile()) return;
-    await this.#reserve.check(typeof place === 'number' ? `/dev/fd/${place}` : place, bytes);
+    await this.#reserve.check(
+      typeof destination === 'number' ? `/dev/fd/${destination}` : destination,
+      bytes,
+    );
   }
 
   /** Resolves with the number of written bytes: 0 while a pipe is full. */
@@ -87,13 +95,13 @@ export class LineFile {
 
   async close(): Promise<void> {
     const file = this.#file;
-    if (file === undefined || typeof this.#place === 'number') return;
+    if (file === undefined || typeof this.#destination === 'number') return;
     this.#file = undefined;
     await closeFile(file.fd);
   }
 }
 
-async function isAt(path: string, { dev, ino }: Stats): Promise<boolean> {
+async function isSameFile(path: string, { dev, ino }: Stats): Promise<boolean> {
   const found = await stat(path).catch(() => undefined);
   return found?.dev === dev && found.ino === ino;
 }

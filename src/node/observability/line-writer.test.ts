@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { Reserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/reserve.ts';
 import { LineFile } from './line-file.ts';
 import { LineWriter } from './line-writer.ts';
 
@@ -26,12 +26,12 @@ let writer: LineWriter;
 
 const writerTo = (place: string | number): LineWriter =>
   new LineWriter({
-    file: new LineFile(place, new Reserve()),
+    file: new LineFile(place, new DiskReserve()),
     onThread: (work) => work(),
     lostLine: (count) => `lost ${count}\n`,
     onLost: () => undefined,
     onFailed: (reason) => told.push(reason.replace(/:.*/, '')),
-    onWorksAgain: () => told.push('works again'),
+    onRecovered: () => told.push('works again'),
   });
 
 const written = (path: string, text: string): Promise<true> =>

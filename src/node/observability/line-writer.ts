@@ -27,9 +27,9 @@ export interface LineWriterOptions {
   readonly onLost: () => void;
   /** Called when writes start failing, but not for each subsequent failure. */
   readonly onFailed?: (reason: string) => void;
-  readonly onWorksAgain?: () => void;
+  readonly onRecovered?: () => void;
   /** Formats the notice that output is paused for lack of disk space. The notice itself may use reserved space. */
-  readonly noRoomLine?: (reason: string) => string;
+  readonly lowSpaceLine?: (reason: string) => string;
 }
 
 /** Appends lines in the background. The caller never waits and never gets an error. */
@@ -43,8 +43,8 @@ export class LineWriter {
   #lost = 0;
   #failure: string | undefined;
   #work: Promise<void> | undefined;
-  #lacksRoom = false;
-  #isOver = false;
+  #isLowOnSpace = false;
+  #isClosed = false;
 
   constructor(options: LineWriterOptions) {
     this.#options = options;
@@ -57,7 +57,7 @@ export class LineWriter {
 
   /** The line must end with a line feed. */
   write(line: string): void {
-    if (this.#isOver) return;
+    if (this.#isClosed) return;
     if (this.#waitingBytes + line.length > limits.waitingBytesMax) {
       this.#lost += 1;
       this.#options.onLost();
@@ -82,7 +82,7 @@ export class LineWriter {
     if (lastLines !== '') this.#add(lastLines);
     this.#closing.abort();
     await within(limits.closeMs, this.#finish(lastLines));
-    this.#isOver = true;
+    this.#isClosed = true;
     return this.#waitingLines + this.#lost;
   }
 
@@ -90,7 +90,7 @@ export class LineWriter {
     const { file, onThread } = this.#options;
     await this.#work;
     await onThread(async () => {
-      if (this.#lacksRoom && lastLines !== '') await file.write(Buffer.from(lastLines));
+      if (this.#isLowOnSpace && lastLines !== '') await file.write(Buffer.from(lastLines));
       await file.close();
     }).catch(() => undefined);
   }
@@ -128,7 +128,7 @@ export class LineWriter {
     const slow = setTimeout(() => {
       if (this.#failure === undefined) this.#fail('writes are stalled');
     }, limits.slowMs).unref();
-    const isWritten = await this.#options.file.inTurn(() => this.#appendAll(batch));
+    const isWritten = await this.#options.file.withLock(() => this.#appendAll(batch));
     clearTimeout(slow);
     if (
       isWritten &&
@@ -136,14 +136,14 @@ export class LineWriter {
       this.#waitingBytes < limits.waitingBytesMax / 2
     ) {
       this.#failure = undefined;
-      this.#options.onWorksAgain?.();
+      this.#options.onRecovered?.();
     }
     return isWritten;
   }
 
   async #appendAll(batch: Buffer): Promise<boolean> {
     let done = 0;
-    while (done < batch.length && !this.#isOver) {
+    while (done < batch.length && !this.#isClosed) {
       const before = done;
       try {
         done = await this.#options.onThread(() => this.#append(batch, before));
@@ -160,22 +160,22 @@ export class LineWriter {
   /** Continues writing a batch from offset `before`, and resolves with the new offset. */
   async #append(batch: Buffer, before: number): Promise<number> {
     const { file } = this.#options;
-    const isNewFile = await file.follow();
+    const isNewFile = await file.ensureOpen();
     // After rotation, rewind so that the new file starts with a complete line.
     const from = isNewFile && before > 0 ? batch.lastIndexOf('\n', before - 1) + 1 : before;
-    await this.#checkRoom(batch.length - from);
+    await this.#checkFreeSpace(batch.length - from);
     return from + (await file.write(batch.subarray(from)));
   }
 
-  async #checkRoom(bytes: number): Promise<void> {
-    const { file, noRoomLine } = this.#options;
+  async #checkFreeSpace(bytes: number): Promise<void> {
+    const { file, lowSpaceLine } = this.#options;
     try {
-      await file.checkRoom(bytes);
-      this.#lacksRoom = false;
+      await file.checkFreeSpace(bytes);
+      this.#isLowOnSpace = false;
     } catch (error) {
-      const isNew = !this.#lacksRoom;
-      this.#lacksRoom = true;
-      if (isNew && noRoomLine) await file.write(Buffer.from(noRoomLine(messageOf(error))));
+      const isNew = !this.#isLowOnSpace;
+      this.#isLowOnSpace = true;
+      if (isNew && lowSpaceLine) await file.write(Buffer.from(lowSpaceLine(messageOf(error))));
       throw error;
     }
   }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it, type TestContext } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { Reserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/reserve.ts';
 import { createLogger } from './logger.ts';
 
 /** Creates a logger whose file shares a full disk with the data directory. */
@@ -12,8 +12,8 @@ async function loggerWithoutRoom({ onTestFinished }: TestContext) {
   const path = join(directory, 'log');
   const file = await open(path, 'a');
   onTestFinished(() => file.close().then(() => rm(directory, { recursive: true })));
-  const reserve = new Reserve();
-  await reserve.keepFor(directory);
+  const reserve = new DiskReserve();
+  await reserve.enableFor(directory);
   reserve.snapshotBytes = () => Number.MAX_SAFE_INTEGER;
   const config = { logLevel: 'info', logFormat: 'json', nodeName: 'n1' } as const;
   const logger = createLogger(config, { fileDescriptor: file.fd, isTerminal: false, reserve });

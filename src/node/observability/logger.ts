@@ -4,7 +4,7 @@ import { within } from '../../shared/async/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { onLogThread } from '../runtime/spare-threads.ts';
-import type { Reserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/reserve.ts';
 import { LineFile } from './line-file.ts';
 import { LineWriter } from './line-writer.ts';
 
@@ -39,7 +39,7 @@ type LoggerConfig = Pick<NodeConfig, 'logLevel' | 'logFormat' | 'nodeName'>;
 export interface LogDestination {
   readonly fileDescriptor: number;
   readonly isTerminal: boolean;
-  readonly reserve: Reserve;
+  readonly reserve: DiskReserve;
 }
 
 /** Callback that receives each JSON log line, as an alternative to a file. */
@@ -48,7 +48,7 @@ export type LineReceiver = (line: string) => void;
 /** Logs JSON lines, or readable text on a terminal. Logging never blocks or throws because of the destination. */
 export function createLogger(
   config: LoggerConfig,
-  place: LogDestination | LineReceiver,
+  destination: LogDestination | LineReceiver,
 ): NodeLogger {
   const options = {
     level: config.logLevel,
@@ -62,16 +62,18 @@ export function createLogger(
     droppedLines += 1;
   };
   const { write, writer } =
-    typeof place === 'function' ? { write: place } : openWriter(config, place, onLost);
+    typeof destination === 'function'
+      ? { write: destination }
+      : openWriter(config, destination, onLost);
   const lines: string[] = [];
-  const remembering: DestinationStream = {
+  const recordingStream: DestinationStream = {
     write: (line) => {
       lines.push(line);
       if (lines.length > limits.linesMax * 2) lines.splice(0, lines.length - limits.linesMax);
       write(line);
     },
   };
-  const log = pino(options, remembering);
+  const log = pino(options, recordingStream);
   return {
     log,
     get level() {
@@ -106,8 +108,8 @@ function openWriter(
   const format: (line: string) => string = isText
     ? prettyFactory({ colorize: isTerminal, singleLine: true, ignore })
     : (line) => line;
-  const warning = (facts: object, msg: string): string => {
-    const line = { level: 'warn', time: new Date().toISOString(), node: nodeName, ...facts, msg };
+  const warning = (fields: object, msg: string): string => {
+    const line = { level: 'warn', time: new Date().toISOString(), node: nodeName, ...fields, msg };
     return format(`${JSON.stringify(line)}\n`);
   };
   const writer = new LineWriter({
@@ -115,7 +117,7 @@ function openWriter(
     onThread: onLogThread,
     onLost,
     lostLine: (lines) => warning({ lines }, 'log lines were dropped'),
-    noRoomLine: (reason) => warning({ reason }, 'the log is held back'),
+    lowSpaceLine: (reason) => warning({ reason }, 'the log is held back'),
   });
   return { write: (line) => writer.write(format(line)), writer };
 }

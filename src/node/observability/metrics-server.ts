@@ -38,14 +38,14 @@ export interface MetricsServer {
   close(): Promise<void>;
 }
 
-interface Answer {
+interface HttpReply {
   readonly code: number;
   readonly type: string;
   readonly body: string | Buffer;
 }
 
-interface Served extends MetricsServerOptions {
-  scrape(): Promise<Answer>;
+interface ServerContext extends MetricsServerOptions {
+  scrape(): Promise<HttpReply>;
 }
 
 /**
@@ -55,7 +55,7 @@ interface Served extends MetricsServerOptions {
  */
 export async function startMetricsServer(options: MetricsServerOptions): Promise<MetricsServer> {
   processMetrics(); // starts GC measurement
-  const served = { ...options, scrape: scraperOf(options) };
+  const served = { ...options, scrape: createScraper(options) };
   const server = createServer(
     {
       headersTimeout: limits.requestMs,
@@ -77,9 +77,9 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
 }
 
 /** Coalesces concurrent scrapes, so that a thousand pipelined requests cost no more than one. */
-function scraperOf({ registry, loopDelay }: MetricsServerOptions): () => Promise<Answer> {
-  let running: Promise<Answer> | undefined;
-  const collect = async (): Promise<Answer> => {
+function createScraper({ registry, loopDelay }: MetricsServerOptions): () => Promise<HttpReply> {
+  let running: Promise<HttpReply> | undefined;
+  const collect = async (): Promise<HttpReply> => {
     // Merge on every scrape, because components that start later add metrics.
     const all = Registry.merge([processMetrics(), registry]);
     registerFamilies(all, loopDelay.metrics());
@@ -94,13 +94,13 @@ function scraperOf({ registry, loopDelay }: MetricsServerOptions): () => Promise
 }
 
 async function respond(
-  options: Served,
+  options: ServerContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const { code, type, body } = await answerTo(options, request).catch((error: unknown) => {
+  const { code, type, body } = await route(options, request).catch((error: unknown) => {
     options.log.error({ error }, 'metrics could not be collected');
-    return plain(500, 'metrics could not be collected');
+    return textReply(500, 'metrics could not be collected');
   });
   response.writeHead(code, {
     'content-type': type,
@@ -112,30 +112,30 @@ async function respond(
   response.end(request.method === 'HEAD' ? undefined : body);
 }
 
-async function answerTo(
-  { scrape, failure, readiness }: Served,
+async function route(
+  { scrape, failure, readiness }: ServerContext,
   { method, url }: IncomingMessage,
-): Promise<Answer> {
-  if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD');
+): Promise<HttpReply> {
+  if (method !== 'GET' && method !== 'HEAD') return textReply(405, 'only GET and HEAD');
   switch (url?.split('?', 1)[0]) {
     case '/metrics':
       return scrape();
     case '/livez': {
       const reason = failure();
-      return reason === undefined ? plain(200, 'ok') : plain(503, reason);
+      return reason === undefined ? textReply(200, 'ok') : textReply(503, reason);
     }
     case '/readyz': {
       const reason = failure();
-      if (reason !== undefined) return plain(503, reason);
+      if (reason !== undefined) return textReply(503, reason);
       const state = readiness();
-      return state.type === 'ready' ? plain(200, 'ok') : plain(503, state.reason);
+      return state.type === 'ready' ? textReply(200, 'ok') : textReply(503, state.reason);
     }
     default:
-      return plain(404, 'not found');
+      return textReply(404, 'not found');
   }
 }
 
-function plain(code: number, line: string): Answer {
+function textReply(code: number, line: string): HttpReply {
   return { code, type: 'text/plain; charset=utf-8', body: `${line}\n` };
 }
 

@@ -1,5 +1,5 @@
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
-import { nameOfStatus } from '../../api/status.ts';
+import { statusCodeName } from '../../api/status.ts';
 import { commit, version } from '../../shared/version.ts';
 import { DurationHistogram } from './duration-histogram.ts';
 import { loopFigures, loopMetricName } from './loop-delay.ts';
@@ -89,20 +89,20 @@ export function createMetrics(): Metrics {
   };
 }
 
-let ofProcess: Registry | undefined;
+let processRegistry: Registry | undefined;
 
 /**
  * Returns the process metrics, such as memory and CPU time. prom-client's collectors cannot be stopped once started, so
  * all nodes in a process share one registry.
  */
 export function processMetrics(): Registry {
-  if (ofProcess === undefined) {
-    ofProcess = new Registry();
+  if (processRegistry === undefined) {
+    processRegistry = new Registry();
     // LoopDelay provides the lag metrics. prom-client's sampler cannot be disabled, so give it the maximum interval.
-    collectDefaultMetrics({ register: ofProcess, eventLoopMonitoringPrecision: 2 ** 31 - 1 });
-    for (const figure of loopFigures) ofProcess.removeSingleMetric(loopMetricName(figure));
+    collectDefaultMetrics({ register: processRegistry, eventLoopMonitoringPrecision: 2 ** 31 - 1 });
+    for (const figure of loopFigures) processRegistry.removeSingleMetric(loopMetricName(figure));
   }
-  return ofProcess;
+  return processRegistry;
 }
 
 /** A histogram for each method and status code that has occurred. */
@@ -116,7 +116,7 @@ class CallDurations {
   samples(): Sample[] {
     return [...this.#byMethod].flatMap(([method, byCode]) =>
       [...byCode].flatMap(([code, durations]) =>
-        durations.samples(callsName, { method, code: nameOfStatus(code) }),
+        durations.samples(callsName, { method, code: statusCodeName(code) }),
       ),
     );
   }

@@ -19,7 +19,7 @@ export interface Failure {
  * Classifies an operation's result for metrics. Returns undefined for an operation that is redirected to the leader,
  * because the leader counts it.
  */
-export function outcomeOf(failure: Failure | undefined): Outcome | undefined {
+export function classifyOutcome(failure: Failure | undefined): Outcome | undefined {
   if (failure === undefined) return 'ok';
   const reason = failure.metadata?.reason;
   switch (failure.code) {

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
+import { toCallStatus } from '../../api/error-status.ts';
 import { keysService } from '../../api/services.ts';
 import { statusCodes } from '../../api/status.ts';
-import { statusOf } from '../../api/status-of-error.ts';
-import { notLeader } from '../../shared/cluster/leader-errors.ts';
+import { notLeaderError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { errorOfRefusal } from '../replica/proposals.ts';
+import { toRejectionError } from '../replica/proposals.ts';
 import { Statistics, type StatisticsBucket } from './operation-statistics.ts';
 
 describe('statistics', () => {
@@ -50,7 +50,7 @@ describe('statistics', () => {
   });
 
   /** How the call is counted: the kind and the outcome. */
-  function countedAs(method: string, error: unknown, code = statusOf(error).code): string[] {
+  function countedAs(method: string, error: unknown, code = toCallStatus(error).code): string[] {
     statistics.callEnded({ method, code, durationMs: 1, error });
     return statistics
       .totals()
@@ -67,16 +67,16 @@ describe('statistics', () => {
     new MokvError('UNAVAILABLE', reason, { metadata: { reason } });
 
   it.each([
-    ['a redirect', notLeader({ id: 'n2', address: 'host:2' }), []],
-    ['a write during a handover', errorOfRefusal({ type: 'transferring' }), []],
+    ['a redirect', notLeaderError({ id: 'n2', address: 'host:2' }), []],
+    ['a write during a handover', toRejectionError({ type: 'transferring' }), []],
     ['an absent key', new MokvError('NOT_FOUND', 'absent'), ['set ok']],
     ['a condition', new MokvError('CONDITION_FAILED', 'no'), ['set ok']],
     ['a denial', new MokvError('PERMISSION_DENIED', 'no'), ['set refused']],
     ['the limit of a user', new MokvError('RESOURCE_EXHAUSTED', 'many'), ['set refused']],
     ['a call for another cluster', unavailable('other-cluster'), ['set refused']],
-    ['no leader', notLeader(undefined), ['set failed']],
+    ['no leader', notLeaderError(undefined), ['set failed']],
     ['a full store', exhausted('store-full'), ['set failed']],
-    ['overload', errorOfRefusal({ type: 'overloaded' }), ['set failed']],
+    ['overload', toRejectionError({ type: 'overloaded' }), ['set failed']],
     ['a bug', new TypeError('undefined is no function'), ['set failed']],
   ])('count only cluster failures as errors: %s', (_what, error, counted) => {
     expect(countedAs('/api.KV/Set', error)).toEqual(counted);

@@ -6,7 +6,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { DurationHistogram } from './duration-histogram.ts';
 import { LoopDelay } from './loop-delay.ts';
 import type { EndedCall } from './metrics.ts';
-import { type Failure, type Outcome, outcomeOf } from './operation-outcome.ts';
+import { classifyOutcome, type Failure, type Outcome } from './operation-outcome.ts';
 
 const limits = {
   /** 15 minutes of one-second buckets. */
@@ -38,7 +38,7 @@ export interface StatisticsBucket extends NodeGauges {
   readonly cpuPermille: number;
 }
 
-interface Ended extends EndedCall {
+interface CompletedCall extends EndedCall {
   readonly error: unknown;
   readonly isMonitoring?: boolean | undefined;
 }
@@ -85,7 +85,7 @@ export class Statistics {
   readonly #gauges: () => NodeGauges;
   readonly #counters = new Map(operationKinds.map((kind) => [kind, new OperationCounter(kind)]));
   readonly #buckets: StatisticsBucket[] = [];
-  readonly #followers = new Set<(bucket: StatisticsBucket) => void>();
+  readonly #listeners = new Set<(bucket: StatisticsBucket) => void>();
   readonly #timer: NodeJS.Timeout;
   #keysWritten = 0;
   #cpu = process.cpuUsage();
@@ -97,7 +97,7 @@ export class Statistics {
   }
 
   /** Counts a single-operation call. Batches, pipelines and imports report their operations individually. */
-  callEnded(call: Ended): void {
+  callEnded(call: CompletedCall): void {
     const kind = kindOfMethod.get(call.method);
     if (kind !== undefined)
       this.operationEnded(kind, call.durationMs, failureOf(call, kind), call.isMonitoring);
@@ -114,7 +114,7 @@ export class Statistics {
     isMonitoring = false,
   ): void {
     this.loopDelay.noteCall();
-    const outcome = outcomeOf(failure);
+    const outcome = classifyOutcome(failure);
     if (outcome === undefined) return;
     const counter = this.#counters.get(kind);
     counter?.addToTotals(durationMs, outcome);
@@ -135,9 +135,9 @@ export class Statistics {
   }
 
   /** Subscribes to completed one-second buckets and returns an unsubscribe function. */
-  follow(follower: (bucket: StatisticsBucket) => void): () => void {
-    this.#followers.add(follower);
-    return () => this.#followers.delete(follower);
+  follow(listener: (bucket: StatisticsBucket) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   close(): void {
@@ -160,7 +160,7 @@ export class Statistics {
     this.#keysWritten = 0;
     this.#buckets.push(bucket);
     if (this.#buckets.length > limits.bucketsMax) this.#buckets.shift();
-    for (const follower of this.#followers) follower(bucket);
+    for (const listener of this.#listeners) listener(bucket);
   }
 
   #takeCpu(): number {
@@ -173,13 +173,13 @@ export class Statistics {
   }
 }
 
-function failureOf({ code, error }: Ended, kind: OperationKind): Failure | undefined {
+function failureOf({ code, error }: CompletedCall, kind: OperationKind): Failure | undefined {
   // A watch normally ends by cancellation or deadline. For any other call, these are failures, because the client got
   // no response.
-  const hasLeft = code === statusCodes.CANCELLED;
-  const isLate = code === statusCodes.DEADLINE_EXCEEDED;
-  if (kind === 'watch' && (hasLeft || isLate)) return undefined;
-  if (hasLeft || isLate) return { code: isLate ? 'DEADLINE_EXCEEDED' : 'CANCELLED' };
+  const isCancelled = code === statusCodes.CANCELLED;
+  const isTimedOut = code === statusCodes.DEADLINE_EXCEEDED;
+  if (kind === 'watch' && (isCancelled || isTimedOut)) return undefined;
+  if (isCancelled || isTimedOut) return { code: isTimedOut ? 'DEADLINE_EXCEEDED' : 'CANCELLED' };
   if (error === undefined || error instanceof MokvError) return error;
   return { code: 'INTERNAL' };
 }
@@ -188,7 +188,7 @@ class OperationCounter implements OperationTotals {
   readonly kind: OperationKind;
   readonly outcomes = { ok: 0, refused: 0, failed: 0 };
   readonly durations = new DurationHistogram();
-  readonly #ofSecond: RecordableHistogram = createHistogram();
+  readonly #currentSecond: RecordableHistogram = createHistogram();
   /** Operations that failed with a cluster error. */
   #errors = 0;
 
@@ -197,7 +197,7 @@ class OperationCounter implements OperationTotals {
   }
 
   addToSecond(durationMs: number, outcome: Outcome): void {
-    this.#ofSecond.record(Math.max(1, Math.round(durationMs * 1000)));
+    this.#currentSecond.record(Math.max(1, Math.round(durationMs * 1000)));
     if (outcome === 'failed') this.#errors += 1;
   }
 
@@ -208,17 +208,17 @@ class OperationCounter implements OperationTotals {
 
   /** Returns and resets the current second's statistics. */
   take(): mokv.v1.OperationStats[] {
-    const { count, max } = this.#ofSecond;
+    const { count, max } = this.#currentSecond;
     if (count === 0) return [];
     const bucket = {
       kind: this.kind,
       count,
       errors: this.#errors,
-      p50Us: this.#ofSecond.percentile(50),
-      p99Us: this.#ofSecond.percentile(99),
+      p50Us: this.#currentSecond.percentile(50),
+      p99Us: this.#currentSecond.percentile(99),
       maxUs: max,
     };
-    this.#ofSecond.reset();
+    this.#currentSecond.reset();
     this.#errors = 0;
     return [bucket];
   }

@@ -1,4 +1,4 @@
-import type { Currency, RaftStatus } from '../raft/status.ts';
+import type { NodeFreshness, RaftStatus } from '../raft/status.ts';
 import type { Alarm } from './alarms.ts';
 
 const limits = {
@@ -35,7 +35,7 @@ export function diagnose(status: RaftStatus): Alarm[] {
 }
 
 /** Describes how far a node is behind its leader. */
-export function lagText({ lagMs }: Currency): string {
+export function lagText({ lagMs }: NodeFreshness): string {
   if (lagMs === undefined) return 'it has not applied what the leader has committed';
   return `it has not applied what was committed ${seconds(lagMs)} ago`;
 }

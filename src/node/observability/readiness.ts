@@ -10,7 +10,7 @@ const limits = {
 } as const;
 
 interface ServingNode {
-  readonly isOutvoted: boolean;
+  readonly isDiverged: boolean;
   readonly hasStore: boolean;
   status(): { readonly raft: RaftStatus; readonly appliedIndex: number };
   readBarrier(): Promise<void>;
@@ -21,14 +21,14 @@ export type ReadinessState =
   | { readonly type: 'notReady'; readonly code: NotReadyReason; readonly reason: string };
 
 /**
- * Tracks whether this node can serve. It must be up to date (raft/current.ts) and have passed a read barrier since
+ * Tracks whether this node can serve. It must be up to date (raft/freshness.ts) and have passed a read barrier since
  * startup, which proves that it has every previously acknowledged write.
  *
  *   starting --leader known, read barrier passed--> ready <--caught up / lagging--> no leader, or behind
  */
 export class Readiness {
   readonly #node: ServingNode;
-  readonly #changed = new Set<() => void>();
+  readonly #listeners = new Set<() => void>();
   readonly #timer: Interval;
   #caughtUp = false;
   #barrierPending = false;
@@ -38,13 +38,13 @@ export class Readiness {
 
   constructor(node: ServingNode, pollMs: number = limits.pollMs) {
     this.#node = node;
-    this.#timer = new Interval(() => this.look(), pollMs).unref();
+    this.#timer = new Interval(() => this.check(), pollMs).unref();
   }
 
   state(): ReadinessState {
     const { raft, appliedIndex } = this.#node.status();
     if (this.#retired) return notReady('stopping', 'the node is stopping');
-    if (this.#node.isOutvoted) {
+    if (this.#node.isDiverged) {
       return notReady('diverged', 'its contents differ from those of the majority');
     }
     if (!this.#node.hasStore) return notReady('loading-snapshot', 'loading a snapshot');
@@ -76,19 +76,19 @@ export class Readiness {
   /** A drained node reports not ready but still serves calls. */
   drain(drained: boolean): void {
     this.#drained = drained;
-    this.look();
+    this.check();
   }
 
   /** Marks the node as not ready because it is shutting down. */
   retire(): void {
     this.#retired = true;
-    this.look();
+    this.check();
   }
 
   /** Calls the listener when the state may have changed. @returns a function that removes the listener. */
   onChange(changed: () => void): () => void {
-    this.#changed.add(changed);
-    return () => this.#changed.delete(changed);
+    this.#listeners.add(changed);
+    return () => this.#listeners.delete(changed);
   }
 
   close(): void {
@@ -96,12 +96,12 @@ export class Readiness {
   }
 
   /** Checks the state immediately instead of at the next poll, e.g. after an election. */
-  look(): void {
+  check(): void {
     this.#tryToCatchUp();
     const { type } = this.state();
     if (type === this.#last) return;
     this.#last = type;
-    for (const changed of this.#changed) changed();
+    for (const changed of this.#listeners) changed();
   }
 
   #tryToCatchUp(): void {
@@ -112,7 +112,7 @@ export class Readiness {
       () => {
         this.#barrierPending = false;
         this.#caughtUp = true;
-        this.look();
+        this.check();
       },
       () => {
         this.#barrierPending = false; // Leader lost; the next poll retries.

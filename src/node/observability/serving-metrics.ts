@@ -18,7 +18,7 @@ export interface ServingNode {
   readonly config: Pick<NodeConfig, 'dataDir' | 'memory'>;
   readonly node: { readonly quota: Pick<StoreQuota, 'bytesMax'> };
   readonly statistics: { totals(): readonly OperationTotals[] };
-  readonly authorization: { readonly inForce: { readonly refusal: unknown } };
+  readonly authorization: { readonly activeRules: { readonly refusal: unknown } };
   readonly listener: { connections(): readonly { limit: string; open: number; max: number }[] };
   readonly alarms: Pick<Alarms, 'counts'>;
 }
@@ -43,7 +43,7 @@ export function servingMetrics(node: ServingNode): MetricFamily[] {
     {
       name: 'mokv_acl_files_refused',
       help: '1 if the access rules on disk were rejected and are not active.',
-      read: () => Number(node.authorization.inForce.refusal !== undefined),
+      read: () => Number(node.authorization.activeRules.refusal !== undefined),
     },
   ];
 }
@@ -96,16 +96,16 @@ function connectionMetrics({ listener }: ServingNode): MetricFamily[] {
 
 function spaceMetrics({ config, node }: ServingNode): MetricFamily[] {
   // A hung disk must not block the scrape, so `statfs` has a timeout and only one call is in flight at a time.
-  let asked: Promise<StatsFs | undefined> | undefined;
-  const ask = () =>
+  let pendingStat: Promise<StatsFs | undefined> | undefined;
+  const statDisk = () =>
     statfs(config.dataDir)
       .catch(() => undefined)
       .finally(() => {
-        asked = undefined;
+        pendingStat = undefined;
       });
   const disk = async (blocks: 'blocks' | 'bavail') => {
-    asked ??= within(limits.diskMs, ask());
-    const counts = await asked;
+    pendingStat ??= within(limits.diskMs, statDisk());
+    const counts = await pendingStat;
     return counts && counts[blocks] * counts.bsize;
   };
   return [

@@ -88,7 +88,7 @@ function roleMetrics(raft: () => RaftStatus): MetricFamily[] {
 
 /** Per-peer and quorum metrics, reported only by the leader. */
 function peerMetrics(raft: () => RaftStatus): MetricFamily[] {
-  const ofPeers = (read: (peer: PeerStatus, status: RaftStatus) => number): Sample[] => {
+  const perPeer = (read: (peer: PeerStatus, status: RaftStatus) => number): Sample[] => {
     const status = raft();
     return status.peers.map((peer) => ({ labels: { peer: peer.id }, value: read(peer, status) }));
   };
@@ -105,17 +105,17 @@ function peerMetrics(raft: () => RaftStatus): MetricFamily[] {
     {
       name: 'mokv_raft_peer_reachable',
       help: 'On the leader: 1 if this member has responded in the last two seconds.',
-      read: () => ofPeers((peer) => Number(peerState(peer) !== 'unreachable')),
+      read: () => perPeer((peer) => Number(peerState(peer) !== 'unreachable')),
     },
     {
       name: 'mokv_raft_peer_current',
       help: 'On the leader: 1 if this member is up to date.',
-      read: () => ofPeers((peer) => Number(peer.isCurrent)),
+      read: () => perPeer((peer) => Number(peer.isCurrent)),
     },
     {
       name: 'mokv_raft_peer_lag_entries',
       help: 'On the leader: committed entries that this member has not acknowledged.',
-      read: () => ofPeers((peer, { commitIndex }) => Math.max(0, commitIndex - peer.matchIndex)),
+      read: () => perPeer((peer, { commitIndex }) => Math.max(0, commitIndex - peer.matchIndex)),
     },
   ];
 }

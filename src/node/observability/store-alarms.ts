@@ -1,6 +1,6 @@
 import { formatBytes } from '../../shared/text/quantity.ts';
-import { wayToMoreMemory } from '../memory/check-fit.ts';
-import type { FoundMemory } from '../memory/find-memory.ts';
+import { moreMemoryHint } from '../memory/check-fit.ts';
+import type { DetectedMemory } from '../memory/find-memory.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Alarm } from './alarms.ts';
 
@@ -16,23 +16,23 @@ const dropWarning =
  */
 export function storeAlarms(
   { storeBytes: bytes, quota }: { readonly storeBytes: number; readonly quota: StoreQuota },
-  memory: FoundMemory,
+  memory: DetectedMemory,
 ): Alarm[] {
   const { isSet, bytesMax, ownBytesMax } = quota;
-  const holds = `the store holds ${formatBytes(bytes)}`;
-  const ofSetting = {
-    message: `${holds}, and store-bytes-max is ${formatBytes(bytesMax)}`,
-    remedy: quota.remedy,
+  const usage = `the store holds ${formatBytes(bytes)}`;
+  const settingAlarm = {
+    message: `${usage}, and store-bytes-max is ${formatBytes(bytesMax)}`,
+    remedy: quota.fix,
   };
   const [cause, close] = quota.isLimitedByClients(quota.own)
     ? [' with the current connections and watches', 'close connections or watches on this node, ']
     : ['', ''];
-  const ofMemory = {
-    message: `${holds}, and the node's ${formatBytes(memory.bytes)} of memory supports ${formatBytes(ownBytesMax)}${cause}`,
-    remedy: `${close}${quota.wayToShrink}, or ${wayToMoreMemory(memory)}`,
+  const memoryAlarm = {
+    message: `${usage}, and the node's ${formatBytes(memory.bytes)} of memory supports ${formatBytes(ownBytesMax)}${cause}`,
+    remedy: `${close}${quota.shrinkHint}, or ${moreMemoryHint(memory)}`,
   };
   if (isSet ? quota.isFull : bytes >= ownBytesMax) {
-    const { message, remedy } = isSet ? ofSetting : ofMemory;
+    const { message, remedy } = isSet ? settingAlarm : memoryAlarm;
     return [
       {
         kind: 'store-full',
@@ -41,7 +41,8 @@ export function storeAlarms(
       },
     ];
   }
-  if (bytes >= nearlyFullShare * ownBytesMax) return [{ kind: 'store-nearly-full', ...ofMemory }];
+  if (bytes >= nearlyFullShare * ownBytesMax)
+    return [{ kind: 'store-nearly-full', ...memoryAlarm }];
   const isNear = isSet && bytesMax > 0 && bytes >= nearlyFullShare * bytesMax;
-  return isNear ? [{ kind: 'store-nearly-full', ...ofSetting }] : [];
+  return isNear ? [{ kind: 'store-nearly-full', ...settingAlarm }] : [];
 }

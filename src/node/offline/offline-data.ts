@@ -8,11 +8,11 @@ import type { Server } from '../raft/membership/configuration.ts';
 import { Membership, noConfiguration } from '../raft/membership/membership.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { type LoadProgress, loadStore } from '../start/replica-disk.ts';
-import { keepOwner } from '../storage/directory.ts';
-import { ownerOfData } from '../storage/node-file.ts';
+import { preserveOwner } from '../storage/directory.ts';
+import { readDataOwner } from '../storage/node-file.ts';
 import { type OpenedStorage, openStorage } from '../storage/open-storage.ts';
 
-export interface DataPlace {
+export interface DataLocation {
   readonly dataDir: string;
   /** Undefined to accept data from any node. */
   readonly nodeName: string | undefined;
@@ -45,29 +45,29 @@ interface LogPosition {
  * it. Rejects with CONFIG if it is empty, in use or owned by another node, and whenever openStorage would.
  */
 export async function readOfflineData(
-  place: DataPlace,
-  note: (progress: LoadProgress) => void,
+  location: DataLocation,
+  onProgress: (progress: LoadProgress) => void,
 ): Promise<OfflineData> {
-  const dataDir = resolve(place.dataDir);
-  const owner = await ownerOfData(dataDir);
-  if (owner === undefined) throw noData(dataDir);
-  const nodeId = place.nodeName ?? owner;
+  const dataDir = resolve(location.dataDir);
+  const owner = await readDataOwner(dataDir);
+  if (owner === undefined) throw noDataError(dataDir);
+  const nodeId = location.nodeName ?? owner;
   return withStorage(dataDir, nodeId, async ({ storage, durable }) => {
-    if (lastPlaceOf(durable).index === 0) throw noData(dataDir);
-    const store = await loadStore(storage, durable.snapshot, note);
-    return { dataDir, ...wholeOf(nodeId, durable, store) };
+    if (lastLogPosition(durable).index === 0) throw noDataError(dataDir);
+    const store = await loadStore(storage, durable.snapshot, onProgress);
+    return { dataDir, ...replayLog(nodeId, durable, store) };
   });
 }
 
 /** Applies all log entries to a store that has already been loaded from the snapshot. */
-export function wholeOf(nodeId: string, durable: DurableState, store: Store): DiskContents {
+export function replayLog(nodeId: string, durable: DurableState, store: Store): DiskContents {
   for (const entry of durable.entries) {
     if (entry.index > store.appliedIndex) applyEntry(store, entry);
   }
   const servers = serversOf(durable);
-  const cluster = store.cluster ?? clusterOfFounder(durable, servers);
+  const cluster = store.cluster ?? bootstrapIdentity(durable, servers);
   const commitIndex = Math.max(durable.commitIndex ?? 0, durable.snapshot?.index ?? 0);
-  return { nodeId, cluster, servers, last: lastPlaceOf(durable), commitIndex, store, durable };
+  return { nodeId, cluster, servers, last: lastLogPosition(durable), commitIndex, store, durable };
 }
 
 /** Opens a data directory exclusively. Rejects with CONFIG if a node is using it, and whenever openStorage would. */
@@ -76,7 +76,7 @@ export function withStorage<Result>(
   nodeId: string,
   use: (opened: OpenedStorage) => Promise<Result>,
 ): Promise<Result> {
-  return keepOwner(dir, async () => {
+  return preserveOwner(dir, async () => {
     const opened = await openUnused(dir, nodeId);
     try {
       return await use(opened);
@@ -97,7 +97,7 @@ function openUnused(dir: string, nodeId: string): Promise<OpenedStorage> {
   });
 }
 
-export function lastPlaceOf({ entries, snapshot }: DurableState): LogPosition {
+export function lastLogPosition({ entries, snapshot }: DurableState): LogPosition {
   const { index, term } = entries.at(-1) ?? snapshot ?? { index: 0, term: 0 };
   return { index, term };
 }
@@ -112,7 +112,7 @@ function serversOf({ snapshot, entries }: DurableState): readonly Server[] {
  * Returns the cluster identity from the hard state, where the bootstrapping node keeps it until it is in the log. It is
  * valid only while that node is the sole member.
  */
-function clusterOfFounder(
+function bootstrapIdentity(
   { hardState }: DurableState,
   servers: readonly Server[],
 ): ClusterIdentity | undefined {
@@ -125,7 +125,7 @@ function applyEntry(store: Store, entry: Entry): void {
   else store.advanceTo(entry.index);
 }
 
-function noData(dataDir: string): MokvError {
+function noDataError(dataDir: string): MokvError {
   return new MokvError('CONFIG', `${dataDir} contains no cluster data`, {
     hint: "pass the node's data directory with --data-dir; 'mokv serve --check-config' shows the path",
   });

@@ -12,9 +12,14 @@ import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { StateView } from '../kv/store-state.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import { saveSnapshot } from '../start/replica-disk.ts';
-import { keepOwner } from '../storage/directory.ts';
+import { preserveOwner } from '../storage/directory.ts';
 import { copyAside } from '../storage/set-aside.ts';
-import { type DiskContents, lastPlaceOf, type OfflineData, withStorage } from './offline-data.ts';
+import {
+  type DiskContents,
+  lastLogPosition,
+  type OfflineData,
+  withStorage,
+} from './offline-data.ts';
 
 /** A new single-node cluster containing all the data from one disk. */
 export interface Recovery {
@@ -75,9 +80,9 @@ export async function recover(
   { snapshot, state, cluster: newCluster }: Recovery,
 ): Promise<string> {
   const name = `${cluster?.id ?? 'unnamed'}-${last.term}-${last.index}`;
-  const aside = await keepOwner(dataDir, () => copyAside(dataDir, name));
+  const aside = await preserveOwner(dataDir, () => copyAside(dataDir, name));
   await withStorage(dataDir, nodeId, async ({ storage, durable: found }) => {
-    const { index, term } = lastPlaceOf(found);
+    const { index, term } = lastLogPosition(found);
     const isSame = index === last.index && term === last.term;
     if (!isSame || found.hardState.term !== durable.hardState.term) {
       throw new MokvError('CONDITION_FAILED', `${dataDir} was modified by a node during recovery`, {
@@ -92,7 +97,7 @@ export async function recover(
       resetTo: snapshot,
       hardState: { ...vote, cluster: newCluster },
     });
-    await leaveAuditRecord(dataDir, {
+    await writeOfflineAuditRecord(dataDir, {
       node: nodeId,
       cluster: newCluster.id,
       revision: state.revision,
@@ -104,13 +109,13 @@ export async function recover(
 }
 
 /** Never rejects: the change has taken effect, so a missing audit record must not make it fail. */
-export async function leaveAuditRecord(
+export async function writeOfflineAuditRecord(
   dataDir: string,
   change: Omit<AuditRecord, 'time' | 'kind' | 'actor' | 'outcome'>,
 ): Promise<void> {
   const actor = { system_user: systemUser(), host: hostname() };
   await new OfflineRecords(dataDir)
-    .leave({ ...change, time: new Date().toISOString(), kind: 'admin', actor, outcome: 'OK' })
+    .append({ ...change, time: new Date().toISOString(), kind: 'admin', actor, outcome: 'OK' })
     .catch(() => undefined);
 }
 

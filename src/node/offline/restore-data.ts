@@ -14,11 +14,11 @@ import { subjectsToRestore } from '../server/administration/backup-reader.ts';
 import { saveSnapshot } from '../start/replica-disk.ts';
 import { exists, prepareDirectoryLikeParent } from '../storage/directory.ts';
 import { diskError } from '../storage/disk-error.ts';
-import { refuseForeignData } from '../storage/node-file.ts';
+import { rejectForeignData } from '../storage/node-file.ts';
 import { dataParts } from '../storage/set-aside.ts';
 import type { Storage } from '../storage/storage.ts';
 import { withStorage } from './offline-data.ts';
-import { leaveAuditRecord, type Recovery } from './recover-data.ts';
+import { type Recovery, writeOfflineAuditRecord } from './recover-data.ts';
 
 /**
  * The first log position of a restored cluster. The index is 2 because a configuration at index 1 marks a freshly
@@ -29,14 +29,14 @@ const start = { index: 2, term: 1 } as const;
 type RestoredNode = Pick<NodeConfig, 'dataDir' | 'nodeName' | 'advertised'>;
 
 /** Rejects with ALREADY_EXISTS if a node has ever used the directory. Unrelated files are allowed. */
-export async function refuseUsedDirectory({ dataDir, nodeName }: RestoredNode): Promise<void> {
+export async function rejectUsedDirectory({ dataDir, nodeName }: RestoredNode): Promise<void> {
   for (const part of dataParts) {
     const isThere = await exists(join(dataDir, part)).catch((error: unknown) => {
       throw diskError(dataDir, error);
     });
-    if (isThere) throw notEmpty(dataDir);
+    if (isThere) throw notEmptyError(dataDir);
   }
-  await refuseForeignData(dataDir, nodeName);
+  await rejectForeignData(dataDir, nodeName);
 }
 
 /** Plans a new single-node cluster from a verified backup, without writing anything. */
@@ -82,7 +82,7 @@ export async function restoreData(
     throw diskError(dataDir, error);
   });
   await withStorage(dataDir, nodeName, async ({ storage, firstStart }) => {
-    if (!firstStart) throw notEmpty(dataDir);
+    if (!firstStart) throw notEmptyError(dataDir);
     try {
       await markRestored(dataDir, plan.cluster.id);
       await writeCluster(storage, plan);
@@ -90,7 +90,7 @@ export async function restoreData(
       for (const part of dataParts) await rm(join(dataDir, part), { recursive: true, force: true });
       throw diskError(dataDir, error);
     }
-    await leaveAuditRecord(dataDir, {
+    await writeOfflineAuditRecord(dataDir, {
       node: nodeName,
       cluster: plan.cluster.id,
       revision: plan.state.revision,
@@ -112,7 +112,7 @@ async function writeCluster(storage: Storage, { cluster, snapshot, state }: Reco
   await storage.write({ sequence: 2, entries: [], resetTo: snapshot, hardState });
 }
 
-function notEmpty(dataDir: string): MokvError {
+function notEmptyError(dataDir: string): MokvError {
   return new MokvError('ALREADY_EXISTS', `${dataDir} already contains node data`, {
     hint: "nothing was changed; stop the node and move the data away, or restore into the running cluster with 'mokv snapshot restore'",
   });

@@ -1,5 +1,5 @@
 import { setImmediate, promises as timers } from 'node:timers';
-import { Crowd } from './crowd.ts';
+import { ConnectionScheduler } from './connection-scheduler.ts';
 
 export const pacing = {
   /** How long a task may block the event loop before yielding (one time slice). Its last step may overrun. */
@@ -35,7 +35,7 @@ const limits = {
    */
   workMsMin: 4,
   /** Number of steps between clock checks. */
-  stepsPerLook: 64,
+  stepsPerClockCheck: 64,
 } as const;
 
 /**
@@ -49,7 +49,7 @@ export type Priority = 'call' | 'bulk' | 'background';
 export class Pacer {
   /** Monotonic milliseconds. */
   readonly now: () => number;
-  readonly crowd = new Crowd();
+  readonly connectionScheduler = new ConnectionScheduler();
   /** The `heavyStep` queue of each caller that ran a step in this event loop tick or has one pending. */
   readonly #callers = new Map<string, HeavySteps>();
   #lastCallMs = Number.NEGATIVE_INFINITY;
@@ -75,7 +75,7 @@ export class Pacer {
     return this.#calls * Math.max(1 - (nowMs - this.#lastCallMs) / limits.activeMs, 0);
   }
 
-  get areOthersActive(): boolean {
+  get hasForegroundTraffic(): boolean {
     return this.now() - this.#lastCallMs < limits.activeMs;
   }
 
@@ -138,7 +138,7 @@ export class Slices {
   /** Counts a step and returns whether the time slice is used up. Pass a higher count for an expensive step. */
   isOver(steps = 1): boolean {
     this.#steps += steps;
-    if (this.#steps < limits.stepsPerLook) return false;
+    if (this.#steps < limits.stepsPerClockCheck) return false;
     this.#steps = 0;
     return this.#pacer.now() >= this.#endMs;
   }
@@ -164,31 +164,31 @@ function busyMs(): number {
 class HeavySteps {
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
-  readonly #ended: () => void;
+  readonly #onIdle: () => void;
   #sliceEndMs: number | undefined;
-  #isTaking = false;
+  #isDraining = false;
 
-  constructor(now: () => number, ended: () => void) {
+  constructor(now: () => number, onIdle: () => void) {
     this.#now = now;
-    this.#ended = ended;
+    this.#onIdle = onIdle;
     setImmediate(() => this.#nextSlice());
   }
 
   next(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#waiting.push(resolve);
-    if (!this.#isTaking) void this.#take();
+    if (!this.#isDraining) void this.#drain();
     return promise;
   }
 
-  async #take(): Promise<void> {
-    this.#isTaking = true;
+  async #drain(): Promise<void> {
+    this.#isDraining = true;
     while (this.#waiting.length > 0 && this.#hasTime()) {
       this.#waiting.shift()?.();
       // Wait for the microtask queue to drain, so that the step's promise continuations count against the time slice.
       await new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve)));
     }
-    this.#isTaking = false;
+    this.#isDraining = false;
   }
 
   #hasTime(): boolean {
@@ -199,11 +199,11 @@ class HeavySteps {
 
   #nextSlice(): void {
     if (this.#waiting.length === 0) {
-      this.#ended();
+      this.#onIdle();
       return;
     }
     this.#sliceEndMs = undefined;
     setImmediate(() => this.#nextSlice());
-    void this.#take();
+    void this.#drain();
   }
 }

@@ -1,7 +1,7 @@
 import { invariant } from '../../shared/invariant.ts';
-import { logRoomOf } from './compaction.ts';
+import { logCapacityOf } from './compaction.ts';
 import { type Entry, entryTypes, noBytes } from './entry.ts';
-import { endBlankness, withholdsSuccess } from './membership/blank.ts';
+import { clearBlankIfSafe, withholdsSuccess } from './membership/blank.ts';
 import type { AppendEntries } from './messages.ts';
 import { rejectionTo, responseTo } from './responses.ts';
 import { followLeader, resetElectionTimer } from './role.ts';
@@ -23,35 +23,35 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
   }
   const follower = followLeader(state, request);
   const lastLogIndex = log.lastIndex;
-  const answer = {
+  const baseResponse = {
     ...responseTo(state, request),
     type: 'appendEntriesResponse',
     lastLogIndex,
   } as const;
   if (!matches(state, request)) {
-    outbox.send({ ...answer, success: false, noRetryBackoff: true });
+    outbox.send({ ...baseResponse, success: false, noRetryBackoff: true });
     return;
   }
   resetElectionTimer(state, follower);
   if (request.heartbeat) {
-    outbox.send({ ...answer, ...onHeartbeat(state, request), noRetryBackoff: false });
+    outbox.send({ ...baseResponse, ...onHeartbeat(state, request), noRetryBackoff: false });
     return;
   }
-  const provedIndex = request.prevLogIndex + request.entries.length;
-  if (provedIndex > lastLogIndex && logRoomOf(state) === 'none') {
+  const matchedIndex = request.prevLogIndex + request.entries.length;
+  if (matchedIndex > lastLogIndex && logCapacityOf(state) === 'none') {
     // The log is full. The leader resends the entries after a backoff.
-    outbox.send({ ...answer, success: false, noRetryBackoff: false });
+    outbox.send({ ...baseResponse, success: false, noRetryBackoff: false });
     return;
   }
   appendMissing(state, request.entries);
   // Commit no further than this request's last entry: the log may hold entries from an older term after it (raft-wire
   // §7).
-  state.commitIndex = Math.max(state.commitIndex, Math.min(request.leaderCommit, provedIndex));
+  state.commitIndex = Math.max(state.commitIndex, Math.min(request.leaderCommit, matchedIndex));
   invariant(state.commitIndex <= log.lastIndex, 'the commit index is within the log');
-  endBlankness(state, request);
+  clearBlankIfSafe(state, request);
   const success = !withholdsSuccess(state, request);
-  const response = { ...answer, success, noRetryBackoff: false };
-  outbox.promise(response, persistence.sequenceOf(provedIndex));
+  const response = { ...baseResponse, success, noRetryBackoff: false };
+  outbox.sendWhenDurable(response, persistence.sequenceOf(matchedIndex));
 }
 
 /**
@@ -125,7 +125,7 @@ export function reportConfiguration(state: RaftState): void {
 /**
  * Appends entries of the leader's own term and returns the index of the first (Raft paper §5.3).
  */
-export function appendOwn(
+export function appendAsLeader(
   state: RaftState,
   leadership: Leadership,
   contents: readonly (Pick<Entry, 'type' | 'data'> & Partial<Pick<Entry, 'extensions'>>)[],

@@ -20,7 +20,7 @@ class Cluster {
   readonly a = this.#core('a', logBytes);
   readonly b = this.#core('b', 100 * logBytes);
   readonly c: Raft;
-  #underWay: RaftMessage[] = [];
+  #inFlight: RaftMessage[] = [];
 
   constructor(logBytesOfC = 100 * logBytes) {
     this.c = this.#core('c', logBytesOfC);
@@ -51,12 +51,12 @@ class Cluster {
     for (const raft of [this.a, this.b, this.c]) {
       raft.sendCommit(raft.commitIndex);
       const { messages } = raft.takeOutput();
-      this.#underWay.push(...messages);
+      this.#inFlight.push(...messages);
       const write = raft.takeWrite();
       if (write && raft !== this.hanging) raft.written(write.sequence, this.now);
     }
-    for (const message of this.#underWay.splice(0)) {
-      if (this.holds(message)) this.#underWay.push(message);
+    for (const message of this.#inFlight.splice(0)) {
+      if (this.holds(message)) this.#inFlight.push(message);
       else {
         if (message.type === 'installSnapshot') this.snapshotsSent += 1;
         this[message.to as 'a'].step(message, this.now);
@@ -129,9 +129,9 @@ describe.each([
   it('does not delay large commands, before or after it needs a snapshot', () => {
     const cluster = faultyCluster();
     for (let round = 0; round < 3; round += 1) {
-      while (cluster.a.logRoom !== 'reserve') cluster.write(1);
+      while (cluster.a.logCapacity !== 'reserve') cluster.write(1);
       cluster.snapshot(cluster.a);
-      expect(cluster.a.logRoom).toBe('ample');
+      expect(cluster.a.logCapacity).toBe('ample');
     }
   });
 
@@ -139,7 +139,7 @@ describe.each([
     const cluster = faultyCluster();
     for (let n = 0; n < 80; n += 1) cluster.write(1);
     cluster.snapshot(cluster.a);
-    expect(cluster.a.logRoom).toBe('short');
+    expect(cluster.a.logCapacity).toBe('short');
   });
 });
 
@@ -163,9 +163,9 @@ describe('a peer that gets a snapshot under steady writes', () => {
     cluster.snapshot(cluster.a);
     cluster.write(50);
     cluster.pass(ms);
-    expect(cluster.a.logRoom).toBe(room);
+    expect(cluster.a.logCapacity).toBe(room);
     expect(snapshotsUntilCurrent(cluster)).toBe(snapshots);
-    expect(cluster.a.logRoom).toBe('ample');
+    expect(cluster.a.logCapacity).toBe('ample');
   });
 
   it('is not waited for again after a wait times out', () => {
@@ -173,9 +173,9 @@ describe('a peer that gets a snapshot under steady writes', () => {
     const crowd = () => {
       cluster.write(40);
       cluster.snapshot(cluster.a);
-      while (cluster.a.logRoom === 'ample') cluster.write(1);
+      while (cluster.a.logCapacity === 'ample') cluster.write(1);
       cluster.write(26);
-      return cluster.a.logRoom;
+      return cluster.a.logCapacity;
     };
     expect(crowd()).toBe('reserve');
     cluster.pass(3500);
@@ -190,7 +190,7 @@ describe('a peer that gets a snapshot under steady writes', () => {
     cluster.write(60);
     cluster.snapshot(cluster.a);
     cluster.write(45);
-    expect(cluster.a.logRoom).toBe('ample');
+    expect(cluster.a.logCapacity).toBe('ample');
   });
 });
 
@@ -199,20 +199,20 @@ it('leaves small commands their reserve when the limit falls below the size of t
   const { a } = cluster;
   cluster.write(50);
   a.limitLog(logBytes / 4);
-  expect(a.logRoom).toBe('reserve');
+  expect(a.logCapacity).toBe('reserve');
   cluster.write(10);
   a.limitLog(logBytes / 4);
-  expect(a.logRoom).toBe('none');
+  expect(a.logCapacity).toBe('none');
   cluster.snapshot(a);
   a.limitLog(logBytes / 4);
-  expect([a.logRoom, a.settings.logBytesMax]).toEqual(['ample', logBytes / 4]);
+  expect([a.logCapacity, a.settings.logBytesMax]).toEqual(['ample', logBytes / 4]);
 });
 
 describe('a follower with less memory than its leader', () => {
   it('accepts only the entries that fit until it has saved a snapshot', () => {
     const cluster = new Cluster(logBytes / 10);
     for (let n = 0; n < 15; n += 1) cluster.write(1);
-    expect(cluster.c.logRoom).toBe('none');
+    expect(cluster.c.logCapacity).toBe('none');
     expect(cluster.c.status(cluster.now).lastIndex).toBe(cluster.a.commitIndex - 5);
     cluster.snapshot(cluster.c);
     expect(snapshotsUntilCurrent(cluster)).toBe(0);

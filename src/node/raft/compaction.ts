@@ -1,25 +1,25 @@
-import { diskMs, isSilent, isUnreached, stallMs } from './current.ts';
+import { diskMs, isReplicationStalled, isSilent, stallMs } from './freshness.ts';
 import type { Progress } from './progress.ts';
 import type { RaftState } from './state.ts';
 
 const limits = {
-  /** The fractions of `logBytesMax` at which the log enters the `short` and `reserve` states of `LogRoom`. */
+  /** The fractions of `logBytesMax` at which the log enters the `short` and `reserve` states of `LogCapacity`. */
   shortShare: 5 / 8,
   reserveShare: 7 / 8,
   /**
    * After timing out while waiting for a lagging peer to catch up, the leader does not wait again for this multiple of
    * the timeout. This keeps a persistently slow peer from throttling writes.
    */
-  restPerWait: 4,
+  cooldownFactor: 4,
 } as const;
 
 /**
  * The in-memory log's remaining capacity (docs/internals/decisions.md, "Bounded in-memory log"). At `short`, a snapshot
  * is urgent. At `reserve`, only small commands are accepted. At `none`, all commands wait for a snapshot.
  */
-export type LogRoom = 'ample' | 'short' | 'reserve' | 'none';
+export type LogCapacity = 'ample' | 'short' | 'reserve' | 'none';
 
-export function logRoomOf({ log, settings, commitIndex, snapshot }: RaftState): LogRoom {
+export function logCapacityOf({ log, settings, commitIndex, snapshot }: RaftState): LogCapacity {
   const share = log.memoryBytes / settings.logBytesMax;
   if (share < limits.shortShare) return 'ample';
   // If nothing was committed since the last snapshot, keep accepting entries: a new snapshot would free no space, and
@@ -47,7 +47,7 @@ export function limitLog(state: RaftState, wantedBytes: number): void {
  * writes.
  */
 export function compactLog(state: RaftState): void {
-  if (isCrowded(state)) makeRoom(state);
+  if (isLogNearlyFull(state)) reclaimLogSpace(state);
   else deleteBefore(state, Math.min(firstTrailing(state), firstNeeded(state)));
 }
 
@@ -56,20 +56,20 @@ export function compactLog(state: RaftState): void {
  * time to catch up, during which large commands are blocked. No space is freed during that time: new writes would
  * refill it, and a peer that is no faster than the others would never catch up.
  */
-export function makeRoom(state: RaftState): void {
-  if (!isCrowded(state)) return;
+export function reclaimLogSpace(state: RaftState): void {
+  if (!isLogNearlyFull(state)) return;
   const { catchUp, now, log, settings } = state;
   const first = firstTrailing(state);
-  const mayWait = now >= catchUp.restsUntil && log.memoryBytes < settings.logBytesMax;
+  const mayWait = now >= catchUp.cooldownUntil && log.memoryBytes < settings.logBytesMax;
   if (mayWait && firstNeeded(state, (peer) => canCatchUp(state, peer)) < first) {
-    catchUp.waitsSince ??= now;
-    if (now - catchUp.waitsSince < catchUp.waitMs) return;
-    catchUp.restsUntil = now + limits.restPerWait * catchUp.waitMs;
+    catchUp.waitingSince ??= now;
+    if (now - catchUp.waitingSince < catchUp.waitMs) return;
+    catchUp.cooldownUntil = now + limits.cooldownFactor * catchUp.waitMs;
   }
   deleteBefore(state, first);
 }
 
-function isCrowded({ log, settings }: RaftState): boolean {
+function isLogNearlyFull({ log, settings }: RaftState): boolean {
   return log.memoryBytes >= limits.reserveShare * settings.logBytesMax;
 }
 
@@ -94,10 +94,10 @@ function firstNeeded(state: RaftState, includes: (peer: Progress) => boolean = (
 
 /** Whether a lagging peer can be expected to catch up: neither replication to it nor its disk is stalled. */
 function canCatchUp(state: RaftState, peer: Progress): boolean {
-  return !isUnreached(state, peer) && diskMs(peer) < stallMs(state);
+  return !isReplicationStalled(state, peer) && diskMs(peer) < stallMs(state);
 }
 
 function deleteBefore({ log, persistence, catchUp }: RaftState, first: number): void {
-  catchUp.waitsSince = undefined;
+  catchUp.waitingSince = undefined;
   if (first > log.firstIndex) persistence.compactThrough(first - 1);
 }

@@ -1,8 +1,8 @@
 import { invariant } from '../../shared/invariant.ts';
-import { appendOwn } from './append.ts';
+import { appendAsLeader } from './append.ts';
 import { isInGrace, nextElectionAt } from './clock.ts';
-import { measureLag } from './current.ts';
 import { entryTypes, noBytes } from './entry.ts';
+import { measureLag } from './freshness.ts';
 import { mayVote } from './membership/blank.ts';
 import { clusterInLog } from './membership/cluster.ts';
 import {
@@ -22,9 +22,9 @@ import {
   type Candidate,
   knownLeader,
   type Leadership,
-  type Poll,
   type RaftState,
   requestTo,
+  type VoteTally,
 } from './state.ts';
 
 const limits = {
@@ -43,7 +43,7 @@ const limits = {
    */
   abstainWriteMsMax: 15_000,
   /** Interval between a candidate's repeated vote requests, in election timeouts. */
-  askAgainTimeouts: 0.5,
+  voteRetryTimeouts: 0.5,
 } as const;
 
 /**
@@ -63,7 +63,7 @@ export function leaderDisconnected(state: RaftState, id: ServerId): void {
 export function tickElection(state: RaftState): void {
   const { role } = state;
   if (role.type === 'leader' || isInGrace(state)) return;
-  if (role.type === 'candidate' && role.votes !== undefined) askAgain(state, role.votes);
+  if (role.type === 'candidate' && role.votes !== undefined) resendVoteRequests(state, role.votes);
   if (state.now < role.electionAt) return;
   // Do not campaign while this node's vote is still being written to disk. `onWritten` restarts the election timer.
   if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;
@@ -79,10 +79,10 @@ export function tickElection(state: RaftState): void {
  * Resends vote requests, because a request can time out while the voter persists its vote to a slow disk. The voter
  * then repeats its response.
  */
-function askAgain(state: RaftState, votes: Poll): void {
+function resendVoteRequests(state: RaftState, votes: VoteTally): void {
   const { now, settings, persistence } = state;
-  if (now - votes.askedAt < limits.askAgainTimeouts * settings.electionTimeoutMs) return;
-  if (persistence.isVoteDurable) askForVotes(state, votes, false);
+  if (now - votes.askedAt < limits.voteRetryTimeouts * settings.electionTimeoutMs) return;
+  if (persistence.isVoteDurable) sendVoteRequests(state, votes, false);
 }
 
 /**
@@ -96,21 +96,21 @@ function askAgain(state: RaftState, votes: Poll): void {
  */
 export function mayCampaign(state: RaftState): boolean {
   const { writingMs } = state.persistence.writeTimes(state.now);
-  const isFit = mayVote(state) && !state.isRetiring;
-  return isFit && mayLead(state) && writingMs < state.settings.electionTimeoutMs;
+  const isEligible = mayVote(state) && !state.isRetiring;
+  return isEligible && mayLead(state) && writingMs < state.settings.electionTimeoutMs;
 }
 
 /**
  * Whether this node should skip elections because it recently stepped down for lack of progress. It has the longest
  * log, so it would otherwise be re-elected and stall the cluster again.
  */
-function abstains({ now, gaveWay, settings, persistence }: RaftState): boolean {
-  if (gaveWay === undefined) return false;
-  const slowestMs = Math.max(gaveWay.peerWriteMs, persistence.writeTimes(now).lastWriteMs);
+function abstains({ now, lastYield, settings, persistence }: RaftState): boolean {
+  if (lastYield === undefined) return false;
+  const slowestMs = Math.max(lastYield.peerWriteMs, persistence.writeTimes(now).lastWriteMs);
   const writeMs =
-    persistence.term > gaveWay.term ? Math.min(slowestMs, limits.abstainWriteMsMax) : 0;
+    persistence.term > lastYield.term ? Math.min(slowestMs, limits.abstainWriteMsMax) : 0;
   const timeoutsMs = limits.abstainTimeouts * settings.electionTimeoutMs;
-  return now - gaveWay.at < timeoutsMs + limits.abstainWrites * writeMs;
+  return now - lastYield.at < timeoutsMs + limits.abstainWrites * writeMs;
 }
 
 function mayLead({ id, membership, commitIndex }: RaftState): boolean {
@@ -134,11 +134,11 @@ function campaign(state: RaftState, cause: string): void {
  */
 function preVote(state: RaftState, cause: string): void {
   const votes = state.role.type === 'candidate' ? state.role.votes : undefined;
-  if (votes !== undefined) askForVotes(state, votes, false);
-  const preVotes = newPoll(state);
+  if (votes !== undefined) sendVoteRequests(state, votes, false);
+  const preVotes = newTally(state);
   const term = state.persistence.term + 1;
   const candidacy = candidacyOf(state);
-  for (const voter of unanswered(state, preVotes)) {
+  for (const voter of pendingVoters(state, preVotes)) {
     state.outbox.send({ ...requestTo(state, voter), ...candidacy, type: 'preVote', term });
   }
   becomeCandidate(state, { votes, preVotes }, { cause, isHandover: false });
@@ -157,8 +157,8 @@ export function requestVotes(
   const term = state.persistence.term + 1;
   state.persistence.setHardState({ term, votedFor: state.id, votedForAddress: state.address });
   state.outbox.withdrawOlderTerms(term);
-  const votes = newPoll(state);
-  askForVotes(state, votes, leadershipTransfer);
+  const votes = newTally(state);
+  sendVoteRequests(state, votes, leadershipTransfer);
   becomeCandidate(state, { votes, preVotes: undefined }, { cause, isHandover: leadershipTransfer });
 }
 
@@ -168,22 +168,22 @@ export function requestVotes(
  * they advertise is durable, because a voter repeats its vote without rechecking the log, even after the candidate has
  * crashed.
  */
-function askForVotes(state: RaftState, votes: Poll, leadershipTransfer: boolean): void {
+function sendVoteRequests(state: RaftState, votes: VoteTally, leadershipTransfer: boolean): void {
   const candidacy = { ...candidacyOf(state), type: 'requestVote', leadershipTransfer } as const;
   const after = state.persistence.sequenceOf(state.log.lastIndex);
   votes.askedAt = state.now;
-  for (const voter of unanswered(state, votes)) {
+  for (const voter of pendingVoters(state, votes)) {
     state.outbox.hold({ ...requestTo(state, voter), ...candidacy }, after);
   }
 }
 
-function newPoll({ nextRpcId, now }: RaftState): Poll {
-  return { firstRpcId: nextRpcId, askedAt: now, answers: new Map() };
+function newTally({ nextRpcId, now }: RaftState): VoteTally {
+  return { firstRpcId: nextRpcId, askedAt: now, responses: new Map() };
 }
 
-function unanswered({ id, membership }: RaftState, { answers }: Poll): readonly Server[] {
+function pendingVoters({ id, membership }: RaftState, { responses }: VoteTally): readonly Server[] {
   const voters = votersOf(membership.configuration);
-  return voters.filter((voter) => voter.id !== id && !answers.has(voter.id));
+  return voters.filter((voter) => voter.id !== id && !responses.has(voter.id));
 }
 
 /**
@@ -214,9 +214,9 @@ function count(
   kind: 'votes' | 'preVotes',
   { from, rpcId, granted }: PreVoteResponse | RequestVoteResponse,
 ): void {
-  const poll = state.role.type === 'candidate' ? state.role[kind] : undefined;
-  if (poll === undefined || rpcId < poll.firstRpcId || rpcId >= state.nextRpcId) return;
-  poll.answers.set(from, granted || poll.answers.get(from) === true);
+  const tally = state.role.type === 'candidate' ? state.role[kind] : undefined;
+  if (tally === undefined || rpcId < tally.firstRpcId || rpcId >= state.nextRpcId) return;
+  tally.responses.set(from, granted || tally.responses.get(from) === true);
   countVotes(state);
 }
 
@@ -240,11 +240,11 @@ export function onWritten(state: RaftState, sequence: WriteSequence): void {
 function countVotes(state: RaftState): void {
   const { role, persistence, membership } = state;
   if (role.type !== 'candidate' || !persistence.isVoteDurable) return;
-  const isWon = (poll: Poll | undefined): boolean =>
-    poll !== undefined &&
+  const isWon = (tally: VoteTally | undefined): boolean =>
+    tally !== undefined &&
     hasQuorum(
       membership.configuration,
-      (voter) => voter === state.id || poll.answers.get(voter) === true,
+      (voter) => voter === state.id || tally.responses.get(voter) === true,
     );
   if (isWon(role.votes)) becomeLeader(state);
   else if (isWon(role.preVotes)) requestVotes(state, 'it would win', { leadershipTransfer: false });
@@ -287,6 +287,6 @@ function becomeLeader(state: RaftState): void {
   const cause = 'a majority voted for it';
   outbox.report({ type: 'roleChanged', role: 'leader', term: persistence.term, cause });
   syncPeers(state, leadership);
-  appendOwn(state, leadership, [{ type: entryTypes.noop, data: noBytes }]);
+  appendAsLeader(state, leadership, [{ type: entryTypes.noop, data: noBytes }]);
   measureLag(state, leadership);
 }

@@ -1,10 +1,10 @@
 import { majorityOf } from '../../shared/cluster/majority.ts';
-import { commitBound } from './current.ts';
+import { commitBound } from './freshness.ts';
 import { votersOf } from './membership/configuration.ts';
 import { type AppendEntriesResponse, isBusy } from './messages.ts';
 import type { Progress } from './progress.ts';
 import { type Leadership, type RaftState, type ReadRound, requestTo } from './state.ts';
-import { timeoutToTell } from './timeouts.ts';
+import { advertisedTimeout } from './timeouts.ts';
 
 const limits = {
   /** Maximum unacknowledged heartbeats per peer. A transport failure or timeout frees the slot. */
@@ -50,10 +50,10 @@ export function askSpares(state: RaftState, leadership: Leadership, round: ReadR
 function takeFastest(state: RaftState, peers: Progress[]): Progress | undefined {
   let fastest = 0;
   let fastestMs = Number.POSITIVE_INFINITY;
-  for (const [place, peer] of peers.entries()) {
+  for (const [position, peer] of peers.entries()) {
     const ms = expectedMs(state, peer);
     if (ms >= fastestMs) continue;
-    fastest = place;
+    fastest = position;
     fastestMs = ms;
   }
   return peers.splice(fastest, 1)[0];
@@ -84,7 +84,7 @@ function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress)
     heartbeat: true,
     commitBound: commitBound(state, leadership),
     paceMs: state.paceMs,
-    electionTimeoutMs: timeoutToTell(state.settings.electionTimeoutMs),
+    electionTimeoutMs: advertisedTimeout(state.settings.electionTimeoutMs),
   });
 }
 
@@ -102,7 +102,7 @@ export function onHeartbeatResponse(
   // needs to determine that it has caught up.
   if (!success) peer.sentCommit = 0;
   peer.writingMs = writingMs;
-  peer.tellsOfDisk = lastWriteMs !== undefined;
+  peer.reportsDiskLatency = lastWriteMs !== undefined;
   peer.lastWriteMs = lastWriteMs ?? peer.lastWriteMs;
   if (isBusy(response)) {
     // Count this as replication progress only if the peer is writing to disk or has reported incoming data twice in

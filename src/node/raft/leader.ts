@@ -1,7 +1,6 @@
 import { isInGrace } from './clock.ts';
 import { advanceCommit } from './commit.ts';
-import { measureLag } from './current.ts';
-import { tickProgress } from './give-way.ts';
+import { measureLag } from './freshness.ts';
 import { askQuorum, tickHeartbeats } from './heartbeat.ts';
 import { raiseClusterVersion } from './membership/cluster.ts';
 import { isVoter } from './membership/configuration.ts';
@@ -12,6 +11,7 @@ import { stepDown } from './role.ts';
 import type { Leadership, RaftState } from './state.ts';
 import { adoptLongestTimeout } from './timeouts.ts';
 import { continueTransfer, tickTransfer } from './transfer.ts';
+import { tickProgress } from './yield-leadership.ts';
 
 /** Processes all input since the last call: advances the commit index, serves reads and replicates. */
 export function advanceLeader(state: RaftState, leadership: Leadership): void {

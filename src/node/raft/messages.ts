@@ -45,7 +45,7 @@ export interface AppendEntries extends Envelope {
   readonly heartbeat: boolean;
   /**
    * mokv heartbeats only: an upper bound on the commit index. The receiver uses it to check whether it is up to date,
-   * never to commit entries (current.ts).
+   * never to commit entries (freshness.ts).
    */
   readonly commitBound?: number | undefined;
   /** The disk write latency of the fastest majority of voters. Set only in heartbeats from mokv leaders. */

@@ -101,7 +101,7 @@ export type RoleName = 'follower' | 'candidate' | 'leader';
 /** How the leader sends to a peer: one request at a time, a bounded window, or a snapshot. */
 export type ProgressState = 'probe' | 'pipeline' | 'snapshot';
 
-export type Refusal =
+export type RaftRejection =
   | { readonly type: 'notLeader'; readonly leader: Leader | undefined }
   /** A leadership transfer is in progress. */
   | { readonly type: 'transferring' }
@@ -127,7 +127,11 @@ const limits = {
 } as const;
 
 /** A message that may be sent only after the state it reports has been persisted. */
-type Pledge = RequestVote | RequestVoteResponse | AppendEntriesResponse | InstallSnapshotResponse;
+type DurableMessage =
+  | RequestVote
+  | RequestVoteResponse
+  | AppendEntriesResponse
+  | InstallSnapshotResponse;
 
 /**
  * Holds back votes and acknowledgments of entries or snapshots until the state they assert is durable (invariant I8 in
@@ -136,7 +140,7 @@ type Pledge = RequestVote | RequestVoteResponse | AppendEntriesResponse | Instal
  */
 export class Outbox {
   readonly #persistence: Persistence;
-  #held: { readonly message: Pledge; readonly after: WriteSequence }[] = [];
+  #held: { readonly message: DurableMessage; readonly after: WriteSequence }[] = [];
   #messages: RaftMessage[] = [];
   #events: RaftEvent[] = [];
   #reads: ReadOutcome[] = [];
@@ -150,12 +154,12 @@ export class Outbox {
   }
 
   /** Sends the response once the current term and vote, and the write `after`, are durable. */
-  promise(response: Exclude<Pledge, RequestVote>, after: WriteSequence = 0): void {
+  sendWhenDurable(response: Exclude<DurableMessage, RequestVote>, after: WriteSequence = 0): void {
     this.hold(response, Math.max(after, this.#persistence.hardStateSequence));
   }
 
   /** Sends the message once the write `after` is durable. */
-  hold(message: Pledge, after: WriteSequence): void {
+  hold(message: DurableMessage, after: WriteSequence): void {
     if (this.#persistence.isDurable(after)) this.send(message);
     else if (this.#held.push({ message, after }) > limits.heldMax) this.#held.shift();
   }
@@ -171,7 +175,7 @@ export class Outbox {
     this.#events.push(event);
   }
 
-  answerRead(outcome: ReadOutcome): void {
+  completeRead(outcome: ReadOutcome): void {
     this.#reads.push(outcome);
   }
 
@@ -182,7 +186,7 @@ export class Outbox {
    */
   withdrawOlderTerms(term: number): void {
     for (const { message } of this.#held.splice(0)) {
-      if (message.type !== 'requestVote') this.send(withdrawn(message, term));
+      if (message.type !== 'requestVote') this.send(toRejection(message, term));
     }
   }
 
@@ -196,7 +200,7 @@ export class Outbox {
 }
 
 /** Returns the rejection that replaces a response from an older term. */
-function withdrawn(response: Exclude<Pledge, RequestVote>, term: number): RaftMessage {
+function toRejection(response: Exclude<DurableMessage, RequestVote>, term: number): RaftMessage {
   switch (response.type) {
     case 'appendEntriesResponse':
       return { ...response, term, success: false, noRetryBackoff: false };

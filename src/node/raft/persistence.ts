@@ -32,7 +32,7 @@ export class Persistence {
   #writtenSequence: WriteSequence = 0;
   #durableIndex: number;
   #handedOverIndex: number;
-  #underWay: { readonly sequence: WriteSequence; index: number; since: number } | undefined;
+  #inFlight: { readonly sequence: WriteSequence; index: number; since: number } | undefined;
   #lastWrite = { ms: 0, endedAt: 0 };
   #pending: Pending = {};
 
@@ -57,7 +57,7 @@ export class Persistence {
   }
 
   writeTimes(now: number): WriteTimes {
-    const since = this.#underWay?.since;
+    const since = this.#inFlight?.since;
     const writingMs = since === undefined ? 0 : Math.max(Math.round(now - since), 1);
     const { ms, endedAt } = this.#lastWrite;
     return { writingMs, lastWriteMs: (since ?? now) - endedAt < limits.lastWriteAgeMs ? ms : 0 };
@@ -68,7 +68,7 @@ export class Persistence {
    * began.
    */
   paused(ms: number): void {
-    if (this.#underWay !== undefined) this.#underWay.since += ms;
+    if (this.#inFlight !== undefined) this.#inFlight.since += ms;
   }
 
   /** Whether the current term and vote are durable. */
@@ -85,8 +85,8 @@ export class Persistence {
   sequenceOf(index: number): WriteSequence {
     invariant(index <= this.log.lastIndex, `entry ${index} is beyond the end of the log`);
     if (index <= this.#durableIndex) return 0;
-    const { sequence, index: underWayIndex } = this.#underWay ?? { sequence: 0, index: 0 };
-    return index <= underWayIndex ? sequence : this.#nextSequence;
+    const { sequence, index: inFlightIndex } = this.#inFlight ?? { sequence: 0, index: 0 };
+    return index <= inFlightIndex ? sequence : this.#nextSequence;
   }
 
   isDurable(sequence: WriteSequence): boolean {
@@ -116,7 +116,7 @@ export class Persistence {
    * Clears the `blank` flag, which marks a node that started with an empty disk, so that the node can vote and
    * acknowledge entries. Those responses are not sent until this change is durable.
    */
-  endBlankness(): void {
+  clearBlank(): void {
     const { blank: _, ...hardState } = this.#hardState;
     this.#replaceHardState(hardState);
   }
@@ -139,7 +139,7 @@ export class Persistence {
     if (index <= this.#handedOverIndex) {
       this.#pending.truncateFrom = Math.min(index, this.#pending.truncateFrom ?? index);
     }
-    this.#lowerMarks(index - 1);
+    this.#lowerWatermarks(index - 1);
   }
 
   compactThrough(index: number): void {
@@ -151,7 +151,7 @@ export class Persistence {
   /** Replaces the log with a snapshot. No entry counts as durable until the reset is written. */
   resetTo(snapshot: SnapshotMeta): void {
     this.log.resetTo(snapshot);
-    this.#lowerMarks(0);
+    this.#lowerWatermarks(0);
     this.#handedOverIndex = snapshot.index;
     this.#pending.resetTo = snapshot;
     delete this.#pending.truncateFrom;
@@ -160,24 +160,24 @@ export class Persistence {
 
   /** Returns all changes since the last write, or undefined if there are none or a write is in flight. */
   takeWrite(now: number): Write | undefined {
-    if (this.#underWay !== undefined || !this.#hasPending()) return undefined;
+    if (this.#inFlight !== undefined || !this.#hasPending()) return undefined;
     const sequence = this.#nextSequence;
     const { lastIndex } = this.log;
     const entries = this.log.slice(this.#handedOverIndex + 1, lastIndex);
     const write = { ...this.#pending, sequence, entries };
     this.#pending = {};
     this.#nextSequence += 1;
-    this.#underWay = { sequence, index: lastIndex, since: now };
+    this.#inFlight = { sequence, index: lastIndex, since: now };
     this.#handedOverIndex = lastIndex;
     return write;
   }
 
   written(sequence: WriteSequence, now: number): void {
-    invariant(this.#underWay?.sequence === sequence, `write ${sequence} is not in flight`);
-    this.#durableIndex = Math.max(this.#durableIndex, this.#underWay.index);
+    invariant(this.#inFlight?.sequence === sequence, `write ${sequence} is not in flight`);
+    this.#durableIndex = Math.max(this.#durableIndex, this.#inFlight.index);
     this.#writtenSequence = sequence;
-    this.#lastWrite = { ms: Math.round(now - this.#underWay.since), endedAt: now };
-    this.#underWay = undefined;
+    this.#lastWrite = { ms: Math.round(now - this.#inFlight.since), endedAt: now };
+    this.#inFlight = undefined;
     invariant(this.#durableIndex <= this.log.lastIndex, 'the durable index is within the log');
   }
 
@@ -191,10 +191,10 @@ export class Persistence {
     return this.#handedOverIndex < this.log.lastIndex || Object.keys(this.#pending).length > 0;
   }
 
-  #lowerMarks(index: number): void {
+  #lowerWatermarks(index: number): void {
     this.#durableIndex = Math.min(this.#durableIndex, index);
     this.#handedOverIndex = Math.min(this.#handedOverIndex, index);
-    if (this.#underWay !== undefined) this.#underWay.index = Math.min(this.#underWay.index, index);
+    if (this.#inFlight !== undefined) this.#inFlight.index = Math.min(this.#inFlight.index, index);
   }
 }
 

@@ -53,7 +53,7 @@ export interface Progress {
    * Whether the peer reports its disk latency. Older versions do not, so their latency is estimated from response
    * times.
    */
-  tellsOfDisk: boolean;
+  reportsDiskLatency: boolean;
   /** The peer's last reported disk latency (`WriteTimes`). */
   writingMs: number;
   lastWriteMs: number;
@@ -61,7 +61,7 @@ export interface Progress {
   busyAt: number;
   /**
    * When replication to the peer last made progress or had nothing to send. Used to detect stalled replication
-   * (give-way.ts).
+   * (yield-leadership.ts).
    */
   servedAt: number;
 
@@ -118,7 +118,7 @@ export function newProgress(
     acceptsHeartbeats: false,
     electionTimeoutMs: undefined,
     contactAt: undefined,
-    tellsOfDisk: false,
+    reportsDiskLatency: false,
     writingMs: 0,
     lastWriteMs: 0,
     busyAt: Number.NEGATIVE_INFINITY,
@@ -141,7 +141,7 @@ export function takeInflight(progress: Progress, rpcId: number): Inflight | unde
 }
 
 /** Records that the peer's log matches up to this index. */
-export function matched(progress: Progress, index: number): void {
+export function recordMatch(progress: Progress, index: number): void {
   progress.matchIndex = Math.max(progress.matchIndex, index);
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
   progress.failures = 0;

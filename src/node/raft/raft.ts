@@ -1,13 +1,12 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { appendOwn } from './append.ts';
+import { appendAsLeader } from './append.ts';
 import { advanceClock, tickClock } from './clock.ts';
 import { takeCommitted, takeRestore } from './commit.ts';
-import { type LogRoom, limitLog, logRoomOf, makeRoom } from './compaction.ts';
-import { isHeldUp } from './current.ts';
+import { type LogCapacity, limitLog, logCapacityOf, reclaimLogSpace } from './compaction.ts';
 import { leaderDisconnected, onWritten, tickElection } from './election.ts';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
-import { noteWrite } from './give-way.ts';
+import { isTooSlowForReads } from './freshness.ts';
 import { askSpares } from './heartbeat.ts';
 import { initialState, type RaftOptions } from './initial-state.ts';
 import { advanceLeader, tickLeader } from './leader.ts';
@@ -26,9 +25,14 @@ import {
 import { onAddressProbed, type ProbeResult } from './membership/relocation.ts';
 import { expulsion, removedMembersAt } from './membership/removed-members.ts';
 import type { InstallSnapshot, RaftMessage } from './messages.ts';
-import type { Leader, Output, Proposed, Refusal } from './output.ts';
+import type { Leader, Output, Proposed, RaftRejection } from './output.ts';
 import type { Write } from './persistence.ts';
-import { askReadIndex, expireForwardedReads, failReadRequest, forwardReads } from './read-index.ts';
+import {
+  expireForwardedReads,
+  failReadRequest,
+  forwardReads,
+  requestReadIndex,
+} from './read-index.ts';
 import { isSnapshotAwaited, onRequestLost, syncPeers } from './replication.ts';
 import { stepDown } from './role.ts';
 import type { RaftSettings } from './settings.ts';
@@ -40,9 +44,15 @@ import {
   type Leadership,
   type RaftState,
 } from './state.ts';
-import { currencyOf, type OwnCurrency, type RaftStatus, statusOf } from './status.ts';
-import { step, willRefuse } from './step.ts';
+import {
+  buildRaftStatus,
+  computeFreshness,
+  type LocalFreshness,
+  type RaftStatus,
+} from './status.ts';
+import { step, willReject } from './step.ts';
 import { beginTransfer, retire, transferLost } from './transfer.ts';
+import { recordWriteLatency } from './yield-leadership.ts';
 
 /**
  * The Raft state machine for one node, with no clock, network or disk access. The driver calls the input methods as
@@ -84,8 +94,8 @@ export class Raft {
   }
 
   /** Whether to skip receiving a snapshot because it is from another cluster or requires a newer version. */
-  willRefuse(request: InstallSnapshot): boolean {
-    return willRefuse(this.#state, request);
+  willReject(request: InstallSnapshot): boolean {
+    return willReject(this.#state, request);
   }
 
   /**
@@ -124,7 +134,7 @@ export class Raft {
   }
 
   /** Appends one entry for each command. No command may be empty. */
-  propose(commands: readonly Uint8Array[], now: number): Proposed | Refusal {
+  propose(commands: readonly Uint8Array[], now: number): Proposed | RaftRejection {
     const state = this.#state;
     advanceClock(state, now);
     invariant(commands.length > 0, 'a proposal has at least one command');
@@ -138,7 +148,7 @@ export class Raft {
     }
     leadership.hasCommands = true;
     const entries = commands.map((data) => ({ type: entryTypes.command, data }));
-    const index = appendOwn(state, leadership, entries);
+    const index = appendAsLeader(state, leadership, entries);
     return { type: 'proposed', term: state.persistence.term, index };
   }
 
@@ -148,7 +158,7 @@ export class Raft {
    */
   readIndex(id: number, now: number): void {
     advanceClock(this.#state, now);
-    askReadIndex(this.#state, id);
+    requestReadIndex(this.#state, id);
   }
 
   /**
@@ -181,9 +191,9 @@ export class Raft {
    */
   get unsentCommit(): number | undefined {
     const { role, commitIndex } = this.#state;
-    const isUntold =
+    const isUnsent =
       role.type === 'leader' && role.commitToSend < commitIndex && role.peers.size > 0;
-    return isUntold ? commitIndex : undefined;
+    return isUnsent ? commitIndex : undefined;
   }
 
   /**
@@ -199,7 +209,7 @@ export class Raft {
   }
 
   /** Proposes a single-server change. Rejected while another change is uncommitted (Raft thesis §4.1). */
-  changeConfiguration(change: ConfigurationChange, now: number): Proposed | Refusal {
+  changeConfiguration(change: ConfigurationChange, now: number): Proposed | RaftRejection {
     const state = this.#state;
     advanceClock(state, now);
     const leadership = writable(state);
@@ -220,7 +230,7 @@ export class Raft {
     const isExpulsion = change.type === 'removeServer' && change.isExpulsion === true;
     const extensions = isExpulsion ? expulsion : noBytes;
     const type = entryTypes.configuration;
-    const index = appendOwn(state, leadership, [{ type, data, extensions }]);
+    const index = appendAsLeader(state, leadership, [{ type, data, extensions }]);
     syncPeers(state, leadership);
     return { type: 'proposed', term: state.persistence.term, index };
   }
@@ -229,7 +239,7 @@ export class Raft {
   transferLeadership(
     target: ServerId | undefined,
     now: number,
-  ): Refusal | { readonly type: 'transferring'; readonly target: ServerId } {
+  ): RaftRejection | { readonly type: 'transferring'; readonly target: ServerId } {
     const state = this.#state;
     advanceClock(state, now);
     const leadership = writable(state);
@@ -263,8 +273,8 @@ export class Raft {
   /**
    * The log's remaining capacity. The driver limits proposals accordingly, and takes a snapshot when the log is full.
    */
-  get logRoom(): LogRoom {
-    return logRoomOf(this.#state);
+  get logCapacity(): LogCapacity {
+    return logCapacityOf(this.#state);
   }
 
   /** Updates the `logBytesMax` setting. */
@@ -294,8 +304,8 @@ export class Raft {
   }
 
   /** Whether a linearizable read would wait much longer here than on the leader. */
-  get isHeldUp(): boolean {
-    return isHeldUp(this.#state);
+  get isTooSlowForReads(): boolean {
+    return isTooSlowForReads(this.#state);
   }
 
   /** The effective settings, with timeouts adjusted to the longest election timeout of any member (timeouts.ts). */
@@ -352,7 +362,7 @@ export class Raft {
     const state = this.#state;
     if (state.role.type === 'leader') advanceLeader(state, state.role);
     if (state.role.type === 'follower') forwardReads(state, state.role);
-    makeRoom(state);
+    reclaimLogSpace(state);
     this.#announceLeader();
     const restore = takeRestore(state);
     const { messages, events, reads } = state.outbox.take();
@@ -370,7 +380,7 @@ export class Raft {
     advanceClock(state, now);
     state.persistence.written(sequence, state.now);
     state.outbox.release();
-    noteWrite(state);
+    recordWriteLatency(state);
     onWritten(state, sequence);
   }
 
@@ -400,12 +410,12 @@ export class Raft {
   }
 
   /** A cheaper alternative to reading this from `status()`. */
-  currency(now: number): OwnCurrency {
-    return currencyOf(this.#state, now);
+  freshness(now: number): LocalFreshness {
+    return computeFreshness(this.#state, now);
   }
 
   status(now: number): RaftStatus {
-    return statusOf(this.#state, now);
+    return buildRaftStatus(this.#state, now);
   }
 
   #announceLeader(): void {
@@ -423,7 +433,7 @@ export class Raft {
 }
 
 /** Returns the leader state if this node can accept new entries, or a rejection otherwise. */
-function writable(state: RaftState): Leadership | Refusal {
+function writable(state: RaftState): Leadership | RaftRejection {
   if (state.role.type !== 'leader') return { type: 'notLeader', leader: knownLeader(state) };
   return state.role.transfer === undefined ? state.role : { type: 'transferring' };
 }

@@ -18,7 +18,7 @@ const limits = {
 } as const;
 
 /** Requests a read index. The outcome appears in a later output (Raft thesis §6.4). */
-export function askReadIndex(state: RaftState, id: number): void {
+export function requestReadIndex(state: RaftState, id: number): void {
   const { role, outbox } = state;
   const waiting = role.type === 'candidate' ? 0 : role.reads.waiting.length;
   if (role.type === 'leader' && waiting < limits.waitingMax) {
@@ -26,7 +26,7 @@ export function askReadIndex(state: RaftState, id: number): void {
   } else if (role.type === 'follower' && role.leader !== undefined && waiting < limits.waitingMax) {
     role.reads.waiting.push(id);
   } else {
-    outbox.answerRead({ id, type: 'failed', leader: undefined });
+    outbox.completeRead({ id, type: 'failed', leader: undefined });
   }
 }
 
@@ -88,7 +88,7 @@ export function finishReadRound(state: RaftState, leadership: Leadership): void 
 
 function confirm(state: RaftState, read: Read, index: number): void {
   const { outbox } = state;
-  if (read.type === 'local') outbox.answerRead({ id: read.id, type: 'confirmed', index });
+  if (read.type === 'local') outbox.completeRead({ id: read.id, type: 'confirmed', index });
   else outbox.send({ ...responseTo(state, read.request), type: 'readIndexResponse', index });
 }
 
@@ -100,7 +100,7 @@ export function failLeaderReads(
 ): void {
   const { reads } = leadership;
   for (const read of [...(reads.round?.reads ?? []), ...reads.waiting]) {
-    if (read.type === 'local') state.outbox.answerRead({ id: read.id, type: 'failed', leader });
+    if (read.type === 'local') state.outbox.completeRead({ id: read.id, type: 'failed', leader });
     else state.outbox.send(rejectionTo(state, read.request));
   }
   reads.round = undefined;
@@ -124,7 +124,7 @@ export function onReadIndexResponse(state: RaftState, response: ReadIndexRespons
   const answered = response.index > 0 && response.term === state.persistence.term;
   if (answered) {
     for (const id of role.reads.request.ids) {
-      state.outbox.answerRead({ id, type: 'confirmed', index: response.index });
+      state.outbox.completeRead({ id, type: 'confirmed', index: response.index });
     }
     role.reads.request = undefined;
   } else {
@@ -141,7 +141,7 @@ export function expireForwardedReads(state: RaftState): void {
 /** Fails the reads in the in-flight request after it was lost or rejected. */
 export function failReadRequest(state: RaftState, follower: Follower): void {
   for (const id of follower.reads.request?.ids ?? []) {
-    state.outbox.answerRead({ id, type: 'failed', leader: follower.leader });
+    state.outbox.completeRead({ id, type: 'failed', leader: follower.leader });
   }
   follower.reads.request = undefined;
 }
@@ -154,7 +154,7 @@ export function failForwardedReads(
 ): void {
   const { reads } = follower;
   for (const id of [...(reads.request?.ids ?? []), ...reads.waiting]) {
-    state.outbox.answerRead({ id, type: 'failed', leader });
+    state.outbox.completeRead({ id, type: 'failed', leader });
   }
   reads.request = undefined;
   reads.waiting = [];

@@ -1,10 +1,16 @@
 import { invariant } from '../../shared/invariant.ts';
-import { appendOwn } from './append.ts';
+import { appendAsLeader } from './append.ts';
 import { entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
 import { onHeartbeatResponse } from './heartbeat.ts';
 import type { AppendEntriesResponse, InstallSnapshotResponse } from './messages.ts';
 import type { ProgressState } from './output.ts';
-import { type Inflight, matched, newProgress, type Progress, takeInflight } from './progress.ts';
+import {
+  type Inflight,
+  newProgress,
+  type Progress,
+  recordMatch,
+  takeInflight,
+} from './progress.ts';
 import { type Leadership, type RaftState, requestTo } from './state.ts';
 
 const limits = {
@@ -69,7 +75,7 @@ function sendEntries(state: RaftState, peer: Progress): void {
     leaderCommit,
     heartbeat: false,
   });
-  sent(state, peer, { rpcId: request.rpcId, prevLogIndex, lastIndex });
+  trackInflight(state, peer, { rpcId: request.rpcId, prevLogIndex, lastIndex });
   peer.sentCommit = Math.max(peer.sentCommit, leaderCommit);
   if (peer.state === 'pipeline') peer.nextIndex = lastIndex + 1;
 }
@@ -81,14 +87,14 @@ function sendSnapshot(state: RaftState, peer: Progress): void {
   setProgressState(state, peer, 'snapshot');
   const request = requestTo(state, peer);
   state.outbox.send({ ...request, type: 'installSnapshot', snapshot });
-  sent(state, peer, {
+  trackInflight(state, peer, {
     rpcId: request.rpcId,
     prevLogIndex: snapshot.index,
     lastIndex: snapshot.index,
   });
 }
 
-function sent(
+function trackInflight(
   state: RaftState,
   peer: Progress,
   request: Pick<Inflight, 'rpcId' | 'prevLogIndex' | 'lastIndex'>,
@@ -110,25 +116,25 @@ export function onAppendResponse(
   }
   const request = takeInflight(peer, response.rpcId);
   if (request === undefined) return;
-  if (!peer.tellsOfDisk && response.success && request.lastIndex > request.prevLogIndex) {
+  if (!peer.reportsDiskLatency && response.success && request.lastIndex > request.prevLogIndex) {
     peer.lastWriteMs = Math.round(state.now - Math.min(peer.servedAt, request.sentAt));
   }
   peer.servedAt = state.now;
-  if (response.success) accepted(state, peer, request);
-  else rejected(state, peer, request, response);
+  if (response.success) onAppendAccepted(state, peer, request);
+  else onAppendRejected(state, peer, request, response);
 }
 
-function accepted(state: RaftState, peer: Progress, request: Inflight): void {
+function onAppendAccepted(state: RaftState, peer: Progress, request: Inflight): void {
   invariant(
     request.lastIndex <= state.log.lastIndex,
     "acknowledged entries are in the leader's log",
   );
-  matched(peer, request.lastIndex);
+  recordMatch(peer, request.lastIndex);
   setProgressState(state, peer, 'pipeline');
 }
 
 /** Handles a rejected append by backtracking to an index where the logs may match (raft-wire §7). */
-function rejected(
+function onAppendRejected(
   state: RaftState,
   peer: Progress,
   request: Inflight,
@@ -167,7 +173,7 @@ export function onSnapshotResponse(
   peer.servedAt = state.now;
   peer.hasLostSnapshot = false;
   if (response.success) {
-    matched(peer, request.lastIndex);
+    recordMatch(peer, request.lastIndex);
     peer.snapshotFrom = undefined;
     probeFrom(state, peer, peer.nextIndex);
   } else {
@@ -284,7 +290,7 @@ function awaitNewerSnapshot(state: RaftState, peer: Progress, lastLogIndex: numb
   const missing = peer.snapshotFrom - log.lastIndex;
   if (role.type !== 'leader' || missing <= 0 || missing > limits.noopsMax) return;
   const noop = { type: entryTypes.noop, data: noBytes };
-  appendOwn(
+  appendAsLeader(
     state,
     role,
     Array.from({ length: missing }, () => noop),

@@ -1,8 +1,8 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
-import { displacedFrom } from './membership/relocation.ts';
+import { relocatedFrom } from './membership/relocation.ts';
 import type { RaftRequest, RaftResponse } from './messages.ts';
 import { knownCluster, type RaftState } from './state.ts';
-import { timeoutToTell } from './timeouts.ts';
+import { advertisedTimeout } from './timeouts.ts';
 
 /** Builds the rejection for a request, without changing any state. */
 export function rejectionTo(state: RaftState, request: RaftRequest): RaftResponse {
@@ -31,7 +31,7 @@ export function rejectionTo(state: RaftState, request: RaftRequest): RaftRespons
 
 /** Builds the envelope common to all responses, in the current term. */
 export function responseTo(state: RaftState, request: RaftRequest) {
-  const version = versionOf(state);
+  const version = reportedVersion(state);
   return {
     rpcId: request.rpcId,
     from: state.id,
@@ -41,7 +41,7 @@ export function responseTo(state: RaftState, request: RaftRequest) {
     term: state.persistence.term,
     clusterId: knownCluster(state)?.id,
     clusterVersion: version === clusterVersions.first ? undefined : version,
-    electionTimeoutMs: timeoutToTell(state.ownSettings.electionTimeoutMs),
+    electionTimeoutMs: advertisedTimeout(state.ownSettings.electionTimeoutMs),
   };
 }
 
@@ -50,7 +50,7 @@ export function responseTo(state: RaftState, request: RaftRequest) {
  * address reports the cluster's current version instead. It may have been started from a copy of another node's disk,
  * and must not trigger an upgrade that the original node does not support.
  */
-function versionOf(state: RaftState): number {
-  if (displacedFrom(state) === undefined) return state.clusterVersion;
+function reportedVersion(state: RaftState): number {
+  if (relocatedFrom(state) === undefined) return state.clusterVersion;
   return knownCluster(state)?.version ?? clusterVersions.first;
 }

@@ -59,7 +59,7 @@ export function followLeader(state: RaftState, request: AppendEntries | InstallS
   }
   const follower = becomeFollower(state, term, { id, address }, `${id} leads`);
   state.leaderContactAt = state.now;
-  state.gaveWay = undefined;
+  state.lastYield = undefined;
   state.isReportedRemoved = false;
   return follower;
 }

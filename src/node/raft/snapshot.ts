@@ -25,7 +25,7 @@ export function onInstallSnapshot(state: RaftState, request: InstallSnapshot): v
     if (log.termAt(snapshot.index) === snapshot.term) state.commitIndex = snapshot.index;
     else replaceLog(state, snapshot);
   }
-  outbox.promise(
+  outbox.sendWhenDurable(
     { ...responseTo(state, request), type: 'installSnapshotResponse', success: true },
     persistence.sequenceOf(snapshot.index),
   );

@@ -77,7 +77,9 @@ export interface RaftState {
    * When this node yielded leadership for lack of progress, and the slowest peer's write latency at that time. Cleared
    * when another node becomes leader.
    */
-  gaveWay: { readonly at: number; readonly term: number; readonly peerWriteMs: number } | undefined;
+  lastYield:
+    | { readonly at: number; readonly term: number; readonly peerWriteMs: number }
+    | undefined;
   /** When this process started. */
   readonly startedAt: number;
   /** The current time in monotonic milliseconds, as of the latest tick or other input. */
@@ -137,20 +139,20 @@ export interface ForwardedReads {
 export interface Candidate {
   readonly type: 'candidate';
   /** The votes for the current term, if this node is campaigning in it. */
-  readonly votes: Poll | undefined;
+  readonly votes: VoteTally | undefined;
   /**
    * The pre-votes for the next term. While they are collected, current-term votes delayed by slow disks still count.
    */
-  readonly preVotes: Poll | undefined;
+  readonly preVotes: VoteTally | undefined;
   electionAt: number;
 }
 
-export interface Poll {
+export interface VoteTally {
   /** Only responses to this request and to later ones count. */
   readonly firstRpcId: number;
   askedAt: number;
   /** For each voter that has responded, whether it granted the vote. */
-  readonly answers: Map<ServerId, boolean>;
+  readonly responses: Map<ServerId, boolean>;
 }
 
 export interface Leadership {
@@ -205,7 +207,7 @@ export interface ReadRound {
 
 export interface Transfer {
   readonly target: Leader;
-  readonly begunAt: number;
+  readonly startedAt: number;
   /** The highest quorum write latency seen since the transfer began. */
   paceMs: number;
   /**
@@ -233,7 +235,7 @@ export function requestTo(state: RaftState, to: Leader) {
 
 /** Returns the committed identity of this node's cluster. */
 export function knownCluster(state: RaftState): ClusterIdentity | undefined {
-  return whileItCounts(state, state.persistence.hardState.cluster);
+  return effectiveIdentity(state, state.persistence.hardState.cluster);
 }
 
 /**
@@ -242,19 +244,19 @@ export function knownCluster(state: RaftState): ClusterIdentity | undefined {
  */
 function requestedCluster(state: RaftState): ClusterIdentity | undefined {
   const { role } = state;
-  return role.type === 'leader' ? whileItCounts(state, role.cluster) : knownCluster(state);
+  return role.type === 'leader' ? effectiveIdentity(state, role.cluster) : knownCluster(state);
 }
 
 /**
  * Returns `cluster`, or undefined if a multi-node cluster is still at the initial cluster version. At that version the
  * cluster ID is not replicated through the log, so only the node that bootstrapped the cluster has it.
  */
-function whileItCounts(
+function effectiveIdentity(
   { membership }: RaftState,
   cluster: ClusterIdentity | undefined,
 ): ClusterIdentity | undefined {
-  const isFoundersOwn = cluster?.version === clusterVersions.first;
-  return isFoundersOwn && membership.configuration.servers.length > 1 ? undefined : cluster;
+  const isLocalOnly = cluster?.version === clusterVersions.first;
+  return isLocalOnly && membership.configuration.servers.length > 1 ? undefined : cluster;
 }
 
 /** Returns the leader, if this node knows one. */
@@ -281,6 +283,6 @@ export interface CatchUpLimits {
 }
 
 interface CatchUp extends CatchUpLimits {
-  waitsSince: number | undefined;
-  restsUntil: number;
+  waitingSince: number | undefined;
+  cooldownUntil: number;
 }

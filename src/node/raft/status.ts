@@ -1,6 +1,5 @@
 import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
-import { commitBound, isCurrent, isUnreached } from './current.ts';
-import { hasSlowDisk } from './give-way.ts';
+import { commitBound, isReplicationStalled, isWithinLagLimit } from './freshness.ts';
 import { isBlank } from './membership/blank.ts';
 import { type Configuration, type ServerId, serverOf } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
@@ -9,9 +8,10 @@ import type { Leader, ProgressState, RoleName } from './output.ts';
 import type { WriteTimes } from './persistence.ts';
 import type { Progress } from './progress.ts';
 import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
+import { hasSlowDisk } from './yield-leadership.ts';
 
 /** Builds the node status shown to operators. */
-export function statusOf(state: RaftState, now: number): RaftStatus {
+export function buildRaftStatus(state: RaftState, now: number): RaftStatus {
   const { role, persistence, log, membership } = state;
   const peers = role.type === 'leader' ? [...role.peers.values()] : [];
   return {
@@ -20,7 +20,7 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
     leader: knownLeader(state),
     leaderContactMs: leaderContactMs(state, now),
     electionTimeoutMs: state.settings.electionTimeoutMs,
-    ...currencyOf(state, now),
+    ...computeFreshness(state, now),
     disk: { ...persistence.writeTimes(now), isSlow: hasSlowDisk(state) },
     paceMs: state.paceMs,
     uncommittedMs: role.type === 'leader' ? uncommittedMs(state, role, now) : 0,
@@ -37,7 +37,7 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
     logBytes: log.bytes,
     configuration: membership.latest.configuration,
     configurationIndex: membership.latest.configurationIndex,
-    peers: peers.map((peer) => peerStatusOf(state, peer, now)),
+    peers: peers.map((peer) => buildPeerStatus(state, peer, now)),
   };
 }
 
@@ -45,14 +45,14 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
  * Computes how up to date this node is. A node without a leader is never up to date, because it cannot tell what has
  * been committed.
  */
-export function currencyOf(state: RaftState, now: number): OwnCurrency {
+export function computeFreshness(state: RaftState, now: number): LocalFreshness {
   const { role, appliedIndex, lag } = state;
   const hasAll = role.type === 'leader' && appliedIndex >= commitBound(state, role);
   const lagMs = hasAll ? leaderContactMs(state, now) : lag.msAt(now);
   return {
     lagMs,
-    isCurrent: knownLeader(state) !== undefined && isCurrent(state, lagMs),
-    isOutOfTouch: !isCurrent(state, lagMs ?? now - state.startedAt),
+    isCurrent: knownLeader(state) !== undefined && isWithinLagLimit(state, lagMs),
+    isStale: !isWithinLagLimit(state, lagMs ?? now - state.startedAt),
   };
 }
 
@@ -60,7 +60,7 @@ function uncommittedMs({ commitIndex, log }: RaftState, role: Leadership, now: n
   return commitIndex === log.lastIndex ? 0 : now - role.committedAt;
 }
 
-function peerStatusOf(state: RaftState, peer: Progress, now: number): PeerStatus {
+function buildPeerStatus(state: RaftState, peer: Progress, now: number): PeerStatus {
   const lastContactMs = peer.contactAt === undefined ? undefined : now - peer.contactAt;
   // Report a lag of at least the time since the last contact. Even if a disconnected peer has every entry, it has no
   // way to confirm that it is up to date.
@@ -75,9 +75,9 @@ function peerStatusOf(state: RaftState, peer: Progress, now: number): PeerStatus
     lastContactMs,
     acceptsHeartbeats: peer.acceptsHeartbeats,
     lagMs,
-    isCurrent: isCurrent(state, lagMs),
+    isCurrent: isWithinLagLimit(state, lagMs),
     writingMs: peer.writingMs,
-    unreachedMs: isUnreached(state, peer) ? now - peer.servedAt : 0,
+    unreachedMs: isReplicationStalled(state, peer) ? now - peer.servedAt : 0,
   };
 }
 
@@ -102,23 +102,23 @@ function leaderContactMs(state: RaftState, now: number): number | undefined {
   return leaderContactAt === undefined ? undefined : now - leaderContactAt;
 }
 
-export interface Currency {
+export interface NodeFreshness {
   /**
    * The node has applied everything that was committed as of this many milliseconds ago. Undefined if it has not caught
    * up since it started or, for a peer, since this leader was elected.
    */
   readonly lagMs: number | undefined;
-  /** Whether the node is up to date, as defined in current.ts. */
+  /** Whether the node is up to date, as defined in freshness.ts. */
   readonly isCurrent: boolean;
 }
 
 /** How up to date the local node is. */
-export interface OwnCurrency extends Currency {
+export interface LocalFreshness extends NodeFreshness {
   /** Whether the node is stale: it has been behind for longer than an election or its own startup would explain. */
-  readonly isOutOfTouch: boolean;
+  readonly isStale: boolean;
 }
 
-export interface RaftStatus extends OwnCurrency {
+export interface RaftStatus extends LocalFreshness {
   readonly role: RoleName;
   readonly term: number;
   readonly leader: Leader | undefined;
@@ -162,7 +162,7 @@ export interface RaftStatus extends OwnCurrency {
   readonly peers: readonly PeerStatus[];
 }
 
-export interface PeerStatus extends Currency {
+export interface PeerStatus extends NodeFreshness {
   readonly id: ServerId;
   readonly state: ProgressState;
   readonly matchIndex: number;

@@ -8,7 +8,7 @@ import { onAppendEntries } from './append.ts';
 import { onPreVoteResponse, onVoteResponse } from './election.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from './entry.ts';
 import { isForeign, isOutdated, reportForeign } from './membership/cluster.ts';
-import { decodeConfiguration, faultOfConfiguration } from './membership/configuration.ts';
+import { decodeConfiguration, findConfigurationError } from './membership/configuration.ts';
 import {
   isFromRemovedMember,
   noteMemberContact,
@@ -30,7 +30,7 @@ import { rejectionTo } from './responses.ts';
 import { becomeFollower } from './role.ts';
 import { onInstallSnapshot } from './snapshot.ts';
 import type { RaftState } from './state.ts';
-import { onToldTimeout } from './timeouts.ts';
+import { onReportedTimeout } from './timeouts.ts';
 import { onTimeoutNow } from './transfer.ts';
 import { onPreVote, onRequestVote } from './vote.ts';
 
@@ -43,7 +43,7 @@ const limits = {
 
 /** Handles a message. Invalid messages are rejected without changing any state. */
 export function step(state: RaftState, message: RaftMessage): void {
-  const reason = faultOfMessage(state, message);
+  const reason = findMessageError(state, message);
   if (reason !== undefined) {
     state.outbox.report({ type: 'messageRefused', peer: message.from, reason });
     if (isRequest(message)) state.outbox.send(rejectionTo(state, message));
@@ -64,7 +64,7 @@ function handleMessage(state: RaftState, message: RaftMessage): void {
     else handleRequest(state, message);
   } else {
     if (message.isRemovalNotice === true) onRemovalNotice(state, message);
-    onToldTimeout(state, message);
+    onReportedTimeout(state, message);
     handleResponse(state, message);
   }
 }
@@ -73,11 +73,11 @@ function handleMessage(state: RaftState, message: RaftMessage): void {
  * Whether a snapshot would be rejected on arrival. If so, it must not be stored, because the next startup would load it
  * as this node's own.
  */
-export function willRefuse(state: RaftState, request: InstallSnapshot): boolean {
+export function willReject(state: RaftState, request: InstallSnapshot): boolean {
   return (
     isForeign(state, request) ||
     isFromRemovedMember(state, request) ||
-    faultOfVersion(state, request.snapshot.cluster) !== undefined
+    findVersionError(state, request.snapshot.cluster) !== undefined
   );
 }
 
@@ -149,7 +149,11 @@ function showsNewerTerm(response: RaftResponse, term: number): boolean {
 }
 
 /** Runs the callback with the responding peer's progress. Ignores responses from earlier terms. */
-function withPeer(state: RaftState, response: RaftResponse, take: (peer: Progress) => void): void {
+function withPeer(
+  state: RaftState,
+  response: RaftResponse,
+  handle: (peer: Progress) => void,
+): void {
   if (state.role.type !== 'leader' || response.term !== state.persistence.term) return;
   const leadership = state.role;
   const peer = leadership.peers.get(response.from);
@@ -157,7 +161,7 @@ function withPeer(state: RaftState, response: RaftResponse, take: (peer: Progres
   const wasOutdated = isOutdated(leadership, peer);
   const { clusterVersion: version = clusterVersions.first } = response;
   peer.clusterVersion = version;
-  take(peer);
+  handle(peer);
   if (!wasOutdated && isOutdated(leadership, peer)) {
     const needed = leadership.cluster?.version ?? clusterVersions.first;
     state.outbox.report({ type: 'peerOutdated', peer: peer.id, version, needed });
@@ -168,20 +172,20 @@ function withPeer(state: RaftState, response: RaftResponse, take: (peer: Progres
  * Returns why a message is invalid, or undefined. Valid entries can be stored and forwarded. A
  * malformed one crashes Go peers and could take down the whole cluster (raft-wire §8.16).
  */
-function faultOfMessage(state: RaftState, message: RaftMessage): string | undefined {
+function findMessageError(state: RaftState, message: RaftMessage): string | undefined {
   if (message.from === state.id) return "the sender has this node's ID";
   if (message.term > state.persistence.term + limits.termJumpMax) {
     return `term ${message.term} is too far ahead`;
   }
-  if (message.type === 'appendEntries') return faultOfEntries(state, message);
+  if (message.type === 'appendEntries') return findEntriesError(state, message);
   if (message.type === 'installSnapshot') {
     const { snapshot, term } = message;
-    return faultOfSnapshot(snapshot, term) ?? faultOfVersion(state, snapshot.cluster);
+    return findSnapshotError(snapshot, term) ?? findVersionError(state, snapshot.cluster);
   }
   return undefined;
 }
 
-function faultOfEntries(state: RaftState, request: AppendEntries): string | undefined {
+function findEntriesError(state: RaftState, request: AppendEntries): string | undefined {
   if (request.heartbeat && (request.entries.length > 0 || request.prevLogIndex > 0)) {
     return 'heartbeat contains entries';
   }
@@ -193,14 +197,14 @@ function faultOfEntries(state: RaftState, request: AppendEntries): string | unde
     if (entry.term < term || entry.term > request.term) {
       return `entry ${index} has out-of-order term ${entry.term}`;
     }
-    const fault = faultOfEntry(state, entry);
+    const fault = findEntryError(state, entry);
     if (fault !== undefined) return `entry ${index} ${fault}`;
     term = entry.term;
   }
   return undefined;
 }
 
-function faultOfEntry(state: RaftState, entry: Entry): string | undefined {
+function findEntryError(state: RaftState, entry: Entry): string | undefined {
   switch (entry.type) {
     case entryTypes.command:
       return entry.data.length === 0 ? 'is an empty command' : undefined;
@@ -208,18 +212,18 @@ function faultOfEntry(state: RaftState, entry: Entry): string | undefined {
     case entryTypes.barrier:
       return undefined;
     case entryTypes.configuration:
-      return faultOfData(() => decodeConfiguration(entry.data));
+      return findDecodeError(() => decodeConfiguration(entry.data));
     case entryTypes.cluster:
       return (
-        faultOfData(() => decodeClusterIdentity(entry.data)) ??
-        faultOfVersion(state, decodeClusterIdentity(entry.data))
+        findDecodeError(() => decodeClusterIdentity(entry.data)) ??
+        findVersionError(state, decodeClusterIdentity(entry.data))
       );
   }
   // Unreachable according to the types, but the entry is untrusted peer input.
   return `has unknown type ${String(entry.type)}`;
 }
 
-function faultOfData(decode: () => unknown): string | undefined {
+function findDecodeError(decode: () => unknown): string | undefined {
   try {
     decode();
     return undefined;
@@ -232,7 +236,7 @@ function faultOfData(decode: () => unknown): string | undefined {
  * Returns an error message if this build does not support the cluster version. Without this check, the node would apply
  * later entries under an older version's rules.
  */
-function faultOfVersion(
+function findVersionError(
   { clusterVersion }: RaftState,
   cluster: ClusterIdentity | undefined,
 ): string | undefined {
@@ -240,12 +244,12 @@ function faultOfVersion(
   return `requires cluster version ${cluster.version}, but this node supports up to ${clusterVersion}: upgrade mokv`;
 }
 
-function faultOfSnapshot(snapshot: SnapshotMeta, term: number): string | undefined {
+function findSnapshotError(snapshot: SnapshotMeta, term: number): string | undefined {
   if (snapshot.index < 1 || snapshot.term < 1 || snapshot.term > term) {
     return `snapshot has an invalid index or term (index ${snapshot.index}, term ${snapshot.term})`;
   }
   if (snapshot.configurationIndex > snapshot.index)
     return 'snapshot is older than its configuration';
-  const fault = faultOfConfiguration(snapshot.configuration);
+  const fault = findConfigurationError(snapshot.configuration);
   return fault === undefined ? undefined : `snapshot has an invalid configuration: ${fault}`;
 }

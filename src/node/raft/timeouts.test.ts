@@ -19,7 +19,7 @@ class Sites {
   readonly #disks = new Map(ids.map((id) => [id, new RaftDisk()]));
   readonly #random = seededRandom(1);
   readonly #roundTripMs: number;
-  #underWay: { readonly at: number; readonly message: RaftMessage }[] = [];
+  #inFlight: { readonly at: number; readonly message: RaftMessage }[] = [];
   #now = 0;
 
   constructor(roundTripMs: number, timeoutsMs: readonly number[]) {
@@ -49,8 +49,8 @@ class Sites {
 
   pass(ms: number): this {
     for (const end = this.#now + ms; this.#now < end; this.#now += tickMs) {
-      const due = this.#underWay.filter(({ at }) => at <= this.#now);
-      this.#underWay = this.#underWay.slice(due.length);
+      const due = this.#inFlight.filter(({ at }) => at <= this.#now);
+      this.#inFlight = this.#inFlight.slice(due.length);
       for (const { message } of due) this.#deliver(message);
       for (const [id, node] of this.nodes) this.#turn(id, node);
     }
@@ -75,7 +75,7 @@ class Sites {
     for (const sent of messages) {
       const isTold = !this.released.has(sent.from) && !this.released.has(sent.to);
       const message = isTold ? sent : Object.assign(sent, { electionTimeoutMs: undefined });
-      this.#underWay.push({ at: this.#now + this.#roundTripMs / 2, message });
+      this.#inFlight.push({ at: this.#now + this.#roundTripMs / 2, message });
     }
   }
 }

@@ -8,7 +8,7 @@ import type { Leadership, RaftState } from './state.ts';
 // each heartbeat carries the longest (docs/internals/decisions.md, "Shared election timeout").
 
 /** Returns the timeout to put in a message. The default is omitted. */
-export function timeoutToTell(electionTimeoutMs: number): number | undefined {
+export function advertisedTimeout(electionTimeoutMs: number): number | undefined {
   return electionTimeoutMs > electionTimeouts.defaultMs ? electionTimeoutMs : undefined;
 }
 
@@ -17,7 +17,7 @@ export function timeoutToTell(electionTimeoutMs: number): number | undefined {
  * Otherwise, on a slow network, it could win the election and then step down before the first heartbeat response
  * arrives.
  */
-export function onToldTimeout(state: RaftState, response: RaftResponse): void {
+export function onReportedTimeout(state: RaftState, response: RaftResponse): void {
   const { role, membership, settings } = state;
   const { from, electionTimeoutMs = 0 } = response;
   if (role.type === 'leader') {

@@ -1,16 +1,16 @@
 import { invariant } from '../../shared/invariant.ts';
-import { diskMs, isResponsive } from './current.ts';
 import { mayCampaign, requestVotes } from './election.ts';
+import { diskMs, isResponsive } from './freshness.ts';
 import { isVoter, type ServerId, serverOf } from './membership/configuration.ts';
 import type { TimeoutNow } from './messages.ts';
-import type { Refusal } from './output.ts';
+import type { RaftRejection } from './output.ts';
 import type { Progress } from './progress.ts';
 import { responseTo } from './responses.ts';
 import { stepDown } from './role.ts';
 import { type Leadership, type RaftState, requestTo } from './state.ts';
 
 /** The cause logged when a node steps down because it is shutting down. */
-const stops = 'it stops';
+const shutdownCause = 'it stops';
 
 /**
  * Starts a leadership transfer (Raft thesis §3.10). The leader stops accepting entries, and the target catches up and
@@ -21,7 +21,7 @@ export function beginTransfer(
   state: RaftState,
   leadership: Leadership,
   wanted: ServerId | undefined,
-): Refusal | { readonly type: 'transferring'; readonly target: ServerId } {
+): RaftRejection | { readonly type: 'transferring'; readonly target: ServerId } {
   if (leadership.transfer !== undefined) return { type: 'transferring' };
   const target = wanted ?? bestTarget(state, leadership);
   if (target === undefined) return invalid('there is no other voter');
@@ -31,8 +31,8 @@ export function beginTransfer(
   if (server === undefined || !isVoter(configuration, target)) {
     return invalid(`${target} is not a voter`);
   }
-  const { now: begunAt, paceMs } = state;
-  leadership.transfer = { target: server, begunAt, paceMs, cause: undefined, rpcId: undefined };
+  const { now: startedAt, paceMs } = state;
+  leadership.transfer = { target: server, startedAt, paceMs, cause: undefined, rpcId: undefined };
   return { type: 'transferring', target };
 }
 
@@ -43,15 +43,19 @@ export function beginTransfer(
 export function retire(state: RaftState): boolean {
   state.isRetiring = true;
   const { role } = state;
-  if (role.type === 'candidate') stepDown(state, stops);
-  return role.type === 'leader' && handOver(state, role, stops);
+  if (role.type === 'candidate') stepDown(state, shutdownCause);
+  return role.type === 'leader' && transferOrStepDown(state, role, shutdownCause);
 }
 
 /**
  * Transfers leadership to the best voter, and steps down even if that voter fails to take over. Returns false and stays
  * leader if there is no other voter.
  */
-export function handOver(state: RaftState, leadership: Leadership, cause: string): boolean {
+export function transferOrStepDown(
+  state: RaftState,
+  leadership: Leadership,
+  cause: string,
+): boolean {
   beginTransfer(state, leadership, undefined);
   if (leadership.transfer === undefined) return false;
   leadership.transfer.cause = cause;
@@ -76,9 +80,10 @@ export function tickTransfer(state: RaftState, leadership: Leadership): void {
   // Extend the deadline if the measured disk latency rises. After an idle period there is no recent measurement, so
   // slow disks may become apparent only during the transfer.
   transfer.paceMs = Math.max(transfer.paceMs, state.paceMs);
-  if (state.now < transfer.begunAt + state.settings.electionTimeoutMs + 2 * transfer.paceMs) return;
+  if (state.now < transfer.startedAt + state.settings.electionTimeoutMs + 2 * transfer.paceMs)
+    return;
   leadership.transfer = undefined;
-  const cause = transfer.cause ?? (state.isRetiring ? stops : undefined);
+  const cause = transfer.cause ?? (state.isRetiring ? shutdownCause : undefined);
   if (cause !== undefined) stepDown(state, cause);
 }
 
@@ -119,6 +124,6 @@ function bestTarget(state: RaftState, leadership: Leadership): ServerId | undefi
   return best?.id;
 }
 
-function invalid(reason: string): Refusal {
+function invalid(reason: string): RaftRejection {
   return { type: 'invalidChange', reason };
 }

@@ -17,8 +17,8 @@ import { knownLeader, type RaftState } from './state.ts';
  */
 export function onRequestVote(state: RaftState, request: RequestVote): void {
   const { outbox, persistence } = state;
-  const disturbs = !request.leadershipTransfer && hasOtherLeader(state, request);
-  if (isNonMember(state, request) || disturbs || request.term < persistence.term) {
+  const isDisruptive = !request.leadershipTransfer && hasOtherLeader(state, request);
+  if (isNonMember(state, request) || isDisruptive || request.term < persistence.term) {
     outbox.send(rejectionTo(state, request));
     return;
   }
@@ -32,7 +32,7 @@ export function onRequestVote(state: RaftState, request: RequestVote): void {
     resetElectionTimer(state, becomeFollower(state, persistence.term, knownLeader(state), cause));
   }
   const response = { ...responseTo(state, request), type: 'requestVoteResponse', granted } as const;
-  if (granted) outbox.promise(response);
+  if (granted) outbox.sendWhenDurable(response);
   else outbox.send(response);
 }
 

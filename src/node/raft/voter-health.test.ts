@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodeInOrder, peerInOrder } from '../../../test/support/raft/leader-status.ts';
+import { healthyNodeFields, healthyPeerFields } from '../../../test/support/raft/leader-status.ts';
 import { okToStop } from '../../shared/cluster/member-state.ts';
 import type { PeerStatus, RaftStatus } from './status.ts';
 import { voterStates } from './voter-health.ts';
@@ -12,7 +12,7 @@ function statusWith(peers: readonly Partial<PeerStatus>[]): RaftStatus {
     term: 2,
     leader: { id: 'n1', address: 'host:1' },
     leaderContactMs: 0,
-    ...nodeInOrder,
+    ...healthyNodeFields,
     isBlank: false,
     isRemoved: false,
     commitIndex: 5000,
@@ -32,7 +32,7 @@ function statusWith(peers: readonly Partial<PeerStatus>[]): RaftStatus {
       inflight: 0,
       lastContactMs: 10,
       acceptsHeartbeats: true,
-      ...peerInOrder,
+      ...healthyPeerFields,
       ...peer,
     })),
   };

@@ -8,7 +8,7 @@ import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';
 import { Readiness } from '../observability/readiness.ts';
 import type { LocalNode } from '../server/local-node.ts';
-import { ChangeFeed, localNodeOf } from '../start/local-node.ts';
+import { ChangeFeed, createLocalNode } from '../start/local-node.ts';
 
 const key = byteStringOfText('k');
 const envelope = { from: 'n2', fromAddress: 'host:2', to: 'n1', toAddress: 'host:1', term: 2 };
@@ -21,11 +21,11 @@ let loads: (() => void)[];
 beforeEach(() => {
   harness = new ReplicaHarness(['n1', 'n2', 'n3']);
   const { replica } = harness;
-  node = localNodeOf('n1', replica, new ChangeFeed(), {
+  node = createLocalNode('n1', replica, new ChangeFeed(), {
     quota: fixedQuota(() => replica.summary),
     clientAddressOf: ({ address }) => address,
     spools: noSpools,
-    isOutvoted: () => false,
+    isDiverged: () => false,
   });
   loads = [];
   harness.onLoading = (end) => loads.push(end);
@@ -100,7 +100,7 @@ describe('with a snapshot that does not fit next to the store', () => {
     }
     expect(node.status()).toMatchObject({ appliedIndex: 3, revision: 2, keys: 1 });
     expect(node.subjects).toBe(subjects);
-    expect(node.isHeldUp).toBe(true);
+    expect(node.isTooSlowForReads).toBe(true);
     expect(node.memory.used.store).toBe(0);
     const readiness = new Readiness(node);
     readiness.close();

@@ -1,4 +1,4 @@
-import { loadingSnapshot } from '../../shared/cluster/leader-errors.ts';
+import { loadingSnapshotError } from '../../shared/cluster/leader-errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { CommandOutcome } from '../kv/commands/command.ts';
 import type { Footprint } from '../kv/footprint.ts';
@@ -9,7 +9,7 @@ import type { MemoryPool } from '../memory/pool.ts';
 import { pacing } from '../pacer/pacer.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
-import { type StoreSummary, summaryOf } from './store-summary.ts';
+import { type StoreSummary, summarizeStore } from './store-summary.ts';
 
 const limits = {
   /**
@@ -73,7 +73,7 @@ export class Applier {
 
   /** @throws UNAVAILABLE if the store was dropped to load a snapshot (`hasStore` is false) */
   get store(): Store {
-    if (this.#store === undefined) throw loadingSnapshot();
+    if (this.#store === undefined) throw loadingSnapshotError();
     return this.#store;
   }
 
@@ -210,7 +210,7 @@ export class Applier {
   }
 
   #drop(meta: SnapshotMeta): void {
-    this.#summary = summaryOf(this.store);
+    this.#summary = summarizeStore(this.store);
     this.#store = undefined;
     this.#listener.dropped();
     this.#ports.observer.storeDropped?.(meta);

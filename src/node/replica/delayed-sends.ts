@@ -21,15 +21,15 @@ const limits = {
 export class DelayedSends {
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
-  readonly #turn: () => void;
+  readonly #runIteration: () => void;
   #isCommitDue = false;
   #isHedgeDue = false;
   #isStopped = false;
 
-  constructor(raft: Raft, ports: ReplicaPorts, turn: () => void) {
+  constructor(raft: Raft, ports: ReplicaPorts, runIteration: () => void) {
     this.#raft = raft;
     this.#ports = ports;
-    this.#turn = turn;
+    this.#runIteration = runIteration;
   }
 
   /** Call after each loop iteration. */
@@ -48,7 +48,7 @@ export class DelayedSends {
     this.#isHedgeDue = true;
     this.#ports.later(limits.hedgeDelayMs, () => {
       this.#isHedgeDue = false;
-      if (this.#raft.hedgeRead(round, this.#ports.now())) this.#turn();
+      if (this.#raft.hedgeRead(round, this.#ports.now())) this.#runIteration();
       else if (!this.#isStopped) this.#hedgeReadLater();
     });
   }
@@ -60,7 +60,7 @@ export class DelayedSends {
     this.#ports.later(limits.commitDelayMs, () => {
       this.#isCommitDue = false;
       // Under write load, newer entries will already have carried the commit index.
-      if (this.#raft.sendCommit(index)) this.#turn();
+      if (this.#raft.sendCommit(index)) this.#runIteration();
       else if (!this.#isStopped) this.#sendCommitLater();
     });
   }

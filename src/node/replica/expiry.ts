@@ -23,7 +23,7 @@ const limits = {
   checkpointMs: 2000,
 } as const;
 
-interface Leading {
+interface LeaderTime {
   readonly term: number;
   /** The timestamp that the next batch of commands will carry. */
   readonly timeMs: number;
@@ -48,7 +48,7 @@ export class Expiry {
    * applied or lost. The state machine uses the batch timestamp, so a wrong clock deletes keys early or late, but
    * identically on all nodes.
    */
-  due(store: Store, { term, timeMs, elapsedMs }: Leading): Command | undefined {
+  due(store: Store, { term, timeMs, elapsedMs }: LeaderTime): Command | undefined {
     const { nextExpiryMs, firstLeaseLeftMs: leftMs } = store;
     const isDue =
       (nextExpiryMs !== undefined && timeMs >= nextExpiryMs) ||
@@ -68,8 +68,8 @@ export class Expiry {
   #nextSize(keys: number): number {
     const last = this.#last;
     if (last === undefined) return pacing.bulkKeysMax;
-    const gainsGround = keys <= last.keys - last.keysMax / 2;
-    return gainsGround
+    const isCatchingUp = keys <= last.keys - last.keysMax / 2;
+    return isCatchingUp
       ? Math.max(Math.floor(last.keysMax / 2), pacing.bulkKeysMax)
       : Math.min(2 * last.keysMax, limits.keysMax);
   }

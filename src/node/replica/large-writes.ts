@@ -1,5 +1,5 @@
 import { type Pacer, pacing } from '../pacer/pacer.ts';
-import type { LogRoom } from '../raft/compaction.ts';
+import type { LogCapacity } from '../raft/compaction.ts';
 
 const limits = {
   /**
@@ -22,7 +22,7 @@ export interface Allowance {
  * The limits when the in-memory log is nearly full. The remaining space is reserved for tiny commands, such as lease
  * and lock renewals, which cannot fill it quickly.
  */
-const ofReserve: Allowance = { smallBytesMax: 512, largeBytesMax: 0 };
+const reserveAllowance: Allowance = { smallBytesMax: 512, largeBytesMax: 0 };
 
 function isLarge({ bytes }: { readonly bytes: number }): boolean {
   return bytes > pacing.smallBytesMax;
@@ -37,15 +37,15 @@ export class LargeWrites {
   readonly #pacer: Pacer;
   #heldUntil = Number.NEGATIVE_INFINITY;
   /** The in-flight entry that is blocking other large writes. */
-  #underWay: { readonly index: number; readonly since: number } | undefined;
+  #inFlight: { readonly index: number; readonly since: number } | undefined;
 
   constructor(pacer: Pacer) {
     this.#pacer = pacer;
   }
 
   /** Returns the size limits for the next disk write. If `mustWait` is set, only small commands are allowed. */
-  allowance(room: LogRoom, now: number, mustWait = false): Allowance {
-    if (room === 'reserve') return ofReserve;
+  allowance(available: LogCapacity, now: number, mustWait = false): Allowance {
+    if (available === 'reserve') return reserveAllowance;
     return {
       smallBytesMax: pacing.smallBytesMax,
       largeBytesMax: mustWait ? 0 : this.#bytesMax(now),
@@ -53,14 +53,14 @@ export class LargeWrites {
   }
 
   #bytesMax(now: number): number {
-    if (!this.#pacer.areOthersActive) return Number.POSITIVE_INFINITY;
+    if (!this.#pacer.hasForegroundTraffic) return Number.POSITIVE_INFINITY;
     return now < this.#heldUntil ? 0 : pacing.bulkBytesMax;
   }
 
   proposed(index: number, commands: readonly { readonly bytes: number }[], now: number): void {
     const largeBytes = commands.filter(isLarge).reduce((sum, { bytes }) => sum + bytes, 0);
     if (largeBytes < pacing.bulkBytesMax) return;
-    this.#underWay = { index, since: now };
+    this.#inFlight = { index, since: now };
     this.#heldUntil = now + limits.heldMsMax;
   }
 
@@ -69,13 +69,13 @@ export class LargeWrites {
    * undefined if this entry was not blocking large writes.
    */
   applied(index: number, endedAt: number): number | undefined {
-    if (this.#underWay?.index !== index) return undefined;
+    if (this.#inFlight?.index !== index) return undefined;
     // If there were any recent small requests, use `background` priority, whose pause does not shrink when traffic is
     // light. A large value is written in one piece, so the only chance to yield to other requests is between writes.
-    const priority = this.#pacer.areOthersActive ? 'background' : 'call';
-    const pauseMs = this.#pacer.pauseMs(priority, endedAt - this.#underWay.since);
+    const priority = this.#pacer.hasForegroundTraffic ? 'background' : 'call';
+    const pauseMs = this.#pacer.pauseMs(priority, endedAt - this.#inFlight.since);
     this.#heldUntil = Math.min(this.#heldUntil, endedAt + pauseMs);
-    this.#underWay = undefined;
+    this.#inFlight = undefined;
     return Math.max(this.#heldUntil - endedAt, 0);
   }
 }

@@ -50,5 +50,5 @@ it('rejects the entries of an old term as soon as a newer term is applied', () =
   expect(endings).toEqual([]);
   proposals.applied(7, 2, []);
   expect(endings).toEqual(Array(2).fill('leadership was lost and the write was not applied'));
-  expect(proposals.areOpen).toBe(true);
+  expect(proposals.hasOutstanding).toBe(true);
 });

@@ -1,19 +1,24 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import {
+  clusterVersionError,
   leaderChange,
   leaderLost,
-  notLeader,
-  notYet,
-  overloaded,
+  notLeaderError,
+  overloadError,
 } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
-import { unknownIn } from '../kv/commands/command-versions.ts';
-import { bytesOfSubjects, noSubjects, subjectsAfter, subjectsBytesMax } from '../kv/subjects.ts';
-import type { Proposed, Refusal } from '../raft/output.ts';
-import { HeldBack } from './held-back.ts';
+import { findUnsupportedFeature } from '../kv/commands/command-versions.ts';
+import {
+  encodedSubjectsBytes,
+  noSubjects,
+  subjectsBytesMax,
+  withSubjectChange,
+} from '../kv/subjects.ts';
+import type { Proposed, RaftRejection } from '../raft/output.ts';
+import { DeferredCommands } from './deferred-commands.ts';
 import type { Allowance } from './large-writes.ts';
 import type { Done } from './ports.ts';
 
@@ -26,7 +31,7 @@ const limits = {
    * Bytes encoded per loop iteration and disk write; the last command may exceed the limit. The rest waits for the next
    * write.
    */
-  turnBytesMax: 2 * 1024 * 1024,
+  iterationBytesMax: 2 * 1024 * 1024,
   /** How many bytes of small commands may overtake deferred commands in one write. */
   overtakingBytesMax: 64 * 1024,
   /** Maximum commands waiting to be proposed. Additional commands are rejected. */
@@ -76,7 +81,7 @@ export class Proposals {
   }
 
   /** Whether any caller is waiting for a result. */
-  get areOpen(): boolean {
+  get hasOutstanding(): boolean {
     return this.hasWaiting || this.#pending.size > 0;
   }
 
@@ -89,14 +94,17 @@ export class Proposals {
     const bytes =
       commandBytes(command) + (command.note?.length ?? 0) + (command.changeset?.length ?? 0);
     // Lease renewals count as zero bytes, so they are admitted even when queued values have reached the byte limit.
-    const lacksRoom = bytes > 0 && this.#waitingBytes >= this.#waitingBytesMax;
-    if (this.#waiting.length >= limits.waitingMax || lacksRoom) {
+    const isOverByteLimit = bytes > 0 && this.#waitingBytes >= this.#waitingBytesMax;
+    if (this.#waiting.length >= limits.waitingMax || isOverByteLimit) {
       const message = `${this.#waiting.length} commands are already queued on this node`;
-      done(overloaded(message, 'nothing was written; retry later, or raise memory-max'), undefined);
+      done(
+        overloadError(message, 'nothing was written; retry later, or raise memory-max'),
+        undefined,
+      );
       return;
     }
-    const answer = command.type === 'finishRestore' ? this.#countRestore(done) : done;
-    this.#waiting.push({ command, bytes, done: answer, sequence });
+    const callback = command.type === 'finishRestore' ? this.#countRestore(done) : done;
+    this.#waiting.push({ command, bytes, done: callback, sequence });
     this.#waitingBytes += bytes;
   }
 
@@ -111,21 +119,21 @@ export class Proposals {
   /**
    * Whether any queued command needs a cluster version above `version`, either to run or to store its author metadata.
    */
-  needMoreThan(version: number): boolean {
+  needsVersionAbove(version: number): boolean {
     if (version >= clusterVersions.current) return false;
     const losesAuthors = version < clusterVersions.authors;
     return this.#waiting.some(
-      ({ command }) => (losesAuthors && command.user) || unknownIn(version, command),
+      ({ command }) => (losesAuthors && command.user) || findUnsupportedFeature(version, command),
     );
   }
 
-  refuseUnknownIn(version: number): void {
+  rejectUnsupported(version: number): void {
     for (const waiting of this.#waiting.splice(0)) {
-      const unknown = unknownIn(version, waiting.command);
+      const unknown = findUnsupportedFeature(version, waiting.command);
       if (unknown === undefined) this.#waiting.push(waiting);
       else {
         this.#waitingBytes -= waiting.bytes;
-        waiting.done(notYet(unknown), undefined);
+        waiting.done(clusterVersionError(unknown), undefined);
       }
     }
   }
@@ -146,7 +154,7 @@ export class Proposals {
     const taken = mustWait ? this.#takeReady(allowance, mustWait) : this.#takeWrite(allowance);
     for (const waiting of taken) {
       if (format === 'single' && !fitsSingle(waiting.command)) {
-        waiting.done(notForEverybody(), undefined);
+        waiting.done(mixedClusterError(), undefined);
         continue;
       }
       const isFull =
@@ -183,8 +191,8 @@ export class Proposals {
   }
 
   /** Rejects these commands and all queued ones, so that no command is applied without its predecessors. */
-  refused(waiting: readonly Waiting[], refusal: Refusal): void {
-    rejectAll([...waiting, ...this.#takeAll()], errorOfRefusal(refusal));
+  rejectWithQueued(waiting: readonly Waiting[], refusal: RaftRejection): void {
+    rejectAll([...waiting, ...this.#takeAll()], toRejectionError(refusal));
   }
 
   /** Settles the proposals at this index. The applied entry is either ours or another leader's replacement. */
@@ -195,7 +203,7 @@ export class Proposals {
     this.#pending.delete(index);
     for (const pending of all) {
       if (pending.term === term) pending.settle(outcomes);
-      else pending.reject(overtaken());
+      else pending.reject(supersededError());
     }
   }
 
@@ -204,13 +212,13 @@ export class Proposals {
     for (const [pendingIndex, all] of this.#pending) {
       if (pendingIndex > index) continue;
       this.#pending.delete(pendingIndex);
-      for (const pending of all) pending.reject(outcomeUnknown());
+      for (const pending of all) pending.reject(outcomeUnknownError());
     }
   }
 
   /** Fails all outstanding proposals on shutdown. */
   abandon(): void {
-    rejectAll(this.#takeAll(), stopping());
+    rejectAll(this.#takeAll(), nodeStoppingError());
     this.restored(Number.POSITIVE_INFINITY);
   }
 
@@ -225,7 +233,7 @@ export class Proposals {
       const open = all.filter((pending) => pending.term >= term);
       if (open.length === 0) this.#pending.delete(index);
       else this.#pending.set(index, open);
-      for (const pending of all) if (pending.term < term) pending.reject(overtaken());
+      for (const pending of all) if (pending.term < term) pending.reject(supersededError());
     }
   }
 
@@ -236,16 +244,16 @@ export class Proposals {
 
   #takeReady(allowance: Allowance, mustWait: (command: Command) => boolean): Waiting[] {
     const all = this.#waiting;
-    let heldBack: HeldBack | undefined;
+    let deferred: DeferredCommands | undefined;
     let heldBytes = 0;
     this.#waiting = all.filter((waiting) => {
-      if (heldBack?.letsPass(waiting) !== false && !mustWait(waiting.command)) return true;
-      heldBack ??= new HeldBack();
-      heldBack.add(waiting);
+      if (deferred?.allowsOvertaking(waiting) !== false && !mustWait(waiting.command)) return true;
+      deferred ??= new DeferredCommands();
+      deferred.add(waiting);
       heldBytes += waiting.bytes;
       return false;
     });
-    if (heldBack === undefined) return this.#takeWrite(allowance);
+    if (deferred === undefined) return this.#takeWrite(allowance);
     this.#waitingBytes -= heldBytes;
     const taken = new Set(this.#takeWrite(allowance));
     this.#waiting = all.filter((waiting) => !taken.has(waiting));
@@ -258,26 +266,28 @@ export class Proposals {
    * data.
    */
   #takeWrite({ smallBytesMax, largeBytesMax }: Allowance): Waiting[] {
-    if (this.#waitingBytes <= Math.min(limits.turnBytesMax, largeBytesMax)) return this.#takeAll();
+    if (this.#waitingBytes <= Math.min(limits.iterationBytesMax, largeBytesMax))
+      return this.#takeAll();
     const taken: Waiting[] = [];
-    const heldBack = new HeldBack();
+    const deferred = new DeferredCommands();
     let bytes = 0;
     let largeBytes = 0;
     let overtakingBytes = 0;
     for (const waiting of this.#waiting.splice(0)) {
       const isLarge = waiting.bytes > smallBytesMax;
-      const hasRoom = bytes < limits.turnBytesMax && (!isLarge || largeBytes < largeBytesMax);
-      if (hasRoom && !this.hasWaiting) {
+      const hasCapacity =
+        bytes < limits.iterationBytesMax && (!isLarge || largeBytes < largeBytesMax);
+      if (hasCapacity && !this.hasWaiting) {
         bytes += waiting.bytes;
         if (isLarge) largeBytes += waiting.bytes;
       } else if (
         overtakingBytes < limits.overtakingBytesMax &&
         !isLarge &&
-        heldBack.letsPass(waiting)
+        deferred.allowsOvertaking(waiting)
       ) {
         overtakingBytes += waiting.bytes;
       } else {
-        heldBack.add(waiting);
+        deferred.add(waiting);
         this.#waiting.push(waiting);
         continue;
       }
@@ -294,17 +304,17 @@ export class Proposals {
   }
 }
 
-export function errorOfRefusal(refusal: Refusal): MokvError {
+export function toRejectionError(refusal: RaftRejection): MokvError {
   switch (refusal.type) {
     case 'notLeader':
-      return notLeader(refusal.leader);
+      return notLeaderError(refusal.leader);
     case 'transferring':
       return new MokvError('UNAVAILABLE', 'leadership is being transferred', {
         hint: 'retry',
         metadata: { reason: leaderChange },
       });
     case 'overloaded':
-      return overloaded(
+      return overloadError(
         'too many writes are waiting for a quorum',
         "retry later; 'mokv status' shows whether a quorum is reachable",
       );
@@ -317,7 +327,7 @@ export function errorOfRefusal(refusal: Refusal): MokvError {
   }
 }
 
-export function stopping(): MokvError {
+export function nodeStoppingError(): MokvError {
   return new MokvError('UNAVAILABLE', 'the node is stopping');
 }
 
@@ -335,7 +345,7 @@ function rejectAll(waiting: readonly Waiting[], error: MokvError): void {
   for (const { done } of waiting) done(error, undefined);
 }
 
-function notForEverybody(): MokvError {
+function mixedClusterError(): MokvError {
   const message = 'a cluster member is not a mokv node and supports only plain sets and deletes';
   return new MokvError('UNIMPLEMENTED', message, {
     hint: 'nothing was written; conditions, expiry, transactions and request IDs require mokv on every node',
@@ -344,14 +354,14 @@ function notForEverybody(): MokvError {
 }
 
 /** A different entry was committed at this index, so the proposed entry can never commit. */
-function overtaken(): MokvError {
+function supersededError(): MokvError {
   return new MokvError('UNAVAILABLE', 'leadership was lost and the write was not applied', {
     hint: 'retry',
     metadata: { reason: leaderChange },
   });
 }
 
-function outcomeUnknown(): MokvError {
+function outcomeUnknownError(): MokvError {
   return new MokvError(
     'OUTCOME_UNKNOWN',
     'leadership was lost before the write was acknowledged: it may or may not have taken effect',
@@ -387,7 +397,7 @@ function commandBytes(command: Command | TransactionOperation): number {
     case 'finishRestore':
       return command.subjects ? subjectsBytesMax : 0;
     case 'setSubject':
-      return bytesOfSubjects(subjectsAfter(noSubjects, command));
+      return encodedSubjectsBytes(withSubjectChange(noSubjects, command));
     case 'grantLease':
       return command.owner.length;
     default:

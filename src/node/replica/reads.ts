@@ -1,8 +1,8 @@
-import { leaderChange, notLeader, overloaded } from '../../shared/cluster/leader-errors.ts';
+import { leaderChange, notLeaderError, overloadError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { ReadOutcome } from '../raft/output.ts';
 import type { Done } from './ports.ts';
-import { stopping } from './proposals.ts';
+import { nodeStoppingError } from './proposals.ts';
 
 const limits = {
   /** Maximum reads waiting for a read index. Additional reads are rejected. */
@@ -31,7 +31,7 @@ export class Reads {
   add(done: ReadDone): void {
     if (this.#waitingCount >= limits.waitingMax) {
       const message = `${limits.waitingMax} reads are already queued on this node`;
-      done(overloaded(message, 'retry later'), undefined);
+      done(overloadError(message, 'retry later'), undefined);
       return;
     }
     this.#waitingCount += 1;
@@ -53,10 +53,10 @@ export class Reads {
     this.#requested.delete(outcome.id);
     switch (outcome.type) {
       case 'failed':
-        this.#answer(reads, readFailure(outcome));
+        this.#complete(reads, readFailure(outcome));
         break;
       case 'confirmed':
-        if (outcome.index <= appliedIndex) this.#answer(reads, undefined);
+        if (outcome.index <= appliedIndex) this.#complete(reads, undefined);
         else this.#confirmed.push({ index: outcome.index, done: reads });
     }
   }
@@ -65,7 +65,7 @@ export class Reads {
     if (this.#confirmed.length === 0) return;
     const ready = this.#confirmed.filter(({ index }) => index <= appliedIndex);
     this.#confirmed = this.#confirmed.filter(({ index }) => index > appliedIndex);
-    for (const { done } of ready) this.#answer(done, undefined);
+    for (const { done } of ready) this.#complete(done, undefined);
   }
 
   /** Fails all outstanding reads on shutdown. */
@@ -78,10 +78,10 @@ export class Reads {
     this.#waiting = [];
     this.#requested.clear();
     this.#confirmed = [];
-    for (const done of open) this.#answer(done, stopping());
+    for (const done of open) this.#complete(done, nodeStoppingError());
   }
 
-  #answer(reads: readonly ReadDone[], error: MokvError | undefined): void {
+  #complete(reads: readonly ReadDone[], error: MokvError | undefined): void {
     this.#waitingCount -= reads.length;
     for (const done of reads) done(error, undefined);
   }
@@ -92,7 +92,7 @@ export class Reads {
  * redirects the client to another server.
  */
 function readFailure(outcome: ReadOutcome & { type: 'failed' }): MokvError {
-  if (outcome.leader === undefined) return notLeader(undefined);
+  if (outcome.leader === undefined) return notLeaderError(undefined);
   return new MokvError('UNAVAILABLE', 'the leader could not confirm its leadership', {
     hint: "retry, or read this node's local data with 'mokv get --consistency stale'",
     metadata: { reason: leaderChange },

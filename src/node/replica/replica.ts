@@ -10,9 +10,9 @@ import { type Configuration, type ServerId, serverOf } from '../raft/membership/
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { ProbeResult } from '../raft/membership/relocation.ts';
 import type { InstallSnapshot, RaftMessage } from '../raft/messages.ts';
-import type { Leader, Output, Proposed, Refusal } from '../raft/output.ts';
+import type { Leader, Output, Proposed, RaftRejection } from '../raft/output.ts';
 import type { Raft } from '../raft/raft.ts';
-import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
+import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
 import { Applier } from './applier.ts';
 import { CommandFormats, hasBatch } from './command-formats.ts';
 import { DelayedSends } from './delayed-sends.ts';
@@ -20,7 +20,7 @@ import { BatchClock, ElapsedTime, Expiry, waitsForExpiry } from './expiry.ts';
 import { LargeWrites } from './large-writes.ts';
 import { LeaderClock } from './leader-clock.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
-import { Proposals, stopping } from './proposals.ts';
+import { nodeStoppingError, Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type SnapshotLimits, Snapshots } from './snapshots.ts';
 import type { StoreSummary } from './store-summary.ts';
@@ -66,7 +66,7 @@ export class Replica {
   /** The term of the last applied entry. */
   #appliedTerm = 0;
   #isWriting = false;
-  #turnDue = false;
+  #isIterationScheduled = false;
   #stopped = false;
 
   constructor({ id, raft, store, ports, snapshotLimits, memory }: ReplicaOptions) {
@@ -75,7 +75,9 @@ export class Replica {
     this.#ports = ports;
     this.#proposals = new Proposals(memory.floors.calls);
     this.#largeWrites = new LargeWrites(ports.pacer);
-    this.#delayedSends = new DelayedSends(raft, ports, () => this.#guard(() => this.#turn()));
+    this.#delayedSends = new DelayedSends(raft, ports, () =>
+      this.#guard(() => this.#runIteration()),
+    );
     this.#formats = new CommandFormats(
       raft,
       (server) => server === id || ports.readsBatches(server),
@@ -96,7 +98,7 @@ export class Replica {
       resume: (work) =>
         this.#guard(() => {
           work();
-          this.#turn();
+          this.#runIteration();
         }),
     });
   }
@@ -128,12 +130,12 @@ export class Replica {
     return this.#raft.leader;
   }
 
-  get currency(): OwnCurrency {
-    return this.#raft.currency(this.#ports.now());
+  get freshness(): LocalFreshness {
+    return this.#raft.freshness(this.#ports.now());
   }
 
-  get isHeldUp(): boolean {
-    return this.#raft.isHeldUp || !(this.hasStore || this.#raft.isLeader);
+  get isTooSlowForReads(): boolean {
+    return this.#raft.isTooSlowForReads || !(this.hasStore || this.#raft.isLeader);
   }
 
   get settings(): Raft['settings'] {
@@ -187,14 +189,14 @@ export class Replica {
    * order; otherwise small commands may overtake large ones.
    */
   propose(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
-    if (this.#stopped) done(stopping(), undefined);
+    if (this.#stopped) done(nodeStoppingError(), undefined);
     else this.#proposals.add(command, done, sequence);
     this.#wake();
   }
 
   /** Calls `done` once this node has applied every write that was acknowledged before the call. */
   readBarrier(done: Done<void>): void {
-    if (this.#stopped) done(stopping(), undefined);
+    if (this.#stopped) done(nodeStoppingError(), undefined);
     else this.#reads.add(done);
     this.#wake();
   }
@@ -208,8 +210,8 @@ export class Replica {
    * Whether the snapshot would be rejected after transfer because it is from another cluster or requires a newer
    * version.
    */
-  willRefuse(request: InstallSnapshot): boolean {
-    return this.#raft.willRefuse(request);
+  willReject(request: InstallSnapshot): boolean {
+    return this.#raft.willReject(request);
   }
 
   /** The transport received no response to this request. */
@@ -234,14 +236,14 @@ export class Replica {
   }
 
   /** Reports the result of probing this node's address in the configuration. */
-  addressProbed(address: string, answer: ProbeResult): void {
-    this.#raft.addressProbed(address, answer, this.#ports.now());
+  addressProbed(address: string, result: ProbeResult): void {
+    this.#raft.addressProbed(address, result, this.#ports.now());
   }
 
-  changeConfiguration(change: ConfigurationChange): Proposed | Refusal {
-    const answer = this.#raft.changeConfiguration(change, this.#ports.now());
+  changeConfiguration(change: ConfigurationChange): Proposed | RaftRejection {
+    const result = this.#raft.changeConfiguration(change, this.#ports.now());
     this.#wake();
-    return answer;
+    return result;
   }
 
   /** Whether the log has entries that a joining Go mökv node could not read. */
@@ -277,9 +279,9 @@ export class Replica {
 
   /** Starts a leadership transfer. Check `status()` for the result. */
   transferLeadership(target: ServerId | undefined): ReturnType<Raft['transferLeadership']> {
-    const answer = this.#raft.transferLeadership(target, this.#ports.now());
+    const result = this.#raft.transferLeadership(target, this.#ports.now());
     this.#wake();
-    return answer;
+    return result;
   }
 
   /**
@@ -288,14 +290,14 @@ export class Replica {
    */
   retire(): boolean {
     if (this.#stopped) return false;
-    const isHandedOver = this.#raft.retire(this.#ports.now());
+    const isTransferring = this.#raft.retire(this.#ports.now());
     this.#wake();
-    return isHandedOver;
+    return isTransferring;
   }
 
   /** Whether any client is still waiting for a command's result. */
   get hasOpenProposals(): boolean {
-    return this.#proposals.areOpen;
+    return this.#proposals.hasOutstanding;
   }
 
   stepDown(cause: string): void {
@@ -309,10 +311,10 @@ export class Replica {
    */
   tick(): void {
     this.#guard(() => {
-      this.#turn();
+      this.#runIteration();
       const now = this.#ports.now();
       this.#raft.tick(now);
-      if (!this.#raft.isLeader) this.#leaveProposals(now);
+      if (!this.#raft.isLeader) this.#abandonStuckProposals(now);
       if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.summary.timeMs, now });
       this.#expire();
       this.#pump();
@@ -330,11 +332,11 @@ export class Replica {
   }
 
   #wake(): void {
-    if (this.#turnDue || this.#stopped) return;
-    this.#turnDue = true;
+    if (this.#isIterationScheduled || this.#stopped) return;
+    this.#isIterationScheduled = true;
     this.#ports.defer(() => {
-      this.#turnDue = false;
-      this.#guard(() => this.#turn());
+      this.#isIterationScheduled = false;
+      this.#guard(() => this.#runIteration());
     });
   }
 
@@ -349,7 +351,7 @@ export class Replica {
     }
   }
 
-  #turn(): void {
+  #runIteration(): void {
     const now = this.#ports.now();
     const inbox = this.#inbox;
     this.#inbox = [];
@@ -371,7 +373,7 @@ export class Replica {
    * write on each peer.
    */
   #propose(now: number): void {
-    if (this.#raft.isLeader && (this.#raft.logRoom === 'none' || this.#applier.isRestoring)) {
+    if (this.#raft.isLeader && (this.#raft.logCapacity === 'none' || this.#applier.isRestoring)) {
       // Leases cannot be renewed right now, so do not count this time against them.
       this.#elapsed.logged(this.elapsedMs);
       return;
@@ -384,19 +386,19 @@ export class Replica {
     const wallMs = this.#ports.wallClock();
     const timeMs = this.#timeAt(wallMs);
     const batches = this.#nextBatches(format, timeMs, now);
-    for (const [place, waiting] of batches.entries()) {
+    for (const [position, waiting] of batches.entries()) {
       const commands = waiting.map(({ command }) => command);
       const { elapsedMs } = this;
       const aheadMs = timeMs - wallMs;
       const data = encodeCommands(format, commands, timeMs, { elapsedMs, aheadMs });
-      const answer = this.#raft.propose([data], now);
-      if (answer.type !== 'proposed') {
-        this.#proposals.refused(batches.slice(place).flat(), answer);
+      const result = this.#raft.propose([data], now);
+      if (result.type !== 'proposed') {
+        this.#proposals.rejectWithQueued(batches.slice(position).flat(), result);
         return;
       }
       this.#elapsed.logged(elapsedMs);
-      this.#proposals.proposed(answer, waiting);
-      this.#largeWrites.proposed(answer.index, waiting, now);
+      this.#proposals.proposed(result, waiting);
+      this.#largeWrites.proposed(result.index, waiting, now);
     }
   }
 
@@ -405,17 +407,17 @@ export class Replica {
     timeMs: number,
     now: number,
   ): ReturnType<Proposals['takeBatches']> {
-    const { isLeader, clusterVersion, raisesVersionAlone, logRoom } = this.#raft;
-    if (isLeader && this.#proposals.needMoreThan(clusterVersion)) {
+    const { isLeader, clusterVersion, raisesVersionAlone, logCapacity } = this.#raft;
+    if (isLeader && this.#proposals.needsVersionAbove(clusterVersion)) {
       // A single-node cluster upgrades its cluster version only after its first write. Propose an empty batch to
       // trigger the upgrade.
       if (raisesVersionAlone) return [[]];
-      this.#proposals.refuseUnknownIn(clusterVersion);
+      this.#proposals.rejectUnsupported(clusterVersion);
     }
     const allowance = this.#largeWrites.allowance(
-      isLeader ? logRoom : 'ample',
+      isLeader ? logCapacity : 'ample',
       now,
-      isLeader && this.views.isTight,
+      isLeader && this.views.isNearLimit,
     );
     const isRestoring = this.#proposals.isFinishingRestore && this.summary.stagedBytes > 0;
     const isCurrent = this.#appliedTerm === this.term && !isRestoring;
@@ -427,9 +429,9 @@ export class Replica {
    * A former leader with a hung disk cannot learn the outcome of its entries. Fail them with OUTCOME_UNKNOWN so that
    * callers can ask the new leader.
    */
-  #leaveProposals(now: number): void {
-    if (!this.#isWriting || !this.#proposals.areOpen || this.leader === undefined) return;
-    if (!this.#raft.currency(now).isCurrent) this.#proposals.restored(Number.POSITIVE_INFINITY);
+  #abandonStuckProposals(now: number): void {
+    if (!this.#isWriting || !this.#proposals.hasOutstanding || this.leader === undefined) return;
+    if (!this.#raft.freshness(now).isCurrent) this.#proposals.restored(Number.POSITIVE_INFINITY);
   }
 
   #expire(): void {
@@ -451,7 +453,7 @@ export class Replica {
    * Discards keys staged by an interrupted restore. Only the leader that started a restore can finish it, so after a
    * leader change they would stay in every node's memory.
    */
-  #dropLeftStaged(): void {
+  #dropOrphanedStagedKeys(): void {
     if (this.#raft.isLeader && this.summary.stagedBytes > 0) this.propose(dropStaged, () => {});
   }
 
@@ -462,8 +464,8 @@ export class Replica {
   #pump(): void {
     const output = this.#raft.takeOutput();
     for (const message of output.messages) {
-      const tellsTime = message.type === 'readIndexResponse';
-      this.#ports.send(tellsTime ? { ...message, timeMs: this.timeMs } : message);
+      const includesTime = message.type === 'readIndexResponse';
+      this.#ports.send(includesTime ? { ...message, timeMs: this.timeMs } : message);
     }
     if (!this.#isWriting) this.#write();
     this.#release(output);
@@ -499,7 +501,7 @@ export class Replica {
         this.#isWriting = false;
         this.#ports.observer.writeDurable(now - started, write.entries.length);
         this.#raft.written(write.sequence, now);
-        this.#turn();
+        this.#runIteration();
       });
     });
   }
@@ -508,7 +510,7 @@ export class Replica {
     this.#appliedTerm = entry.term;
     this.#formats.applied(entry);
     this.#proposals.applied(entry.index, entry.term, outcomes);
-    if (entry.type === entryTypes.noop) this.#dropLeftStaged();
+    if (entry.type === entryTypes.noop) this.#dropOrphanedStagedKeys();
     this.#leaderClock.applied(entry, timeMs);
     this.#snapshots.applied(entry);
     this.views.applied(entry.data.length);

@@ -71,7 +71,7 @@ const costs = {
    */
   intervalMs: 1000,
   /** A burst has ended when an interval has less than this fraction of the busiest interval's writes. */
-  calmShare: 0.1,
+  quietShare: 0.1,
 } as const;
 
 /** Takes a snapshot when the log is long enough, one at a time. */
@@ -86,7 +86,7 @@ export class Snapshots {
   /** The store's revision when the counters were last reset. */
   #revisionBefore: number | undefined;
   #saving = false;
-  #burst = new Burst();
+  #burst = new BurstDetector();
 
   constructor(ports: ReplicaPorts, limits: SnapshotLimits, views: PinnedViews, taken: () => void) {
     this.#ports = ports;
@@ -106,12 +106,12 @@ export class Snapshots {
     this.#bytesSince = 0;
     this.#entriesSince = 0;
     this.#revisionBefore = undefined;
-    this.#burst = new Burst();
+    this.#burst = new BurstDetector();
   }
 
   saveIfDue(raft: Raft, store: Store): void {
-    const makesRoom = raft.logRoom === 'none' && this.#entriesSince > 0;
-    const isDue = this.#due(store) || makesRoom || raft.awaitsSnapshot(store.appliedIndex);
+    const freesLogSpace = raft.logCapacity === 'none' && this.#entriesSince > 0;
+    const isDue = this.#due(store) || freesLogSpace || raft.awaitsSnapshot(store.appliedIndex);
     if (!this.#saving && isDue) this.#save(raft, store, () => undefined);
   }
 
@@ -147,7 +147,7 @@ export class Snapshots {
     this.#bytesSince = 0;
     this.#entriesSince = 0;
     this.#revisionBefore = state.revision;
-    this.#burst = new Burst();
+    this.#burst = new BurstDetector();
     const dueBytes = dueBytesOf(store);
     const held = this.#views.hold({
       trees: [...treesOf(state), ...treesOf(state.staged)],
@@ -170,7 +170,7 @@ export class Snapshots {
       meta,
       drainSnapshot(state, alternatingBuffers()),
       saved,
-      () => raft.logRoom !== 'ample' || this.#views.isUrgent,
+      () => raft.logCapacity !== 'ample' || this.#views.isUrgent,
     );
   }
 
@@ -208,7 +208,7 @@ function catchUpLimitsOf(dueBytes: number, saveMs: number): CatchUpLimits {
 }
 
 /** Tracks the write rate to detect the end of a burst. */
-class Burst {
+class BurstDetector {
   #interval: { readonly since: number; readonly revision: number } | undefined;
   #writes = 0;
   #mostWrites = 0;
@@ -220,6 +220,6 @@ class Burst {
       this.#mostWrites = Math.max(this.#mostWrites, this.#writes);
       this.#interval = { since: now, revision };
     }
-    return this.#writes < costs.calmShare * this.#mostWrites;
+    return this.#writes < costs.quietShare * this.#mostWrites;
   }
 }

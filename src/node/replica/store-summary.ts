@@ -1,4 +1,4 @@
-import { loadingSnapshot } from '../../shared/cluster/leader-errors.ts';
+import { loadingSnapshotError } from '../../shared/cluster/leader-errors.ts';
 import type { Store } from '../kv/store.ts';
 
 /**
@@ -26,7 +26,7 @@ export type StoreSummary = Pick<
 >;
 
 /** Returns a copy that does not retain the store's contents. Reading events from its history throws UNAVAILABLE. */
-export function summaryOf(store: Store): StoreSummary {
+export function summarizeStore(store: Store): StoreSummary {
   const { compactedRevision, compaction } = store.history;
   return {
     appliedIndex: store.appliedIndex,
@@ -49,5 +49,5 @@ export function summaryOf(store: Store): StoreSummary {
 }
 
 function unavailable(): never {
-  throw loadingSnapshot();
+  throw loadingSnapshotError();
 }

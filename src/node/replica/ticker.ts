@@ -5,7 +5,7 @@ const limits = {
   /** A tick this late means that the process was paused. */
   lateMs: 70,
   /** Event loop ticks to wait after a pause, so that pending socket data is read first. */
-  turnsAfterPause: 3,
+  iterationsAfterPause: 3,
 } as const;
 
 /**
@@ -18,12 +18,12 @@ export function startTicking(now: () => number, tick: () => void): () => void {
   const timer = new Interval(() => {
     const isLate = now() - last > limits.intervalMs + limits.lateMs;
     last = now();
-    afterTurns(isLate ? limits.turnsAfterPause : 0, tick);
+    afterIterations(isLate ? limits.iterationsAfterPause : 0, tick);
   }, limits.intervalMs);
   return () => timer.close();
 }
 
-function afterTurns(turns: number, work: () => void): void {
-  if (turns === 0) work();
-  else setImmediate(afterTurns, turns - 1, work);
+function afterIterations(iterations: number, work: () => void): void {
+  if (iterations === 0) work();
+  else setImmediate(afterIterations, iterations - 1, work);
 }

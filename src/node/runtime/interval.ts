@@ -2,13 +2,13 @@
  * Waking an idle process costs more than most timer callbacks, so periodic timers are aligned to multiples of this
  * interval to coalesce wakeups.
  */
-const beatMs = 50;
+const alignmentMs = 50;
 
-/** Rounds a delay so that it expires on a multiple of `beatMs`. Shorter delays are unchanged. */
+/** Rounds a delay so that it expires on a multiple of `alignmentMs`. Shorter delays are unchanged. */
 export function alignedMs(ms: number): number {
-  if (ms < beatMs) return ms;
+  if (ms < alignmentMs) return ms;
   const now = Math.floor(performance.now());
-  return Math.round((now + ms) / beatMs) * beatMs - now;
+  return Math.round((now + ms) / alignmentMs) * alignmentMs - now;
 }
 
 /** Like `setInterval`, but aligns its ticks with other timers to reduce process wakeups. */

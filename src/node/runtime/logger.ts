@@ -9,23 +9,23 @@ const limits = {
 export interface Logger {
   /** Lets callers skip building fields for a disabled level. */
   isLevelEnabled(level: 'debug'): boolean;
-  debug(facts: object, message: string): void;
-  info(facts: object, message: string): void;
-  warn(facts: object, message: string): void;
-  error(facts: object, message: string): void;
+  debug(fields: object, message: string): void;
+  info(fields: object, message: string): void;
+  warn(fields: object, message: string): void;
+  error(fields: object, message: string): void;
 }
 
 /** Rate-limits a remotely triggerable warning to once per second, and logs how many were suppressed. */
 export function rateLimitedWarning(log: Logger, now: () => number): Logger['warn'] {
   let nextMs = Number.NEGATIVE_INFINITY;
   let suppressed = 0;
-  return (facts, message) => {
+  return (fields, message) => {
     const at = now();
     if (at < nextMs) {
       suppressed += 1;
       return;
     }
-    log.warn(suppressed === 0 ? facts : { ...facts, suppressed }, message);
+    log.warn(suppressed === 0 ? fields : { ...fields, suppressed }, message);
     nextMs = at + limits.intervalMs;
     suppressed = 0;
   };

@@ -56,21 +56,21 @@ export class Shutdown {
     };
     if (deadline === undefined) await stopAll();
     else if (!(await within(deadline.ms, stopAll()))) {
-      failures.push(tooLate(deadline, [...stopping.keys()]));
+      failures.push(timeoutError(deadline, [...stopping.keys()]));
       for (const part of parts.splice(0).reverse()) void begin(part);
     }
     if (failures.length > 0) throw failures[0];
   }
 }
 
-function tooLate({ ms, dataDir }: Deadline, stopping: readonly Part[]): MokvError {
-  const givenUp = `shutdown timed out after ${ms / 1000} s`;
+function timeoutError({ ms, dataDir }: Deadline, stopping: readonly Part[]): MokvError {
+  const timedOut = `shutdown timed out after ${ms / 1000} s`;
   if (!stopping.some(({ writes }) => writes)) {
-    return new MokvError('INTERNAL', `${givenUp}: a component did not stop`, {
+    return new MokvError('INTERNAL', `${timedOut}: a component did not stop`, {
       hint: 'this is a bug in mokv; no acknowledged writes were lost, and it is safe to restart the node',
     });
   }
-  return new MokvError('DISK', `${givenUp}: a write to ${dataDir} is still pending`, {
+  return new MokvError('DISK', `${timedOut}: a write to ${dataDir} is still pending`, {
     hint: 'no acknowledged writes were lost; check the disk and the kernel log, then restart the node',
   });
 }

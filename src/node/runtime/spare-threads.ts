@@ -19,18 +19,18 @@ export type OnThread = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
 export const onLogThread: OnThread = serialQueue();
 
-let taken = 0;
+let busyThreads = 0;
 const waiting: (() => void)[] = [];
 
 /** Runs I/O on files outside the data directory. */
 export async function onSpareThread<Result>(work: () => Promise<Result>): Promise<Result> {
-  if (taken < limits.threads) taken += 1;
+  if (busyThreads < limits.threads) busyThreads += 1;
   else await new Promise<void>((resolve) => waiting.push(resolve));
   try {
     return await work();
   } finally {
     const next = waiting.shift();
-    if (next === undefined) taken -= 1;
+    if (next === undefined) busyThreads -= 1;
     else next();
   }
 }
@@ -41,7 +41,7 @@ interface FileInUse {
   readonly sinceMs: number;
 }
 
-const inTurn = serialQueue();
+const enqueue = serialQueue();
 let inUse: FileInUse | undefined;
 
 /**
@@ -52,7 +52,7 @@ export function withConfigurationFile<Result>(
   file: string,
   work: () => Promise<Result>,
 ): Promise<Result> {
-  return inTurn(() =>
+  return enqueue(() =>
     onSpareThread(async () => {
       inUse = { file, sinceMs: performance.now() };
       try {

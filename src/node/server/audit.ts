@@ -1,7 +1,7 @@
 import type { PeerCertificate } from 'node:tls';
 import { MokvError } from '../../shared/errors.ts';
 import type { ByteString } from '../../shared/keys/byte-string.ts';
-import { contains, intersection, type KeyRange, rangeOfName } from '../kv/key-range.ts';
+import { contains, intersection, type KeyRange, resolveRangeSpec } from '../kv/key-range.ts';
 
 /** Identifies the target of an audited action. Never contains stored values or secrets. */
 export type AuditObject = Readonly<Record<string, string | number | boolean | readonly string[]>>;
@@ -18,7 +18,7 @@ export interface AuditedCaller {
 }
 
 /** An audited action, whether or not it succeeded. */
-export interface AuditedAct {
+export interface AuditedAction {
   readonly kind: 'admin' | 'write' | 'read';
   readonly caller: AuditedCaller;
   readonly method: string;
@@ -36,7 +36,7 @@ export interface AuditRecorder {
   readonly writes: KeyScope | undefined;
   readonly reads: KeyScope | undefined;
   /** Writes an audit record. Never throws or blocks. */
-  record(act: AuditedAct): void;
+  record(act: AuditedAction): void;
 }
 
 /** A set of keys defined by a list of prefixes. */
@@ -44,7 +44,7 @@ export class KeyScope {
   readonly #ranges: readonly KeyRange[];
 
   private constructor(prefixes: readonly string[]) {
-    this.#ranges = prefixes.map((prefix) => rangeOfName({ prefix }));
+    this.#ranges = prefixes.map((prefix) => resolveRangeSpec({ prefix }));
   }
 
   /** Returns undefined for an empty list. A trailing `*`, as used in policies, is ignored. */
@@ -54,7 +54,7 @@ export class KeyScope {
   }
 
   /** Whether the scope contains the key or overlaps the range. */
-  meets(keys: ByteString | KeyRange): boolean {
+  overlaps(keys: ByteString | KeyRange): boolean {
     return this.#ranges.some((range) =>
       typeof keys === 'string' ? contains(range, keys) : intersection(range, keys),
     );

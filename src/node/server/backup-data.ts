@@ -1,4 +1,4 @@
-import { overloaded } from '../../shared/cluster/leader-errors.ts';
+import { overloadError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { rangeOfPrefix } from '../kv/key-range.ts';
@@ -24,7 +24,7 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
   #spooling: Promise<void> | undefined;
   /** The chunk that could not be written to the spool. */
   #rejected: Uint8Array | undefined;
-  #whyNoSpool = 'too many other backups are in progress';
+  #spoolFailure = 'too many other backups are in progress';
   #isDisposed = false;
 
   /** Takes ownership of the store view, and removes keys from it as they are encoded. */
@@ -35,7 +35,7 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
     const reader: Reader = {
       ...consumer,
       cancel: () => {
-        consumer.cancel(notSpooled(this.#whyNoSpool));
+        consumer.cancel(spoolFailedError(this.#spoolFailure));
         this[Symbol.dispose]();
       },
     };
@@ -93,7 +93,7 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
         await spool.write(chunk);
       } catch (error) {
         this.#rejected = chunk;
-        this.#whyNoSpool = messageOf(error);
+        this.#spoolFailure = messageOf(error);
         this.#spooling = undefined;
       }
     };
@@ -105,8 +105,8 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
   }
 }
 
-function notSpooled(reason: string): MokvError {
-  return overloaded(
+function spoolFailedError(reason: string): MokvError {
+  return overloadError(
     `too much of the store was overwritten during the backup, and it could not be buffered in data-dir: ${reason}`,
     'retry when there are fewer writes, free disk space, or raise memory-max',
   );

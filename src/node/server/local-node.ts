@@ -12,7 +12,7 @@ import type { MemoryPool } from '../memory/pool.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
-import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
+import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
 
 /** The clock used for key expiry. */
 export interface StoreClock {
@@ -32,14 +32,14 @@ export interface LocalNode extends StoreClock {
   /** The effective election timeout. Waits for elections and for leader responses scale with it. */
   readonly electionTimeoutMs: number;
   /** How up to date this node is. Cheaper than reading it from `status()`. */
-  readonly currency: OwnCurrency;
+  readonly freshness: LocalFreshness;
   /**
    * True on a follower that is behind, has diverged, or has a much slower disk than its peers. Its reads go to the
    * leader.
    */
-  readonly isHeldUp: boolean;
+  readonly isTooSlowForReads: boolean;
   /** True if this node's data has diverged from the majority and must not be served. */
-  readonly isOutvoted: boolean;
+  readonly isDiverged: boolean;
   /**
    * False while the store has been dropped to free memory for loading a snapshot. Reading keys, leases, sessions,
    * retention or events then throws UNAVAILABLE. Revisions, sizes, clocks and subjects keep their last values.

@@ -5,7 +5,7 @@ import { votersOf } from '../raft/membership/configuration.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
 import { certificateInfos } from '../tls/certificate-reports.ts';
-import { promised } from './local-node.ts';
+import { fromCallback } from './local-node.ts';
 import type { NodeParts } from './node-parts.ts';
 
 const limits = {
@@ -16,7 +16,7 @@ const limits = {
 export class Administration implements NodeAdministration {
   readonly #parts: NodeParts;
   readonly #timer: Interval;
-  #handsOver = false;
+  #isTransferring = false;
 
   constructor(parts: NodeParts) {
     this.#parts = parts;
@@ -43,7 +43,7 @@ export class Administration implements NodeAdministration {
   }
 
   compact(): Promise<number> {
-    return promised((done) => this.#parts.replica.takeSnapshot(done));
+    return fromCallback((done) => this.#parts.replica.takeSnapshot(done));
   }
 
   /**
@@ -83,11 +83,11 @@ export class Administration implements NodeAdministration {
 
   /** Transfers leadership away again if this node was elected while drained. */
   async #stayDrained(): Promise<void> {
-    if (this.#handsOver || !this.isDrained || !this.#leadsOthers()) return;
-    this.#handsOver = true;
+    if (this.#isTransferring || !this.isDrained || !this.#leadsOthers()) return;
+    this.#isTransferring = true;
     // Fails if a transfer is in progress or there is no eligible target. The next poll retries.
     await this.#parts.membership.transferLeadership(undefined).catch(() => undefined);
-    this.#handsOver = false;
+    this.#isTransferring = false;
   }
 
   #leadsOthers(): boolean {

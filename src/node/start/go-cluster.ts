@@ -1,8 +1,8 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { keysOfGoBatch } from '../../shared/msgpack/go-batch.ts';
+import { parseGoBatchKeys } from '../../shared/msgpack/go-batch.ts';
 import { decodeCommands } from '../kv/commands/command-codec.ts';
-import { unknownIn } from '../kv/commands/command-versions.ts';
+import { findUnsupportedFeature } from '../kv/commands/command-versions.ts';
 import { entryTypes } from '../raft/entry.ts';
 import type { AppendEntries } from '../raft/messages.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -23,13 +23,15 @@ export function checkGoEntries(
     if (type !== entryTypes.command) continue;
     // Supporting this batch format would not make a mixed cluster work. The Go versions that use it parse every entry
     // as a batch, so they would misread the entries that this node writes as leader.
-    if (keysOfGoBatch(data) !== undefined) {
+    if (parseGoBatchKeys(data) !== undefined) {
       const message = `cannot join ${from}: entry ${index} has the batch format that mökv used from February to November 2025`;
       return new MokvError('CONFIG', message, { hint });
     }
     for (const command of decodeCommands(data).commands) {
       const reason =
-        command.type === 'rejected' ? command.reason : unknownIn(clusterVersions.first, command);
+        command.type === 'rejected'
+          ? command.reason
+          : findUnsupportedFeature(clusterVersions.first, command);
       if (reason !== undefined) log.error({ index, reason }, 'a write of mökv is left out');
     }
   }
@@ -37,7 +39,7 @@ export function checkGoEntries(
 }
 
 /** Go mökv snapshots are concatenated values with no keys or lengths, so they cannot be loaded. */
-export function snapshotWithoutKeys(cause?: unknown): MokvError {
+export function keylessSnapshotError(cause?: unknown): MokvError {
   const message =
     "cannot catch up: the leader's snapshot has values without keys; " +
     'Go mökv, which wrote it, cannot read it either and loses this data on restart';

@@ -5,21 +5,21 @@ import type { Replica } from '../replica/replica.ts';
 import { poll } from '../runtime/poll.ts';
 import type { LogEntry, LogInspection } from '../server/administration/observation-service.ts';
 
-export function inspectionOf(replica: Replica): LogInspection {
+export function createLogInspection(replica: Replica): LogInspection {
   return {
     hashAt: (index) => replica.hashAt(index),
     whenApplied: async (index, timeoutMs) => {
       if (await poll(timeoutMs, () => replica.summary.appliedIndex >= index || undefined)) return;
-      throw notApplied(index, replica.summary.appliedIndex);
+      throw notAppliedError(index, replica.summary.appliedIndex);
     },
     lastEntries: (count) => {
       const { entries, firstIndex } = replica.lastEntries(count);
-      return { entries: entries.map(described), firstIndex };
+      return { entries: entries.map(describeEntry), firstIndex };
     },
   };
 }
 
-function described({ index, term, type, data }: Entry): LogEntry {
+function describeEntry({ index, term, type, data }: Entry): LogEntry {
   const commands = type === entryTypes.command ? decodeCommands(data).commands.length : 0;
   return { index, term, type: typeNames[type], bytes: data.length, commands };
 }
@@ -32,7 +32,7 @@ const typeNames = {
   [entryTypes.cluster]: 'cluster',
 } as const;
 
-function notApplied(index: number, applied: number): MokvError {
+function notAppliedError(index: number, applied: number): MokvError {
   return new MokvError(
     'DEADLINE_EXCEEDED',
     `index ${index} is not applied yet (applied index: ${applied})`,

@@ -3,24 +3,24 @@ import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { fixedQuota } from '../../../test/support/server/quota.ts';
 import { noSpools } from '../../../test/support/server/spools.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
-import { ChangeFeed, localNodeOf } from './local-node.ts';
+import { ChangeFeed, createLocalNode } from './local-node.ts';
 
 it('a diverged leader rejects proposals, because outcomes would come from its store', async () => {
   const harness = new ReplicaHarness(['n1']);
   harness.lead();
-  let isOutvoted = true;
-  const node = localNodeOf('n1', harness.replica, new ChangeFeed(), {
+  let isDiverged = true;
+  const node = createLocalNode('n1', harness.replica, new ChangeFeed(), {
     quota: fixedQuota(() => harness.replica.store),
     clientAddressOf: ({ address }) => address,
     spools: noSpools,
-    isOutvoted: () => isOutvoted,
+    isDiverged: () => isDiverged,
   });
   const command = { type: 'set', key: byteStringOfText('a'), value: Buffer.from('1') } as const;
   await expect(node.propose(command)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   harness.settle();
   expect(node.revision).toBe(0);
 
-  isOutvoted = false;
+  isDiverged = false;
   const outcome = node.propose(command);
   harness.settle();
   await expect(outcome).resolves.toMatchObject({ revision: 1 });

@@ -1,4 +1,4 @@
-import { leaderChange, outvotedNode } from '../../shared/cluster/leader-errors.ts';
+import { divergedNodeError, leaderChange } from '../../shared/cluster/leader-errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { RevisionChange } from '../kv/history/history.ts';
@@ -8,24 +8,25 @@ import type { Done } from '../replica/ports.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../server/local-node.ts';
 
-interface Surroundings {
+interface LocalNodeDependencies {
   readonly clientAddressOf: LocalNode['clientAddressOf'];
   readonly quota: StoreQuota;
   readonly spools: LocalNode['spools'];
-  isOutvoted(): boolean;
+  isDiverged(): boolean;
 }
 
 /** Wraps the replica in the promise-based interface that the services use. */
-export function localNodeOf(
+export function createLocalNode(
   id: string,
   replica: Replica,
   changes: ChangeFeed,
-  { clientAddressOf, quota, spools, isOutvoted }: Surroundings,
+  { clientAddressOf, quota, spools, isDiverged }: LocalNodeDependencies,
 ): LocalNode {
-  const leads = (): boolean => replica.leader?.id === id;
+  const isLeader = (): boolean => replica.leader?.id === id;
   // A leader whose data has diverged would return wrong results, so it rejects commands while it transfers leadership.
   const submit: LocalNode['submit'] = (command, done, sequence) => {
-    if (isOutvoted() && leads()) done(outvotedNode(id, { reason: leaderChange }), undefined);
+    if (isDiverged() && isLeader())
+      done(divergedNodeError(id, { reason: leaderChange }), undefined);
     else replica.propose(command, done, sequence);
   };
   return {
@@ -36,8 +37,8 @@ export function localNodeOf(
     memory: replica.memory,
     views: replica.views,
     clientAddressOf,
-    get isOutvoted() {
-      return isOutvoted();
+    get isDiverged() {
+      return isDiverged();
     },
     get hasStore() {
       return replica.hasStore;
@@ -63,11 +64,11 @@ export function localNodeOf(
     get aheadMs() {
       return replica.aheadMs;
     },
-    get currency() {
-      return replica.currency;
+    get freshness() {
+      return replica.freshness;
     },
-    get isHeldUp() {
-      return replica.isHeldUp || (isOutvoted() && !leads());
+    get isTooSlowForReads() {
+      return replica.isTooSlowForReads || (isDiverged() && !isLeader());
     },
     get barrierTimeMs() {
       return replica.barrierTimeMs;
@@ -96,9 +97,9 @@ export function localNodeOf(
     get history() {
       return replica.summary.history;
     },
-    propose: (command) => promised((done) => submit(command, done)),
+    propose: (command) => fromCallback((done) => submit(command, done)),
     submit,
-    readBarrier: () => promised((done) => replica.readBarrier(done)),
+    readBarrier: () => fromCallback((done) => replica.readBarrier(done)),
     get: (key) => replica.store.get(key),
     hasOverdue: (start, end, timeMs) => replica.store.hasOverdue(start, end, timeMs),
     view: () => replica.store.view(),
@@ -121,7 +122,7 @@ function statusOf(replica: Replica): NodeStatus {
   return { raft: replica.status(), appliedIndex, revision, keys, leases, storeBytes };
 }
 
-export function promised<Result>(start: (done: Done<Result>) => void): Promise<Result> {
+export function fromCallback<Result>(start: (done: Done<Result>) => void): Promise<Result> {
   return new Promise((resolve, reject) => {
     start((error, result) => {
       if (error === undefined) resolve(result as Result);

@@ -13,7 +13,7 @@ import type { Replica } from '../replica/replica.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { LocalNode } from '../server/local-node.ts';
-import type { Reserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/reserve.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import type { Revocations } from '../tls/revocations.ts';
@@ -26,11 +26,11 @@ export interface StartNodeOptions {
   readonly configuration: Readonly<Record<string, string>>;
   readonly logger: NodeLogger;
   /** Disk space reserved for the data directory. Must be the same instance that the logger uses. */
-  readonly reserve: Reserve;
+  readonly reserve: DiskReserve;
   /** True if the node is not embedded, so all process memory belongs to it. */
   readonly ownsProcess?: boolean;
   /** True if the node's certificates were just generated, so it cannot be a member of any existing cluster. */
-  readonly isUnknown: boolean;
+  readonly hasNewIdentity: boolean;
   /** Called on a fatal error, such as a disk failure or invariant violation. The node has already stopped serving. */
   onFailure(error: unknown): void;
   /** Called after the node has left the cluster on request. The caller should then stop it. */

@@ -1,4 +1,4 @@
-import { outvotedNode } from '../../shared/cluster/leader-errors.ts';
+import { divergedNodeError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { Footprint } from '../kv/footprint.ts';
@@ -11,14 +11,14 @@ import { peerSecurity } from '../tls/peer-tls.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { RaftTransport } from '../transport/raft-transport.ts';
 import type { TransportEvent } from '../transport/transport-event.ts';
-import { checkGoEntries, snapshotWithoutKeys } from './go-cluster.ts';
+import { checkGoEntries, keylessSnapshotError } from './go-cluster.ts';
 import type { BaseParts } from './node-parts.ts';
 
 export interface PeerTransportOptions extends BaseParts {
   /** Returns the replica, which is created after the transport. It is not called until the first message arrives. */
   replica(): Replica;
   /** Whether this node has diverged, in which case its snapshots must not be sent to peers. */
-  isOutvoted(): boolean;
+  isDiverged(): boolean;
   /** Accepts a connection over which a peer forwards client calls. */
   acceptCalls(connection: AdmittedConnection): void;
 }
@@ -47,14 +47,14 @@ export function startPeerTransport(
     random: Math.random,
     lastSeen: (id) => gossip.rpcAddressOf(id),
     openSnapshot: async (meta) => {
-      if (options.isOutvoted()) throw outvotedNode(config.nodeName);
+      if (options.isDiverged()) throw divergedNodeError(config.nodeName);
       return { sizeBytes: await storage.snapshotSize(meta), chunks: storage.readSnapshot(meta) };
     },
     receiveSnapshot: (meta, sizeBytes, chunks) => receiveSnapshot(options, meta, sizeBytes, chunks),
-    willRefuse: (request) => replica().willRefuse(request),
+    willReject: (request) => replica().willReject(request),
     onMessage: (message) => {
-      const isOfGo = message.type === 'appendEntries' && isGoMember(message.from);
-      const reason = isOfGo ? checkGoEntries(message, log) : undefined;
+      const isFromGo = message.type === 'appendEntries' && isGoMember(message.from);
+      const reason = isFromGo ? checkGoEntries(message, log) : undefined;
       if (reason === undefined) replica().receive(message);
       else abandonJoin(options, reason);
     },
@@ -62,7 +62,7 @@ export function startPeerTransport(
     onFailed: (to, rpcId) => replica().rpcFailed(to, rpcId),
     acceptCalls: options.acceptCalls,
     log: ({ type, ...facts }) =>
-      log[type === 'peerConnected' ? 'debug' : 'warn'](facts, sentences[type]),
+      log[type === 'peerConnected' ? 'debug' : 'warn'](facts, logMessages[type]),
   });
   shutdown.add(() => transport.close());
   return transport;
@@ -77,7 +77,7 @@ function abandonJoin({ gossip, onFailure }: BaseParts, reason: unknown): void {
  * Stops the node with a fatal error if an incoming snapshot would not fit in memory, even after dropping the current
  * store. A joining node also leaves the gossip pool.
  */
-function checkRoom(options: PeerTransportOptions, snapshot: Footprint): void {
+function checkSnapshotFits(options: PeerTransportOptions, snapshot: Footprint): void {
   const { config, replica, onFailure } = options;
   try {
     checkFit(config.memory, snapshot);
@@ -100,7 +100,7 @@ async function receiveSnapshot(
   try {
     for await (const chunk of chunks) {
       reader.push(chunk);
-      checkRoom(options, { bytes: sizeBytes, heapBytes: reader.heapBytes });
+      checkSnapshotFits(options, { bytes: sizeBytes, heapBytes: reader.heapBytes });
       await sink.write(chunk);
     }
     reader.checkEnd();
@@ -112,7 +112,7 @@ async function receiveSnapshot(
     await sink.abort();
     const isUnreadable = error instanceof MokvError && error.code === 'CORRUPT';
     if (!isUnreadable || reader.hasHeader || meta.cluster !== undefined) throw error;
-    const reason = snapshotWithoutKeys(error);
+    const reason = keylessSnapshotError(error);
     // Abort only if this node is still joining. An existing member keeps running, because a later leader may send it a
     // readable snapshot.
     if (options.replica().status().lastIndex === 0) abandonJoin(options, reason);
@@ -120,7 +120,7 @@ async function receiveSnapshot(
   }
 }
 
-const sentences: Readonly<Record<TransportEvent['type'], string>> = {
+const logMessages: Readonly<Record<TransportEvent['type'], string>> = {
   peerConnected: 'peer connected',
   peerFailed: 'peer failed',
   connectionRefused: 'raft connection refused',

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { refuseWrongFile } from '../audit/open-audit.ts';
+import { rejectUnusableAuditFile } from '../audit/open-audit.ts';
 import { blame } from '../config/blame.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
@@ -13,10 +13,10 @@ import { filesToProvision, provision } from '../config/provision.ts';
 import { advertisedEndpoint } from '../gossip/addresses.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { parseAclModel } from '../server/access/acl-model.ts';
-import { policyCopyIn, readRules, readText } from '../server/access/rule-files.ts';
+import { policyCopyPath, readRules, readText } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';
-import { refuseForeignData } from '../storage/node-file.ts';
+import { rejectForeignData } from '../storage/node-file.ts';
 import { Revocations } from '../tls/revocations.ts';
 import { checkGossipKey } from './start-gossip.ts';
 
@@ -27,10 +27,10 @@ const limits = { backupDirectoryMs: 3000 } as const;
  * the offending config file line.
  */
 export async function prepareStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
-  await checkPlaces(loaded, log);
-  const made = await provision(loaded, new Date());
+  await checkPathsAndAddresses(loaded, log);
+  const created = await provision(loaded, new Date());
   await checkFiles(loaded, log, []);
-  return made;
+  return created;
 }
 
 /**
@@ -38,7 +38,7 @@ export async function prepareStart(loaded: LoadedConfig, log: Logger): Promise<r
  * error, because the node may be running.
  */
 export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
-  const missing = await checkPlaces(loaded, log);
+  const missing = await checkPathsAndAddresses(loaded, log);
   await checkFiles(loaded, log, missing);
   // Also resolve the advertised gossip address. A real startup defers this until health probes are being served,
   // because it may have to wait for DNS.
@@ -53,11 +53,14 @@ export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<rea
  * Checks the directories and listen addresses, and resolves with the paths of the files to generate. Runs first, so
  * that no certificate is issued for a wrong name or address.
  */
-async function checkPlaces(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
+async function checkPathsAndAddresses(
+  loaded: LoadedConfig,
+  log: Logger,
+): Promise<readonly string[]> {
   const { config } = loaded;
   const { dataDir, backup } = config;
   await checkDataDirectory(dataDir).catch(blame(loaded, ['data-dir']));
-  await refuseForeignData(dataDir, config.nodeName).catch(blame(loaded, ['data-dir', 'node-name']));
+  await rejectForeignData(dataDir, config.nodeName).catch(blame(loaded, ['data-dir', 'node-name']));
   await checkAuditFile(config).catch(blame(loaded, ['audit-file']));
   if (backup !== undefined) {
     await checkBackupDirectory(backup.directory, log).catch(blame(loaded, ['backup-dir']));
@@ -103,10 +106,10 @@ function withClusterHint(error: unknown, config: NodeConfig): unknown {
   const { nodeName, founders, startJoinAddresses } = config;
   const isAlone = founders.length === 0 && startJoinAddresses.length === 0;
   if (isAlone || !(error instanceof MokvError) || missingPathOf(error) === undefined) return error;
-  const making = founders.includes(nodeName)
+  const instruction = founders.includes(nodeName)
     ? `run 'mokv cert node ${founders.join(' ')}' on one machine`
     : `run 'mokv cert node ${nodeName}' on the machine with the cluster's CA key`;
-  const hint = `${making}, then copy ~/.mokv/nodes/${nodeName} from there to this node's cert-dir`;
+  const hint = `${instruction}, then copy ~/.mokv/nodes/${nodeName} from there to this node's cert-dir`;
   return withHint(error, hint);
 }
 
@@ -117,7 +120,7 @@ async function checkModel(file: string): Promise<void> {
 /** Validates the ACL policy file. `checkModel` has already validated the model file, so any error is in the policy. */
 async function checkPolicy({ acl }: NodeSecurity, dataDir: string): Promise<void> {
   await readRules(acl).catch(async (error: unknown) => {
-    const copy = policyCopyIn(dataDir);
+    const copy = policyCopyPath(dataDir);
     if (!(error instanceof MokvError) || !(await exists(copy))) throw error;
     const hints = [`the last active policy is saved in ${copy}`, error.hint ?? []].flat();
     throw withHint(error, hints.join('; '));
@@ -137,8 +140,9 @@ async function checkRevocations(
 async function checkAuditFile({ audit: { file }, dataDir }: NodeConfig): Promise<void> {
   if (file === 'stdout' || file === 'stderr') return;
   await checkAppending(file).catch((error: unknown) => {
-    const isMadeFirst = `${dataDir}/`.startsWith(`${dirname(file)}/`);
-    if (!isMadeFirst || errnoCodeOf(error) !== 'ENOENT') refuseWrongFile(file, error);
+    const isCreatedAtStartup = `${dataDir}/`.startsWith(`${dirname(file)}/`);
+    if (!isCreatedAtStartup || errnoCodeOf(error) !== 'ENOENT')
+      rejectUnusableAuditFile(file, error);
   });
 }
 

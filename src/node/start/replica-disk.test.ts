@@ -3,8 +3,8 @@ import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Storage } from '../storage/storage.ts';
-import { promised } from './local-node.ts';
-import { loadingLog, replicaDisk } from './replica-disk.ts';
+import { fromCallback } from './local-node.ts';
+import { createProgressLogger, replicaDisk } from './replica-disk.ts';
 
 it('writes an urgent snapshot in fewer pieces, with the same bytes', async () => {
   const sizes = [100, 100, 300, 300, 300, 300, 2000, 100, 600, 100].map(
@@ -19,7 +19,9 @@ it('writes an urgent snapshot in fewer pieces, with the same bytes', async () =>
     const written: Buffer[] = [];
     const sink = { write: (chunk: Uint8Array) => written.push(Buffer.from(chunk)), commit() {} };
     const disk = replicaDisk({ createSnapshot: () => sink } as unknown as Storage, new Pacer());
-    await promised((done) => disk.saveSnapshot({} as SnapshotMeta, chunks(), done, () => isUrgent));
+    await fromCallback((done) =>
+      disk.saveSnapshot({} as SnapshotMeta, chunks(), done, () => isUrgent),
+    );
     return written;
   };
   const [calm, urgent] = [await save(false), await save(true)];
@@ -31,7 +33,7 @@ describe('the log of a snapshot that is loaded', () => {
   it('has at most one line a second, and none for a snapshot that is loaded at once', () => {
     const log = new CapturedLog();
     let now = 0;
-    const note = loadingLog(log, () => now);
+    const note = createProgressLogger(log, () => now);
     const bytesTotal = 500;
     for (const [at, bytes] of [
       [10, 100],

@@ -12,7 +12,7 @@ import type { Logger } from '../runtime/logger.ts';
 import { type OpenedStorage, openStorage, segmentBytesIn } from '../storage/open-storage.ts';
 import { finishSettingAside, setAside } from '../storage/set-aside.ts';
 import type { Storage } from '../storage/storage.ts';
-import { promised } from './local-node.ts';
+import { fromCallback } from './local-node.ts';
 import type { BaseParts } from './node-parts.ts';
 
 const limits = {
@@ -67,10 +67,14 @@ export interface LoadProgress {
   readonly heapBytesMin: number;
 }
 
-type NoteProgress = (progress: LoadProgress) => void;
+type ProgressListener = (progress: LoadProgress) => void;
 
 /** Adapts the storage to the replica's callback interface. */
-export function replicaDisk(storage: Storage, pacer: Pacer, note?: NoteProgress): ReplicaDisk {
+export function replicaDisk(
+  storage: Storage,
+  pacer: Pacer,
+  onProgress?: ProgressListener,
+): ReplicaDisk {
   return {
     write: (write, done) => settle(storage.write(write), done),
     saveSnapshot: (meta, chunks, done, isUrgent) => {
@@ -80,19 +84,19 @@ export function replicaDisk(storage: Storage, pacer: Pacer, note?: NoteProgress)
     },
     loadSnapshot: (meta, done, reserve) => {
       const loading = loadStore(storage, meta, (progress) => {
-        note?.(progress);
-        return promised((proceed) => reserve(progress.needed, proceed));
+        onProgress?.(progress);
+        return fromCallback((proceed) => reserve(progress.needed, proceed));
       });
       settle(loading, done);
     },
   };
 }
 
-/** Loads the store from a snapshot, and waits for `note` after each chunk. Without a snapshot the store is empty. */
+/** Loads the store from a snapshot, and waits for `onProgress` after each chunk. Without a snapshot the store is empty. */
 export async function loadStore(
   storage: Storage,
   meta: SnapshotMeta | undefined,
-  note?: (progress: LoadProgress) => Promise<void> | void,
+  onProgress?: (progress: LoadProgress) => Promise<void> | void,
 ): Promise<Store> {
   if (meta === undefined) return new Store();
   const bytesTotal = await storage.snapshotSize(meta);
@@ -106,7 +110,13 @@ export async function loadStore(
       bytes: footprint.bytes + bytesTotal - bytes,
       heapBytes: Math.max(footprint.heapBytes, reader.heapBytes),
     };
-    await note?.({ keys: reader.keys, bytes, bytesTotal, needed, heapBytesMin: reader.heapBytes });
+    await onProgress?.({
+      keys: reader.keys,
+      bytes,
+      bytesTotal,
+      needed,
+      heapBytesMin: reader.heapBytes,
+    });
   }
   return reader.finish();
 }
@@ -117,13 +127,13 @@ export function loadFittingStore(
   { snapshot, entries }: DurableState,
 ): Promise<Store> {
   const logBytes = entries.reduce((sum, { data }) => sum + data.length, 0);
-  const note = loadingLog(log, () => performance.now());
+  const onProgress = createProgressLogger(log, () => performance.now());
   return loadStore(storage, snapshot, (progress) => {
     checkFit(config.memory, {
       bytes: logBytes + progress.bytesTotal,
       heapBytes: progress.heapBytesMin,
     });
-    note(progress);
+    onProgress(progress);
   });
 }
 
@@ -181,7 +191,7 @@ function settle<Result>(work: Promise<Result>, done: Done<Result>): void {
 }
 
 /** Returns a callback that logs snapshot load progress. It can be reused for successive snapshots. */
-export function loadingLog(
+export function createProgressLogger(
   log: Logger,
   now: () => number,
 ): (progress: Pick<LoadProgress, 'keys' | 'bytes' | 'bytesTotal'>) => void {

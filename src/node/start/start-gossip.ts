@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, isEveryAddress, isLoopback } from '../../shared/net/host-port.ts';
+import { formatHostPort, isLoopback, isWildcardAddress } from '../../shared/net/host-port.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipEvent } from '../gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
@@ -14,8 +14,8 @@ import {
   startBootstrap,
 } from '../membership/bootstrap.ts';
 import { watchForDuplicate } from '../membership/duplicate-node.ts';
-import { followMemberMemory, memoryTagOf } from '../membership/member-memory.ts';
-import { MembershipReconciler, tagsOf } from '../membership/reconciler.ts';
+import { encodeMemoryTag, trackMemberMemory } from '../membership/member-memory.ts';
+import { buildGossipTags, MembershipReconciler } from '../membership/reconciler.ts';
 import { reconnectPool } from '../membership/reconnect-pool.ts';
 import { Pod } from '../membership/stateful-set/pod.ts';
 import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
@@ -54,14 +54,14 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     nonVoter: config.nonVoter,
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
-    memory: memoryTagOf(config, parts.node.quota.own),
+    memory: encodeMemoryTag(config, parts.node.quota.own),
   };
   let pod: Pod | undefined;
   const pool = await startGossipNode({
     bindAddress: config.bindAddress,
     advertisedAddress: config.advertised.gossip,
     name: id,
-    tags: tagsOf(tags, []),
+    tags: buildGossipTags(tags, []),
     keyFile: config.gossipKeyFile,
     seeds: config.startJoinAddresses,
     probeIntervalMs: config.electionTimeoutMs,
@@ -75,7 +75,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     onFailure,
   });
   shutdown.addWriter(() => pool.stop());
-  const following = new MembershipReconciler({
+  const reconciler = new MembershipReconciler({
     ...parts,
     id,
     tags,
@@ -83,11 +83,11 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     raft,
     removeDeadAfterMs: config.removeDeadAfterMs,
   });
-  shutdown.add(() => following.close());
+  shutdown.add(() => reconciler.close());
   shutdown.add(reconnectPool({ ...parts, id, raft, pool }));
   gossip.open({ pool, leave: () => leave(pool, parts) });
   shutdown.add(() => gossip.close());
-  shutdown.add(followMemberMemory({ ...parts, pool, quota: parts.node.quota }));
+  shutdown.add(trackMemberMemory({ ...parts, pool, quota: parts.node.quota }));
   gossip.subscribe({
     received: (change) => recordPoolChange(journal, change),
     ended: () => undefined,
@@ -116,7 +116,7 @@ async function startPod(
     pool,
     readScale: scaleReader(inClusterApi(), statefulSet, log),
     raft: () => replica.status(),
-    found: () => bootstrapWith([id], { ...parts, members: () => pool.members() }),
+    bootstrap: () => bootstrapWith([id], { ...parts, members: () => pool.members() }),
     leave: () => gossip.withdraw(),
   });
   pod.run().catch(onFailure);
@@ -154,7 +154,7 @@ async function leave(
   await pool.leave();
   if (isAlone) return;
   const isMember = () => serverOf(replica.status().configuration, config.nodeName) !== undefined;
-  await poll(scaled(limits.removalMs, replica.settings), () => !isMember() || undefined);
+  await poll(scaleTimeout(limits.removalMs, replica.settings), () => !isMember() || undefined);
   if (isMember()) log.warn({}, 'left the pool, but the cluster still counts on this node');
 }
 
@@ -170,7 +170,7 @@ function stopOnLostName(event: GossipEvent, id: string, onFailure: (error: unkno
 
 /** Logs the advertised addresses when bind-addr is a wildcard. */
 function logAdvertised({ bindAddress, advertised }: NodeConfig, log: Logger): void {
-  if (!isEveryAddress(bindAddress.host)) return;
+  if (!isWildcardAddress(bindAddress.host)) return;
   const { gossip, rpc, clients } = advertised;
   const facts = {
     gossip: formatHostPort(gossip),

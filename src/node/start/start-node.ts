@@ -14,13 +14,13 @@ import { Forwarding } from '../forwarding/forwarding.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
-import { storeBudgetOf } from '../memory/budget.ts';
-import { followHeadroom } from '../memory/headroom.ts';
-import { memberBudgetOf } from '../memory/member-budget.ts';
+import { computeStoreBudget } from '../memory/budget.ts';
+import { monitorHeadroom } from '../memory/headroom.ts';
+import { computeMemberBudget } from '../memory/member-budget.ts';
 import { MemoryPool } from '../memory/pool.ts';
 import { StoreQuota } from '../memory/store-quota.ts';
 import { pollAlarms } from '../observability/alarms.ts';
-import { watchFilesBeside } from '../observability/file-alarms.ts';
+import { pollFileAlarms } from '../observability/file-alarms.ts';
 import { createMetrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
 import { diagnose } from '../observability/progress-alarms.ts';
@@ -40,16 +40,16 @@ import { Shutdown } from '../runtime/shutdown.ts';
 import { type Authorization, openAuthorization } from '../server/access/authorization.ts';
 import { allowAll } from '../server/access/insecure-access.ts';
 import { policyChange } from '../server/access/policy-file.ts';
-import { policyCopyIn } from '../server/access/rule-files.ts';
-import { followCertificates } from '../tls/certificates.ts';
-import { followRevocations } from '../tls/revocations.ts';
+import { policyCopyPath } from '../server/access/rule-files.ts';
+import { watchCertificates } from '../tls/certificates.ts';
+import { watchRevocations } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import { Administration } from './administration.ts';
 import { NodeFailure } from './failure.ts';
-import { ChangeFeed, clientAddresses, localNodeOf } from './local-node.ts';
+import { ChangeFeed, clientAddresses, createLocalNode } from './local-node.ts';
 import type { BaseParts, NodeParts, StartNodeOptions } from './node-parts.ts';
 import { startPeerTransport } from './peer-transport.ts';
-import { loadFittingStore, loadingLog, openData, replicaDisk } from './replica-disk.ts';
+import { createProgressLogger, loadFittingStore, openData, replicaDisk } from './replica-disk.ts';
 import { openBackups, startBackups } from './start-backups.ts';
 import { checkGossipKey, startGossip } from './start-gossip.ts';
 import { startServices } from './start-services.ts';
@@ -74,7 +74,7 @@ export interface RunningNode {
 
 interface StartedParts extends Omit<RunningNode, 'fail' | 'stop'> {
   /** In a StatefulSet, waits until the pod is safe to stop. Bounded only by the Kubernetes grace period. */
-  awaitTurnToStop(): Promise<void> | undefined;
+  awaitSafeToStop(): Promise<void> | undefined;
 }
 
 /** Starts a node's components in order. If one fails, stops the others in reverse order. */
@@ -83,13 +83,13 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   const deadline = { ms: stopLimits.totalMs, dataDir: options.config.dataDir };
   const failure = new NodeFailure(options.onFailure);
   try {
-    const { awaitTurnToStop, ...controls } = await startParts(shutdown, failure, {
+    const { awaitSafeToStop, ...controls } = await startParts(shutdown, failure, {
       ...options,
       onFailure: failure.raise,
     });
     const stop = async (): Promise<void> => {
       try {
-        await awaitTurnToStop();
+        await awaitSafeToStop();
       } finally {
         await shutdown.stop(deadline);
       }
@@ -109,10 +109,10 @@ async function startParts(
   const { base, durable } = await openBase(shutdown, options);
   const { config, log, metrics, journal, onFailure } = base;
   const id = config.nodeName;
-  const isOutvoted = (): boolean => comparison?.isOutvoted ?? false;
+  const isDiverged = (): boolean => comparison?.isDiverged ?? false;
   const transport = startPeerTransport(shutdown, {
     ...base,
-    isOutvoted,
+    isDiverged,
     replica: () => replica,
     acceptCalls: (connection) => forwarding.accept(connection),
   });
@@ -124,11 +124,11 @@ async function startParts(
     onApplied: (store) => comparison?.applied(store),
     onLeaderKnown: () =>
       setImmediate(() => {
-        readiness.look();
+        readiness.check();
         forwarding.leaderChanged();
       }),
     onClaimed: (event) =>
-      hasBootstrapConfiguration(replica) && onFailure(bootstrappedTwice(options, event)),
+      hasBootstrapConfiguration(replica) && onFailure(duplicateBootstrapError(options, event)),
   });
   const replica = await openReplica(shutdown, {
     ...base,
@@ -141,8 +141,13 @@ async function startParts(
   shutdown.add(startTicking(monotonicMs, () => replica.tick()));
   const membership = new MemberChanges(replica, (peer, term) => transport.probe(peer, term));
   const clientAddressOf = clientAddresses(config, base.gossip);
-  const quota = quotaOf(config, replica);
-  const node = localNodeOf(id, replica, changes, { ...base, clientAddressOf, quota, isOutvoted });
+  const quota = createQuota(config, replica);
+  const node = createLocalNode(id, replica, changes, {
+    ...base,
+    clientAddressOf,
+    quota,
+    isDiverged,
+  });
   base.audit.clusterId = () => node.clusterId;
   const readiness = new Readiness(node);
   const parts: NodeParts = { ...base, transport, replica, node, membership, readiness, comparison };
@@ -153,10 +158,10 @@ async function startParts(
   journal.record({ code: 'started', node: id, build: buildText() });
   const backups = await openBackups(parts);
   const budget = new StopBudget(replica);
-  const isSpent = (): boolean => budget.isSpent;
+  const isExpired = (): boolean => budget.isExpired;
   await startServices(shutdown, {
     ...parts,
-    grace: { isBusy: () => awaitsCommit(replica, forwarding), isSpent },
+    grace: { isBusy: () => awaitsCommit(replica, forwarding), isExpired },
     forwarding,
     administration,
     statistics,
@@ -170,7 +175,7 @@ async function startParts(
   // components are still up.
   shutdown.add(() => {
     budget.begin();
-    return retire({ id, log, journal, readiness, replica, transport, isSpent });
+    return retire({ id, log, journal, readiness, replica, transport, isExpired: isExpired });
   });
   return {
     isReady: () => readiness.state().type === 'ready',
@@ -178,7 +183,7 @@ async function startParts(
     hasLeader: () => replica.status().leader !== undefined,
     reload: () => administration.reload(),
     metrics: () => metrics.registry.metrics(),
-    awaitTurnToStop: () => pod?.awaitTurnToStop(() => failure.reason() !== undefined),
+    awaitSafeToStop: () => pod?.awaitSafeToStop(() => failure.reason() !== undefined),
   };
 }
 
@@ -195,18 +200,18 @@ async function openBase(
   const memory = new MemoryPool({ ...config.memory, clientBytes }, config.stateLimits);
   const first = { ...options, log: logger.log, metrics: createMetrics(), memory, reloads: [] };
   logMemory(config, logger.log);
-  if (options.ownsProcess) shutdown.add(followHeadroom(memory, config.memory.bytes));
+  if (options.ownsProcess) shutdown.add(monitorHeadroom(memory, config.memory.bytes));
   await checkGossipKey(config);
   const { storage, durable } = await openData(options);
   shutdown.addWriter(() => storage.close());
   await storage.watchFiles();
-  await options.reserve.keepFor(config.dataDir);
+  await options.reserve.enableFor(config.dataDir);
   const audited = { ...first, ...(await openAudit(shutdown, first)) };
-  shutdown.add(watchFilesBeside(audited.alarms, logger));
-  const authorization = await accessControlOf(config, audited);
+  shutdown.add(pollFileAlarms(audited.alarms, logger));
+  const authorization = await openAccessControl(config, audited);
   shutdown.add(() => authorization.close());
-  const certificates = await followCertificates(shutdown, audited);
-  const revocations = await followRevocations(shutdown, audited);
+  const certificates = await watchCertificates(shutdown, audited);
+  const revocations = await watchRevocations(shutdown, audited);
   const gossip = new GossipAccess(config.nodeName, options.onLeft);
   const spools = new Spools(config.dataDir, options.reserve);
   const base = { ...audited, spools, storage, authorization, certificates, revocations, gossip };
@@ -227,7 +232,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
     store: await loadFittingStore(parts, durable),
     // Create the Raft core only after the store has loaded. Otherwise, the load time would be counted toward its first
     // disk write, which would look hung.
-    raft: raftOf(config, durable),
+    raft: createRaft(config, durable),
     memory: parts.memory,
     snapshotLimits: snapshotLimitsOf(parts.memory),
     ports: {
@@ -236,7 +241,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
       defer: setImmediate,
       later: (delayMs, work) => setTimeout(work, delayMs),
       pacer,
-      disk: replicaDisk(storage, pacer, loadingLog(log, monotonicMs)),
+      disk: replicaDisk(storage, pacer, createProgressLogger(log, monotonicMs)),
       send: (message) => transport.send(message),
       readsBatches: (peer) => hasOnlyMokvNodes(replica) || transport.speaksMokv(peer),
       observer,
@@ -301,21 +306,21 @@ function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
   return statistics;
 }
 
-function accessControlOf(
+function openAccessControl(
   { security, dataDir }: NodeConfig,
   { log, metrics, audit }: Pick<BaseParts, 'log' | 'metrics' | 'audit'>,
 ): Promise<Authorization> {
   if (security === undefined) return allowAll();
   return openAuthorization({
     files: security.acl,
-    copyFile: policyCopyIn(dataDir),
+    copyFile: policyCopyPath(dataDir),
     log,
     onReloadFailed: () => {
       metrics.aclReloadFailed();
-      audit.did('ReloadPolicy', {}, 'CONFIG');
+      audit.recordNodeAction('ReloadPolicy', {}, 'CONFIG');
     },
     onFilesChanged: ({ policy, model }, before) =>
-      audit.did('ReloadPolicy', {
+      audit.recordNodeAction('ReloadPolicy', {
         policy_sha256: sha256Of(policy),
         model_sha256: sha256Of(model),
         ...policyChange(before.policy, policy),
@@ -325,17 +330,20 @@ function accessControlOf(
 
 function logMemory(config: NodeConfig, log: Logger): void {
   const { bytes, source } = config.memory;
-  const store = formatBytes(storeBudgetOf(config.memory, config.stateLimits).bytes);
+  const store = formatBytes(computeStoreBudget(config.memory, config.stateLimits).bytes);
   log.info({ memory: formatBytes(bytes), source, store }, 'memory budget');
   for (const reason of memoryWarnings(config)) log.warn({ reason }, 'the memory may not be enough');
 }
 
-function quotaOf({ nodeName, memory, storeBytesMax }: NodeConfig, replica: Replica): StoreQuota {
-  const own = memberBudgetOf(nodeName, replica.memory, memory);
+function createQuota(
+  { nodeName, memory, storeBytesMax }: NodeConfig,
+  replica: Replica,
+): StoreQuota {
+  const own = computeMemberBudget(nodeName, replica.memory, memory);
   return new StoreQuota(() => replica.summary, own, storeBytesMax);
 }
 
-function raftOf(config: NodeConfig, durable: DurableState): Raft {
+function createRaft(config: NodeConfig, durable: DurableState): Raft {
   return new Raft({
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
@@ -367,17 +375,17 @@ function hasOnlyMokvNodes({ summary }: Replica): boolean {
 }
 
 /** Creates the error for a node that bootstrapped its own cluster while it was a member of another. */
-function bootstrappedTwice(
+function duplicateBootstrapError(
   { config }: StartNodeOptions,
   { peer, clusterId, ownClusterId }: ForeignCluster,
 ) {
   const other = clusterId === undefined ? 'a cluster' : `cluster ${clusterId}`;
   const message = `${config.nodeName} bootstrapped cluster ${ownClusterId}, but is also a member of ${other} led by ${peer.id} at ${peer.address}`;
-  const kept = join(config.dataDir, `aside-${ownClusterId}`);
+  const asidePath = join(config.dataDir, `aside-${ownClusterId}`);
   return new MokvError('CONFIG', message, {
     hint:
       `no data was lost; to join that cluster as an empty node, restart with --set-aside ${ownClusterId}, ` +
-      `which moves the current data to ${kept}`,
+      `which moves the current data to ${asidePath}`,
   });
 }
 

@@ -25,8 +25,8 @@ import { etcdRpcs } from '../server/etcd/services.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
 import { accessLog, denialJournal } from '../server/grpc/access-log.ts';
-import type { CallRecord, Gate } from '../server/grpc/call-context.ts';
-import type { Grace } from '../server/grpc/drain.ts';
+import type { CallRecord, Interceptor } from '../server/grpc/call-context.ts';
+import type { GracePeriod } from '../server/grpc/drain.ts';
 import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grpc/grpc-server.ts';
 import { healthRpcs } from '../server/grpc/health.ts';
 import { reflectionRpcs } from '../server/grpc/reflection.ts';
@@ -38,7 +38,7 @@ import { kvRpcs } from '../server/mokv/kv-service.ts';
 import { StoreService } from '../server/store/store-service.ts';
 import { tlsMetrics, tlsStatusOf } from '../tls/certificate-reports.ts';
 import { startTlsGrpcServer } from '../tls/client-tls.ts';
-import { inspectionOf } from './inspection.ts';
+import { createLogInspection } from './inspection.ts';
 import type { NodeParts } from './node-parts.ts';
 
 const limits = {
@@ -52,7 +52,7 @@ export interface StartServicesOptions extends NodeParts {
   readonly forwarding: Forwarding;
   readonly backups: Backups | undefined;
   /** Extends and caps the grace period for in-flight calls during shutdown. */
-  readonly grace: Omit<Grace, 'idleMs'>;
+  readonly grace: Omit<GracePeriod, 'idleMs'>;
   /** One-line failure reason, or undefined if the node has not failed. */
   failure(): string | undefined;
 }
@@ -65,7 +65,7 @@ export async function startServices(
   const { config, log, authorization, node, gossip, readiness, certificates } = options;
   observeNode(options);
   const users =
-    config.security && new ClusterUsers(node, authorization, config.security.takesTokens);
+    config.security && new ClusterUsers(node, authorization, config.security.acceptsTokens);
   // Clients are authorized by both cluster-stored rules and the policy file, peers by the file alone.
   const access = { users, authorization: users ?? authorization };
   const memory = new CallMemory(node, config.limits);
@@ -81,7 +81,7 @@ export async function startServices(
   const usage = () => readUsage({ node, memory, store });
   options.metrics.register(usageMetrics(usage));
   const batches = { store, statistics: options.statistics };
-  const gates = gatesOf(options, { ...access, memory });
+  const interceptors = createInterceptors(options, { ...access, memory });
   const served = {
     rpcs: [
       ...kvRpcs(store),
@@ -102,7 +102,11 @@ export async function startServices(
         ownElectionTimeoutMs: config.electionTimeoutMs,
         auditFailure: () => options.audit.failure,
       }),
-      ...observationRpcs({ ...options, ...access, inspection: inspectionOf(options.replica) }),
+      ...observationRpcs({
+        ...options,
+        ...access,
+        inspection: createLogInspection(options.replica),
+      }),
       ...administrationRpcs(options.administration),
       ...snapshotRpcs(options),
       ...accessRpcs(node, authorization, users),
@@ -110,14 +114,14 @@ export async function startServices(
     ],
     probes: probeRpcs({ ...options, store }),
     gateway: lazyGateway(log),
-    gate: gates.ofClients,
+    interceptor: interceptors.forClients,
     log,
   };
   served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
   if (config.reflection) served.rpcs.push(...(await reflectionRpcs(served.rpcs)));
   options.forwarding.start(
     [...served.rpcs, ...roundRpcs(batches), restoreStepRpc(node)],
-    gates.ofNodes,
+    interceptors.forPeers,
   );
   const handlers = startGrpc(shutdown, served, options);
   options.reloads.push(() => authorization.reload());
@@ -131,9 +135,9 @@ function observeNode({ node, metrics, certificates, revocations, authorization }
   const state = stateMetrics({
     node,
     certificateExpiryMs:
-      certificates && (() => notAfterOf(certificates.server.content.shown).getTime()),
+      certificates && (() => notAfterOf(certificates.server.content.firstExpiring).getTime()),
     crlExpiryMs: revocations && (() => revocations.nextMs),
-    rulesDigest: () => authorization.inForce.digest,
+    rulesDigest: () => authorization.activeRules.digest,
   });
   metrics.register(state);
 }
@@ -157,19 +161,19 @@ function revocationsOf({ revocations }: NodeParts): mokv.v1.IRevocationLists | u
   return { digest, dueMs, refusal };
 }
 
-interface Gates {
-  readonly ofClients: Gate;
-  readonly ofNodes: Gate;
+interface Interceptors {
+  readonly forClients: Interceptor;
+  readonly forPeers: Interceptor;
 }
 
 /**
  * Creates the interceptors for client and peer calls. For a call forwarded to the leader, the receiving node records
  * the gRPC metrics and the leader records the operation metrics.
  */
-function gatesOf(
+function createInterceptors(
   options: StartServicesOptions,
-  parts: Pick<Gate, 'memory' | 'users' | 'authorization'>,
-): Gates {
+  parts: Pick<Interceptor, 'memory' | 'users' | 'authorization'>,
+): Interceptors {
   const { config, node, log, metrics, journal, audit, statistics } = options;
   const logCall = accessLog(log);
   const noteDenial = denialJournal(journal);
@@ -178,7 +182,7 @@ function gatesOf(
     noteDenial(call);
     logCall(call);
   };
-  const ofClients: Gate = {
+  const forClients: Interceptor = {
     ...parts,
     node,
     startedMs: performance.now(),
@@ -192,7 +196,7 @@ function gatesOf(
       else recordExecuted(call);
     },
   };
-  return { ofClients, ofNodes: { ...ofClients, record: recordExecuted } };
+  return { forClients, forPeers: { ...forClients, record: recordExecuted } };
 }
 
 async function serveMetrics(
@@ -223,7 +227,7 @@ async function listen(
     ...config.rpcAddress,
     log,
     limits: { ...config.limits, memory: clients },
-    crowd: options.node.pacer.crowd,
+    scheduler: options.node.pacer.connectionScheduler,
     ...handlers,
     // Mark Raft connections as established immediately, because the Raft transport enforces its own handshake timeout.
     raft: (socket, established) => {

@@ -1,9 +1,9 @@
 import { votersOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import { ContentsComparison, startEmpty } from '../verification/contents-comparison.ts';
+import { ContentsComparison, startEmptyHint } from '../verification/contents-comparison.ts';
 import { FileScrub } from '../verification/file-scrub.ts';
-import { promised } from './local-node.ts';
+import { fromCallback } from './local-node.ts';
 import type { BaseParts, NodeParts } from './node-parts.ts';
 
 /**
@@ -17,7 +17,7 @@ export async function openComparison(
   const { nodeName: self, dataDir, verifyEveryMs: everyMs } = parts.config;
   if (everyMs === undefined) return undefined;
   const comparison = new ContentsComparison({ ...parts, replica, self, dataDir, everyMs });
-  await comparison.recall();
+  await comparison.loadMarker();
   return comparison;
 }
 
@@ -34,17 +34,17 @@ export function startVerification(shutdown: Shutdown, parts: NodeParts): void {
       // This snapshot replaces corrupt files. Check free space first: running out would stop the node, and it could not
       // restart from the corrupt files.
       await reserve.check(config.dataDir, 0);
-      return promised((done) => replica.takeSnapshot(done, { isRenewal: true }));
+      return fromCallback((done) => replica.takeSnapshot(done, { isRenewal: true }));
     },
-    remedy: () => remedyFor(config.nodeName, replica),
+    remedy: () => corruptionFix(config.nodeName, replica),
   });
   shutdown.add(() => scrub.close());
 }
 
 /** Suggests a fix for corruption. Resyncing from peers only works if they have a quorum without this node. */
-function remedyFor(id: string, replica: Replica): string {
+function corruptionFix(id: string, replica: Replica): string {
   const voters = votersOf(replica.status().configuration);
-  if (voters.length >= 3 || !voters.some((voter) => voter.id === id)) return startEmpty(id);
+  if (voters.length >= 3 || !voters.some((voter) => voter.id === id)) return startEmptyHint(id);
   return (
     `run 'mokv snapshot save FILE' before stopping ${id}; then move its data-dir aside ` +
     'and restore FILE (see docs/running/recovery.md)'

@@ -13,7 +13,7 @@ it.each([
   const budget = new StopBudget({ status: () => ({ ...new FakeNode().status().raft, disk }) });
   budget.begin();
   clock.mockReturnValue(usableMs - 1);
-  expect(budget.isSpent).toBe(false);
+  expect(budget.isExpired).toBe(false);
   clock.mockReturnValue(usableMs);
-  expect(budget.isSpent).toBe(true);
+  expect(budget.isExpired).toBe(true);
 });

@@ -1,4 +1,4 @@
-import { diskMs } from '../raft/current.ts';
+import { diskMs } from '../raft/freshness.ts';
 import type { Replica } from '../replica/replica.ts';
 
 export const stopLimits = {
@@ -17,19 +17,19 @@ export const stopLimits = {
 /** The share of the shutdown deadline available for transferring leadership and draining calls. */
 export class StopBudget {
   readonly #replica: Pick<Replica, 'status'>;
-  #begunMs = Number.POSITIVE_INFINITY;
+  #startedMs = Number.POSITIVE_INFINITY;
 
   constructor(replica: Pick<Replica, 'status'>) {
     this.#replica = replica;
   }
 
   begin(): void {
-    this.#begunMs = performance.now();
+    this.#startedMs = performance.now();
   }
 
-  get isSpent(): boolean {
+  get isExpired(): boolean {
     const { totalMs, reservedMsMin, reservedWrites, marginMs } = stopLimits;
     const syncsMs = reservedWrites * diskMs(this.#replica.status().disk) + marginMs;
-    return performance.now() - this.#begunMs >= totalMs - Math.max(reservedMsMin, syncsMs);
+    return performance.now() - this.#startedMs >= totalMs - Math.max(reservedMsMin, syncsMs);
   }
 }

@@ -1,8 +1,8 @@
 import { access, constants, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../shared/files/file-error.ts';
-import { exists, refuseForeignLink } from './directory.ts';
+import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
+import { exists, rejectForeignLink } from './directory.ts';
 import { corrupt, isMissing } from './disk-error.ts';
 import { loadLevelDb } from './log-database.ts';
 import { nodeFileIn } from './node-file.ts';
@@ -17,19 +17,19 @@ const { R_OK, W_OK, X_OK } = constants;
 export async function checkDataDirectory(dir: string): Promise<void> {
   await loadLevelDb();
   if (!(await checkDirectory(dir))) return;
-  await refuseForeignLink(dir);
+  await rejectForeignLink(dir);
   const log = join(dir, 'log');
   const isKnown = await exists(nodeFileIn(dir));
   if (await checkDirectory(log)) {
     // Running the node as root leaves files that the service user cannot open.
     for (const name of await readdir(log)) {
       const isWritten = name === 'LOCK' || segmentNumberOf(name) !== undefined;
-      await checkRights(join(log, name), isWritten ? R_OK | W_OK : R_OK);
+      await checkPermissions(join(log, name), isWritten ? R_OK | W_OK : R_OK);
     }
   } else if (isKnown) throw corrupt(log, 'the Raft log is missing');
   await checkDirectory(join(dir, 'snapshots'));
-  await checkRights(join(dir, 'high-water'), R_OK | W_OK);
-  await checkRights(join(dir, 'gossip.snapshot'), R_OK);
+  await checkPermissions(join(dir, 'high-water'), R_OK | W_OK);
+  await checkPermissions(join(dir, 'gossip.snapshot'), R_OK);
 }
 
 /**
@@ -38,17 +38,17 @@ export async function checkDataDirectory(dir: string): Promise<void> {
  */
 export async function checkDirectory(path: string): Promise<boolean> {
   let nearest = path;
-  while (!(await exists(nearest).catch((error: unknown) => refuse(error, path)))) {
+  while (!(await exists(nearest).catch((error: unknown) => throwAccessError(error, path)))) {
     nearest = dirname(nearest);
   }
-  const found = await stat(nearest).catch((error: unknown) => refuse(error, nearest));
+  const found = await stat(nearest).catch((error: unknown) => throwAccessError(error, nearest));
   if (!found.isDirectory()) {
     throw new MokvError('CONFIG', `${nearest} is not a directory`, {
       hint: 'specify an existing directory, or a path where one can be created',
     });
   }
-  const rights = nearest === path ? R_OK | W_OK | X_OK : W_OK | X_OK;
-  await access(nearest, rights).catch((error: unknown) => refuse(error, path));
+  const mode = nearest === path ? R_OK | W_OK | X_OK : W_OK | X_OK;
+  await access(nearest, mode).catch((error: unknown) => throwAccessError(error, path));
   return nearest === path;
 }
 
@@ -67,12 +67,14 @@ export async function checkAppending(path: string): Promise<void> {
 }
 
 /** A missing file is accepted: it will be created later, or a running node has just removed it. */
-async function checkRights(path: string, rights: number): Promise<void> {
-  await access(path, rights).catch((error: unknown) => isMissing(error) || refuse(error, path));
+async function checkPermissions(path: string, mode: number): Promise<void> {
+  await access(path, mode).catch(
+    (error: unknown) => isMissing(error) || throwAccessError(error, path),
+  );
 }
 
-function refuse(cause: unknown, path: string): never {
-  const error = fileErrorOf(cause, 'write to', path);
+function throwAccessError(cause: unknown, path: string): never {
+  const error = toFileError(cause, 'write to', path);
   if (error.code !== 'FILE_PERMISSION') throw error;
   if (errnoCodeOf(cause) === 'EROFS') {
     throw new MokvError(error.code, `cannot write to ${path}: the file system is read-only`, {

@@ -49,10 +49,10 @@ export async function prepareDirectory(path: string): Promise<void> {
     },
   );
   if (firstMade !== undefined) return syncParents(path, firstMade);
-  await refuseForeignLink(path);
+  await rejectForeignLink(path);
 }
 
-export async function refuseForeignLink(path: string): Promise<void> {
+export async function rejectForeignLink(path: string): Promise<void> {
   const link = await lstat(path);
   if (link.isSymbolicLink() && (await stat(path)).uid !== process.getuid?.()) {
     throw new MokvError(
@@ -130,13 +130,16 @@ export async function readFully(
  * Runs `work` on a data directory. When running as root, chowns new files to the log's owner (or the directory's owner
  * if there is no log), so that the node can open them afterward.
  */
-export async function keepOwner<Result>(dir: string, work: () => Promise<Result>): Promise<Result> {
+export async function preserveOwner<Result>(
+  dir: string,
+  work: () => Promise<Result>,
+): Promise<Result> {
   const isRoot = process.getuid?.() === 0;
   const owner = isRoot ? ((await statOf(join(dir, 'log'))) ?? (await statOf(dir))) : undefined;
   try {
     return await work();
   } finally {
-    if (owner !== undefined && owner.uid !== 0) await giveTo(dir, owner);
+    if (owner !== undefined && owner.uid !== 0) await chownNewFiles(dir, owner);
   }
 }
 
@@ -149,7 +152,7 @@ export async function prepareDirectoryLikeParent(path: string): Promise<void> {
   if (process.getuid?.() === 0) await lchown(path, uid, gid);
 }
 
-async function giveTo(
+async function chownNewFiles(
   dir: string,
   { uid, gid }: { readonly uid: number; readonly gid: number },
 ): Promise<void> {

@@ -8,7 +8,7 @@ import type { OpenFiles } from './needed-files.ts';
 import { segmentPath } from './segments.ts';
 
 /** Error codes that indicate a failed file system. Others, such as EMFILE, do not imply a problem with the data. */
-const errorsOfDisk = ['EIO', 'ESTALE', 'ENOTCONN', 'ENODEV', 'ENXIO'];
+const diskErrorCodes = ['EIO', 'ESTALE', 'ENOTCONN', 'ENODEV', 'ENXIO'];
 
 /** LevelDB rotates its own files, but always creates the new file of each kind before removing the old one. */
 const levelDbFile = /^(CURRENT|LOCK|MANIFEST-\d+|\d+\.(log|ldb))$/;
@@ -42,13 +42,13 @@ export class FileCheck {
         (await this.#checkDirectory()) ?? (await this.#checkLog()) ?? (await this.#checkFiles());
       // Recheck the directory to report the root cause: if it was moved or unmounted during this check, the first
       // symptom is a problem with one of its files.
-      if (problem !== undefined) return lost((await this.#checkDirectory()) ?? problem);
+      if (problem !== undefined) return lostFileError((await this.#checkDirectory()) ?? problem);
       await (await open(this.#files.paths.highWater, 'r+')).close();
       return undefined;
     } catch (error) {
       const code = errnoCodeOf(error) ?? '';
-      if (code === 'EROFS') return readOnly(this.#files.paths.dir, error);
-      return errorsOfDisk.includes(code) ? diskError(this.#files.paths.dir, error) : undefined;
+      if (code === 'EROFS') return readOnlyError(this.#files.paths.dir, error);
+      return diskErrorCodes.includes(code) ? diskError(this.#files.paths.dir, error) : undefined;
     }
   }
 
@@ -78,11 +78,11 @@ export class FileCheck {
   async #checkFiles(): Promise<string | undefined> {
     const log = this.#files.log.path;
     const expected = () => expectedFiles(this.#files);
-    const ofLevelDb = this.#levelDbFiles
+    const levelDbFiles = this.#levelDbFiles
       .filter((name) => openLevelDbFile.test(name))
       .map((name) => ({ path: join(log, name), writtenBytes: 0 }));
     const inodes = new Map<string, bigint>();
-    for (const { path, writtenBytes } of [...expected(), ...ofLevelDb]) {
+    for (const { path, writtenBytes } of [...expected(), ...levelDbFiles]) {
       const found = await statOf(path);
       // The node may have removed the file itself since the list was built.
       const isLost = found === undefined && expected().some((file) => file.path === path);
@@ -105,9 +105,9 @@ function expectedFiles({ paths, log, snapshots }: OpenFiles): ExpectedFile[] {
     { path: paths.highWater, writtenBytes: 0 },
     { path: snapshots.path },
     ...snapshots.names.slice(0, 1).map((name) => ({ path: snapshots.pathOf(name) })),
-    ...log.segments.map(({ number, end }, place, all) => ({
+    ...log.segments.map(({ number, end }, index, all) => ({
       path: segmentPath(log.path, number),
-      ...(place === all.length - 1 && { writtenBytes: end }),
+      ...(index === all.length - 1 && { writtenBytes: end }),
     })),
   ];
 }
@@ -129,7 +129,7 @@ async function deviceAbove(path: string): Promise<bigint> {
   return (await statOf(dirname(path)))?.dev ?? deviceAbove(dirname(path));
 }
 
-function lost(problem: string): MokvError {
+function lostFileError(problem: string): MokvError {
   return new MokvError('DISK', `${problem} while the node was running`, {
     hint:
       'if it was only moved or unmounted, put it back and start the node again; otherwise do not replace it with a ' +
@@ -137,7 +137,7 @@ function lost(problem: string): MokvError {
   });
 }
 
-function readOnly(dir: string, cause: unknown): MokvError {
+function readOnlyError(dir: string, cause: unknown): MokvError {
   return new MokvError('DISK', `the file system of ${dir} has become read-only`, {
     hint: 'check the disk and the kernel log, then start the node again',
     cause,

@@ -17,7 +17,7 @@ export interface Frame {
   readonly records: readonly Buffer[];
 }
 
-export interface FoundFrame extends Frame {
+export interface DecodedFrame extends Frame {
   /** The frame's end offset in its segment. */
   readonly end: number;
 }
@@ -51,18 +51,18 @@ export function encodeFrameHeader(frame: Frame, segment: number, start: number):
 }
 
 /** Yields a segment's frames, stopping at the first invalid one. The records share memory with the segment. */
-export function* decodeFrames(segment: SegmentBytes): Generator<FoundFrame, void, undefined> {
+export function* decodeFrames(segment: SegmentBytes): Generator<DecodedFrame, void, undefined> {
   for (let frame = frameAt(segment, 0); frame; frame = frameAt(segment, frame.end)) yield frame;
 }
 
 /** Whether there are any nonzero bytes at or after this offset. */
-export function hasRest({ bytes }: SegmentBytes, place: number): boolean {
-  return !bytes.subarray(place).equals(Buffer.alloc(bytes.length - place));
+export function hasTrailingData({ bytes }: SegmentBytes, offset: number): boolean {
+  return !bytes.subarray(offset).equals(Buffer.alloc(bytes.length - offset));
 }
 
 /** Whether a valid frame starts after this offset. If so, bad data at the offset is not just a torn final write. */
-export function hasFrameAfter(segment: SegmentBytes, place: number): boolean {
-  for (let start = place + 1; start + headerBytes < segment.bytes.length; start += 1) {
+export function hasFrameAfter(segment: SegmentBytes, offset: number): boolean {
+  for (let start = offset + 1; start + headerBytes < segment.bytes.length; start += 1) {
     if (frameAt(segment, start) !== undefined) return true;
   }
   return false;
@@ -81,7 +81,7 @@ function seedOf(segment: number, start: number): number {
   return (Math.imul(segment, 0x9e3779b1) ^ start) >>> 0;
 }
 
-function frameAt({ number, bytes }: SegmentBytes, start: number): FoundFrame | undefined {
+function frameAt({ number, bytes }: SegmentBytes, start: number): DecodedFrame | undefined {
   const recordsStart = start + headerBytes;
   if (recordsStart >= bytes.length) return undefined;
   const end = start + bytes.readUInt32BE(start + offsets.length);

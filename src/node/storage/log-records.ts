@@ -51,19 +51,19 @@ export function encodeRecord(
 
 /** Decodes an entry. Its byte strings are views of `bytes`. */
 export function decodeRecord(bytes: Buffer, previousChain: number): DecodedRecord {
-  if (bytes.length < headerBytes + chainBytes) return damaged('record too short');
+  if (bytes.length < headerBytes + chainBytes) return corrupt('record too short');
   const bodyEnd = bytes.length - chainBytes;
   const chain = bytes.readUInt32BE(bodyEnd);
   if (crc32(bytes.subarray(0, bodyEnd), previousChain) !== chain) {
-    return damaged('checksum mismatch');
+    return corrupt('checksum mismatch');
   }
-  if (bytes.readUInt8(0) !== recordVersion) return damaged('unknown record version');
+  if (bytes.readUInt8(0) !== recordVersion) return corrupt('unknown record version');
   const type = entryTypeOf(bytes.readUInt8(1));
-  if (type === undefined) return damaged('unknown entry type');
+  if (type === undefined) return corrupt('unknown entry type');
   const dataEnd = headerBytes + bytes.readUInt32BE(8);
   const extensionsEnd = dataEnd + bytes.readUInt32BE(4);
   if (extensionsEnd + bytes.readUInt16BE(2) !== bodyEnd)
-    return damaged('inconsistent field lengths');
+    return corrupt('inconsistent field lengths');
   const entry: Entry = {
     index: Number(bytes.readBigUInt64BE(12)),
     term: Number(bytes.readBigUInt64BE(20)),
@@ -85,10 +85,10 @@ export function recordEnd(bytes: Buffer, start: number): number | undefined {
 
 /** Returns the position before the first entry of a log that is empty or follows a snapshot. */
 export function originAt(index: number, term: number): Position {
-  const place = Buffer.allocUnsafe(16);
-  writeUint64(place, index, 0);
-  writeUint64(place, term, 8);
-  return { index, term, chain: crc32(place) };
+  const bytes = Buffer.allocUnsafe(16);
+  writeUint64(bytes, index, 0);
+  writeUint64(bytes, term, 8);
+  return { index, term, chain: crc32(bytes) };
 }
 
 const recordVersion = 1;
@@ -112,7 +112,7 @@ function viewOf(bytes: Buffer, start: number, end: number): Uint8Array {
   return start === end ? noBytes : bytes.subarray(start, end);
 }
 
-function damaged(problem: string): DecodedRecord {
+function corrupt(problem: string): DecodedRecord {
   return { type: 'damaged', problem };
 }
 

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { corrupt } from './disk-error.ts';
 import type { DiskReader } from './disk-reader.ts';
-import { decodeFrames, hasRest } from './frames.ts';
+import { decodeFrames, hasTrailingData } from './frames.ts';
 import { newestMark } from './high-water-mark.ts';
 import type { LogStore } from './log-store.ts';
 import { checkNodeFile } from './node-file.ts';
 import { type Segment, segmentPath } from './segments.ts';
 import { type SnapshotDirectory, verifySnapshot } from './snapshot-directory.ts';
-import { findJournalDamage, verifyTable } from './verify-tables.ts';
+import { findJournalCorruption, verifyTable } from './verify-tables.ts';
 
 const limits = {
   /**
@@ -36,7 +36,9 @@ export interface OpenFiles {
 
 /** Lists the files of an open storage, each with the check that runs on it at startup. */
 export async function neededFiles({ paths, log, snapshots }: OpenFiles): Promise<NeededFile[]> {
-  const ofLevelDb = (await readdir(log.path)).flatMap((name) => levelDbFile(log.path, name) ?? []);
+  const levelDbFiles = (await readdir(log.path)).flatMap(
+    (name) => levelDbFile(log.path, name) ?? [],
+  );
   return [
     {
       path: paths.node,
@@ -51,9 +53,9 @@ export async function neededFiles({ paths, log, snapshots }: OpenFiles): Promise
       isRenewable: true,
       verify: async ({ readFile }) => newestMark(paths.highWater, await readFile(paths.highWater)),
     },
-    ...ofLevelDb,
-    ...log.segments.map((segment, place, all) =>
-      segmentFile(log.path, segment, place === all.length - 1),
+    ...levelDbFiles,
+    ...log.segments.map((segment, index, all) =>
+      segmentFile(log.path, segment, index === all.length - 1),
     ),
     ...snapshots.names
       .filter(({ index }) => index >= log.baseIndex)
@@ -80,7 +82,7 @@ function segmentFile(directory: string, { number, end }: Segment, isNewest: bool
       await setImmediate();
       slice = { frames: 0, from: intactTo };
     }
-    if (intactTo < end || hasRest(segment, end)) {
+    if (intactTo < end || hasTrailingData(segment, end)) {
       throw corrupt(path, `corrupt data at byte ${intactTo}`);
     }
   };
@@ -100,13 +102,13 @@ function levelDbFile(directory: string, name: string): NeededFile | undefined {
   const verify = async ({ readFile }: DiskReader): Promise<void> => {
     const bytes = await readFile(path);
     const problem =
-      name === 'CURRENT' ? await findCurrentDamage(directory, bytes) : findJournalDamage(bytes);
+      name === 'CURRENT' ? await checkCurrentFile(directory, bytes) : findJournalCorruption(bytes);
     if (problem !== undefined) throw corrupt(path, problem);
   };
   return { path, isRenewable: name.endsWith('.log'), verify };
 }
 
-async function findCurrentDamage(directory: string, file: Buffer): Promise<string | undefined> {
+async function checkCurrentFile(directory: string, file: Buffer): Promise<string | undefined> {
   const name = /^(MANIFEST-\d+)\n$/.exec(file.toString('latin1'))?.[1] ?? '';
   return (await readdir(directory)).includes(name)
     ? undefined

@@ -14,7 +14,7 @@ export function nodeFileIn(dataDir: string): string {
  * Otherwise a misnamed node, such as a container with a new hostname, would report a certificate error or generate
  * certificates for the wrong name.
  */
-export async function refuseForeignData(dataDir: string, nodeId: string): Promise<void> {
+export async function rejectForeignData(dataDir: string, nodeId: string): Promise<void> {
   const path = nodeFileIn(dataDir);
   try {
     if (await checkNodeFile(path, nodeId)) return;
@@ -31,7 +31,7 @@ export async function refuseForeignData(dataDir: string, nodeId: string): Promis
 /**
  * Returns the name of the node that owns the data, or undefined if the directory was never initialized. Throws CORRUPT.
  */
-export async function ownerOfData(dataDir: string): Promise<string | undefined> {
+export async function readDataOwner(dataDir: string): Promise<string | undefined> {
   const path = nodeFileIn(dataDir);
   const fields = await readFields(path).catch((error: unknown) => {
     throw diskError(path, error);
@@ -70,7 +70,7 @@ export async function checkNodeFile(
       hint: `this version supports up to format ${clusterVersions.current}; run the newer version`,
     });
   }
-  if (fields.nodeId !== nodeId) throw otherNode(path, { owner: fields.nodeId, nodeId });
+  if (fields.nodeId !== nodeId) throw wrongNodeError(path, { owner: fields.nodeId, nodeId });
   return true;
 }
 
@@ -106,7 +106,7 @@ export class DirectoryFormat {
   }
 }
 
-export function otherNode(
+export function wrongNodeError(
   path: string,
   { owner, nodeId }: { readonly owner: string; readonly nodeId: string },
 ): MokvError {

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
   copyOf,
-  durableIn,
   entriesBetween,
   entry,
   hardState,
   newDataDirectory,
   openNode,
+  readDurableState,
   removeDataDirectories,
   snapshotMeta,
   Writer,
@@ -58,7 +58,7 @@ describe('the data directory', () => {
       message: `${join(dir, 'log')}: another mokv is running on this data directory`,
     });
     await storage.close();
-    expect(await durableIn(dir)).toEqual(nothing);
+    expect(await readDurableState(dir)).toEqual(nothing);
   });
 
   it('is acquired by only one of several concurrent first starts', async () => {
@@ -111,7 +111,7 @@ describe('the data directory', () => {
     await expect(openNode(join(dir, 'node.json'))).rejects.toMatchObject({ code: 'CONFIG' });
     const link = `${dir}-link`;
     await symlink(dir, link);
-    expect((await durableIn(link)).entries.length).toBe(10);
+    expect((await readDurableState(link)).entries.length).toBe(10);
   });
 });
 
@@ -131,7 +131,7 @@ describe('a first start', () => {
     expect({ durable, firstStart }).toEqual({ durable: nothing, firstStart: true });
     await new Writer(storage).write({ hardState: hardState(1), entries: [entry(1, 1)] });
     await storage.close();
-    expect((await durableIn(dir)).entries).toEqual([entry(1, 1)]);
+    expect((await readDurableState(dir)).entries).toEqual([entry(1, 1)]);
     expect(await readdir(dir)).not.toContain('log.new-abcdef');
   });
 
@@ -160,7 +160,7 @@ describe('a log that lost data', () => {
 
   it('is rejected if a table file is corrupt, before LevelDB reads it', async () => {
     const dir = await nodeWithLog(200);
-    await durableIn(dir);
+    await readDurableState(dir);
     const tables = (await readdir(join(dir, 'log'))).filter((name) => name.endsWith('.ldb'));
     const table = join(dir, 'log', tables.sort().at(-1) ?? '');
     const bytes = await readFile(table);
@@ -212,13 +212,16 @@ describe('a log that lost data', () => {
     const before = await copyOf(dir);
     await withStorage(dir, (writer) => writer.write({ truncateFrom: 5, entries: [entry(5, 3)] }));
     await cp(join(before, 'high-water'), join(dir, 'high-water'));
-    expect((await durableIn(dir)).entries).toEqual([...entriesBetween(1, 4, 2), entry(5, 3)]);
+    expect((await readDurableState(dir)).entries).toEqual([
+      ...entriesBetween(1, 4, 2),
+      entry(5, 3),
+    ]);
   });
 
   it('can be truncated without lowering the high-water mark', async () => {
     const dir = await nodeWithLog(100);
     await withStorage(dir, (writer) => writer.write({ truncateFrom: 2, entries: [] }));
-    expect((await durableIn(dir)).entries).toEqual([entry(1, 2)]);
+    expect((await readDurableState(dir)).entries).toEqual([entry(1, 2)]);
   });
 });
 
@@ -229,10 +232,10 @@ describe('snapshots and the log', () => {
       writer.saveSnapshot(snapshotMeta(50, 7), Buffer.from('installed')),
     );
     const expected = { hardState: hardState(7), snapshot: snapshotMeta(50, 7), entries: [] };
-    expect(await durableIn(dir)).toEqual(expected);
-    expect(await durableIn(dir)).toEqual(expected);
+    expect(await readDurableState(dir)).toEqual(expected);
+    expect(await readDurableState(dir)).toEqual(expected);
     await withStorage(dir, (writer) => writer.write({ entries: [entry(51, 7)] }));
-    expect((await durableIn(dir)).entries).toEqual([entry(51, 7)]);
+    expect((await readDurableState(dir)).entries).toEqual([entry(51, 7)]);
   });
 
   it('restarts the log after a snapshot whose term it contradicts, and keeps the vote', async () => {
@@ -240,7 +243,7 @@ describe('snapshots and the log', () => {
     await withStorage(dir, (writer) =>
       writer.saveSnapshot(snapshotMeta(5, 3), Buffer.from('installed')),
     );
-    expect(await durableIn(dir)).toEqual({
+    expect(await readDurableState(dir)).toEqual({
       hardState: hardState(3, 'n2'),
       snapshot: snapshotMeta(5, 3),
       entries: [],
@@ -305,7 +308,7 @@ describe('snapshots and the log', () => {
     await sink.abort();
     await storage.close();
     expect(await readdir(join(crashed, 'snapshots'))).toEqual(['4-2.snap.1.tmp']);
-    expect((await durableIn(crashed)).snapshot).toBeUndefined();
+    expect((await readDurableState(crashed)).snapshot).toBeUndefined();
     expect(await readdir(join(crashed, 'snapshots'))).toEqual([]);
   });
 });

@@ -17,8 +17,8 @@ import { HighWaterMark, type Mark } from './high-water-mark.ts';
 import { openLogDatabase } from './log-database.ts';
 import type { Head } from './log-records.ts';
 import { LogStore, markOf } from './log-store.ts';
-import { checkNodeFile, DirectoryFormat, nodeFileIn, otherNode } from './node-file.ts';
-import { type FoundLog, readLog } from './read-log.ts';
+import { checkNodeFile, DirectoryFormat, nodeFileIn, wrongNodeError } from './node-file.ts';
+import { type LoadedLog, readLog } from './read-log.ts';
 import { Segments, segmentNumberOf } from './segments.ts';
 import { chooseSnapshot, SnapshotDirectory } from './snapshot-directory.ts';
 import { Storage } from './storage.ts';
@@ -51,11 +51,11 @@ export interface OpenedStorage {
  */
 export async function openStorage(options: StorageOptions): Promise<OpenedStorage> {
   const dir = resolve(options.dir);
-  const opening: Opening = { ...options, paths: pathsIn(dir), opened: [] };
+  const context: OpenContext = { ...options, paths: pathsIn(dir), opened: [] };
   try {
-    return await openChecked(opening);
+    return await openChecked(context);
   } catch (error) {
-    for (const resource of opening.opened.reverse()) await resource.close();
+    for (const resource of context.opened.reverse()) await resource.close();
     throw diskError(dir, error);
   }
 }
@@ -79,7 +79,7 @@ interface Paths {
   readonly snapshots: string;
 }
 
-interface Opening extends StorageOptions {
+interface OpenContext extends StorageOptions {
   readonly paths: Paths;
   /** Resources to close, in reverse order, when a check fails. */
   readonly opened: { close(): Promise<void> }[];
@@ -95,21 +95,21 @@ function pathsIn(dir: string): Paths {
   };
 }
 
-async function openChecked(opening: Opening): Promise<OpenedStorage> {
-  const { paths, opened } = opening;
-  const failure = new FailureLatch(opening.onFailure);
-  await prepareLog(opening);
+async function openChecked(context: OpenContext): Promise<OpenedStorage> {
+  const { paths, opened } = context;
+  const failure = new FailureLatch(context.onFailure);
+  await prepareLog(context);
   await verifyTables(paths.log);
   // From here on LevelDB's lock keeps every other process out.
   const database = await openLogDatabase(paths.log, { createIfMissing: false });
   opened.push(database);
   const found = await readLog(database, paths.log);
-  const snapshots = await openSnapshots(opening, found.head);
+  const snapshots = await openSnapshots(context, found.head);
   const { highWaterMark, mark } = await HighWaterMark.open(paths.highWater, failure);
   opened.push(highWaterMark);
   checkMark(paths, found.head, mark);
-  const { snapshot, damaged } = await chooseSnapshot(snapshots, found.head.base.index);
-  const segments = await Segments.open(paths.log, found.segments, failure, opening.segmentBytes);
+  const { snapshot, corrupt } = await chooseSnapshot(snapshots, found.head.base.index);
+  const segments = await Segments.open(paths.log, found.segments, failure, context.segmentBytes);
   opened.push(segments);
   const format = await DirectoryFormat.of(paths.node);
   // The presence of segments implies this format, regardless of what node.json contains.
@@ -118,19 +118,19 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   for (const path of [paths.log, paths.snapshots, paths.dir]) await syncPath(path);
   if (found.head.generation > mark.generation) highWaterMark.advance(markOf(found.head));
   const log = new LogStore({ database, segments, format, highWaterMark, found });
-  const entries = await joinLogToSnapshot(paths, { log, found, snapshot });
-  for (const { name } of damaged) await snapshots.remove(name);
+  const entries = await reconcileLogWithSnapshot(paths, { log, found, snapshot });
+  for (const { name } of corrupt) await snapshots.remove(name);
   await snapshots.removeTemporaryFiles();
   await removeUnfinishedLogs(paths.dir);
   return {
     storage: new Storage({ paths, log, snapshots, format, failure }),
     durable: { hardState: log.hardState, snapshot, entries, commitIndex: log.commitIndex },
     firstStart: found.head.generation === firstGeneration,
-    repairs: damaged.map(({ error }) => error),
+    repairs: corrupt.map(({ error }) => error),
   };
 }
 
-async function prepareLog({ paths, nodeId }: Opening): Promise<void> {
+async function prepareLog({ paths, nodeId }: OpenContext): Promise<void> {
   await prepareDirectory(paths.dir);
   const known = await checkNodeFile(paths.node, nodeId);
   if (!(await exists(paths.log))) {
@@ -139,9 +139,9 @@ async function prepareLog({ paths, nodeId }: Opening): Promise<void> {
   }
 }
 
-async function openSnapshots(opening: Opening, head: Head): Promise<SnapshotDirectory> {
-  const { paths, nodeId } = opening;
-  if (head.nodeId !== nodeId) throw otherNode(paths.log, { owner: head.nodeId, nodeId });
+async function openSnapshots(context: OpenContext, head: Head): Promise<SnapshotDirectory> {
+  const { paths, nodeId } = context;
+  if (head.nodeId !== nodeId) throw wrongNodeError(paths.log, { owner: head.nodeId, nodeId });
   const snapshots = await SnapshotDirectory.open(paths.snapshots);
   if (await checkNodeFile(paths.node, nodeId)) return snapshots;
   await finishFirstStart(paths, head, snapshots.names.length);
@@ -163,9 +163,9 @@ function checkMark({ log, highWater }: Paths, head: Head, mark: Mark): void {
   }
 }
 
-interface Joining {
+interface ReconcileInput {
   readonly log: LogStore;
-  readonly found: FoundLog;
+  readonly found: LoadedLog;
   readonly snapshot: SnapshotMeta | undefined;
 }
 
@@ -174,8 +174,11 @@ interface Joining {
  * the snapshot. A snapshot is committed state, so the log is reset to start after it (Raft paper §7), as the
  * interrupted write would have done.
  */
-async function joinLogToSnapshot(paths: Paths, joining: Joining): Promise<readonly Entry[]> {
-  const { found, snapshot, log: store } = joining;
+async function reconcileLogWithSnapshot(
+  paths: Paths,
+  input: ReconcileInput,
+): Promise<readonly Entry[]> {
+  const { found, snapshot, log: store } = input;
   if (snapshot === undefined) return found.entries;
   const { base, last } = found.log;
   const { index, term } = snapshot;

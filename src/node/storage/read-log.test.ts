@@ -10,7 +10,7 @@ import {
   originAt,
   type Position,
 } from './log-records.ts';
-import { type FoundLog, LogReader } from './read-log.ts';
+import { type LoadedLog, LogReader } from './read-log.ts';
 
 type Row = readonly [key: Buffer, value: Buffer];
 
@@ -31,9 +31,9 @@ function headRow(last: Position): Row {
   return [headKey, encodeHead(head)];
 }
 
-function read(rows: readonly Row[]): FoundLog {
+function read(rows: readonly Row[]): LoadedLog {
   const reader = new LogReader('log');
-  for (const [key, value] of rows) reader.take(key, value);
+  for (const [key, value] of rows) reader.addRow(key, value);
   return reader.finish();
 }
 

@@ -4,11 +4,11 @@ import type { Entry } from '../raft/entry.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import type { LogDatabase } from './log-database.ts';
 import { decodeHead, decodeRecord, type Head, headKey, indexOfKey } from './log-records.ts';
-import { type FoundSegments, readSegments } from './read-segments.ts';
+import { type LoadedSegments, readSegments } from './read-segments.ts';
 import type { Segment } from './segments.ts';
 import { StoredLog } from './stored-log.ts';
 
-export interface FoundLog {
+export interface LoadedLog {
   /**
    * The log's metadata as of the last write, even if that write only appended to a segment and did not update LevelDB.
    */
@@ -18,7 +18,7 @@ export interface FoundLog {
 }
 
 /** The log and where its entries are stored: the oldest may be in LevelDB, and the rest are in segments. */
-export interface LogOnDisk extends FoundLog {
+export interface LogOnDisk extends LoadedLog {
   /** LevelDB has no entry after this index. */
   readonly lastInDatabase: number;
   readonly segments: readonly Segment[];
@@ -32,7 +32,7 @@ export async function readLog(database: LogDatabase, path: string): Promise<LogO
   const reader = new LogReader(path);
   try {
     const rows = database.iterator({ fillCache: false, highWaterMarkBytes: limits.readAheadBytes });
-    for await (const [key, value] of rows) reader.take(key, value);
+    for await (const [key, value] of rows) reader.addRow(key, value);
   } catch (error) {
     if (errnoCodeOf(error) === 'LEVEL_CORRUPTION') {
       throw corrupt(path, messageOf(error), error);
@@ -42,7 +42,7 @@ export async function readLog(database: LogDatabase, path: string): Promise<LogO
   const { head, log } = reader.found;
   const lastInDatabase = log.last.index;
   const found = await readSegments(path, head);
-  reader.takeSegments(found);
+  reader.addSegments(found);
   return { ...reader.finish(), lastInDatabase, segments: found.segments };
 }
 
@@ -50,41 +50,41 @@ const limits = { readAheadBytes: 1024 * 1024 } as const;
 
 export class LogReader {
   readonly #path: string;
-  #found: FoundLog | undefined;
+  #found: LoadedLog | undefined;
 
   constructor(path: string) {
     this.#path = path;
   }
 
   /** The log as read so far. */
-  get found(): FoundLog {
+  get found(): LoadedLog {
     if (this.#found === undefined) throw this.#noHead();
     return this.#found;
   }
 
   /** Consumes the next LevelDB row. */
-  take(key: Buffer, value: Buffer): void {
+  addRow(key: Buffer, value: Buffer): void {
     if (this.#found === undefined) this.#found = this.#begin(key, value);
-    else this.#takeRow(key, value);
+    else this.#addEntryRow(key, value);
   }
 
   /**
    * Adds the entries from the segment files. Call after the last LevelDB row. The log ends at `head.last`, unless
    * frames were appended after `head` was written.
    */
-  takeSegments({ records, appended }: FoundSegments): void {
+  addSegments({ records, appended }: LoadedSegments): void {
     const { head, log } = this.found;
-    this.#takeThrough(head.last.index, records);
+    this.#addThrough(head.last.index, records);
     if (appended === undefined) return;
     this.finish();
-    this.#takeThrough(appended.firstIndex + appended.records.length - 1, records);
+    this.#addThrough(appended.firstIndex + appended.records.length - 1, records);
     const { generation } = appended;
     const commitIndex = appended.commitIndex || head.commitIndex;
     this.#found = { ...this.found, head: { ...head, generation, commitIndex, last: log.last } };
   }
 
   /** Checks that the log ends at the position recorded in its metadata (`Head`). */
-  finish(): FoundLog {
+  finish(): LoadedLog {
     const { head, log } = this.found;
     const { last } = log;
     if (last.index !== head.last.index) {
@@ -97,30 +97,30 @@ export class LogReader {
     return this.found;
   }
 
-  #begin(key: Buffer, value: Buffer): FoundLog {
+  #begin(key: Buffer, value: Buffer): LoadedLog {
     const head = key.equals(headKey) ? decodeHead(value) : undefined;
     if (head === undefined) throw this.#noHead();
     return { head, log: new StoredLog(head.base), entries: [] };
   }
 
-  #takeRow(key: Buffer, value: Buffer): void {
+  #addEntryRow(key: Buffer, value: Buffer): void {
     const expected = this.found.log.last.index + 1;
     const found = indexOfKey(key);
     if (found === undefined) throw corrupt(this.#path, `unknown key 0x${key.toString('hex')}`);
     if (found < expected) throw corrupt(this.#path, `entry ${found} should have been deleted`);
     if (found > expected) throw corrupt(this.#path, `entry ${expected} is missing`);
-    this.#takeRecord(value);
+    this.#addRecord(value);
   }
 
-  #takeThrough(lastIndex: number, records: FoundSegments['records']): void {
+  #addThrough(lastIndex: number, records: LoadedSegments['records']): void {
     for (let index = this.found.log.last.index + 1; index <= lastIndex; index += 1) {
       const record = records.get(index);
       if (record === undefined) throw corrupt(this.#path, `entry ${index} is missing`);
-      this.#takeRecord(record);
+      this.#addRecord(record);
     }
   }
 
-  #takeRecord(value: Buffer): void {
+  #addRecord(value: Buffer): void {
     const { log, entries } = this.found;
     const { last } = log;
     const expected = last.index + 1;

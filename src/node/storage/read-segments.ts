@@ -1,17 +1,17 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { corrupt } from './disk-error.ts';
 import {
+  type DecodedFrame,
   decodeFrames,
-  type FoundFrame,
   hasFrameAfter,
-  hasRest,
+  hasTrailingData,
   type SegmentBytes,
 } from './frames.ts';
 import type { Head } from './log-records.ts';
 import { emptySegment, type Segment, segmentNumberOf, segmentPath } from './segments.ts';
 
 /** The part of the log that is stored in segments. */
-export interface FoundSegments {
+export interface LoadedSegments {
   /** Oldest first. */
   readonly segments: readonly Segment[];
   /**
@@ -20,18 +20,18 @@ export interface FoundSegments {
    */
   readonly records: ReadonlyMap<number, Buffer>;
   /** The last frame appended since the log's metadata record (`Head`) was written, if any. */
-  readonly appended: FoundFrame | undefined;
+  readonly appended: DecodedFrame | undefined;
 }
 
 /**
  * Reads the log's segments without modifying them. Only the last write may be incomplete; it is skipped, and the
  * high-water mark shows whether it was acknowledged. Any other inconsistency throws CORRUPT.
  */
-export async function readSegments(directory: string, head: Head): Promise<FoundSegments> {
+export async function readSegments(directory: string, head: Head): Promise<LoadedSegments> {
   const numbers = (await readdir(directory)).flatMap((name) => segmentNumberOf(name) ?? []);
   const segments: Segment[] = [];
   const records = new Map<number, Buffer>();
-  let appended: FoundFrame | undefined;
+  let appended: DecodedFrame | undefined;
   for (const number of numbers.sort((a, b) => a - b)) {
     const path = segmentPath(directory, number);
     const isNewest = number === numbers.at(-1);
@@ -42,8 +42,8 @@ export async function readSegments(directory: string, head: Head): Promise<Found
         checkAppended(path, frame, (appended ?? head).generation + 1);
         appended = frame;
       }
-      frame.records.forEach((record, place) => {
-        const index = frame.firstIndex + place;
+      frame.records.forEach((record, offset) => {
+        const index = frame.firstIndex + offset;
         if (index > head.base.index) records.set(index, record);
         segment.highestIndex = Math.max(segment.highestIndex, index);
       });
@@ -60,11 +60,11 @@ function finishedFrames(
   segment: SegmentBytes,
   head: Head,
   isNewest: boolean,
-): FoundFrame[] {
+): DecodedFrame[] {
   const frames = [...decodeFrames(segment)];
   const last = frames.at(-1);
   const end = last?.end ?? 0;
-  const isTorn = hasRest(segment, end);
+  const isTorn = hasTrailingData(segment, end);
   if (isTorn && (!isNewest || hasFrameAfter(segment, end))) {
     throw corrupt(path, `corrupt data at byte ${end}`);
   }
@@ -73,7 +73,7 @@ function finishedFrames(
 }
 
 /** Frames written after the log's metadata record (`Head`) must be plain appends with consecutive sequence numbers. */
-function checkAppended(path: string, frame: FoundFrame, expected: number): void {
+function checkAppended(path: string, frame: DecodedFrame, expected: number): void {
   if (frame.generation === expected && !frame.awaitsHead) return;
   throw corrupt(path, `write ${expected} is missing, but the log continues after it`);
 }

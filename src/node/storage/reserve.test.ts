@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
-import { type FileSystem, Reserve, reservedBytes } from './reserve.ts';
+import { DiskReserve, type FileSystem, reservedBytes } from './reserve.ts';
 
 const mib = 2 ** 20;
 const zfs = 0x2fc12fc1;
@@ -24,8 +24,8 @@ it.each([
 
 it('counts the bytes that are to be written, and the next snapshot', async () => {
   const { bsize, blocks } = await statfs(tmpdir());
-  const reserve = new Reserve();
-  await reserve.keepFor(tmpdir());
+  const reserve = new DiskReserve();
+  await reserve.enableFor(tmpdir());
   await reserve.check(tmpdir(), 1);
   await expect(reserve.check(tmpdir(), bsize * blocks)).rejects.toThrow('nearly full');
   reserve.snapshotBytes = () => bsize * blocks;

@@ -21,21 +21,21 @@ export interface FileSystem extends Pick<StatsFs, 'type' | 'bsize' | 'blocks' | 
  * Disk space that backups, the audit log and log files must leave free on the data directory's file system, because a
  * node stops if it cannot write its Raft log or next snapshot.
  */
-export class Reserve {
+export class DiskReserve {
   /** Estimates the size of the next snapshot. Set once the store is loaded. */
   snapshotBytes: () => number = () => 0;
   #data: FileSystem | undefined;
 
   /** Enables the reserve. Until this is called, all writes are allowed. */
-  async keepFor(dataDir: string): Promise<void> {
-    this.#data = await fileSystemOf(dataDir);
+  async enableFor(dataDir: string): Promise<void> {
+    this.#data = await statFileSystem(dataDir);
   }
 
   /** Rejects with RESOURCE_EXHAUSTED if writing `bytes` to `path` would use reserved space. */
   async check(path: string, bytes: number): Promise<void> {
     const data = this.#data;
     // Uses cached stats for the data directory, so that logging still works if that directory hangs.
-    const target = data && (await fileSystemOf(path));
+    const target = data && (await statFileSystem(path));
     if (data === undefined || target === undefined) return;
     const reserved = reservedBytes(target, data, this.snapshotBytes());
     if (reserved === 0 || target.bavail * target.bsize - bytes >= reserved) return;
@@ -61,7 +61,7 @@ function sizeOf({ blocks, bsize }: FileSystem): number {
 }
 
 /** Returns undefined on error. The subsequent write will report the problem. */
-async function fileSystemOf(path: string): Promise<FileSystem | undefined> {
+async function statFileSystem(path: string): Promise<FileSystem | undefined> {
   try {
     return { ...(await statfs(path)), dev: (await stat(path)).dev };
   } catch {

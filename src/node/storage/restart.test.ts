@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { afterEach, expect, it } from 'vitest';
 import {
   allowSegments,
-  durableIn,
   entriesBetween,
   entry,
   hardState,
   newDataDirectory,
   openNode,
+  readDurableState,
   removeDataDirectories,
   snapshotMeta,
   Writer,
@@ -59,7 +59,7 @@ it('finds entries that keep no more memory than their records', async () => {
   const { storage } = await openNode(dir);
   await new Writer(storage).write({ hardState: hardState(1), entries: entriesBetween(1, 10, 1) });
   await storage.close();
-  const { entries } = await durableIn(dir);
+  const { entries } = await readDurableState(dir);
   expect(entries).toHaveLength(10);
   for (const { data } of entries) expect(data.buffer.byteLength).toBeLessThan(100);
 });
@@ -178,7 +178,7 @@ it.each(['LevelDB', 'segments'])(
       seen = written.count;
       copies += 1;
       const crashed = await crashCopy(dir);
-      const { entries, ...rest } = await durableIn(crashed);
+      const { entries, ...rest } = await readDurableState(crashed);
       expect(rest).toEqual({ hardState: hardState(1, 'n1'), snapshot: undefined });
       expect(entries).toEqual(entriesBetween(1, entries.length, 1));
       expect(entries.length).toBeGreaterThanOrEqual(seen);

@@ -4,13 +4,13 @@ import { afterEach, describe, expect, it } from 'vitest';
 import {
   allowSegments,
   copyOf,
-  durableIn,
   entriesBetween,
   entry,
   flipBit,
   hardState,
   newDataDirectory,
   openNode,
+  readDurableState,
   removeDataDirectories,
   snapshotMeta,
   Writer,
@@ -51,7 +51,7 @@ async function segmentsIn(dir: string): Promise<string[]> {
 }
 
 async function indicesIn(dir: string): Promise<number[]> {
-  return (await durableIn(dir)).entries.map(({ index }) => index);
+  return (await readDurableState(dir)).entries.map(({ index }) => index);
 }
 
 describe('entries', () => {
@@ -85,19 +85,19 @@ describe('entries', () => {
     const mark = await readFile(join(dir, 'high-water'));
     await write(dir, ...appends(1, 2));
     await writeFile(join(dir, 'high-water'), mark);
-    await durableIn(dir);
+    await readDurableState(dir);
     await writeFile(firstSegment(dir), '');
     await expect(openNode(dir)).rejects.toThrow('acknowledged writes were lost');
   });
 
   it('are stored with the commit index', async () => {
     const dir = await nodeWith({ entries: entriesBetween(1, 3, 1), commitIndex: 2 });
-    expect((await durableIn(dir)).commitIndex).toBe(2);
+    expect((await readDurableState(dir)).commitIndex).toBe(2);
   });
 
   it('are written by the thousand', async () => {
     const entries = entriesBetween(1, 3000, 1);
-    expect((await durableIn(await nodeWith({ entries }))).entries).toEqual(entries);
+    expect((await readDurableState(await nodeWith({ entries }))).entries).toEqual(entries);
   });
 });
 
@@ -203,7 +203,7 @@ describe('a crash', () => {
     const { before: crashed, written } = await around(change);
     await writeFile(firstSegment(crashed), written);
     await write(crashed, { hardState: hardState(4) });
-    expect(await durableIn(crashed)).toMatchObject({ entries: entriesBetween(1, 3, 1) });
+    expect(await readDurableState(crashed)).toMatchObject({ entries: entriesBetween(1, 3, 1) });
   });
 
   it('after a segment was created leaves an empty one, which is used', async () => {

@@ -90,8 +90,8 @@ export class Segments {
   /** The frame is durable when this resolves. */
   async append(frame: Frame): Promise<void> {
     const newest = this.#newest;
-    const hasRoom = newest !== undefined && newest.segment.end < this.#segmentBytes;
-    const file = hasRoom ? newest : await this.#startSegment();
+    const hasCapacity = newest !== undefined && newest.segment.end < this.#segmentBytes;
+    const file = hasCapacity ? newest : await this.#startSegment();
     await file.append(frame, Math.min(limits.zerosBytes, this.#segmentBytes >> 2));
   }
 

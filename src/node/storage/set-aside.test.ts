@@ -2,9 +2,9 @@ import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
-  durableIn,
   newDataDirectory,
   openNode,
+  readDurableState,
   removeDataDirectories,
 } from '../../../test/support/data-directory.ts';
 import { finishSettingAside, setAside } from './set-aside.ts';
@@ -18,8 +18,8 @@ describe('setAside', () => {
     const dir = await nodeInTerm(3);
     await writeFile(join(dir, 'gossip.snapshot'), 'who was there');
     const kept = await setAside(dir, cluster);
-    expect((await durableIn(dir)).hardState.term).toBe(0);
-    expect((await durableIn(kept)).hardState.term).toBe(3);
+    expect((await readDurableState(dir)).hardState.term).toBe(0);
+    expect((await readDurableState(kept)).hardState.term).toBe(3);
     expect(await readdir(dir)).toContain('gossip.snapshot');
   });
 
@@ -29,14 +29,14 @@ describe('setAside', () => {
     await mkdir(unfinished);
     await rename(join(dir, 'node.json'), join(unfinished, 'node.json'));
     await finishSettingAside(dir, cluster);
-    expect((await durableIn(join(dir, `aside-${cluster}`))).hardState.term).toBe(3);
-    expect((await durableIn(dir)).hardState.term).toBe(0);
+    expect((await readDurableState(join(dir, `aside-${cluster}`))).hardState.term).toBe(3);
+    expect((await readDurableState(dir)).hardState.term).toBe(0);
   });
 
   it('does nothing if no move was started', async () => {
     const dir = await nodeInTerm(3);
     await finishSettingAside(dir, cluster);
-    expect((await durableIn(dir)).hardState.term).toBe(3);
+    expect((await readDurableState(dir)).hardState.term).toBe(3);
   });
 });
 

@@ -37,8 +37,8 @@ async function moveInto(dir: string, clusterId: string, unfinished: string): Pro
   return final;
 }
 
-function pathOf(dir: string, clusterId: string, ending: string): string {
-  return join(dir, `aside-${clusterId}${ending}`);
+function pathOf(dir: string, clusterId: string, suffix: string): string {
+  return join(dir, `aside-${clusterId}${suffix}`);
 }
 
 /**
@@ -68,23 +68,23 @@ async function copyTo(unfinished: string, dir: string): Promise<void> {
     await mkdir(join(unfinished, part), { recursive: true, mode: 0o700 });
     for (const file of await readdir(join(dir, part))) {
       // Snapshots never change and may be large, so both directories can share one file.
-      const copy = part === 'snapshots' ? linkOrCopy : copyCheaply;
+      const copy = part === 'snapshots' ? linkOrCopy : cloneOrCopy;
       await copy(join(dir, part, file), join(unfinished, part, file));
     }
     await syncFilesIn(join(unfinished, part));
   }
   for (const file of ['node.json', 'high-water']) {
-    await copyCheaply(join(dir, file), join(unfinished, file));
+    await cloneOrCopy(join(dir, file), join(unfinished, file));
   }
   await syncFilesIn(unfinished);
 }
 
 /** Some file systems have no hard links. */
 function linkOrCopy(from: string, to: string): Promise<void> {
-  return link(from, to).catch(() => copyCheaply(from, to));
+  return link(from, to).catch(() => cloneOrCopy(from, to));
 }
 
 /** Uses a copy-on-write clone (reflink) if the file system supports it. */
-function copyCheaply(from: string, to: string): Promise<void> {
+function cloneOrCopy(from: string, to: string): Promise<void> {
   return copyFile(from, to, constants.COPYFILE_FICLONE);
 }

@@ -40,7 +40,7 @@ export class SnapshotDirectory {
 
   static async open(path: string): Promise<SnapshotDirectory> {
     await makePrivateDirectory(path);
-    const names = (await readdir(path)).flatMap((file) => nameOf(file) ?? []);
+    const names = (await readdir(path)).flatMap((file) => parseFileName(file) ?? []);
     return new SnapshotDirectory(path, names.sort(newestFirst));
   }
 
@@ -137,7 +137,7 @@ const limits = {
   snapshotsKept: 2,
 } as const;
 
-function nameOf(file: string): SnapshotName | undefined {
+function parseFileName(file: string): SnapshotName | undefined {
   const [, index, term] = /^(\d{1,16})-(\d{1,16})\.snap$/.exec(file) ?? [];
   if (index === undefined || term === undefined) return undefined;
   return { index: Number(index), term: Number(term) };
@@ -150,7 +150,7 @@ function newestFirst(a: SnapshotName, b: SnapshotName): number {
 export interface SnapshotChoice {
   readonly snapshot: SnapshotMeta | undefined;
   /** Newer snapshots that are corrupt. Their state is rebuilt from the log. */
-  readonly damaged: readonly { readonly name: SnapshotName; readonly error: MokvError }[];
+  readonly corrupt: readonly { readonly name: SnapshotName; readonly error: MokvError }[];
 }
 
 /**
@@ -165,14 +165,14 @@ export async function chooseSnapshot(
   for (const name of snapshots.names) {
     if (name.index < baseIndex) break;
     try {
-      return { snapshot: await verifySnapshot(snapshots, name), damaged };
+      return { snapshot: await verifySnapshot(snapshots, name), corrupt: damaged };
     } catch (error) {
       const translated = diskError(snapshots.pathOf(name), error);
       if (translated.code !== 'CORRUPT') throw translated;
       damaged.push({ name, error: translated });
     }
   }
-  if (baseIndex === 0) return { snapshot: undefined, damaged };
+  if (baseIndex === 0) return { snapshot: undefined, corrupt: damaged };
   throw (
     damaged[0]?.error ??
     corrupt(

@@ -2,12 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
-  durableIn,
   entriesBetween,
   entry,
   hardState,
   newDataDirectory,
   openNode,
+  readDurableState,
   removeDataDirectories,
   snapshotMeta,
   Writer,
@@ -55,7 +55,7 @@ describe('a reopened storage', () => {
     }));
     await writer.write({ hardState: hardState(3, 'n2'), entries });
     await writer.storage.close();
-    expect(await durableIn(dir)).toEqual({
+    expect(await readDurableState(dir)).toEqual({
       hardState: hardState(3, 'n2'),
       snapshot: undefined,
       entries,
@@ -68,7 +68,7 @@ describe('a reopened storage', () => {
     await writer.write({ hardState: hardState(3), entries, commitIndex: 2 });
     await writer.write({ hardState: hardState(4) });
     await writer.storage.close();
-    expect((await durableIn(dir)).commitIndex).toBe(2);
+    expect((await readDurableState(dir)).commitIndex).toBe(2);
   });
 
   it('locks out older versions before storing data they cannot read', async () => {
@@ -86,7 +86,7 @@ describe('a reopened storage', () => {
     await writer.write({ entries: [{ ...entry, extensions: noBytes, appendedAt: noBytes }] });
     expect(await formatNow()).toBe(2);
     await writer.storage.close();
-    expect((await durableIn(dir)).entries).toMatchObject([{ type: entryTypes.cluster }]);
+    expect((await readDurableState(dir)).entries).toMatchObject([{ type: entryTypes.cluster }]);
   });
 
   it('finds the hard state of the last write that had one', async () => {
@@ -95,7 +95,7 @@ describe('a reopened storage', () => {
     await writer.write({ hardState: hardState(7, 'n3') });
     await writer.write({ entries: [entry(2, 1)] });
     await writer.storage.close();
-    expect((await durableIn(dir)).hardState).toEqual(hardState(7, 'n3'));
+    expect((await readDurableState(dir)).hardState).toEqual(hardState(7, 'n3'));
   });
 
   it('finds the new suffix where an old one was truncated', async () => {
@@ -104,12 +104,12 @@ describe('a reopened storage', () => {
     await writer.write({ hardState: hardState(2), truncateFrom: 6, entries: [entry(6, 2)] });
     await writer.write({ truncateFrom: 6, entries: [] });
     await writer.storage.close();
-    expect((await durableIn(dir)).entries).toEqual(entriesBetween(1, 5, 1));
+    expect((await readDurableState(dir)).entries).toEqual(entriesBetween(1, 5, 1));
     const again = new Writer((await openNode(dir)).storage);
     await again.write({ entries: entriesBetween(6, 8, 2) });
     await again.storage.close();
     const expected = [...entriesBetween(1, 5, 1), ...entriesBetween(6, 8, 2)];
-    expect((await durableIn(dir)).entries).toEqual(expected);
+    expect((await readDurableState(dir)).entries).toEqual(expected);
   });
 
   it('finds the snapshot and the log that is left after a compaction', async () => {
@@ -118,7 +118,7 @@ describe('a reopened storage', () => {
     await writer.saveSnapshot(snapshotMeta(40, 1), Buffer.from('state at 40'));
     await writer.write({ entries: [entry(51, 1)], compactTo: 30 });
     await writer.storage.close();
-    expect(await durableIn(dir)).toEqual({
+    expect(await readDurableState(dir)).toEqual({
       hardState: hardState(1),
       snapshot: snapshotMeta(40, 1),
       entries: entriesBetween(31, 51, 1),
@@ -133,7 +133,7 @@ describe('a reopened storage', () => {
     await writer.write({ entries: [entry(801, 1)] });
     await writer.write({ entries: [entry(802, 1)] });
     await writer.storage.close();
-    expect((await durableIn(dir)).entries).toEqual(entriesBetween(701, 802, 1));
+    expect((await readDurableState(dir)).entries).toEqual(entriesBetween(701, 802, 1));
   });
 
   it('finds only what came after a reset to a snapshot', async () => {
@@ -146,7 +146,7 @@ describe('a reopened storage', () => {
       entries: entriesBetween(101, 103, 5),
     });
     await writer.storage.close();
-    expect(await durableIn(dir)).toEqual({
+    expect(await readDurableState(dir)).toEqual({
       hardState: hardState(5),
       snapshot: snapshotMeta(100, 4),
       entries: entriesBetween(101, 103, 5),
@@ -180,7 +180,7 @@ describe('a storage', () => {
     const write = writer.write({ hardState: hardState(1), entries: entriesBetween(1, 5000, 1) });
     await writer.storage.close();
     await write;
-    expect((await durableIn(dir)).entries).toEqual(entriesBetween(1, 5000, 1));
+    expect((await readDurableState(dir)).entries).toEqual(entriesBetween(1, 5000, 1));
   });
 
   it('rejects all calls after a failed write, and reports the failure once', async () => {
@@ -198,7 +198,7 @@ describe('a storage', () => {
     await expect(storage.readSnapshot(snapshotMeta(1, 1)).next()).rejects.toEqual(failure);
     expect(failures).toEqual([failure]);
     await storage.close();
-    expect((await durableIn(dir)).entries).toEqual([entry(1, 1)]);
+    expect((await readDurableState(dir)).entries).toEqual([entry(1, 1)]);
   });
 
   it.each([

@@ -135,7 +135,7 @@ export class Storage {
   }
 
   #apply(write: Write): Promise<void> {
-    const version = versionOf(write);
+    const version = requiredVersion(write);
     return this.#format.allows(version)
       ? this.#files.log.apply(write)
       : this.#format.raise(version).then(() => this.#files.log.apply(write));
@@ -177,7 +177,7 @@ export class Storage {
 }
 
 /** Returns the minimum cluster version needed to read this write. */
-function versionOf({ hardState, resetTo, entries }: Omit<Write, 'sequence'>): number {
+function requiredVersion({ hardState, resetTo, entries }: Omit<Write, 'sequence'>): number {
   let version: number = clusterVersions.first;
   for (const cluster of [hardState?.cluster, resetTo?.cluster]) {
     // A founding member has a cluster ID before it appears in the log, and an older version would discard it.

@@ -9,7 +9,7 @@ import {
   removeDataDirectories,
   Writer,
 } from '../../../test/support/data-directory.ts';
-import { crc32c, findTableDamage } from './verify-tables.ts';
+import { crc32c, findTableCorruption } from './verify-tables.ts';
 
 let tables: Buffer[] = [];
 
@@ -32,7 +32,7 @@ it('computes the CRC-32C of RFC 3720, B.4', () => {
 
 describe('a LevelDB table file', () => {
   it('is intact as LevelDB wrote it, with one block or with several', () => {
-    expect(tables.map(findTableDamage)).toEqual(tables.map(() => undefined));
+    expect(tables.map(findTableCorruption)).toEqual(tables.map(() => undefined));
     expect(Math.max(...tables.map((table) => table.length))).toBeGreaterThan(2 * 4096);
   });
 
@@ -42,7 +42,7 @@ describe('a LevelDB table file', () => {
       for (let byte = 0; byte < table.length; byte += 1) {
         const flipped = Buffer.from(table);
         flipped.writeUInt8(flipped.readUInt8(byte) ^ (1 << (byte % 8)), byte);
-        if (findTableDamage(flipped) === undefined) unnoticed.push(byte);
+        if (findTableCorruption(flipped) === undefined) unnoticed.push(byte);
       }
       const padding = unnoticed.filter(
         (byte) => byte >= table.length - 46 && byte < table.length - 8,
@@ -55,7 +55,7 @@ describe('a LevelDB table file', () => {
   it('is detected as corrupt after any truncation', () => {
     for (const table of tables) {
       for (let length = table.length - 1; length >= 0; length -= 97) {
-        expect(findTableDamage(table.subarray(0, length))).toBe('corrupt footer');
+        expect(findTableCorruption(table.subarray(0, length))).toBe('corrupt footer');
       }
     }
   });

@@ -10,7 +10,7 @@ import { corrupt, isMissing } from './disk-error.ts';
  * A file consists of data blocks, filter block, metaindex block, index block and footer. Each block is followed by a
  * type byte and a masked CRC-32C (LevelDB's doc/table_format.md).
  */
-export function findTableDamage(file: Buffer): string | undefined {
+export function findTableCorruption(file: Buffer): string | undefined {
   const footerStart = file.length - footerBytes;
   if (footerStart < 0 || file.readBigUInt64LE(file.length - 8) !== magic) {
     return 'corrupt footer';
@@ -119,30 +119,30 @@ export function crc32c(bytes: Uint8Array): number {
   let at = 0;
   // Startup verifies hundreds of megabytes, so process eight bytes at a time (slicing-by-8).
   for (; at + 8 <= bytes.length; at += 8) {
-    crc = ofWord(crc ^ words.getInt32(at, true), 4) ^ ofWord(words.getInt32(at + 4, true), 0);
+    crc = wordCrc(crc ^ words.getInt32(at, true), 4) ^ wordCrc(words.getInt32(at + 4, true), 0);
   }
-  for (; at < bytes.length; at += 1) crc = (crc >>> 8) ^ ofByte(crc ^ words.getUint8(at), 0);
+  for (; at < bytes.length; at += 1) crc = (crc >>> 8) ^ byteCrc(crc ^ words.getUint8(at), 0);
   return ~crc >>> 0;
 }
 
 /** The CRC contribution of a 32-bit word that has `following` bytes after it. */
-function ofWord(word: number, following: number): number {
+function wordCrc(word: number, following: number): number {
   return (
-    ofByte(word, following + 3) ^
-    ofByte(word >>> 8, following + 2) ^
-    ofByte(word >>> 16, following + 1) ^
-    ofByte(word >>> 24, following)
+    byteCrc(word, following + 3) ^
+    byteCrc(word >>> 8, following + 2) ^
+    byteCrc(word >>> 16, following + 1) ^
+    byteCrc(word >>> 24, following)
   );
 }
 
-function ofByte(byte: number, following: number): number {
+function byteCrc(byte: number, following: number): number {
   return table[(following << 8) | (byte & 0xff)] ?? 0;
 }
 
 const polynomial = 0x82f63b78;
-const table = Int32Array.from({ length: 8 * 256 }, (_, place) => {
-  let crc = place & 0xff;
-  const bits = 8 * (1 + (place >>> 8));
+const table = Int32Array.from({ length: 8 * 256 }, (_, index) => {
+  let crc = index & 0xff;
+  const bits = 8 * (1 + (index >>> 8));
   for (let bit = 0; bit < bits; bit += 1) crc = crc & 1 ? (crc >>> 1) ^ polynomial : crc >>> 1;
   return crc;
 });
@@ -160,7 +160,7 @@ export async function verifyTables(logPath: string): Promise<void> {
 export async function verifyTable(logPath: string, name: string, read: ReadFile): Promise<void> {
   const number = /^(\d+)\.ldb$/.exec(name)?.[1];
   const bytes = number === undefined ? undefined : await readIfExists(join(logPath, name), read);
-  const problem = bytes && findTableDamage(bytes);
+  const problem = bytes && findTableCorruption(bytes);
   if (bytes === undefined || problem === undefined) return;
   const manifest = await readManifest(logPath);
   if (manifest.includes(fileRecord(Number(number), bytes.length))) {
@@ -174,12 +174,12 @@ const journal = { blockBytes: 32 * 1024, headerBytes: 7 } as const;
  * Describes any corruption in a LevelDB write-ahead log (.log) or manifest. A record is a masked CRC-32C u32, a length
  * u16, a type u8 and the data, and never spans blocks (LevelDB's doc/log_format.md).
  */
-export function findJournalDamage(file: Buffer): string | undefined {
+export function findJournalCorruption(file: Buffer): string | undefined {
   const { blockBytes, headerBytes } = journal;
   for (let at = 0; at < file.length; ) {
-    const room = blockBytes - (at % blockBytes);
-    if (room < headerBytes) {
-      at += room;
+    const remaining = blockBytes - (at % blockBytes);
+    if (remaining < headerBytes) {
+      at += remaining;
       continue;
     }
     const dataStart = at + headerBytes;
@@ -214,10 +214,10 @@ async function readIfExists(path: string, read: ReadFile = readFile): Promise<Bu
 
 /** Returns the bytes that identify a table in the manifest: its number and size, both as varints. */
 function fileRecord(number: number, length: number): Buffer {
-  return Buffer.from([...varintOf(number), ...varintOf(length)]);
+  return Buffer.from([...encodeVarint(number), ...encodeVarint(length)]);
 }
 
-function varintOf(value: number): number[] {
+function encodeVarint(value: number): number[] {
   const bytes: number[] = [];
   let rest = value;
   for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push((rest % 128) | 0x80);

@@ -12,14 +12,14 @@ const uses = ['server', 'peer'] as const;
 export function certificateInfos({ server, peer }: Certificates): mokv.v1.ICertificateInfo[] {
   const [serverCa, peerCa] = [server.content.authority, peer.content.authority];
   return [
-    infoOf('server', server.content.shown),
-    infoOf('peer', peer.content.shown),
-    infoOf('ca', serverCa),
-    ...(peerCa.raw.equals(serverCa.raw) ? [] : [infoOf('peer-ca', peerCa)]),
+    toCertificateInfo('server', server.content.firstExpiring),
+    toCertificateInfo('peer', peer.content.firstExpiring),
+    toCertificateInfo('ca', serverCa),
+    ...(peerCa.raw.equals(serverCa.raw) ? [] : [toCertificateInfo('peer-ca', peerCa)]),
   ];
 }
 
-function infoOf(use: string, certificate: X509Certificate): mokv.v1.ICertificateInfo {
+function toCertificateInfo(use: string, certificate: X509Certificate): mokv.v1.ICertificateInfo {
   // A certificate that has only alternative names has no subject.
   const subject = (certificate.subject ?? '').replaceAll('\n', ', ');
   return { use, subject, ...validityOf(certificate) };
@@ -28,7 +28,7 @@ function infoOf(use: string, certificate: X509Certificate): mokv.v1.ICertificate
 export function tlsStatusOf(certificates: Certificates | undefined): TlsStatus {
   if (certificates === undefined) return {};
   return {
-    certificateExpiryMs: validityOf(certificates.server.content.shown).expiryMs,
+    certificateExpiryMs: validityOf(certificates.server.content.firstExpiring).expiryMs,
     certificates: certificateInfos(certificates),
     tlsFiles: uses.map((use) => {
       const { content, refusal = '' } = certificates[use];
@@ -42,9 +42,9 @@ export function tlsStatusOf(certificates: Certificates | undefined): TlsStatus {
 export function tlsMetrics(certificates: Certificates): MetricFamily[] {
   const seconds = (readMs: (validity: Validity) => number) =>
     uses.flatMap((use) => {
-      const { shown, authority } = certificates[use].content;
+      const { firstExpiring, authority } = certificates[use].content;
       return [
-        { labels: { certificate: use }, value: readMs(validityOf(shown)) / 1000 },
+        { labels: { certificate: use }, value: readMs(validityOf(firstExpiring)) / 1000 },
         { labels: { certificate: `${use}-ca` }, value: readMs(validityOf(authority)) / 1000 },
       ];
     });

@@ -18,12 +18,12 @@ import {
 } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { loadConfig } from '../config/load-config.ts';
-import { Crowd } from '../pacer/crowd.ts';
+import { ConnectionScheduler } from '../pacer/connection-scheduler.ts';
 import { Shutdown } from '../runtime/shutdown.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { listenRpc } from '../server/grpc/rpc-listener.ts';
 import { certificateInfos } from './certificate-reports.ts';
-import { type Certificates, followCertificates } from './certificates.ts';
+import { type Certificates, watchCertificates } from './certificates.ts';
 import { startTlsGrpcServer } from './client-tls.ts';
 
 const dayMs = 86_400_000;
@@ -64,8 +64,8 @@ async function install(base: string, { certificatePem, keyPem }: KeyedCertificat
 async function follow(log = new CapturedLog()): Promise<Certificates> {
   const flags = { 'cert-dir': home, 'node-name': 'n1' };
   const { config } = await loadConfig({ flags, env: {}, home, cwd: home, hostname: 'n1' });
-  const options = { config, log, audit: { did: () => undefined }, reloads: [] };
-  const certificates = await followCertificates(shutdown, options);
+  const options = { config, log, audit: { recordNodeAction: () => undefined }, reloads: [] };
+  const certificates = await watchCertificates(shutdown, options);
   if (certificates === undefined) throw new Error('the node has no TLS');
   return certificates;
 }
@@ -169,7 +169,7 @@ it('closes a client connection when its intermediate CA expires', async () => {
     {
       rpcs: [],
       gateway: lazyGateway(new CapturedLog()),
-      gate: parts.gate,
+      interceptor: parts.gate,
       log,
     },
     server,
@@ -177,7 +177,7 @@ it('closes a client connection when its intermediate CA expires', async () => {
   );
   const limits = { connectionsMax: 64, connectionsPerAddressMax: 32 };
   const listener = await listenRpc({
-    crowd: new Crowd(),
+    scheduler: new ConnectionScheduler(),
     host: '127.0.0.1',
     port: 0,
     log,

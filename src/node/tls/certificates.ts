@@ -1,26 +1,26 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import { firstToEnd } from '../../pki/certificate-chain.ts';
+import { firstToExpire } from '../../pki/certificate-chain.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { endsSoon, notAfterOf, validityOf } from '../../shared/net/certificate-validity.ts';
-import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
+import { expiresSoon, notAfterOf, validityOf } from '../../shared/net/certificate-validity.ts';
+import { buildCaBundle } from '../../shared/net/trusted-authorities.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
-import { checkPeerFiles, checkServerFiles, trustDefectOf } from '../config/check-tls-files.ts';
+import { checkPeerFiles, checkServerFiles, findTrustError } from '../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
 import type { TlsContent } from '../config/read-tls-files.ts';
 import { type Logger, rateLimitedWarning } from '../runtime/logger.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import { type FollowedFiles, followFiles } from '../server/access/file-watcher.ts';
+import { type FileReloader, reloadOnChange } from '../server/access/file-watcher.ts';
 import { OpenConnections } from './open-connections.ts';
 
 const limits = {
-  lookMs: 1000,
+  pollMs: 1000,
   /** Retry interval for rejected files, since a not-yet-valid certificate becomes valid without its file changing. */
   retryMs: 5000,
   /** How often to log a warning about a certificate that expires soon. */
-  endingMs: 60 * 60 * 1000,
+  expiringMs: 60 * 60 * 1000,
   /** How often to log that a certificate has expired. */
   expiredMs: 60 * 1000,
 } as const;
@@ -28,27 +28,27 @@ const limits = {
 export interface CertificatesOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
-  readonly audit: Pick<AuditLog, 'did'>;
+  readonly audit: Pick<AuditLog, 'recordNodeAction'>;
   /** Callbacks to run when an operator reloads the node. */
   readonly reloads: (() => Promise<void>)[];
 }
 
 /** The certificates that a node presents to clients and peers. */
 export interface Certificates {
-  readonly server: FollowedCertificate;
-  readonly peer: FollowedCertificate;
+  readonly server: WatchedCertificate;
+  readonly peer: WatchedCertificate;
 }
 
 /** Resolves with undefined for a node without TLS. */
-export async function followCertificates(
+export async function watchCertificates(
   shutdown: Shutdown,
   options: CertificatesOptions,
 ): Promise<Certificates | undefined> {
   const { config, reloads } = options;
   const { security } = config;
   if (security === undefined) return undefined;
-  const follow = async (source: Source): Promise<FollowedCertificate> => {
-    const followed = new FollowedCertificate(source, options);
+  const follow = async (source: Source): Promise<WatchedCertificate> => {
+    const followed = new WatchedCertificate(source, options);
     shutdown.add(() => followed.close());
     await followed.start();
     reloads.push(() => followed.reload());
@@ -79,15 +79,15 @@ interface Source {
  * A hot-reloaded certificate with its key and CAs. Changed files are applied together, and only if they pass the
  * startup checks.
  */
-export class FollowedCertificate {
+export class WatchedCertificate {
   readonly #source: Source;
   readonly #options: CertificatesOptions;
-  readonly #files: FollowedFiles;
+  readonly #files: FileReloader;
   readonly #connections: OpenConnections;
   readonly #listeners: (() => void)[] = [];
   readonly #timers: NodeJS.Timeout[] = [];
   #content: TlsContent | undefined;
-  #refusal: string | undefined;
+  #loadError: string | undefined;
   /** When expiry was last logged. Starts at the current time, because startup has already logged any expiry warning. */
   #remindedMs = Date.now();
 
@@ -98,7 +98,7 @@ export class FollowedCertificate {
     this.#source = source;
     this.#options = options;
     this.#connections = new OpenConnections((reason) => warn({ reason }, 'connection closed'));
-    this.#files = followFiles({
+    this.#files = reloadOnChange({
       files: [certFile, keyFile, caFile],
       what: `${source.use} certificate`,
       log,
@@ -110,7 +110,7 @@ export class FollowedCertificate {
   async start(): Promise<void> {
     await this.#load();
     this.#timers.push(
-      setInterval(() => this.#look(), limits.lookMs),
+      setInterval(() => this.#poll(), limits.pollMs),
       setInterval(() => this.#retry(), limits.retryMs),
     );
     for (const timer of this.#timers) timer.unref();
@@ -132,7 +132,7 @@ export class FollowedCertificate {
 
   /** Why the files on disk were rejected, or undefined if they are active. */
   get refusal(): string | undefined {
-    return this.#refusal;
+    return this.#loadError;
   }
 
   get connected(): ReturnType<OpenConnections['connected']> {
@@ -159,19 +159,19 @@ export class FollowedCertificate {
 
   async #load(): Promise<void> {
     try {
-      this.#take(await this.#source.read());
-      this.#refusal = undefined;
+      this.#accept(await this.#source.read());
+      this.#loadError = undefined;
     } catch (error) {
-      this.#refusal = messageOf(error);
+      this.#loadError = messageOf(error);
       throw error;
     }
   }
 
-  #take(next: TlsContent): void {
+  #accept(next: TlsContent): void {
     const before = this.#content;
     if (before !== undefined) {
       if (isSameContent(before, next)) return;
-      refuseLossOfTrust(before, next);
+      rejectLossOfTrust(before, next);
       const { serialNumber: serial, fingerprint256: sha256 } = next.certificate;
       const facts = {
         use: this.#source.use,
@@ -179,31 +179,33 @@ export class FollowedCertificate {
         sha256,
         ca_sha256: sha256Of(next.credentials.ca),
       };
-      this.#options.audit.did('ReloadCertificate', facts);
+      this.#options.audit.recordNodeAction('ReloadCertificate', facts);
     }
-    this.#putInForce(next);
+    this.#activate(next);
   }
 
-  #putInForce(next: TlsContent): void {
+  #activate(next: TlsContent): void {
     this.#content = next;
     for (const listener of this.#listeners) listener();
   }
 
   #retry(): void {
     // The failure has already been logged.
-    if (this.#refusal !== undefined) this.reload().catch(() => undefined);
+    if (this.#loadError !== undefined) this.reload().catch(() => undefined);
   }
 
-  #look(): void {
+  #poll(): void {
     const nowMs = Date.now();
-    const { authorities, trusted, credentials, shown, authority } = this.content;
-    const ca = trustedPemOf(trusted, nowMs);
+    const { authorities, trusted, credentials, firstExpiring, authority } = this.content;
+    const ca = buildCaBundle(trusted, nowMs);
     if (!ca.equals(credentials.ca)) {
-      this.#putInForce({ ...this.content, credentials: { ...credentials, ca } });
+      this.#activate({ ...this.content, credentials: { ...credentials, ca } });
     }
-    this.#connections.look(authorities, nowMs);
-    const ending = [shown, authority].filter((one) => endsSoon(validityOf(one), nowMs));
-    const first = firstToEnd(ending);
+    this.#connections.check(authorities, nowMs);
+    const expiring = [firstExpiring, authority].filter((one) =>
+      expiresSoon(validityOf(one), nowMs),
+    );
+    const first = firstToExpire(expiring);
     if (first !== undefined) this.#remind(first, nowMs);
   }
 
@@ -215,12 +217,16 @@ export class FollowedCertificate {
     const { subject } = certificate;
     const notAfter = notAfterOf(certificate);
     const { log } = this.#options;
-    const isOver = nowMs > notAfter.getTime();
-    const isNews = isOver && this.#remindedMs <= notAfter.getTime();
-    if (!isNews && nowMs - this.#remindedMs < (isOver ? limits.expiredMs : limits.endingMs)) return;
+    const isExpired = nowMs > notAfter.getTime();
+    const hasJustExpired = isExpired && this.#remindedMs <= notAfter.getTime();
+    if (
+      !hasJustExpired &&
+      nowMs - this.#remindedMs < (isExpired ? limits.expiredMs : limits.expiringMs)
+    )
+      return;
     this.#remindedMs = nowMs;
     const facts = { use: this.#source.use, subject, expiry: notAfter.toISOString() };
-    if (isOver)
+    if (isExpired)
       log.error(facts, 'a certificate of this node has expired, and is refused by others');
     else log.warn(facts, 'a certificate of this node must be renewed');
   }
@@ -234,10 +240,10 @@ function isSameContent({ credentials: a }: TlsContent, { credentials: b }: TlsCo
  * Rejects a reload that replaces a trusted certificate with an untrusted one, which is either a mistake or a CA file
  * that has not been updated yet. Startup only warns in this case, because other nodes may trust the issuer.
  */
-function refuseLossOfTrust(before: TlsContent, next: TlsContent): void {
+function rejectLossOfTrust(before: TlsContent, next: TlsContent): void {
   const now = new Date();
-  const defect = trustDefectOf(next, now);
-  if (defect === undefined || trustDefectOf(before, now) !== undefined) return;
+  const defect = findTrustError(next, now);
+  if (defect === undefined || findTrustError(before, now) !== undefined) return;
   throw new MokvError('CONFIG', defect, {
     hint: "add a CA before using its certificates, and remove it only after replacing them; see 'mokv cert rotate-ca --help'",
   });

@@ -6,22 +6,23 @@ import {
   type PlainGrpcServerOptions,
   startGrpcServer,
 } from '../server/grpc/grpc-server.ts';
-import type { FollowedCertificate } from './certificates.ts';
+import type { WatchedCertificate } from './certificates.ts';
 import type { Revocations } from './revocations.ts';
 
 /** Serves clients with the active server certificate. */
 export function startTlsGrpcServer(
   served: PlainGrpcServerOptions,
-  certificate: FollowedCertificate,
+  certificate: WatchedCertificate,
   revocations: Revocations | undefined,
 ): GrpcServer {
   const grpc = startGrpcServer({
     ...served,
     credentials: certificate.content.credentials,
-    refusalOf: (socket, shown) => {
-      certificate.follow(socket, shown.certificate, shown.intermediates);
+    checkCertificate: (socket, presented) => {
+      certificate.follow(socket, presented.certificate, presented.intermediates);
       return (
-        refusalOfNode(nodeIdOfCertificate(shown.certificate)) ?? revocationOf(socket, revocations)
+        peerCertificateError(nodeIdOfCertificate(presented.certificate)) ??
+        revokedCertificateError(socket, revocations)
       );
     },
   });
@@ -29,18 +30,18 @@ export function startTlsGrpcServer(
   return grpc;
 }
 
-function refusalOfNode(nodeId: string | undefined): MokvError | undefined {
+function peerCertificateError(nodeId: string | undefined): MokvError | undefined {
   if (nodeId === undefined) return undefined;
   return new MokvError('UNAUTHENTICATED', `the certificate identifies node ${nodeId}, not a user`, {
     hint: "use a client certificate; to issue one, run 'mokv cert client NAME' on the machine with the CA key",
   });
 }
 
-function revocationOf(
+function revokedCertificateError(
   socket: TLSSocket,
   revocations: Revocations | undefined,
 ): MokvError | undefined {
-  const revocation = revocations?.refusalOf(socket);
+  const revocation = revocations?.checkConnection(socket);
   if (revocation === undefined) return undefined;
   return new MokvError('UNAUTHENTICATED', revocation, {
     hint: 'ask your cluster administrator for a new certificate',

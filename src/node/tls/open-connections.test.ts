@@ -29,7 +29,7 @@ function open(authorities: readonly X509Certificate[], nowMs = Date.now(), certi
   });
   connections.add(socket, { certificate, intermediates: [] }, authorities, nowMs);
   return (trusted: readonly X509Certificate[], atMs: number): string => {
-    connections.look(trusted, atMs);
+    connections.check(trusted, atMs);
     return socket.destroyed ? 'closed' : state;
   };
 }

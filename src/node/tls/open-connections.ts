@@ -1,6 +1,11 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import { chainAbove, firstToEnd, isSameAuthority, issuerOf } from '../../pki/certificate-chain.ts';
+import {
+  firstToExpire,
+  isSameAuthority,
+  issuerChain,
+  issuerOf,
+} from '../../pki/certificate-chain.ts';
 import { commonNameOf, notAfterOf } from '../../shared/net/certificate-validity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { retireConnection } from '../runtime/retired-connection.ts';
@@ -11,7 +16,7 @@ const limits = {
 } as const;
 
 /** The certificates that the remote end presented in the handshake. */
-interface Shown {
+interface PresentedChain {
   readonly certificate: X509Certificate;
   readonly intermediates: readonly X509Certificate[];
 }
@@ -19,7 +24,7 @@ interface Shown {
 interface OpenConnection {
   /** The remote certificate's common name. */
   readonly name: string;
-  readonly shown: Shown;
+  readonly presented: PresentedChain;
   readonly openedMs: number;
   /** The certificate in the remote chain that expires first. */
   ending: X509Certificate;
@@ -45,28 +50,36 @@ export class OpenConnections {
   }
 
   /** Tracks a connection that TLS verified against `authorities`. */
-  add(socket: Duplex, shown: Shown, authorities: readonly X509Certificate[], nowMs: number): void {
+  add(
+    socket: Duplex,
+    presented: PresentedChain,
+    authorities: readonly X509Certificate[],
+    nowMs: number,
+  ): void {
     if (socket.destroyed) return;
     this.#open.set(socket, {
-      name: commonNameOf(shown.certificate) ?? '',
-      shown,
+      name: commonNameOf(presented.certificate) ?? '',
+      presented,
       openedMs: nowMs,
-      ...expiryOf(shown, authorities, nowMs),
-      issuer: issuerOf(shown.certificate, authorities),
+      ...expiryOf(presented, authorities, nowMs),
+      issuer: issuerOf(presented.certificate, authorities),
       authorities,
     });
     socket.on('close', () => this.#open.delete(socket));
   }
 
   /** Call once per second with the currently trusted CAs. */
-  look(authorities: readonly X509Certificate[], nowMs: number): void {
+  check(authorities: readonly X509Certificate[], nowMs: number): void {
     for (const [socket, connection] of this.#open) {
       if (connection.end === undefined) {
         // Recompute the expiry in case a CA was renewed.
         if (nowMs >= connection.retireAtMs) {
-          Object.assign(connection, expiryOf(connection.shown, authorities, connection.openedMs));
+          Object.assign(
+            connection,
+            expiryOf(connection.presented, authorities, connection.openedMs),
+          );
         }
-        const reason = reasonToEnd(connection, authorities, nowMs);
+        const reason = reasonToClose(connection, authorities, nowMs);
         connection.authorities = authorities;
         if (reason === undefined) continue;
         connection.end = { atMs: nowMs + limits.graceMs, reason };
@@ -89,7 +102,7 @@ export class OpenConnections {
 }
 
 function expiryOf(
-  { certificate, intermediates }: Shown,
+  { certificate, intermediates }: PresentedChain,
   authorities: readonly X509Certificate[],
   openedMs: number,
 ): Pick<OpenConnection, 'ending' | 'retireAtMs'> {
@@ -97,7 +110,7 @@ function expiryOf(
   const valid = [...authorities, ...intermediates].filter(
     (one) => notAfterOf(one).getTime() > openedMs,
   );
-  const ending = firstToEnd([certificate, ...chainAbove(certificate, valid)]) ?? certificate;
+  const ending = firstToExpire([certificate, ...issuerChain(certificate, valid)]) ?? certificate;
   const expiryMs = notAfterOf(ending).getTime();
   const earlyMs = expiryMs - limits.graceMs;
   // Don't drain a connection early if it was opened just before the certificate expires. The client evidently has no
@@ -105,7 +118,7 @@ function expiryOf(
   return { ending, retireAtMs: openedMs < earlyMs ? earlyMs : expiryMs };
 }
 
-function reasonToEnd(
+function reasonToClose(
   { name, ending, retireAtMs, issuer, authorities: before }: OpenConnection,
   authorities: readonly X509Certificate[],
   nowMs: number,
@@ -114,8 +127,9 @@ function reasonToEnd(
     return `the certificate of ${quoted(commonNameOf(ending) ?? '')} expires on ${notAfterOf(ending).toISOString()}`;
   }
   if (authorities === before) return undefined;
-  const isKept = (old: X509Certificate) => authorities.some((one) => isSameAuthority(one, old));
+  const isStillTrusted = (old: X509Certificate) =>
+    authorities.some((one) => isSameAuthority(one, old));
   // If the issuer is unknown, any removed CA may be in the chain, so force a new handshake.
-  if ((issuer === undefined ? before : [issuer]).every(isKept)) return undefined;
+  if ((issuer === undefined ? before : [issuer]).every(isStillTrusted)) return undefined;
   return `the CA for ${quoted(name)} ${issuer === undefined ? 'may no longer be' : 'is no longer'} trusted`;
 }

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
-import { inspectCertificate, mayServe } from '../../pki/inspect-certificate.ts';
+import { allowsPurpose, inspectCertificate } from '../../pki/inspect-certificate.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { retireConnection } from '../runtime/retired-connection.ts';
 import { userOfCertificate } from '../server/access/authentication.ts';
@@ -20,7 +20,7 @@ export function peerSecurity(
   revocations: Revocations | undefined,
 ): TransportSecurity {
   const { server, peer } = certificates;
-  const dialled = new Set<Duplex>();
+  const dialed = new Set<Duplex>();
   let listening = listenerCredentials(certificates);
   for (const certificate of [server, peer]) {
     certificate.onChange(() => {
@@ -29,7 +29,7 @@ export function peerSecurity(
   }
   // Reconnect with the new certificate, or peers would close these connections mid-call when the old one expires.
   peer.onChange(() => {
-    for (const socket of dialled) retireConnection(socket, 'this node has a new certificate');
+    for (const socket of dialed) retireConnection(socket, 'this node has a new certificate');
   });
   return {
     options: () => peer.content.credentials,
@@ -45,12 +45,12 @@ export function peerSecurity(
         return messageOf(error);
       }
     },
-    revocationOf: (socket) => revocations?.refusalOf(socket),
+    revocationOf: (socket) => revocations?.checkConnection(socket),
     opened: (socket, certificate, direction) => {
       peer.follow(socket, certificate);
       if (direction === 'accepted') return;
-      dialled.add(socket);
-      socket.once('close', () => dialled.delete(socket));
+      dialed.add(socket);
+      socket.once('close', () => dialed.delete(socket));
     },
   };
 }
@@ -61,6 +61,6 @@ export function peerSecurity(
  */
 function listenerCredentials({ server, peer }: Certificates): TlsCredentials {
   const { certificate, credentials } = peer.content;
-  if (mayServe(inspectCertificate(certificate, new Date()), 'serverAuth')) return credentials;
+  if (allowsPurpose(inspectCertificate(certificate, new Date()), 'serverAuth')) return credentials;
   return { ...server.content.credentials, ca: credentials.ca };
 }

@@ -59,14 +59,14 @@ async function revoke(name: string): Promise<void> {
 
 it('closes and rejects connections whose CA is revoked', async () => {
   const sockets = [await dial(), await dial()];
-  for (const socket of sockets) expect(revocations.refusalOf(socket)).toBeUndefined();
+  for (const socket of sockets) expect(revocations.checkConnection(socket)).toBeUndefined();
   await revoke('office');
   await revocations.load();
   for (const socket of sockets) await closeOf(socket);
   const reason = 'the certificate of "office" has been revoked';
   expect(closed).toEqual([[reason, 2]]);
   const late = await dial();
-  expect(revocations.refusalOf(late)).toBe(reason);
+  expect(revocations.checkConnection(late)).toBe(reason);
   late.destroy();
 });
 
@@ -76,7 +76,7 @@ it('keeps the current CRL if the new one is invalid', async () => {
   await revocations.load();
   await write('crl', 'broken');
   await expect(revocations.load()).rejects.toMatchObject({ code: 'CONFIG' });
-  expect(revocations.refusalOf(socket)).toMatch('has been revoked');
+  expect(revocations.checkConnection(socket)).toMatch('has been revoked');
   socket.destroy();
 });
 
@@ -97,7 +97,7 @@ it('rejects a certificate from an unknown intermediate, which may be revoked', a
   await write('trusted', await read('ca'));
   await revocations.load();
   const socket = await dial();
-  expect(revocations.refusalOf(socket)).toMatch(
+  expect(revocations.checkConnection(socket)).toMatch(
     /^cannot check revocation of "alice": its issuer is not in this node's CA files/,
   );
   socket.destroy();
@@ -108,7 +108,7 @@ it('applies the CRL of a trusted CA without its root', async () => {
   await write('crl', await authority.crl([], { signing: signedByOffice() }));
   await revocations.load();
   const socket = await dial();
-  expect(revocations.refusalOf(socket)).toBeUndefined();
+  expect(revocations.checkConnection(socket)).toBeUndefined();
   const { serialNumber: serial } = await authority.certificate('alice');
   await write('crl', await authority.crl([{ serial }], { signing: signedByOffice() }));
   await revocations.load();
@@ -121,6 +121,6 @@ it('never treats a root as revoked', async () => {
   await revoke('ca');
   await revocations.load();
   const socket = await dial();
-  expect(revocations.refusalOf(socket)).toBeUndefined();
+  expect(revocations.checkConnection(socket)).toBeUndefined();
   socket.destroy();
 });

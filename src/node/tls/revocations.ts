@@ -9,11 +9,11 @@ import { sha256Of } from '../../shared/sha256.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { readAuthorities } from '../config/read-tls-files.ts';
+import { readCaCertificates } from '../config/read-tls-files.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import { followFiles } from '../server/access/file-watcher.ts';
+import { reloadOnChange } from '../server/access/file-watcher.ts';
 
 const limits = { reminderMs: 60 * 60 * 1000 } as const;
 
@@ -21,13 +21,13 @@ export interface RevocationsOptions {
   readonly config: Pick<NodeConfig, 'security'>;
   readonly log: Logger;
   readonly journal: Journal;
-  readonly audit: Pick<AuditLog, 'did'>;
+  readonly audit: Pick<AuditLog, 'recordNodeAction'>;
   /** Callbacks to run when an operator reloads the node. */
   readonly reloads: (() => Promise<void>)[];
 }
 
 /** Resolves with undefined if no revocation lists are configured. */
-export async function followRevocations(
+export async function watchRevocations(
   shutdown: Shutdown,
   { config: { security }, log, journal, audit, reloads }: RevocationsOptions,
 ): Promise<Revocations | undefined> {
@@ -48,11 +48,12 @@ export async function followRevocations(
     const before = revocations.digest;
     await revocations.load();
     const { digest: revoked_sha256, size: revoked } = revocations;
-    if (revoked_sha256 !== before) audit.did('ReloadRevocations', { revoked, revoked_sha256 });
+    if (revoked_sha256 !== before)
+      audit.recordNodeAction('ReloadRevocations', { revoked, revoked_sha256 });
     remind();
   };
   const files = [crlFile, ...caFiles];
-  const followed = followFiles({ files, what: 'revocation list', log, load });
+  const followed = reloadOnChange({ files, what: 'revocation list', log, load });
   shutdown.add(() => followed.close());
   reloads.push(() => followed.reload());
   await load();
@@ -70,7 +71,7 @@ export class Revocations {
   readonly #onClosed: (reason: string, connections: number) => void;
   #authorities: readonly X509Certificate[] = [];
   #lists: readonly RevocationList[] = [];
-  #refusal: string | undefined;
+  #loadError: string | undefined;
   /** Each open connection with its certificate chain. */
   readonly #open = new Map<TLSSocket, Chain>();
 
@@ -98,7 +99,7 @@ export class Revocations {
 
   /** Why the CRL file on disk was rejected, or undefined if it is active. */
   get refusal(): string | undefined {
-    return this.#refusal;
+    return this.#loadError;
   }
 
   /** The earliest nextUpdate of any CRL in Unix milliseconds, or undefined if none has one. */
@@ -111,22 +112,22 @@ export class Revocations {
   async load(): Promise<void> {
     try {
       const authorities: X509Certificate[] = [];
-      for (const file of this.#caFiles) authorities.push(...(await readAuthorities(file)));
+      for (const file of this.#caFiles) authorities.push(...(await readCaCertificates(file)));
       const lists = await readRevocationFile(this.#crlFile, authorities);
-      for (const list of lists) this.#refuseOlder(list);
-      this.#refuseLoss(lists, authorities);
+      for (const list of lists) this.#rejectOlderCrl(list);
+      this.#rejectMissingCrl(lists, authorities);
       this.#authorities = authorities;
       this.#lists = lists;
-      this.#refusal = undefined;
+      this.#loadError = undefined;
     } catch (error) {
-      this.#refusal = messageOf(error);
+      this.#loadError = messageOf(error);
       throw error;
     }
     this.#closeRevoked();
   }
 
   /** Rejects a rollback to an older CRL, which would un-revoke certificates. */
-  #refuseOlder({ authority, number }: RevocationList): void {
+  #rejectOlderCrl({ authority, number }: RevocationList): void {
     const current = this.#lists.find(
       (list) => list.authority.fingerprint256 === authority.fingerprint256,
     );
@@ -144,7 +145,7 @@ export class Revocations {
    * Rejects a reload that drops the CRL of a CA that is still trusted. This can happen while a CA is being removed, if
    * the CRL file is updated before the CA file.
    */
-  #refuseLoss(lists: readonly RevocationList[], authorities: Chain): void {
+  #rejectMissingCrl(lists: readonly RevocationList[], authorities: Chain): void {
     const lost = this.#lists.find(
       ({ authority, revoked }) =>
         revoked.size > 0 &&
@@ -163,10 +164,10 @@ export class Revocations {
    * Checks a TLS-verified connection against the CRLs, and returns the reason if it must be rejected. An accepted
    * connection is tracked, and closed if its certificate is later revoked.
    */
-  refusalOf(socket: TLSSocket): string | undefined {
+  checkConnection(socket: TLSSocket): string | undefined {
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) return 'no certificate was presented';
-    const chain = this.#chainOf(certificate, this.#authorities);
+    const chain = this.#buildChain(certificate, this.#authorities);
     if (typeof chain === 'string') return chain;
     this.#open.set(socket, chain);
     socket.once('close', () => this.#open.delete(socket));
@@ -177,14 +178,14 @@ export class Revocations {
    * Returns the certificate chain without its root, or the reason for rejecting it. Node.js does not always expose the
    * intermediates that a client sends (nodejs/node#65579), so they must be in the CA files.
    */
-  #chainOf(certificate: X509Certificate, authorities: Chain): Chain | string {
-    if (this.#isRevoked(certificate)) return revocationOf(certificate);
+  #buildChain(certificate: X509Certificate, authorities: Chain): Chain | string {
+    if (this.#isRevoked(certificate)) return revokedMessage(certificate);
     let refusal = `cannot check revocation of ${nameOf(certificate)}: its issuer is not in this node's CA files`;
     for (const issuer of authorities) {
       if (issuer.subject !== certificate.issuer || !certificate.verify(issuer.publicKey)) continue;
       if (issuer.checkIssued(issuer) || lacksRoot(issuer, this.#authorities)) return [certificate];
       const others = authorities.filter((other) => other !== issuer);
-      const above = this.#chainOf(issuer, others);
+      const above = this.#buildChain(issuer, others);
       if (typeof above !== 'string') return [certificate, ...above];
       refusal = above;
     }
@@ -201,14 +202,14 @@ export class Revocations {
       const revoked = chain.find((certificate) => this.#isRevoked(certificate));
       if (revoked === undefined) continue;
       socket.destroy();
-      const reason = revocationOf(revoked);
+      const reason = revokedMessage(revoked);
       closed.set(reason, (closed.get(reason) ?? 0) + 1);
     }
     for (const [reason, connections] of closed) this.#onClosed(reason, connections);
   }
 }
 
-function revocationOf(certificate: X509Certificate): string {
+function revokedMessage(certificate: X509Certificate): string {
   return `the certificate of ${nameOf(certificate)} has been revoked`;
 }
 

@@ -65,12 +65,12 @@ export class ByteQueue {
   }
 
   #append(chunk: Uint8Array): void {
-    if (this.#end + chunk.length > this.#memory.length) this.#makeRoom(chunk.length);
+    if (this.#end + chunk.length > this.#memory.length) this.#ensureCapacity(chunk.length);
     this.#memory.set(chunk, this.#end);
     this.#end += chunk.length;
   }
 
-  #makeRoom(bytes: number): void {
+  #ensureCapacity(bytes: number): void {
     const held = this.#memory.subarray(this.#start, this.#end);
     const needed = held.length + bytes;
     // Compact in place only if at least as many bytes have been consumed as remain, which bounds the amortized copying.

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { defectOf, isVerificationError } from '../../shared/net/certificate-validity.ts';
+import { describeVerifyError, isVerificationError } from '../../shared/net/certificate-validity.ts';
 import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
@@ -14,9 +14,9 @@ import {
   callsProtocol,
   checkPeerIdentity,
   mokvProtocol,
-  otherServer,
   secureContextOf,
   type TransportSecurity,
+  wrongServerError,
 } from './transport-security.ts';
 
 /**
@@ -37,7 +37,7 @@ export interface Peer {
 }
 
 /** An open connection. */
-export interface Dialled {
+export interface DialedConnection {
   readonly socket: Duplex;
   /** True if the peer runs mokv, false if it runs mökv (the Go project). */
   readonly speaksMokv: boolean;
@@ -54,13 +54,13 @@ export async function dialPeer(
   security: TransportSecurity | undefined,
   signal: AbortSignal,
   onAccepted?: () => void,
-): Promise<Dialled> {
-  const address = hostAndPort(peer.address);
+): Promise<DialedConnection> {
+  const address = parsePeerAddress(peer.address);
   if (security === undefined) return dialPlain(peer.id, address, signal, onAccepted);
-  return opened(address, signal, async (socket) => {
+  return withConnection(address, signal, async (socket) => {
     onAccepted?.();
     const server = { id: peer.id, host: address.host };
-    const tls = await secured(server, socket, security, [mokvProtocol]);
+    const tls = await upgradeToTls(server, socket, security, [mokvProtocol]);
     return { socket: tls, speaksMokv: tls.alpnProtocol === mokvProtocol };
   });
 }
@@ -77,17 +77,17 @@ async function dialPlain(
   address: HostPort,
   signal: AbortSignal,
   onAccepted: (() => void) | undefined,
-): Promise<Dialled> {
-  const greeted = await opened(address, signal, async (socket) => {
+): Promise<DialedConnection> {
+  const greeted = await withConnection(address, signal, async (socket) => {
     onAccepted?.();
     return (await exchangeGreetings(socket, id, 'raft')) ? socket : undefined;
   });
   if (greeted !== undefined) return { socket: greeted, speaksMokv: true };
-  if (await opened(address, signal, answersTls)) {
+  if (await withConnection(address, signal, supportsTls)) {
     const message = 'the peer requires TLS, but this node is running with --insecure';
     throw new MokvError('UNAVAILABLE', message);
   }
-  const socket = await opened(address, signal, async (connected) => connected);
+  const socket = await withConnection(address, signal, async (connected) => connected);
   return { socket, speaksMokv: false };
 }
 
@@ -100,13 +100,13 @@ export async function dialForCalls(
   security: TransportSecurity | undefined,
   signal: AbortSignal,
 ): Promise<Duplex | undefined> {
-  const address = hostAndPort(peer.address);
-  return opened(address, signal, async (socket) => {
+  const address = parsePeerAddress(peer.address);
+  return withConnection(address, signal, async (socket) => {
     if (security === undefined) {
       return (await exchangeGreetings(socket, peer.id, 'calls')) ? socket : undefined;
     }
     const server = { id: peer.id, host: address.host };
-    const tls = await secured(server, socket, security, [callsProtocol, mokvProtocol]);
+    const tls = await upgradeToTls(server, socket, security, [callsProtocol, mokvProtocol]);
     if (tls.alpnProtocol === callsProtocol) return tls;
     tls.destroy();
     return undefined;
@@ -120,15 +120,15 @@ async function exchangeGreetings(
   purpose: 'raft' | 'calls',
 ): Promise<boolean> {
   const greetedId = await greet(socket, purpose);
-  if (greetedId !== undefined && greetedId !== id) throw otherServer(greetedId, id);
+  if (greetedId !== undefined && greetedId !== id) throw wrongServerError(greetedId, id);
   if (greetedId === undefined) socket.destroy();
   return greetedId !== undefined;
 }
 
 /** Whether the server responds to a TLS handshake. No certificate is presented or verified. */
-async function answersTls(socket: Socket): Promise<boolean> {
+async function supportsTls(socket: Socket): Promise<boolean> {
   const tls = connectTls({ socket, rejectUnauthorized: false });
-  const isAnswered = await new Promise<boolean>((resolve) => {
+  const hasResponded = await new Promise<boolean>((resolve) => {
     tls.once('secureConnect', () => resolve(true));
     tls.on('error', (error) =>
       resolve('code' in error && /^ERR_SSL_.*ALERT/.test(`${error.code}`)),
@@ -136,13 +136,13 @@ async function answersTls(socket: Socket): Promise<boolean> {
     for (const end of [tls, socket]) end.once('close', () => resolve(false));
   });
   socket.destroy();
-  return isAnswered;
+  return hasResponded;
 }
 
 /**
  * Connects, sends the first byte and passes the socket to `use`. Destroys the socket on any error.
  */
-async function opened<Result>(
+async function withConnection<Result>(
   address: HostPort,
   signal: AbortSignal,
   use: (socket: Socket) => Promise<Result>,
@@ -154,7 +154,7 @@ async function opened<Result>(
     signal.throwIfAborted();
     await once(socket, 'connect');
     configureSocket(socket);
-    await written(socket, Buffer.of(raftByte));
+    await writeBytes(socket, Buffer.of(raftByte));
     return await use(socket);
   } catch (error) {
     socket.destroy();
@@ -172,7 +172,7 @@ export function configureSocket(socket: Socket): void {
   socket.on('error', () => {});
 }
 
-async function secured(
+async function upgradeToTls(
   server: { readonly id: ServerId; readonly host: string },
   socket: Socket,
   security: TransportSecurity,
@@ -189,36 +189,41 @@ async function secured(
       checkPeerIdentity(server, certificate, security.nodeIdOf),
   });
   tls.on('error', () => {});
-  let shown: Partial<PeerCertificate> = {};
+  let presented: Partial<PeerCertificate> = {};
   // Capture the certificate now: if verification fails, Node.js closes the socket and the certificate is no longer
   // available.
   tls.prependOnceListener('secure', () => {
-    shown = tls.getPeerCertificate();
+    presented = tls.getPeerCertificate();
   });
   // The raw socket closes when the attempt is aborted, and the TLS socket when the handshake fails.
-  await Promise.race([once(tls, 'secureConnect'), closed(socket), closed(tls)]).catch((error) => {
-    const code = errnoCodeOf(error) ?? '';
-    if (!isVerificationError(code)) throw error;
-    throw new MokvError('UNAUTHENTICATED', defectOf(shown, code, Date.now()), { cause: error });
-  });
+  await Promise.race([once(tls, 'secureConnect'), rejectOnClose(socket), rejectOnClose(tls)]).catch(
+    (error) => {
+      const code = errnoCodeOf(error) ?? '';
+      if (!isVerificationError(code)) throw error;
+      throw new MokvError('UNAUTHENTICATED', describeVerifyError(presented, code, Date.now()), {
+        cause: error,
+      });
+    },
+  );
   const revocation = security.revocationOf(tls);
   if (revocation !== undefined) throw new MokvError('UNAUTHENTICATED', revocation);
-  if (shown.raw !== undefined) security.opened(tls, new X509Certificate(shown.raw), 'dialled');
+  if (presented.raw !== undefined)
+    security.opened(tls, new X509Certificate(presented.raw), 'dialled');
   return tls;
 }
 
-async function closed(socket: Duplex): Promise<never> {
+async function rejectOnClose(socket: Duplex): Promise<never> {
   await once(socket, 'close');
   throw new MokvError('UNAVAILABLE', 'the connection was closed during the handshake');
 }
 
-async function written(socket: Socket, bytes: Buffer): Promise<void> {
+async function writeBytes(socket: Socket, bytes: Buffer): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     socket.write(bytes, (error) => (error ? reject(error) : resolve()));
   });
 }
 
-function hostAndPort(address: string): HostPort {
+function parsePeerAddress(address: string): HostPort {
   const parsed = parseHostPort(address);
   if (parsed !== undefined) return parsed;
   throw new MokvError(

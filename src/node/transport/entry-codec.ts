@@ -3,7 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { type Entry, type EntryType, entryTypes, noBytes } from '../raft/entry.ts';
 import { decodeConfiguration } from '../raft/membership/configuration.ts';
 import type { AppendEntries } from '../raft/messages.ts';
-import { type entryRecord, refused } from './rpc-records.ts';
+import { type entryRecord, invalidMessageError } from './rpc-records.ts';
 
 type EntryRecord = typeof entryRecord.zero;
 
@@ -11,7 +11,7 @@ const knownTypes: ReadonlyMap<number, EntryType> = new Map(
   Object.values(entryTypes).map((type) => [type, type]),
 );
 
-export function recordOfEntry(entry: Entry): EntryRecord {
+export function toEntryRecord(entry: Entry): EntryRecord {
   return {
     AppendedAt: entry.appendedAt,
     Data: entry.data,
@@ -23,9 +23,9 @@ export function recordOfEntry(entry: Entry): EntryRecord {
 }
 
 /** Decodes an entry. Its byte strings are views of the received frame. */
-export function entryOfRecord(record: EntryRecord): Entry {
+export function fromEntryRecord(record: EntryRecord): Entry {
   const type = knownTypes.get(record.Type);
-  if (type === undefined) throw refused(`an entry of unknown type ${record.Type}`);
+  if (type === undefined) throw invalidMessageError(`an entry of unknown type ${record.Type}`);
   return {
     index: record.Index,
     term: record.Term,
@@ -42,7 +42,7 @@ export function entryOfRecord(record: EntryRecord): Entry {
  * first byte unchecked). Each of these has crashed Go nodes or blocked their log (raft-wire §8.16), so both sent and
  * received entries are validated.
  */
-export function problemOfEntries(
+export function findEntriesProblem(
   entries: readonly Entry[],
   { prevLogIndex, prevLogTerm, term }: Pick<AppendEntries, 'prevLogIndex' | 'prevLogTerm' | 'term'>,
 ): string | undefined {
@@ -54,14 +54,14 @@ export function problemOfEntries(
     if (entry.term < previous.term || entry.term > term || entry.term === 0) {
       return `entry ${entry.index} with invalid term ${entry.term} (previous entry's term ${previous.term}, request term ${term})`;
     }
-    const problem = problemOfData(entry);
+    const problem = findDataProblem(entry);
     if (problem !== undefined) return `entry ${entry.index} ${problem}`;
     previous = entry;
   }
   return undefined;
 }
 
-function problemOfData(entry: Entry): string | undefined {
+function findDataProblem(entry: Entry): string | undefined {
   if (entry.type === entryTypes.command && entry.data.length === 0) return 'with an empty command';
   try {
     if (entry.type === entryTypes.configuration) decodeConfiguration(entry.data);
@@ -95,16 +95,17 @@ export function normalizeAppendedAt(bytes: Uint8Array): Uint8Array {
     case 12:
       return goTime(view.readBigInt64BE(4), view.readUInt32BE(0));
     case 15:
-      return ofVersion(view, 1);
+      return requireVersion(view, 1);
     case 16:
-      return Uint8Array.of(1, ...ofVersion(view, 2).subarray(1, 15));
+      return Uint8Array.of(1, ...requireVersion(view, 2).subarray(1, 15));
     default:
-      throw refused(`a timestamp of invalid length ${bytes.length}`);
+      throw invalidMessageError(`a timestamp of invalid length ${bytes.length}`);
   }
 }
 
 function goTime(unixSeconds: bigint, nanoseconds: number): Uint8Array {
-  if (nanoseconds > nanosecondsMax) throw refused('a timestamp with out-of-range nanoseconds');
+  if (nanoseconds > nanosecondsMax)
+    throw invalidMessageError('a timestamp with out-of-range nanoseconds');
   const time = Buffer.alloc(15);
   time[0] = 1;
   time.writeBigInt64BE(BigInt.asIntN(64, unixSeconds + secondsFromYear1ToUnix), 1);
@@ -113,7 +114,8 @@ function goTime(unixSeconds: bigint, nanoseconds: number): Uint8Array {
   return time;
 }
 
-function ofVersion(time: Buffer, version: number): Buffer {
-  if (time[0] !== version) throw refused(`a timestamp with unsupported version ${time[0]}`);
+function requireVersion(time: Buffer, version: number): Buffer {
+  if (time[0] !== version)
+    throw invalidMessageError(`a timestamp with unsupported version ${time[0]}`);
   return time;
 }

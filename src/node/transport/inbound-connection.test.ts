@@ -1,7 +1,10 @@
 import { type Duplex, duplexPair } from 'node:stream';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { answerOf, exampleSnapshot } from '../../../test/support/transport/example-messages.ts';
+import {
+  exampleSnapshot,
+  successResponse,
+} from '../../../test/support/transport/example-messages.ts';
 import type { RaftRequest } from '../raft/messages.ts';
 import { InboundConnection, limits, ResponseQueue } from './inbound-connection.ts';
 import { encodeRequest } from './request-codec.ts';
@@ -29,7 +32,7 @@ interface Served {
   ended(): string | undefined;
 }
 
-function serve(willRefuse = false): Served {
+function serve(willReject = false): Served {
   const [own, peer] = duplexPair();
   peer.on('error', () => {}); // handled through 'close'
   peer.resume();
@@ -43,7 +46,7 @@ function serve(willRefuse = false): Served {
       rpcId += 1;
       return { rpcId, id: 'n2', address: '127.0.0.1:2' };
     },
-    willRefuse: () => willRefuse,
+    willReject: () => willReject,
     onRequest: (request) => requests.push(request),
     receiveSnapshot: async (_, __, chunks) => {
       for await (const chunk of chunks) received.push(chunk);
@@ -77,7 +80,7 @@ describe('an inbound connection', () => {
     const { peer, connection, requests, ended } = serve();
     peer.write(readIndex);
     await vi.advanceTimersByTimeAsync(1);
-    for (const request of requests) connection.answer(answerOf(request));
+    for (const request of requests) connection.answer(successResponse(request));
     await vi.advanceTimersByTimeAsync(24 * 60 * minute);
     peer.write(readIndex);
     await vi.advanceTimersByTimeAsync(1);
@@ -133,13 +136,13 @@ describe('an inbound connection', () => {
   it('closes when the core leaves a request without a response', async () => {
     const { peer, connection, requests, ended } = serve();
     peer.write(readIndex);
-    await vi.advanceTimersByTimeAsync(2 * limits.answerMs - 1);
+    await vi.advanceTimersByTimeAsync(2 * limits.responseTimeoutMs - 1);
     const [first] = requests;
-    if (first !== undefined) connection.answer(answerOf(first));
+    if (first !== undefined) connection.answer(successResponse(first));
     peer.write(readIndex);
-    await vi.advanceTimersByTimeAsync(limits.answerMs);
+    await vi.advanceTimersByTimeAsync(limits.responseTimeoutMs);
     expect(ended()).toBeUndefined();
-    await vi.advanceTimersByTimeAsync(limits.answerMs);
+    await vi.advanceTimersByTimeAsync(limits.responseTimeoutMs);
     expect(ended()).toBe('timed out responding to requests');
   });
 
@@ -161,13 +164,13 @@ describe('an inbound connection', () => {
 
   it('pauses at the pending request limit, and resumes once responses are sent', async () => {
     const { peer, connection, requests, ended } = serve();
-    const count = 2 * limits.unansweredMax + 3;
+    const count = 2 * limits.pendingMax + 3;
     peer.write(Buffer.concat(Array.from({ length: count }, () => readIndex)));
     await vi.advanceTimersByTimeAsync(1);
-    expect(requests).toHaveLength(limits.unansweredMax);
+    expect(requests).toHaveLength(limits.pendingMax);
     for (let answered = 0; answered < count; answered += 1) {
       const request = requests[answered];
-      if (request !== undefined) connection.answer(answerOf(request));
+      if (request !== undefined) connection.answer(successResponse(request));
       await vi.advanceTimersByTimeAsync(1);
     }
     expect(requests).toHaveLength(count);

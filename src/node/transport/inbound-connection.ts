@@ -13,7 +13,7 @@ import { SnapshotBody } from './snapshot-stream.ts';
 
 export const limits = {
   /** Maximum requests awaiting a response per connection. Reading pauses at this limit. */
-  unansweredMax: 128,
+  pendingMax: 128,
   /** A request must be complete within this time after its first byte. */
   requestMs: 30_000,
   /** Sets the minimum transfer rate for an incoming snapshot: this many bytes per `requestMs`. */
@@ -22,7 +22,7 @@ export const limits = {
    * How often to check for stuck requests. The connection is closed if the same request is awaiting a response at two
    * consecutive checks. The interval is long because the response to a snapshot waits for the restore.
    */
-  answerMs: 300_000,
+  responseTimeoutMs: 300_000,
 } as const;
 
 export interface InboundOptions {
@@ -34,7 +34,7 @@ export interface InboundOptions {
   /** Called when part of a request or snapshot arrives. */
   onPart(): void;
   /** Whether the core will reject this snapshot, in which case it must not be stored. */
-  willRefuse(request: InstallSnapshot): boolean;
+  willReject(request: InstallSnapshot): boolean;
   /**
    * Resolves once all `sizeBytes` are durable under the snapshot's final name. May reject before reading everything.
    * Iterating `chunks` throws if the connection breaks.
@@ -54,7 +54,7 @@ export class InboundConnection {
   readonly #socket: Duplex;
   readonly #options: InboundOptions;
   readonly #parser = new RequestParser();
-  readonly #answers = new ResponseQueue();
+  readonly #responses = new ResponseQueue();
   /** The oldest pending request as of the last check. */
   #awaited: number | undefined;
   /**
@@ -63,8 +63,8 @@ export class InboundConnection {
    */
   #busy: Promise<void> | undefined;
   /** Called when bytes have arrived or the connection has ended. */
-  #bytesCame: (() => void) | undefined;
-  #roomMade: (() => void) | undefined;
+  #onBytes: (() => void) | undefined;
+  #onCapacity: (() => void) | undefined;
   /** Runs while a request is partially received. */
   #requestTimer: NodeJS.Timeout | undefined;
   #sender: ServerId | undefined;
@@ -76,8 +76,8 @@ export class InboundConnection {
   }
 
   /** IDs of the requests awaiting a response. */
-  get unanswered(): readonly number[] {
-    return this.#answers.rpcIds;
+  get pendingRpcIds(): readonly number[] {
+    return this.#responses.rpcIds;
   }
 
   /** The node that sent the newest request. */
@@ -87,16 +87,19 @@ export class InboundConnection {
 
   /** Reads requests until the connection ends. Rejects if it ends because of an error. */
   async serve(): Promise<void> {
-    const answerTimer = setInterval(() => this.#checkAnswers(), limits.answerMs).unref();
+    const responseTimer = setInterval(
+      () => this.#checkResponseTimeout(),
+      limits.responseTimeoutMs,
+    ).unref();
     try {
       const ended = finished(this.#socket, { writable: false });
-      this.#socket.on('data', (chunk: Buffer) => this.#take(chunk));
+      this.#socket.on('data', (chunk: Buffer) => this.#onData(chunk));
       await ended;
     } finally {
-      clearInterval(answerTimer);
+      clearInterval(responseTimer);
       clearTimeout(this.#requestTimer);
       this.#socket.destroy();
-      this.#bytesCame?.();
+      this.#onBytes?.();
       await this.#busy;
     }
     if (this.#failure !== undefined) throw this.#failure;
@@ -110,38 +113,38 @@ export class InboundConnection {
     this.#socket.destroy(new MokvError('UNAVAILABLE', reason));
   }
 
-  #take(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     this.#parser.push(chunk);
     if (this.#busy === undefined) this.#handleRequests();
     else {
       this.#socket.pause();
-      this.#bytesCame?.();
+      this.#onBytes?.();
     }
   }
 
   /** Handles complete requests synchronously, stopping at the first one that has to wait. */
   #handleRequests(): void {
-    let isAny = false;
+    let hasHandledAny = false;
     try {
       while (!this.#socket.destroyed) {
         const frame = this.#parser.next();
         if (frame === undefined) break;
-        isAny = true;
+        hasHandledAny = true;
         const receiver = this.#options.nextReceiver();
         const work = this.#handle(receiver.rpcId, decodeRequest(frame, receiver));
-        const wait = work ?? this.#waitForRoom();
+        const wait = work ?? this.#waitIfFull();
         if (wait !== undefined) {
-          this.#beBusy(wait);
+          this.#suspendUntil(wait);
           break;
         }
       }
-      this.#timeRequest(isAny);
+      this.#timeRequest(hasHandledAny);
     } catch (error) {
       this.#fail(error);
     }
   }
 
-  #beBusy(wait: Promise<void>): void {
+  #suspendUntil(wait: Promise<void>): void {
     this.#busy = wait.then(
       () => {
         this.#busy = undefined;
@@ -166,13 +169,13 @@ export class InboundConnection {
     }
     if (!isInside) return;
     this.#options.onPart();
-    this.#requestTimer ??= setTimeout(() => this.destroy(tooSlow), limits.requestMs);
+    this.#requestTimer ??= setTimeout(() => this.destroy(stalledMessage), limits.requestMs);
   }
 
   /** Returns a promise if the request cannot be handled synchronously. */
   #handle(rpcId: number, decoded: DecodedRequest): Promise<void> | undefined {
-    this.#answers.open(rpcId);
-    if (decoded.type === 'refused') return this.#refuse(rpcId, decoded);
+    this.#responses.open(rpcId);
+    if (decoded.type === 'refused') return this.#reject(rpcId, decoded);
     const { message, bodyBytes } = decoded;
     this.#checkSender(message);
     this.#sender = message.from;
@@ -181,7 +184,7 @@ export class InboundConnection {
     return undefined;
   }
 
-  async #refuse(
+  async #reject(
     rpcId: number,
     { answer, bodyBytes }: Extract<DecodedRequest, { readonly type: 'refused' }>,
   ): Promise<void> {
@@ -201,7 +204,7 @@ export class InboundConnection {
   async #receiveSnapshot(request: InstallSnapshot, sizeBytes: number): Promise<void> {
     const body = this.#bodyOf(sizeBytes);
     try {
-      if (!this.#options.willRefuse(request)) {
+      if (!this.#options.willReject(request)) {
         await this.#options.receiveSnapshot(request.snapshot, sizeBytes, body);
       }
     } catch (error) {
@@ -233,35 +236,35 @@ export class InboundConnection {
   /** Waits until bytes are available or the peer has closed its side. */
   async #waitForBytes(waitMs: number): Promise<void> {
     if (this.#parser.isInsideRequest || this.#socket.destroyed) return;
-    const timer = setTimeout(() => this.destroy(tooSlow), Math.max(0, waitMs));
+    const timer = setTimeout(() => this.destroy(stalledMessage), Math.max(0, waitMs));
     const { promise, resolve } = Promise.withResolvers<void>();
-    this.#bytesCame = resolve;
+    this.#onBytes = resolve;
     this.#socket.resume();
     await promise;
-    this.#bytesCame = undefined;
+    this.#onBytes = undefined;
     clearTimeout(timer);
   }
 
   #settle(rpcId: number, answer: Buffer): void {
-    for (const bytes of this.#answers.settle(rpcId, answer)) this.#socket.write(bytes);
-    if (this.#answers.length < limits.unansweredMax) this.#roomMade?.();
+    for (const bytes of this.#responses.settle(rpcId, answer)) this.#socket.write(bytes);
+    if (this.#responses.length < limits.pendingMax) this.#onCapacity?.();
   }
 
   /**
    * Applies backpressure: returns a promise if too many requests are pending or the peer is not reading its responses.
    */
-  #waitForRoom(): Promise<void> | undefined {
-    if (this.#answers.length < limits.unansweredMax && !this.#socket.writableNeedDrain) {
+  #waitIfFull(): Promise<void> | undefined {
+    if (this.#responses.length < limits.pendingMax && !this.#socket.writableNeedDrain) {
       return undefined;
     }
-    return this.#untilRoom();
+    return this.#waitForCapacity();
   }
 
-  async #untilRoom(): Promise<void> {
+  async #waitForCapacity(): Promise<void> {
     this.#socket.pause();
-    if (this.#answers.length >= limits.unansweredMax) {
+    if (this.#responses.length >= limits.pendingMax) {
       await this.#untilClosedOr((resume) => {
-        this.#roomMade = resume;
+        this.#onCapacity = resume;
       });
     }
     if (this.#socket.writableNeedDrain) {
@@ -278,8 +281,8 @@ export class InboundConnection {
     this.#socket.off('close', resolve);
   }
 
-  #checkAnswers(): void {
-    const [next] = this.#answers.rpcIds;
+  #checkResponseTimeout(): void {
+    const [next] = this.#responses.rpcIds;
     if (next !== undefined && next === this.#awaited) {
       this.destroy('timed out responding to requests');
     }
@@ -287,7 +290,7 @@ export class InboundConnection {
   }
 }
 
-const tooSlow = 'the peer stalled in the middle of a request';
+const stalledMessage = 'the peer stalled in the middle of a request';
 
 interface Slot {
   readonly rpcId: number;

@@ -27,7 +27,7 @@ export class PeerClient {
       ...options,
       onResponse: (response) => {
         // Extend the deadlines while the peer is making progress, however slow its link or disk is.
-        if (isBusy(response)) this.#log.prolong();
+        if (isBusy(response)) this.#log.extendDeadlines();
         options.onResponse(response);
       },
     });
@@ -79,10 +79,11 @@ export class PeerClient {
     };
     const { rpcTimeoutMs } = this.#options.settings;
     sendSnapshot(request, { ...this.#options, rpcTimeoutMs, signal: transfer.signal }).then(
-      (answer) => {
+      (response) => {
         if (!end()) return;
-        if (answer.type === 'answered') this.#options.onResponse(answer.message);
-        else this.#transferFailed(request, `the peer returned an error: ${quoted(answer.reason)}`);
+        if (response.type === 'answered') this.#options.onResponse(response.message);
+        else
+          this.#transferFailed(request, `the peer returned an error: ${quoted(response.reason)}`);
       },
       (error) => {
         if (error instanceof InvariantViolation) throw error;

@@ -17,7 +17,7 @@ export const limits = {
   /** An unused connection is closed after this time. The next request opens another one. */
   idleMs: 60_000,
   /** Event loop ticks to wait after a timeout, so that buffered responses are read before the connection is failed. */
-  readTurns: 3,
+  readTicks: 3,
   /**
    * How long a connection that is being replaced stays open after its last use, as a multiple of the RPC timeout. This
    * gives the replacement time to connect, since a follower assumes that the leader crashed when its last connection
@@ -93,11 +93,11 @@ export class PeerConnection {
 
   send(request: RaftRequest): void {
     const bytes = encodeRequest(request);
-    if (!this.#mayTake(bytes.length)) {
+    if (!this.#canAccept(bytes.length)) {
       setImmediate(() => this.#options.onFailed(request));
       return;
     }
-    this.#leaveRetired();
+    this.#releaseRetired();
     const deadline = performance.now() + this.#options.settings.rpcTimeoutMs;
     this.#lastDeadline = deadline;
     this.#pending.push({ request, bytes, deadline });
@@ -108,7 +108,7 @@ export class PeerConnection {
   }
 
   /** Resets the deadlines of pending requests because the peer is still processing them. */
-  prolong(): void {
+  extendDeadlines(): void {
     if (this.#state.type !== 'open') return;
     const deadline = performance.now() + this.#options.settings.rpcTimeoutMs;
     for (const pending of this.#pending) pending.deadline = deadline;
@@ -125,7 +125,7 @@ export class PeerConnection {
     this.#pending.length = 0;
   }
 
-  #leaveRetired(): void {
+  #releaseRetired(): void {
     const state = this.#state;
     if (state.type !== 'open' || state.socket !== this.#retired || this.#pending.length > 0) return;
     this.#state = { type: 'idle' };
@@ -133,7 +133,7 @@ export class PeerConnection {
     setTimeout(() => state.socket.destroy(), lingerMs).unref();
   }
 
-  #mayTake(bytes: number): boolean {
+  #canAccept(bytes: number): boolean {
     if (this.#state.type === 'closed') return false;
     if (this.#state.type === 'idle' && !this.#delay.isOver(performance.now())) return false;
     if (this.#pending.length === 0) return true;
@@ -181,7 +181,7 @@ export class PeerConnection {
     onRetired(socket, () => {
       if (!isCurrent()) return;
       this.#retired = socket;
-      this.#leaveRetired();
+      this.#releaseRetired();
     });
     socket.on('data', (chunk: Buffer) => {
       if (isCurrent()) this.#receive(parser, chunk);
@@ -194,7 +194,7 @@ export class PeerConnection {
     try {
       parser.push(chunk);
       for (let frame = parser.next(); frame !== undefined; frame = parser.next()) {
-        this.#answer(frame);
+        this.#onResponse(frame);
         if (this.#state.type !== 'open') return;
       }
     } catch (error) {
@@ -203,7 +203,7 @@ export class PeerConnection {
     }
   }
 
-  #answer(frame: Buffer): void {
+  #onResponse(frame: Buffer): void {
     const head = this.#pending[0];
     if (head === undefined)
       throw new MokvError('INVALID_ARGUMENT', 'received a response with no pending request');
@@ -222,12 +222,12 @@ export class PeerConnection {
   #setTimer(delayMs: number): void {
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
-      this.#checkTimes();
+      this.#checkDeadlines();
     }, delayMs);
     this.#timer.unref();
   }
 
-  #checkTimes(): void {
+  #checkDeadlines(): void {
     const { rpcTimeoutMs } = this.#options.settings;
     const now = performance.now();
     const head = this.#pending[0];
@@ -236,17 +236,17 @@ export class PeerConnection {
       if (unusedMs < limits.idleMs) this.#setTimer(rpcTimeoutMs);
       else if (this.#state.type === 'open') this.#disconnect('idle');
     } else if (now < head.deadline) this.#setTimer(head.deadline - now);
-    else this.#expire(head, limits.readTurns);
+    else this.#expire(head, limits.readTicks);
   }
 
   /**
    * Fails the connection unless a response is read first. After a process pause, Node.js runs timers before reading
    * sockets, so the response may already be buffered.
    */
-  #expire(head: PendingRequest, turns: number): void {
+  #expire(head: PendingRequest, ticks: number): void {
     if (this.#pending[0] !== head || performance.now() < head.deadline) {
-      if (this.#timer === undefined && this.#state.type !== 'closed') this.#checkTimes();
-    } else if (turns > 0) setImmediate(() => this.#expire(head, turns - 1));
+      if (this.#timer === undefined && this.#state.type !== 'closed') this.#checkDeadlines();
+    } else if (ticks > 0) setImmediate(() => this.#expire(head, ticks - 1));
     else this.#fail(`no response within ${this.#options.settings.rpcTimeoutMs} ms`);
   }
 

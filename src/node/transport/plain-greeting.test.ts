@@ -5,8 +5,8 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { heartbeat } from '../../../test/support/transport/example-messages.ts';
 import {
-  answerTo,
   closeOf,
+  responseEnvelope,
   some,
   TestPeers,
   type TestTransport,
@@ -34,7 +34,7 @@ describe('without TLS', () => {
     expect([one.transport.speaksMokv('n2'), two.transport.speaksMokv('n1')]).toEqual([true, true]);
     if (request !== undefined) {
       two.transport.send({
-        ...answerTo(request),
+        ...responseEnvelope(request),
         type: 'appendEntriesResponse',
         success: true,
         lastLogIndex: 1,

@@ -25,26 +25,26 @@ export async function greet(
 ): Promise<ServerId | undefined> {
   const sent = purpose === 'raft' ? greeting : callsGreeting;
   socket.write(sent);
-  const answer = await take(socket, sent.length + 1);
-  const idBytes = answer[sent.length];
-  if (idBytes === undefined || !answer.subarray(0, sent.length).equals(sent)) return undefined;
-  const id = await take(socket, idBytes);
+  const reply = await readBytes(socket, sent.length + 1);
+  const idBytes = reply[sent.length];
+  if (idBytes === undefined || !reply.subarray(0, sent.length).equals(sent)) return undefined;
+  const id = await readBytes(socket, idBytes);
   return id.length < idBytes ? undefined : id.toString();
 }
 
 /** The kind of data that a dialing peer sends first. For `request`, the bytes are left unread. */
-export type Beginning = 'greeting' | 'callsGreeting' | 'request' | 'tls' | 'nothing';
+export type Preamble = 'greeting' | 'callsGreeting' | 'request' | 'tls' | 'nothing';
 
 /** Classifies the peer's first bytes, and replies to a greeting with this node's ID. */
-export async function receiveGreeting(socket: Socket, id: ServerId): Promise<Beginning> {
-  const first = await take(socket, 1);
+export async function receiveGreeting(socket: Socket, id: ServerId): Promise<Preamble> {
+  const first = await readBytes(socket, 1);
   if (first.length === 0) return 'nothing';
   if (first[0] === tlsFirstByte) return 'tls';
   if (first[0] !== greeting[0]) {
     socket.unshift(first);
     return 'request';
   }
-  const received = Buffer.concat([first, await take(socket, greeting.length - 1)]);
+  const received = Buffer.concat([first, await readBytes(socket, greeting.length - 1)]);
   const isForCalls = received.equals(callsGreeting);
   if (!isForCalls && !received.equals(greeting)) return 'nothing';
   const idBytes = Buffer.from(id);
@@ -53,7 +53,7 @@ export async function receiveGreeting(socket: Socket, id: ServerId): Promise<Beg
 }
 
 /** Reads the next `count` bytes, or returns an empty buffer if the connection closes first. */
-function take(socket: Socket, count: number): Promise<Buffer> {
+function readBytes(socket: Socket, count: number): Promise<Buffer> {
   return new Promise((resolve) => {
     const finish = (bytes: Buffer): void => {
       socket.off('readable', read);

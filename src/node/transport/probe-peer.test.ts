@@ -1,7 +1,7 @@
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import {
-  answerTo,
+  responseEnvelope,
   some,
   TestPeers,
   type TestTransport,
@@ -43,7 +43,7 @@ describe('a probe', () => {
       lastLogTerm: 0,
     });
     asked.transport.send({
-      ...answerTo(question),
+      ...responseEnvelope(question),
       ...said,
       type: 'preVoteResponse',
       granted: false,

@@ -5,7 +5,7 @@ import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import type { PreVote, RaftRequest, RaftResponse } from '../raft/messages.ts';
-import { type Dialled, dialPeer, type Peer } from './dial-peer.ts';
+import { type DialedConnection, dialPeer, type Peer } from './dial-peer.ts';
 import { encodeRequest } from './request-codec.ts';
 import { decodeResponse } from './response-codec.ts';
 import { ResponseParser } from './rpc-parser.ts';
@@ -55,16 +55,16 @@ export async function probePeer(
     if (!speaksMokv) {
       return { speaksMokv, clusterId: undefined, clusterVersion: clusterVersions.first };
     }
-    const answer = await sendPreVote(socket, preVoteOf(self, peer, term), signal);
-    const { clusterId, clusterVersion = clusterVersions.first } = answer;
-    const gossipAddress = answer.type === 'preVoteResponse' ? answer.gossipAddress : undefined;
+    const response = await sendPreVote(socket, buildPreVote(self, peer, term), signal);
+    const { clusterId, clusterVersion = clusterVersions.first } = response;
+    const gossipAddress = response.type === 'preVoteResponse' ? response.gossipAddress : undefined;
     return { speaksMokv, clusterId, clusterVersion, gossipAddress };
   } finally {
     socket.destroy();
   }
 }
 
-function preVoteOf(from: Peer, to: Peer, term: number): PreVote {
+function buildPreVote(from: Peer, to: Peer, term: number): PreVote {
   const envelope = { from: from.id, fromAddress: from.address, to: to.id, toAddress: to.address };
   return { ...envelope, type: 'preVote', rpcId: 0, term, lastLogIndex: 0, lastLogTerm: 0 };
 }
@@ -81,9 +81,9 @@ function sendPreVote(socket: Duplex, preVote: PreVote, signal: AbortSignal): Pro
         parser.push(chunk);
         const frame = parser.next();
         if (frame === undefined) return;
-        const answer = decodeResponse(frame, preVote);
-        if (answer.type === 'answered') resolve(answer.message);
-        else fail(answer.reason);
+        const response = decodeResponse(frame, preVote);
+        if (response.type === 'answered') resolve(response.message);
+        else fail(response.reason);
       } catch (error) {
         reject(error);
       }
@@ -110,7 +110,7 @@ export class SelfProbe {
   }
 
   /** Whether a received request is this process's own probe, which needs no response. */
-  takes(request: RaftRequest): boolean {
+  consumeProbe(request: RaftRequest): boolean {
     if (request.type !== 'preVote' || request.from !== this.#self.id) return false;
     if (request.lastLogIndex !== this.#token) return false;
     this.#arrived?.();
@@ -125,30 +125,30 @@ export class SelfProbe {
   ): Promise<AddressOwner> {
     const attempt = new AbortController();
     const { signal } = attempt;
-    const endAfter = (ms: number) => setTimeout(() => attempt.abort(), ms).unref();
-    const [connecting, whole] = [endAfter(connectMs), endAfter(limits.ownerMs)];
-    let dialled: Dialled | undefined;
+    const abortAfter = (ms: number) => setTimeout(() => attempt.abort(), ms).unref();
+    const [connecting, whole] = [abortAfter(connectMs), abortAfter(limits.ownerMs)];
+    let dialed: DialedConnection | undefined;
     try {
       const peer = { id: this.#self.id, address };
-      dialled = await dialPeer(peer, security, signal, () => clearTimeout(connecting));
-      return dialled.speaksMokv ? await this.#probe(dialled, signal) : 'nobody';
+      dialed = await dialPeer(peer, security, signal, () => clearTimeout(connecting));
+      return dialed.speaksMokv ? await this.#probe(dialed, signal) : 'nobody';
     } catch {
       // The probe failed, so no node with this name can be voting from that address.
       return 'nobody';
     } finally {
       clearTimeout(connecting);
       clearTimeout(whole);
-      dialled?.socket.destroy();
+      dialed?.socket.destroy();
     }
   }
 
-  async #probe({ socket }: Dialled, signal: AbortSignal): Promise<AddressOwner> {
+  async #probe({ socket }: DialedConnection, signal: AbortSignal): Promise<AddressOwner> {
     const arrival = new Promise<AddressOwner>((resolve) => {
       this.#arrived = () => resolve('itself');
     });
-    const answer = once(socket, 'data', { signal }).then((): AddressOwner => 'other');
-    const preVote = preVoteOf(this.#self, this.#self, 1);
+    const response = once(socket, 'data', { signal }).then((): AddressOwner => 'other');
+    const preVote = buildPreVote(this.#self, this.#self, 1);
     socket.write(encodeRequest({ ...preVote, lastLogIndex: this.#token, lastLogTerm: 1 }));
-    return Promise.race([arrival, answer]);
+    return Promise.race([arrival, response]);
   }
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { answerOf } from '../../../test/support/transport/example-messages.ts';
+import { successResponse } from '../../../test/support/transport/example-messages.ts';
 import {
   closeOf,
   dialRaw,
@@ -169,7 +169,7 @@ describe('admission', () => {
     let answered = 0;
     await until('all requests', () => {
       for (const request of two.requests.slice(answered)) {
-        two.transport.send({ ...answerOf(request), term: answered });
+        two.transport.send({ ...successResponse(request), term: answered });
         answered += 1;
       }
       return some(two.requests, 300);
@@ -177,7 +177,7 @@ describe('admission', () => {
     const size = () => Buffer.concat(chunks).toString('latin1').split('Granted').length - 1;
     await until('all answers', () => {
       for (const request of two.requests.slice(answered)) {
-        two.transport.send({ ...answerOf(request), term: answered });
+        two.transport.send({ ...successResponse(request), term: answered });
         answered += 1;
       }
       return size() >= 300 || undefined;

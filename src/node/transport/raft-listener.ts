@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import { messageOf } from '../../shared/errors.ts';
-import { defectOf } from '../../shared/net/certificate-validity.ts';
+import { describeVerifyError } from '../../shared/net/certificate-validity.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import { configureSocket } from './dial-peer.ts';
 import { receiveGreeting } from './plain-greeting.ts';
@@ -100,9 +100,9 @@ export class RaftListener {
     });
     server.on('secureConnection', (socket) => this.#handshakeDone(socket, security));
     server.on('tlsClientError', (error, socket) => {
-      const remote = remoteOf(socket);
+      const remote = formatRemote(socket);
       if (this.#handshakes.delete(remote)) {
-        this.#options.onRefused(remote, reasonOf(error));
+        this.#options.onRefused(remote, describeTlsError(error));
       }
       socket.destroy();
     });
@@ -110,17 +110,17 @@ export class RaftListener {
   }
 
   async #receivePlain(socket: Socket): Promise<void> {
-    const remote = remoteOf(socket);
+    const remote = formatRemote(socket);
     const timer = setTimeout(() => socket.destroy(), limits.handshakeMs).unref();
-    const beginning = await receiveGreeting(socket, this.#options.id);
+    const preamble = await receiveGreeting(socket, this.#options.id);
     clearTimeout(timer);
     // The connection was closed or evicted, which has already been reported.
-    if (beginning === 'nothing' || socket.destroyed) {
+    if (preamble === 'nothing' || socket.destroyed) {
       socket.destroy();
       return;
     }
     this.#handshakes.delete(remote);
-    if (beginning === 'tls') {
+    if (preamble === 'tls') {
       socket.destroy();
       this.#options.onRefused(
         remote,
@@ -128,14 +128,14 @@ export class RaftListener {
       );
       return;
     }
-    const isForCalls = beginning === 'callsGreeting';
-    const speaksMokv = isForCalls || beginning === 'greeting';
+    const isForCalls = preamble === 'callsGreeting';
+    const speaksMokv = isForCalls || preamble === 'greeting';
     const connection = { socket, remote, peerId: undefined, speaksMokv, isForCalls };
     this.#admit(connection, socket, `${socket.remoteAddress}`);
   }
 
-  #trackHandshake(socket: Socket, reasonOfEnd: string): void {
-    const remote = remoteOf(socket);
+  #trackHandshake(socket: Socket, closeReason: string): void {
+    const remote = formatRemote(socket);
     const [oldest] = this.#handshakes.entries();
     if (oldest !== undefined && this.#handshakes.size >= limits.handshakesMax) {
       this.#handshakes.delete(oldest[0]);
@@ -146,12 +146,12 @@ export class RaftListener {
     socket.once('close', () => {
       if (this.#handshakes.get(remote) !== socket) return;
       this.#handshakes.delete(remote);
-      if (!this.#isClosed) this.#options.onRefused(remote, reasonOfEnd);
+      if (!this.#isClosed) this.#options.onRefused(remote, closeReason);
     });
   }
 
   #handshakeDone(socket: TLSSocket, security: TransportSecurity): void {
-    const remote = remoteOf(socket);
+    const remote = formatRemote(socket);
     const tcp = this.#handshakes.get(remote);
     this.#handshakes.delete(remote);
     socket.on('error', () => {});
@@ -161,7 +161,7 @@ export class RaftListener {
       return;
     }
     const certificate = socket.getPeerX509Certificate();
-    const refusal = refusalOf(socket, certificate, security);
+    const refusal = findRejectionReason(socket, certificate, security);
     if (certificate === undefined || refusal !== undefined) {
       socket.destroy();
       this.#options.onRefused(remote, refusal ?? 'the peer presented no certificate');
@@ -182,7 +182,7 @@ export class RaftListener {
 
   #admit(connection: AdmittedConnection, tcp: Socket, owner: string): void {
     const { socket, remote } = connection;
-    const reason = this.#isClosed ? 'the node is stopping' : this.#overload(owner);
+    const reason = this.#isClosed ? 'the node is stopping' : this.#overloadReason(owner);
     if (reason !== undefined) {
       socket.destroy();
       this.#options.onRefused(remote, reason);
@@ -193,7 +193,7 @@ export class RaftListener {
     this.#options.onAdmitted(connection, tcp);
   }
 
-  #overload(owner: string): string | undefined {
+  #overloadReason(owner: string): string | undefined {
     const owners = [...this.#admitted.values()];
     if (owners.length >= limits.connectionsMax) return 'too many connections';
     const own = owners.filter((other) => other === owner).length;
@@ -204,21 +204,25 @@ export class RaftListener {
 }
 
 /** Returns a readable reason. OpenSSL reports a plaintext request as a record with a wrong version number. */
-function reasonOf(error: Error): string {
+function describeTlsError(error: Error): string {
   const isPlain = 'code' in error && error.code === 'ERR_SSL_WRONG_VERSION_NUMBER';
   return isPlain
     ? 'the peer uses plaintext, but this node requires TLS'
     : `TLS handshake: ${messageOf(error)}`;
 }
 
-function refusalOf(
+function findRejectionReason(
   socket: TLSSocket,
   certificate: X509Certificate | undefined,
   security: TransportSecurity,
 ): string | undefined {
   if (certificate === undefined) return 'the peer presented no certificate';
   if (!socket.authorized) {
-    return defectOf(certificate.toLegacyObject(), `${socket.authorizationError}`, Date.now());
+    return describeVerifyError(
+      certificate.toLegacyObject(),
+      `${socket.authorizationError}`,
+      Date.now(),
+    );
   }
   return security.refusalOf(certificate) ?? security.revocationOf(socket);
 }
@@ -231,6 +235,6 @@ function strict(options: SecureContextOptions): SecureContextOptions {
   };
 }
 
-function remoteOf(socket: Socket): string {
+function formatRemote(socket: Socket): string {
   return `${socket.remoteAddress}:${socket.remotePort}`;
 }

@@ -1,20 +1,20 @@
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { until } from '../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import {
-  answerOf,
   appendAt,
   appended,
   exampleSnapshot,
   heartbeat,
   repeated,
+  successResponse,
 } from '../../../test/support/transport/example-messages.ts';
 import { dialRaw, some, TestPeers } from '../../../test/support/transport/test-transport.ts';
 import { isBusy, type RaftRequest, type RaftResponse } from '../raft/messages.ts';
 import { limits } from './peer-connection.ts';
 import { encodeRequest } from './request-codec.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let peers: TestPeers;
 
@@ -89,7 +89,7 @@ describe('two transports', () => {
     );
     expect(Buffer.concat(received).toString()).toBe('snapsnap');
 
-    const answers = arrived.map(answerOf);
+    const answers = arrived.map(successResponse);
     for (const answer of answers) two.transport.send(answer);
     const back = await until('all responses', () => some(one.responses, 7));
     const byType = (list: readonly RaftResponse[]) =>

@@ -25,7 +25,7 @@ const limits = {
 } as const;
 
 export interface RaftTransportOptions
-  extends Pick<InboundOptions, 'willRefuse' | 'receiveSnapshot'> {
+  extends Pick<InboundOptions, 'willReject' | 'receiveSnapshot'> {
   readonly id: ServerId;
   /** This node's address, exactly as listed in the configuration. */
   readonly address: string;
@@ -65,7 +65,7 @@ export class RaftTransport {
   readonly #inbound = new Set<InboundConnection>();
   /** Whether each peer was running mokv (true) or Go mökv (false) when it last connected. */
   readonly #speakMokv = new Map<ServerId, boolean>();
-  readonly #selfCall: SelfProbe;
+  readonly #selfProbe: SelfProbe;
   #lastRpcId = 0;
   #incomingSnapshots = 0;
   /** Whether part of a request has arrived since the last heartbeat response. */
@@ -74,7 +74,7 @@ export class RaftTransport {
 
   constructor(options: RaftTransportOptions) {
     this.#options = options;
-    this.#selfCall = new SelfProbe(options, options.random);
+    this.#selfProbe = new SelfProbe(options, options.random);
     this.#listener = new RaftListener({
       id: options.id,
       security: options.security,
@@ -98,17 +98,17 @@ export class RaftTransport {
         this.#clientOf(message).send(message);
         return;
       case 'readIndex':
-        this.#askReadIndex(message);
+        this.#sendReadIndex(message);
         return;
       case 'preVoteResponse':
-        this.#answer({ ...message, gossipAddress: this.#options.gossipAddress });
+        this.#respond({ ...message, gossipAddress: this.#options.gossipAddress });
         return;
       case 'appendEntriesResponse':
       case 'requestVoteResponse':
       case 'installSnapshotResponse':
       case 'timeoutNowResponse':
       case 'readIndexResponse':
-        this.#answer(message);
+        this.#respond(message);
         return;
     }
   }
@@ -143,7 +143,7 @@ export class RaftTransport {
   /** Determines which process is listening at one of this node's addresses. */
   ownerOf(address: string): Promise<AddressOwner> {
     const { settings, security } = this.#options;
-    return this.#selfCall.ownerOf(address, security, settings.rpcTimeoutMs);
+    return this.#selfProbe.ownerOf(address, security, settings.rpcTimeoutMs);
   }
 
   /** Accepts a connection from which the port multiplexer has read the first byte. */
@@ -165,7 +165,7 @@ export class RaftTransport {
    * Sends a ReadIndex request. If the peer runs Go mökv, the request fails without being sent, because that peer does
    * not support it and would log an error and close the connection.
    */
-  #askReadIndex(request: ReadIndex): void {
+  #sendReadIndex(request: ReadIndex): void {
     if (this.#speakMokv.get(request.to) !== false) this.#clientOf(request).send(request);
     else setImmediate(() => this.#failed(request));
   }
@@ -174,12 +174,12 @@ export class RaftTransport {
     if (!this.#isClosed) this.#options.onFailed(to, rpcId);
   }
 
-  #answer(response: RaftResponse): void {
+  #respond(response: RaftResponse): void {
     const respond = this.#routes.get(response.rpcId);
     this.#routes.delete(response.rpcId);
-    const isOfHeartbeat =
+    const isHeartbeatResponse =
       response.type === 'appendEntriesResponse' && response.writingMs !== undefined;
-    if (isOfHeartbeat && this.#isReceiving) {
+    if (isHeartbeatResponse && this.#isReceiving) {
       this.#isReceiving = false;
       respond?.({ ...response, isReceiving: true });
     } else respond?.(response);
@@ -256,14 +256,14 @@ export class RaftTransport {
       onPart: () => {
         this.#isReceiving = true;
       },
-      willRefuse: (request) => this.#options.willRefuse(request),
+      willReject: (request) => this.#options.willReject(request),
       receiveSnapshot: (meta, sizeBytes, chunks) => this.#receiveSnapshot(meta, sizeBytes, chunks),
     });
     this.#inbound.add(connection);
     const served = connection.serve().then(
-      () => this.#ended(connection),
+      () => this.#onConnectionClosed(connection),
       (error) => {
-        this.#ended(connection);
+        this.#onConnectionClosed(connection);
         if (!isConnectionError(error)) throw error;
         if (this.#isClosed || isReset) return;
         this.#logRemote('connectionBroken', remote, messageOf(error));
@@ -274,11 +274,11 @@ export class RaftTransport {
   }
 
   #receive(request: RaftRequest, respond: Respond): void {
-    if (this.#isClosed || this.#selfCall.takes(request)) return;
+    if (this.#isClosed || this.#selfProbe.consumeProbe(request)) return;
     this.#routes.set(request.rpcId, respond);
-    const anywhere = clientKey(request.from, '');
+    const keyPrefix = clientKey(request.from, '');
     for (const [key, client] of this.#clients) {
-      if (key.startsWith(anywhere)) client.resetBackoff();
+      if (key.startsWith(keyPrefix)) client.resetBackoff();
     }
     this.#options.onMessage(request);
   }
@@ -303,14 +303,14 @@ export class RaftTransport {
     }
   }
 
-  #ended(connection: InboundConnection): void {
+  #onConnectionClosed(connection: InboundConnection): void {
     this.#inbound.delete(connection);
     const { sender } = connection;
     // Report a disconnect only when the peer's last connection closes. A Go leader may close individual pooled
     // connections at any time, for example after a snapshot.
     const isGone = ![...this.#inbound].some((other) => other.sender === sender);
     if (sender !== undefined && isGone && !this.#isClosed) this.#options.onDisconnected(sender);
-    for (const rpcId of connection.unanswered) this.#routes.delete(rpcId);
+    for (const rpcId of connection.pendingRpcIds) this.#routes.delete(rpcId);
   }
 
   #logRemote(type: 'connectionRefused' | 'connectionBroken', remote: string, reason: string): void {

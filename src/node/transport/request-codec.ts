@@ -9,7 +9,7 @@ import { noBytes } from '../raft/entry.ts';
 import {
   decodeConfiguration,
   encodeConfiguration,
-  faultOfConfiguration,
+  findConfigurationError,
   type ServerId,
 } from '../raft/membership/configuration.ts';
 import type {
@@ -19,17 +19,17 @@ import type {
   RaftRequest,
   RequestVote,
 } from '../raft/messages.ts';
-import { entryOfRecord, problemOfEntries, recordOfEntry } from './entry-codec.ts';
-import { encodeErrorAnswer, encodeFailedInstall } from './response-codec.ts';
+import { findEntriesProblem, fromEntryRecord, toEntryRecord } from './entry-codec.ts';
+import { encodeErrorResponse, encodeFailedInstall } from './response-codec.ts';
 import {
   appendEntriesRecord,
   headerRecord,
   installSnapshotRecord,
+  invalidMessageError,
   names,
   preVoteRecord,
   protocolVersion,
   readIndexRecord,
-  refused,
   requestVoteRecord,
   rpcTypes,
   snapshotVersion,
@@ -74,8 +74,8 @@ export function encodeRequest(request: RaftRequest, bodyBytes = 0): Buffer {
     case 'appendEntries':
       return encodeAppendEntries(request);
     case 'requestVote':
-      return framed(rpcTypes.requestVote, requestVoteRecord, {
-        ...headerOfCandidate(request),
+      return encodeFrame(rpcTypes.requestVote, requestVoteRecord, {
+        ...buildCandidateHeader(request),
         Candidate: request.fromAddress,
         LastLogIndex: request.lastLogIndex,
         LastLogTerm: request.lastLogTerm,
@@ -83,8 +83,8 @@ export function encodeRequest(request: RaftRequest, bodyBytes = 0): Buffer {
         Term: request.term,
       });
     case 'preVote':
-      return framed(rpcTypes.preVote, preVoteRecord, {
-        ...headerOfCandidate(request),
+      return encodeFrame(rpcTypes.preVote, preVoteRecord, {
+        ...buildCandidateHeader(request),
         LastLogIndex: request.lastLogIndex,
         LastLogTerm: request.lastLogTerm,
         Term: request.term,
@@ -92,10 +92,10 @@ export function encodeRequest(request: RaftRequest, bodyBytes = 0): Buffer {
     case 'installSnapshot':
       return encodeInstallSnapshot(request, bodyBytes);
     case 'timeoutNow':
-      return framed(rpcTypes.timeoutNow, headerRecord, headerOf(request));
+      return encodeFrame(rpcTypes.timeoutNow, headerRecord, buildHeader(request));
     case 'readIndex':
-      return framed(rpcTypes.readIndex, readIndexRecord, {
-        ...headerOf(request),
+      return encodeFrame(rpcTypes.readIndex, readIndexRecord, {
+        ...buildHeader(request),
         Term: request.term,
       });
   }
@@ -111,8 +111,8 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
       return decodeAppendEntries(decode(appendEntriesRecord, frame, 1), receiver);
     case rpcTypes.requestVote: {
       const record = decode(requestVoteRecord, frame, 1);
-      return checkedVersion(record, {
-        ...envelopeOf(record, record.Candidate, voterOf(record, receiver)),
+      return checkVersion(record, {
+        ...decodeEnvelope(record, record.Candidate, voterOf(record, receiver)),
         type: 'requestVote',
         term: termOf(record),
         lastLogIndex: record.LastLogIndex,
@@ -122,8 +122,8 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
     }
     case rpcTypes.preVote: {
       const record = decode(preVoteRecord, frame, 1);
-      return checkedVersion(record, {
-        ...envelopeOf(record, '', voterOf(record, receiver)),
+      return checkVersion(record, {
+        ...decodeEnvelope(record, '', voterOf(record, receiver)),
         type: 'preVote',
         term: termOf(record),
         lastLogIndex: record.LastLogIndex,
@@ -134,7 +134,7 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
       return decodeInstallSnapshot(decode(installSnapshotRecord, frame, 1), receiver);
     case rpcTypes.timeoutNow: {
       const record = decode(headerRecord, frame, 1);
-      return checkedVersion(record, {
+      return checkVersion(record, {
         type: 'timeoutNow',
         rpcId: receiver.rpcId,
         from: record.ID,
@@ -147,18 +147,18 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
     }
     case rpcTypes.readIndex: {
       const record = decode(readIndexRecord, frame, 1);
-      return checkedVersion(record, {
-        ...envelopeOf(record, '', receiver),
+      return checkVersion(record, {
+        ...decodeEnvelope(record, '', receiver),
         type: 'readIndex',
         term: termOf(record),
       });
     }
     default:
-      throw refused(`a request of unknown type ${frame[0]}`);
+      throw invalidMessageError(`a request of unknown type ${frame[0]}`);
   }
 }
 
-function framed<T>(type: number, record: Codec<T>, value: T): Buffer {
+function encodeFrame<T>(type: number, record: Codec<T>, value: T): Buffer {
   const writer = new Writer();
   writer.byte(type);
   record.write(writer, value);
@@ -167,7 +167,7 @@ function framed<T>(type: number, record: Codec<T>, value: T): Buffer {
 
 type Header = typeof headerRecord.zero;
 
-function headerOf(request: RaftRequest): Header {
+function buildHeader(request: RaftRequest): Header {
   return {
     Addr: request.fromAddress,
     ClusterID: request.clusterId ?? '',
@@ -180,14 +180,14 @@ function headerOf(request: RaftRequest): Header {
  * Includes the voter's address, because a node running at a different address must not vote
  * (raft/membership/relocation.ts).
  */
-function headerOfCandidate(request: RequestVote | PreVote) {
+function buildCandidateHeader(request: RequestVote | PreVote) {
   const ToAddr = request.clusterId === undefined ? '' : request.toAddress;
-  return { ...headerOf(request), ToAddr };
+  return { ...buildHeader(request), ToAddr };
 }
 
 function encodeAppendEntries(request: AppendEntries): Buffer {
   const { entries, heartbeat, prevLogIndex, prevLogTerm, leaderCommit } = request;
-  const problem = problemOfEntries(entries, request);
+  const problem = findEntriesProblem(entries, request);
   invariant(problem === undefined, `about to send ${problem}`);
   invariant(
     leaderCommit <= prevLogIndex + entries.length,
@@ -197,9 +197,9 @@ function encodeAppendEntries(request: AppendEntries): Buffer {
     !heartbeat || (entries.length === 0 && prevLogIndex + prevLogTerm + leaderCommit === 0),
     'a heartbeat carries no log state',
   );
-  return framed(rpcTypes.appendEntries, appendEntriesRecord, {
-    ...headerOf(request),
-    Entries: heartbeat ? null : entries.map(recordOfEntry),
+  return encodeFrame(rpcTypes.appendEntries, appendEntriesRecord, {
+    ...buildHeader(request),
+    Entries: heartbeat ? null : entries.map(toEntryRecord),
     Leader: request.fromAddress,
     LeaderCommitIndex: leaderCommit,
     PrevLogEntry: prevLogIndex,
@@ -214,11 +214,11 @@ function encodeAppendEntries(request: AppendEntries): Buffer {
 function encodeInstallSnapshot(request: InstallSnapshot, bodyBytes: number): Buffer {
   const { index, term, configuration, configurationIndex, cluster, removed, expelled } =
     request.snapshot;
-  const fault = faultOfConfiguration(configuration);
+  const fault = findConfigurationError(configuration);
   invariant(fault === undefined, `about to send a snapshot with a bad configuration: ${fault}`);
   const voters = configuration.servers.filter((server) => server.suffrage === 'voter');
-  return framed(rpcTypes.installSnapshot, installSnapshotRecord, {
-    ...headerOf(request),
+  return encodeFrame(rpcTypes.installSnapshot, installSnapshotRecord, {
+    ...buildHeader(request),
     Cluster: cluster === undefined ? noBytes : encodeClusterIdentity(cluster),
     Configuration: encodeConfiguration(configuration),
     ConfigurationIndex: configurationIndex,
@@ -241,12 +241,12 @@ function decodeAppendEntries(
   record: typeof appendEntriesRecord.zero,
   receiver: Receiver,
 ): DecodedRequest {
-  const entries = (record.Entries ?? []).map(entryOfRecord);
+  const entries = (record.Entries ?? []).map(fromEntryRecord);
   const prevLogIndex = record.PrevLogEntry;
   const prevLogTerm = record.PrevLogTerm;
   const leaderCommit = record.LeaderCommitIndex;
   const message: AppendEntries = {
-    ...envelopeOf(record, record.Leader, receiver),
+    ...decodeEnvelope(record, record.Leader, receiver),
     type: 'appendEntries',
     term: termOf(record),
     prevLogIndex,
@@ -258,11 +258,11 @@ function decodeAppendEntries(
     paceMs: record.PaceMs || undefined,
     electionTimeoutMs: record.TimeoutMs || undefined,
   };
-  const problem = problemOfEntries(entries, message);
-  if (problem !== undefined) throw refused(problem);
+  const problem = findEntriesProblem(entries, message);
+  if (problem !== undefined) throw invalidMessageError(problem);
   // hashicorp/raft does not check the version of heartbeats (raft-wire §1).
   if (message.heartbeat) return { type: 'accepted', message, bodyBytes: 0 };
-  return checkedVersion(record, message);
+  return checkVersion(record, message);
 }
 
 /** Returns the receiver, using its address from the candidate's configuration if the request includes one. */
@@ -276,14 +276,14 @@ function decodeInstallSnapshot(
 ): DecodedRequest {
   const bodyBytes = record.Size;
   if (bodyBytes < 0 || bodyBytes > limits.snapshotBytesMax) {
-    throw refused(`a snapshot with invalid size ${bodyBytes}`);
+    throw invalidMessageError(`a snapshot with invalid size ${bodyBytes}`);
   }
   if (record.SnapshotVersion !== snapshotVersion) {
     const reason = `unsupported snapshot version ${record.SnapshotVersion}`;
     return { type: 'refused', reason, answer: encodeFailedInstall(record.Term, reason), bodyBytes };
   }
   const message: InstallSnapshot = {
-    ...envelopeOf(record, record.Leader, receiver),
+    ...decodeEnvelope(record, record.Leader, receiver),
     type: 'installSnapshot',
     term: termOf(record),
     snapshot: {
@@ -298,14 +298,14 @@ function decodeInstallSnapshot(
   };
   const { index, term, configurationIndex } = message.snapshot;
   if (index === 0 || term === 0 || term > message.term || configurationIndex > index) {
-    throw refused(
+    throw invalidMessageError(
       `a snapshot with invalid metadata (index ${index}, term ${term}, configuration index ${configurationIndex})`,
     );
   }
-  return { ...checkedVersion(record, message), bodyBytes };
+  return { ...checkVersion(record, message), bodyBytes };
 }
 
-function checkedVersion(record: Header, message: RaftRequest): DecodedRequest {
+function checkVersion(record: Header, message: RaftRequest): DecodedRequest {
   const version = record.ProtocolVersion;
   if (version >= limits.protocolVersionMin && version <= protocolVersion) {
     return { type: 'accepted', message, bodyBytes: 0 };
@@ -313,7 +313,7 @@ function checkedVersion(record: Header, message: RaftRequest): DecodedRequest {
   return {
     type: 'refused',
     reason: `protocol version ${version}`,
-    answer: encodeErrorAnswer('operation not supported with current protocol version'),
+    answer: encodeErrorResponse('operation not supported with current protocol version'),
     bodyBytes: 0,
   };
 }
@@ -322,9 +322,9 @@ function checkedVersion(record: Header, message: RaftRequest): DecodedRequest {
  * Peers older than hashicorp/raft 1.3.7 send no ID, and their address only as Leader or Candidate
  * (raft-wire §3).
  */
-function envelopeOf(header: Header, oldAddress: string, receiver: Receiver) {
+function decodeEnvelope(header: Header, oldAddress: string, receiver: Receiver) {
   const fromAddress = header.Addr === '' ? oldAddress : header.Addr;
-  if (fromAddress === '') throw refused('a request without a sender address');
+  if (fromAddress === '') throw invalidMessageError('a request without a sender address');
   return {
     rpcId: receiver.rpcId,
     from: header.ID,
@@ -336,6 +336,6 @@ function envelopeOf(header: Header, oldAddress: string, receiver: Receiver) {
 }
 
 function termOf(record: { readonly Term: number }): number {
-  if (record.Term === 0) throw refused('term 0');
+  if (record.Term === 0) throw invalidMessageError('term 0');
   return record.Term;
 }

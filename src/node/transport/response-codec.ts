@@ -6,11 +6,11 @@ import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
 import {
   appendEntriesResponseRecord,
   installSnapshotResponseRecord,
+  invalidMessageError,
   names,
   preVoteResponseRecord,
   protocolVersion,
   readIndexResponseRecord,
-  refused,
   requestVoteResponseRecord,
   timeoutNowResponseRecord,
 } from './rpc-records.ts';
@@ -28,8 +28,8 @@ export type DecodedResponse =
 export function encodeResponse(response: RaftResponse): Buffer {
   switch (response.type) {
     case 'appendEntriesResponse':
-      return answered(appendEntriesResponseRecord, {
-        ...headerOf(response),
+      return encodeWithBody(appendEntriesResponseRecord, {
+        ...buildHeader(response),
         LastLog: response.lastLogIndex,
         NoRetryBackoff: response.noRetryBackoff,
         Success: response.success,
@@ -41,15 +41,15 @@ export function encodeResponse(response: RaftResponse): Buffer {
         Candidates: response.candidates ? encode(names, response.candidates) : noBytes,
       });
     case 'requestVoteResponse':
-      return answered(requestVoteResponseRecord, {
-        ...headerOf(response),
+      return encodeWithBody(requestVoteResponseRecord, {
+        ...buildHeader(response),
         Granted: response.granted,
         Peers: noBytes,
         Term: response.term,
       });
     case 'preVoteResponse':
-      return answered(preVoteResponseRecord, {
-        ...headerOf(response),
+      return encodeWithBody(preVoteResponseRecord, {
+        ...buildHeader(response),
         Granted: response.granted,
         Term: response.term,
         Leader: response.leader?.id ?? '',
@@ -57,16 +57,16 @@ export function encodeResponse(response: RaftResponse): Buffer {
         GossipAddr: response.gossipAddress ?? '',
       });
     case 'installSnapshotResponse':
-      return answered(installSnapshotResponseRecord, {
-        ...headerOf(response),
+      return encodeWithBody(installSnapshotResponseRecord, {
+        ...buildHeader(response),
         Success: response.success,
         Term: response.term,
       });
     case 'timeoutNowResponse':
-      return answered(timeoutNowResponseRecord, headerOf(response));
+      return encodeWithBody(timeoutNowResponseRecord, buildHeader(response));
     case 'readIndexResponse':
-      return answered(readIndexResponseRecord, {
-        ...headerOf(response),
+      return encodeWithBody(readIndexResponseRecord, {
+        ...buildHeader(response),
         Index: response.index,
         Term: response.term,
         Time: response.timeMs ?? 0,
@@ -75,7 +75,7 @@ export function encodeResponse(response: RaftResponse): Buffer {
 }
 
 /** Encodes an error with no body, matching hashicorp/raft's response to an unsupported version. */
-export function encodeErrorAnswer(reason: string): Buffer {
+export function encodeErrorResponse(reason: string): Buffer {
   const writer = new Writer();
   writer.text(errorText(reason));
   writer.nil();
@@ -85,7 +85,7 @@ export function encodeErrorAnswer(reason: string): Buffer {
 /** Encodes the response to an InstallSnapshot whose snapshot could not be stored. */
 export function encodeFailedInstall(term: number, reason: string): Buffer {
   const body = { ...installSnapshotResponseRecord.zero, Term: term };
-  return answered(installSnapshotResponseRecord, body, errorText(reason));
+  return encodeWithBody(installSnapshotResponseRecord, body, errorText(reason));
 }
 
 /** Decodes the response to `request`. Throws if the response is invalid. */
@@ -100,7 +100,7 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
     case 'appendEntries': {
       const record = decode(appendEntriesResponseRecord, frame, start);
       return {
-        ...envelopeOf(record, request),
+        ...decodeEnvelope(record, request),
         type: 'appendEntriesResponse',
         lastLogIndex: record.LastLog,
         success: record.Success,
@@ -109,19 +109,19 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
         lastWriteMs: record.LastWriteMs || undefined,
         unapplied: record.Unapplied || undefined,
         isReceiving: record.Receiving || undefined,
-        candidates: namesOf(record.Candidates),
+        candidates: decodeNames(record.Candidates),
       };
     }
     case 'requestVote': {
       const record = decode(requestVoteResponseRecord, frame, start);
       const granted = record.Granted;
-      return { ...envelopeOf(record, request), type: 'requestVoteResponse', granted };
+      return { ...decodeEnvelope(record, request), type: 'requestVoteResponse', granted };
     }
     case 'preVote': {
       const record = decode(preVoteResponseRecord, frame, start);
       const { Granted: granted, Leader: id, ConfigurationIndex: configurationIndex } = record;
       return {
-        ...envelopeOf(record, request),
+        ...decodeEnvelope(record, request),
         type: 'preVoteResponse',
         granted,
         leader: id === '' ? undefined : { id, configurationIndex },
@@ -131,17 +131,17 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
     case 'installSnapshot': {
       const record = decode(installSnapshotResponseRecord, frame, start);
       const success = record.Success;
-      return { ...envelopeOf(record, request), type: 'installSnapshotResponse', success };
+      return { ...decodeEnvelope(record, request), type: 'installSnapshotResponse', success };
     }
     case 'timeoutNow': {
       const record = decode(timeoutNowResponseRecord, frame, start);
-      return { ...envelopeOf(record, request), type: 'timeoutNowResponse' };
+      return { ...decodeEnvelope(record, request), type: 'timeoutNowResponse' };
     }
     case 'readIndex': {
       const record = decode(readIndexResponseRecord, frame, start);
       const index = record.Index;
       return {
-        ...envelopeOf(record, request),
+        ...decodeEnvelope(record, request),
         type: 'readIndexResponse',
         index,
         timeMs: record.Time || undefined,
@@ -150,7 +150,7 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
   }
 }
 
-function answered<T>(record: Codec<T>, value: T, error = ''): Buffer {
+function encodeWithBody<T>(record: Codec<T>, value: T, error = ''): Buffer {
   const writer = new Writer();
   writer.text(error);
   record.write(writer, value);
@@ -160,7 +160,7 @@ function answered<T>(record: Codec<T>, value: T, error = ''): Buffer {
 /** A TimeoutNow response consists of only the common header fields. */
 type Header = typeof timeoutNowResponseRecord.zero;
 
-function headerOf(response: RaftResponse): Header {
+function buildHeader(response: RaftResponse): Header {
   return {
     Addr: response.fromAddress,
     ClusterID: response.clusterId ?? '',
@@ -176,9 +176,11 @@ function headerOf(response: RaftResponse): Header {
  * hashicorp/raft leaves some response headers empty, so the sender is taken from the request. A mismatched ID is an
  * error, because one node's entries would be counted for another.
  */
-function envelopeOf(header: Header & { readonly Term?: number }, request: RaftRequest) {
+function decodeEnvelope(header: Header & { readonly Term?: number }, request: RaftRequest) {
   if (header.ID !== '' && header.ID !== request.to) {
-    throw refused(`a response with ID ${quoted(header.ID)} from the address of ${request.to}`);
+    throw invalidMessageError(
+      `a response with ID ${quoted(header.ID)} from the address of ${request.to}`,
+    );
   }
   return {
     rpcId: request.rpcId,
@@ -199,6 +201,6 @@ function errorText(reason: string): string {
   return reason.replaceAll('%', ' percent').slice(0, limits.errorTextMax);
 }
 
-function namesOf(bytes: Uint8Array): readonly string[] | undefined {
+function decodeNames(bytes: Uint8Array): readonly string[] | undefined {
   return bytes.length === 0 ? undefined : (decode(names, bytes) ?? undefined);
 }

@@ -1,6 +1,6 @@
 import { ValueScanner } from '../../shared/msgpack/value-scanner.ts';
 import { ByteQueue } from './byte-queue.ts';
-import { refused, rpcTypes } from './rpc-records.ts';
+import { invalidMessageError, rpcTypes } from './rpc-records.ts';
 
 export const limits = {
   /** Enough for 64 entries (hashicorp/raft's default batch), each with the largest value that mokv accepts. */
@@ -89,12 +89,12 @@ const knownTypes: ReadonlySet<number> = new Set(Object.values(rpcTypes));
 function checkTypeByte(bytes: Buffer): void {
   const type = bytes[0];
   if (type === undefined || !knownTypes.has(type))
-    throw refused(`a request of unknown type ${type}`);
+    throw invalidMessageError(`a request of unknown type ${type}`);
 }
 
 function checkMapTag(bytes: Buffer): void {
   const tag = bytes[1];
   if (tag === undefined) return;
   const isMap = (tag >= 0x80 && tag <= 0x8f) || tag === 0xde || tag === 0xdf;
-  if (!isMap) throw refused('a request that is not a map');
+  if (!isMap) throw invalidMessageError('a request that is not a map');
 }

@@ -63,16 +63,16 @@ const blob: Codec<Uint8Array> = {
  * mokv's extension to every request, encoded after Go's fields: the sender's cluster ID, if any. Other implementations
  * and versions ignore unknown fields.
  */
-const ofRequest = { ClusterID: omitEmpty(name) } as const;
+const requestExtensions = { ClusterID: omitEmpty(name) } as const;
 
 /**
  * Extension fields for vote requests. ToAddr is the voter's address in the candidate's configuration, omitted if there
  * is no cluster ID.
  */
-const ofCandidate = { ...ofRequest, ToAddr: omitEmpty(name) } as const;
+const candidateExtensions = { ...requestExtensions, ToAddr: omitEmpty(name) } as const;
 
 /** Extension fields for every response. ClusterVersion is the highest version that the sender supports. */
-const ofAnswer = {
+const responseExtensions = {
   ClusterVersion: omitEmpty(uint),
   ClusterID: omitEmpty(name),
   Dismissal: omitEmpty(bool),
@@ -98,7 +98,7 @@ export const appendEntriesRecord = struct({
   PrevLogTerm: uint,
   ProtocolVersion: int,
   Term: uint,
-  ...ofRequest,
+  ...requestExtensions,
   /** Heartbeats only. A follower uses these to determine whether it is up to date. */
   CommitBound: omitEmpty(uint),
   PaceMs: omitEmpty(uint),
@@ -113,7 +113,7 @@ export const appendEntriesResponseRecord = struct({
   ProtocolVersion: int,
   Success: bool,
   Term: uint,
-  ...ofAnswer,
+  ...responseExtensions,
   /** Heartbeat responses only. The leader uses these to determine why a follower lags. */
   WritingMs: omitEmpty(uint),
   LastWriteMs: omitEmpty(uint),
@@ -132,7 +132,7 @@ export const requestVoteRecord = struct({
   LeadershipTransfer: bool,
   ProtocolVersion: int,
   Term: uint,
-  ...ofCandidate,
+  ...candidateExtensions,
 });
 
 export const requestVoteResponseRecord = struct({
@@ -142,7 +142,7 @@ export const requestVoteResponseRecord = struct({
   Peers: blob,
   ProtocolVersion: int,
   Term: uint,
-  ...ofAnswer,
+  ...responseExtensions,
 });
 
 export const preVoteRecord = struct({
@@ -152,7 +152,7 @@ export const preVoteRecord = struct({
   LastLogTerm: uint,
   ProtocolVersion: int,
   Term: uint,
-  ...ofCandidate,
+  ...candidateExtensions,
 });
 
 export const preVoteResponseRecord = struct({
@@ -161,7 +161,7 @@ export const preVoteResponseRecord = struct({
   ID: name,
   ProtocolVersion: int,
   Term: uint,
-  ...ofAnswer,
+  ...responseExtensions,
   /**
    * The member that the sender follows or would vote for, and the index of the sender's
    * configuration.
@@ -184,7 +184,7 @@ export const installSnapshotRecord = struct({
   Size: int,
   SnapshotVersion: int,
   Term: uint,
-  ...ofRequest,
+  ...requestExtensions,
   /** The identity of the cluster, encoded as in the log. */
   Cluster: omitEmpty(blob),
   /** The members that were removed before this snapshot. */
@@ -198,17 +198,22 @@ export const installSnapshotResponseRecord = struct({
   ProtocolVersion: int,
   Success: bool,
   Term: uint,
-  ...ofAnswer,
+  ...responseExtensions,
 });
 
 /** The TimeoutNow request, which consists of only the header. */
-export const headerRecord = struct({ Addr: name, ID: name, ProtocolVersion: int, ...ofRequest });
+export const headerRecord = struct({
+  Addr: name,
+  ID: name,
+  ProtocolVersion: int,
+  ...requestExtensions,
+});
 
 export const timeoutNowResponseRecord = struct({
   Addr: name,
   ID: name,
   ProtocolVersion: int,
-  ...ofAnswer,
+  ...responseExtensions,
 });
 
 export const readIndexRecord = struct({
@@ -216,7 +221,7 @@ export const readIndexRecord = struct({
   ID: name,
   ProtocolVersion: int,
   Term: uint,
-  ...ofRequest,
+  ...requestExtensions,
 });
 
 export const readIndexResponseRecord = struct({
@@ -225,7 +230,7 @@ export const readIndexResponseRecord = struct({
   Index: uint,
   ProtocolVersion: int,
   Term: uint,
-  ...ofAnswer,
+  ...responseExtensions,
   Time: omitEmpty(uint),
 });
 
@@ -236,6 +241,6 @@ export const names = list(text, limits.entriesMax);
  * Returns the error for an invalid message. The connection is closed without a response (raft-wire
  * §1).
  */
-export function refused(what: string): MokvError {
+export function invalidMessageError(what: string): MokvError {
   return new MokvError('INVALID_ARGUMENT', `Raft peer sent ${what}`);
 }

@@ -4,9 +4,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import {
-  answerOf,
   exampleSnapshot,
   repeated,
+  successResponse,
 } from '../../../test/support/transport/example-messages.ts';
 import { dialRaw, some, TestPeers } from '../../../test/support/transport/test-transport.ts';
 import { encodeRequest } from './request-codec.ts';
@@ -61,7 +61,7 @@ describe('snapshots', () => {
     for (let sent = 0; sent < sizeBytes; sent += chunkBytes) expected.update(chunk);
     expect(hash.digest('hex')).toBe(expected.digest('hex'));
     expect(aheadMax).toBeLessThan(12 * 1024 * 1024);
-    if (request !== undefined) two.transport.send(answerOf(request));
+    if (request !== undefined) two.transport.send(successResponse(request));
     await until('the response', () => some(one.responses));
   });
 

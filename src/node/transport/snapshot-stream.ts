@@ -40,18 +40,18 @@ export async function sendSnapshot(
   transfer: SnapshotTransfer,
 ): Promise<DecodedResponse> {
   const { signal, rpcTimeoutMs } = transfer;
-  const socket = await transfer.dial(AbortSignal.any([signal, timeoutOf(rpcTimeoutMs)]));
+  const socket = await transfer.dial(AbortSignal.any([signal, timeoutSignal(rpcTimeoutMs)]));
   try {
     const snapshot = await transfer.openSnapshot(request.snapshot);
     const timeoutMs = snapshotTimeoutMs(snapshot.sizeBytes, rpcTimeoutMs);
-    const deadline = AbortSignal.any([signal, timeoutOf(timeoutMs), closeOf(socket)]);
-    const answer = readAnswer(socket, request, deadline);
+    const deadline = AbortSignal.any([signal, timeoutSignal(timeoutMs), closeSignal(socket)]);
+    const response = readResponse(socket, request, deadline);
     const file = writeFile(socket, encodeRequest(request, snapshot.sizeBytes), {
       ...snapshot,
       signal: deadline,
     });
     // A response before the end of the file is a rejection, and the peer does not need the rest.
-    return await Promise.race([answer, file.then(() => answer)]);
+    return await Promise.race([response, file.then(() => response)]);
   } finally {
     socket.destroy();
   }
@@ -64,13 +64,13 @@ function snapshotTimeoutMs(sizeBytes: number, rpcTimeoutMs: number): number {
 }
 
 /** Node 20 garbage-collects a timeout signal referenced only by `AbortSignal.any`, unless it has a listener. */
-function timeoutOf(ms: number): AbortSignal {
+function timeoutSignal(ms: number): AbortSignal {
   const signal = AbortSignal.timeout(ms);
   signal.addEventListener('abort', () => undefined, { once: true });
   return signal;
 }
 
-function closeOf(socket: Duplex): AbortSignal {
+function closeSignal(socket: Duplex): AbortSignal {
   const closed = new AbortController();
   const abort = () => closed.abort(new MokvError('UNAVAILABLE', 'the connection was lost'));
   if (socket.destroyed) abort();
@@ -96,7 +96,7 @@ async function writeFile(
   if (left !== 0) throw new MokvError('CORRUPT', `the snapshot is not ${sizeBytes} bytes long`);
 }
 
-async function readAnswer(
+async function readResponse(
   socket: Duplex,
   request: InstallSnapshot,
   signal: AbortSignal,

@@ -54,9 +54,9 @@ const contexts = new WeakMap<SecureContextOptions, SecureContext>();
 export function secureContextOf(options: SecureContextOptions): SecureContext {
   const known = contexts.get(options);
   if (known !== undefined) return known;
-  const made = createSecureContext(options);
-  contexts.set(options, made);
-  return made;
+  const created = createSecureContext(options);
+  contexts.set(options, created);
+  return created;
 }
 
 /**
@@ -71,9 +71,12 @@ export function checkPeerIdentity(
   const nodeId = nodeIdOf(new X509Certificate(certificate.raw));
   if (nodeId === undefined) return checkServerIdentity(host, certificate);
   if (nodeId === id) return undefined;
-  return otherServer(nodeId, id);
+  return wrongServerError(nodeId, id);
 }
 
-export function otherServer(found: ServerId, dialled: ServerId): MokvError {
-  return new MokvError('UNAUTHENTICATED', `the server is ${quoted(found)}, not ${quoted(dialled)}`);
+export function wrongServerError(found: ServerId, expected: ServerId): MokvError {
+  return new MokvError(
+    'UNAUTHENTICATED',
+    `the server is ${quoted(found)}, not ${quoted(expected)}`,
+  );
 }

@@ -100,7 +100,7 @@ it.each([
   set('key', 'right', nodes.slice(1));
   await pass(2, { hasWrites });
   expect(alarms()).toEqual([outvoted, outvoted, outvoted]);
-  expect(nodes.map(({ comparison }) => comparison.isOutvoted)).toEqual([true, false, false]);
+  expect(nodes.map(({ comparison }) => comparison.isDiverged)).toEqual([true, false, false]);
   expect(nodes[0]?.replica.transferLeadership).toHaveBeenCalled();
   const file = `${nodes[0]?.dataDir}/outvoted`;
   await until('the verdict on disk', async () => (await exists(file)) || undefined);
@@ -113,8 +113,8 @@ it('stays diverged after a restart in the same cluster, until its data matches a
     (await exists(`${n1.dataDir}/outvoted`)) === wanted || undefined;
   const isOutvotedIn = async (id: string): Promise<boolean> => {
     const restarted = new ContentsComparison({ ...n1, replica: { ...n1.replica, clusterId: id } });
-    await restarted.recall();
-    return restarted.isOutvoted;
+    await restarted.loadMarker();
+    return restarted.isDiverged;
   };
   set('key', 'wrong', [n1]);
   set('key', 'right', nodes.slice(1));
@@ -139,5 +139,5 @@ it('reports a persistent lack of majority, and keeps serving', async () => {
   const dispute =
     'the data on n1, n2 differs, and there is no majority to determine which is correct';
   expect(alarms()).toEqual([dispute, dispute]);
-  expect(nodes.map(({ comparison }) => comparison.isOutvoted)).toEqual([false, false]);
+  expect(nodes.map(({ comparison }) => comparison.isDiverged)).toEqual([false, false]);
 });

@@ -5,7 +5,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import type { Store } from '../kv/store.ts';
 import { treesOf } from '../kv/store-state.ts';
-import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
+import { gossipTags, isInOtherCluster } from '../membership/reconcile-steps.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import { voterStates } from '../raft/voter-health.ts';
@@ -18,11 +18,11 @@ import {
   type Contents,
   type ContentsReport,
   contentsOf,
-  reportOf,
-  reportOn,
-  tagOf,
+  formatContentsTag,
+  hashContents,
+  parseContentsTag,
 } from './contents-report.ts';
-import { judge, type Standings } from './standings.ts';
+import { compareReports, type Verdicts } from './verdicts.ts';
 
 const limits = {
   pollMs: 250,
@@ -35,7 +35,7 @@ const limits = {
    * If hashes differ and none has a majority, how long to wait for slower nodes' reports before raising an alarm.
    * Capped at the check interval.
    */
-  patienceMs: 60_000,
+  disputeGraceMs: 60_000,
 } as const;
 
 export interface ComparisonOptions {
@@ -76,8 +76,8 @@ export class ContentsComparison {
    */
   readonly #path: string;
   readonly #writes = serialQueue();
-  #standings: Standings = new Map();
-  #isOutvoted = false;
+  #verdicts: Verdicts = new Map();
+  #isDiverged = false;
   #timer: Interval | undefined;
   #notBeforeMs = Number.POSITIVE_INFINITY;
   /** The check period that the last applied entry falls in: the store clock divided by `everyMs`. */
@@ -93,19 +93,19 @@ export class ContentsComparison {
     this.#path = join(options.dataDir, 'outvoted');
   }
 
-  get isOutvoted(): boolean {
-    return this.#isOutvoted;
+  get isDiverged(): boolean {
+    return this.#isDiverged;
   }
 
   /** Loads the divergence marker left by a previous run. Call before the node starts serving. */
-  async recall(): Promise<void> {
+  async loadMarker(): Promise<void> {
     const { self, replica } = this.#options;
     const text = await readSmallText(this.#path).catch(() => undefined);
     if (text === undefined) return;
     // The marker is obsolete if the node has since been wiped or recovered.
     if (text !== this.#fileText(replica.clusterId)) return rm(this.#path, { force: true });
-    this.#standings = new Map([[self, { type: 'outvoted' }]]);
-    this.#isOutvoted = true;
+    this.#verdicts = new Map([[self, { type: 'diverged' }]]);
+    this.#isDiverged = true;
     this.#report();
   }
 
@@ -139,7 +139,7 @@ export class ContentsComparison {
     if (period !== this.#hashedPeriod && periods % 1 >= 0.5 && replica.hasStore)
       this.#hash(replica.store, period);
     if (this.#own !== undefined) this.#compare(pool, this.#own);
-    if (this.#isOutvoted) this.#handOver();
+    if (this.#isDiverged) this.#transferLeadership();
   }
 
   #hash(store: Store, period: number): void {
@@ -149,11 +149,11 @@ export class ContentsComparison {
     const state = contentsOf(store.state());
     this.#due?.held[Symbol.dispose]();
     this.#due = { state, held: this.#options.replica.views.hold({ trees: treesOf(state) }) };
-    if (!this.#isHashing) setImmediate(() => void this.#hashWhatIsDue());
+    if (!this.#isHashing) setImmediate(() => void this.#hashPending());
     this.#isHashing = true;
   }
 
-  async #hashWhatIsDue(): Promise<void> {
+  async #hashPending(): Promise<void> {
     const { log, replica } = this.#options;
     const { signal } = this.#stop;
     for (let due = this.#due; due !== undefined; due = this.#due) {
@@ -161,7 +161,12 @@ export class ContentsComparison {
       this.#due = undefined;
       const startedMs = performance.now();
       try {
-        this.#own = await reportOn(due.state, replica.pacer, signal, () => replica.views.isUrgent);
+        this.#own = await hashContents(
+          due.state,
+          replica.pacer,
+          signal,
+          () => replica.views.isUrgent,
+        );
         log.debug(
           { ...this.#own, ms: Math.round(performance.now() - startedMs) },
           'contents hashed',
@@ -176,28 +181,28 @@ export class ContentsComparison {
   #compare(pool: ComparisonPool, own: ContentsReport): void {
     const { self, replica } = this.#options;
     const { configuration } = replica.status();
-    pool.setTag(gossipTags.contents, tagOf(own));
+    pool.setTag(gossipTags.contents, formatContentsTag(own));
     const reports = new Map<string, ContentsReport>();
     for (const member of pool.members()) {
-      const report = reportOf(member.tags.get(gossipTags.contents));
+      const report = parseContentsTag(member.tags.get(gossipTags.contents));
       const isMember = configuration.servers.some(({ id }) => id === member.name);
-      if (!isMember || isOfOtherCluster(member, replica.clusterId)) continue;
+      if (!isMember || isInOtherCluster(member, replica.clusterId)) continue;
       if (report !== undefined) reports.set(member.name, report);
     }
     const voters = votersOf(configuration).map(({ id }) => id);
     const comparison = { self, voters, reports: reports.set(self, own), nowMs: performance.now() };
-    this.#standings = judge(this.#standings, comparison);
-    this.#remember(this.#standings.get(self)?.type === 'outvoted');
+    this.#verdicts = compareReports(this.#verdicts, comparison);
+    this.#persistMarker(this.#verdicts.get(self)?.type === 'diverged');
     this.#report();
   }
 
-  #remember(isOutvoted: boolean): void {
-    if (isOutvoted === this.#isOutvoted) return;
-    this.#isOutvoted = isOutvoted;
+  #persistMarker(isDiverged: boolean): void {
+    if (isDiverged === this.#isDiverged) return;
+    this.#isDiverged = isDiverged;
     const { replica, log } = this.#options;
     const text = this.#fileText(replica.clusterId);
     this.#writes(() =>
-      isOutvoted ? writeDataFile(this.#path, text) : rm(this.#path, { force: true }),
+      isDiverged ? writeDataFile(this.#path, text) : rm(this.#path, { force: true }),
     ).catch((error: unknown) => log.warn({ reason: messageOf(error) }, 'the verdict is not kept'));
   }
 
@@ -207,15 +212,15 @@ export class ContentsComparison {
 
   #report(): void {
     const { self, everyMs, alarms } = this.#options;
-    const overdueMs = performance.now() - Math.min(limits.patienceMs, everyMs);
-    const standings = [...this.#standings];
-    const outvoted = standings.filter(([, { type }]) => type === 'outvoted').map(([id]) => id);
-    const disputed = standings
+    const overdueMs = performance.now() - Math.min(limits.disputeGraceMs, everyMs);
+    const verdicts = [...this.#verdicts];
+    const diverged = verdicts.filter(([, { type }]) => type === 'diverged').map(([id]) => id);
+    const disputed = verdicts
       .filter(([, one]) => one.type === 'disputed' && one.sinceMs <= overdueMs)
       .map(([id]) => id);
-    const hasDispute = disputed.length > 0 && !this.#isOutvoted;
+    const hasDispute = disputed.length > 0 && !this.#isDiverged;
     alarms.set('contents-differ', [
-      ...outvoted.map(outvotedAlarm),
+      ...diverged.map(divergedAlarm),
       ...(hasDispute ? [disputeAlarm([self, ...disputed].toSorted())] : []),
     ]);
   }
@@ -224,21 +229,21 @@ export class ContentsComparison {
    * Transfers leadership away from a diverged node, which can still be elected since it may have the only complete log.
    * The successor is random, so that two diverged nodes do not pass leadership back and forth forever.
    */
-  #handOver(): void {
+  #transferLeadership(): void {
     const { replica, self } = this.#options;
     const status = replica.status();
     if (status.role !== 'leader') return;
-    const fit = voterStates(status, self).filter(({ state }) => state === 'healthy');
-    const successor = fit[Math.floor(Math.random() * fit.length)];
+    const candidates = voterStates(status, self).filter(({ state }) => state === 'healthy');
+    const successor = candidates[Math.floor(Math.random() * candidates.length)];
     if (successor !== undefined) replica.transferLeadership(successor.id);
   }
 }
 
-function outvotedAlarm(id: string) {
+function divergedAlarm(id: string) {
   return {
     subject: id,
     message: `the data on ${id} has diverged from the majority, so the node has stopped serving keys`,
-    remedy: `check the memory and disk on ${id}; then ${startEmpty(id)}`,
+    remedy: `check the memory and disk on ${id}; then ${startEmptyHint(id)}`,
   };
 }
 
@@ -250,6 +255,6 @@ function disputeAlarm(ids: readonly string[]) {
   };
 }
 
-export function startEmpty(id: string): string {
+export function startEmptyHint(id: string): string {
   return `stop ${id}, move its data-dir away, and start it with --bootstrap=false --start-join-addrs ADDR (another member's bind-addr)`;
 }

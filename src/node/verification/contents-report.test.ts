@@ -7,13 +7,13 @@ import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { Store } from '../kv/store.ts';
 import type { StateView } from '../kv/store-state.ts';
-import { subjectsAfter } from '../kv/subjects.ts';
+import { withSubjectChange } from '../kv/subjects.ts';
 import { type Item, pack } from '../kv/tree/packed-item.ts';
 import { Pacer } from '../pacer/pacer.ts';
-import { reportOf, reportOn, tagOf } from './contents-report.ts';
+import { formatContentsTag, hashContents, parseContentsTag } from './contents-report.ts';
 
 const report = (state: StateView) =>
-  reportOn(
+  hashContents(
     { ...state, items: state.items.clone(), retention: state.retention.clone() },
     new Pacer(),
     new AbortController().signal,
@@ -83,16 +83,18 @@ it('detects a different password or login key', async () => {
     { ...ann, subject: { ...someUser('ann'), passwordHash: 'x' } },
   ];
   const reports = await Promise.all(
-    changes.map((change) => report({ ...state, subjects: subjectsAfter(state.subjects, change) })),
+    changes.map((change) =>
+      report({ ...state, subjects: withSubjectChange(state.subjects, change) }),
+    ),
   );
   expect(new Set(reports.map(({ metadata }) => metadata)).size).toBe(3);
 });
 
 it('has a tag that must not change without a new format number', async () => {
   const own = await report(storeWithKey().state());
-  expect(tagOf(own)).toMatchInlineSnapshot(`"1,2,rqtoo,hQ6kHH2t,MzvGYEuA"`);
-  expect(reportOf(tagOf(own))).toEqual(own);
-  expect(reportOf(tagOf(own).replace('1', '2'))).toBeUndefined();
+  expect(formatContentsTag(own)).toMatchInlineSnapshot(`"1,2,rqtoo,hQ6kHH2t,MzvGYEuA"`);
+  expect(parseContentsTag(formatContentsTag(own))).toEqual(own);
+  expect(parseContentsTag(formatContentsTag(own).replace('1', '2'))).toBeUndefined();
 });
 
 it('hashes a large value like the releases that stored it as a string', async () => {

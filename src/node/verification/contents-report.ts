@@ -1,6 +1,6 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { StateView } from '../kv/store-state.ts';
-import { messageOfSubjects } from '../kv/subjects.ts';
+import { toSubjectsMessage } from '../kv/subjects.ts';
 import type { Items } from '../kv/tree/items.ts';
 import { contentFieldsOf, type PackedItem, unpack } from '../kv/tree/packed-item.ts';
 import type { Pacer } from '../pacer/pacer.ts';
@@ -47,7 +47,7 @@ function* drainItems(items: Items): Generator<PackedItem> {
  * Hashes and drains the state, pausing for other work unless `isUrgent`. Changing what is hashed, or how, requires a
  * new gossip tag format.
  */
-export async function reportOn(
+export async function hashContents(
   state: Contents,
   pacer: Pacer,
   signal: AbortSignal,
@@ -87,7 +87,7 @@ export async function reportOn(
   }
   // Skipped until a user or role is created, so that the hash matches older releases, which do not store them.
   if (state.subjects.version > 0)
-    metadata.add(Buffer.from(JSON.stringify(messageOfSubjects(state.subjects))));
+    metadata.add(Buffer.from(JSON.stringify(toSubjectsMessage(state.subjects))));
   metadata.add(`${state.revision}`);
   return {
     index: state.appliedIndex,
@@ -121,11 +121,11 @@ class ChunkedHash {
 }
 
 /** Formats the gossip tag value. It starts with a format number; reports in other formats are ignored. */
-export function tagOf({ index, lineage, values, metadata }: ContentsReport): string {
+export function formatContentsTag({ index, lineage, values, metadata }: ContentsReport): string {
   return [1, index, lineage, values, metadata].join();
 }
 
-export function reportOf(tag: string | undefined): ContentsReport | undefined {
+export function parseContentsTag(tag: string | undefined): ContentsReport | undefined {
   const [, index, lineage, values, metadata] =
     /^1,(\d{1,16}),(\w+),([\w-]+),([\w-]+)$/.exec(tag ?? '') ?? [];
   if (!(index && lineage && values && metadata)) return undefined;

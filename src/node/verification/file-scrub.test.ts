@@ -5,12 +5,12 @@ import { CapturedLog } from '../../../test/support/captured-log.ts';
 import {
   allowSegments,
   copyOf,
-  durableIn,
   entriesBetween,
   entry,
   flipBit,
   hardState,
   newDataDirectory,
+  readDurableState,
   removeDataDirectories,
   snapshotMeta,
   Writer,
@@ -83,7 +83,7 @@ it.each([
   expect(node.log.lines[0]?.facts).toMatchObject({ alarm: 'damaged-file', subject: path });
   await node.writer.write({ entries: [entry(13, 1)] });
   expect(await node.pass()).toEqual([]);
-  expect(await durableIn(await copyOf(node.dir))).toMatchObject({
+  expect(await readDurableState(await copyOf(node.dir))).toMatchObject({
     hardState: { term: 1 },
     snapshot: { index: 12 },
     entries: [{ index: 13 }],
@@ -98,7 +98,7 @@ it('replaces a snapshot at the current index, and a truncated high-water mark', 
   await truncate(join(node.dir, 'high-water'), 10);
   // The delayed mark for the last write may repair the file first.
   expect((await node.pass()).join()).not.toContain('damaged-file');
-  expect(await durableIn(await copyOf(node.dir))).toMatchObject({ snapshot: { index: 12 } });
+  expect(await readDurableState(await copyOf(node.dir))).toMatchObject({ snapshot: { index: 12 } });
 });
 
 it('keeps a corrupt segment whose entries no snapshot covers', async () => {

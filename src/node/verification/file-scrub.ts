@@ -33,7 +33,7 @@ export interface FileScrubOptions {
   remedy(): string;
 }
 
-interface Damage {
+interface Corruption {
   readonly file: NeededFile;
   /** Includes the file path. */
   readonly problem: string;
@@ -63,7 +63,7 @@ export class FileScrub {
 
   async pass(): Promise<void> {
     const { alarms, storage } = this.#options;
-    const found = await this.#confirmed(await this.#damageIn(await storage.neededFiles()));
+    const found = await this.#confirmed(await this.#findCorruption(await storage.neededFiles()));
     this.#report(found);
     const left = await this.#repair(found);
     this.#report(left);
@@ -91,11 +91,11 @@ export class FileScrub {
     return Math.max(everyMs, limits.pausePerPass * (performance.now() - startedMs));
   }
 
-  #report(damage: readonly Damage[]): void {
+  #report(corruptions: readonly Corruption[]): void {
     const { alarms, remedy } = this.#options;
     alarms.set(
       'damaged-file',
-      damage.map(({ file, problem }) => ({
+      corruptions.map(({ file, problem }) => ({
         subject: file.path,
         message: `a file needed to restart the node is corrupt: ${problem}`,
         remedy: `check the disk, its free space and the kernel log; ${remedy()}`,
@@ -107,7 +107,7 @@ export class FileScrub {
    * Resolves to the corruption that remains. Skips repair if any file is unrepairable, since the directory must then be
    * replaced.
    */
-  async #repair(found: readonly Damage[]): Promise<readonly Damage[]> {
+  async #repair(found: readonly Corruption[]): Promise<readonly Corruption[]> {
     const { storage, log, takeSnapshot } = this.#options;
     if (!found.every(({ file }) => file.isRenewable)) return found;
     let left = found;
@@ -119,16 +119,16 @@ export class FileScrub {
       });
       if (index === undefined) continue;
       await storage.renewLog(index);
-      left = await this.#damageIn(await this.#stillNeeded(left));
+      left = await this.#findCorruption(await this.#stillNeeded(left));
     }
     return left;
   }
 
   /** Rechecks suspect files, which may have changed while being read. Real corruption recurs at the same offset. */
-  async #confirmed(suspects: readonly Damage[]): Promise<Damage[]> {
+  async #confirmed(suspects: readonly Corruption[]): Promise<Corruption[]> {
     if (suspects.length === 0) return [];
     await this.#options.storage.whenWritten();
-    const again = await this.#damageIn(await this.#stillNeeded(suspects));
+    const again = await this.#findCorruption(await this.#stillNeeded(suspects));
     const needed = await this.#stillNeeded(again);
     return again.filter(
       ({ file, problem }) =>
@@ -137,18 +137,18 @@ export class FileScrub {
     );
   }
 
-  async #stillNeeded(damage: readonly Damage[]): Promise<NeededFile[]> {
+  async #stillNeeded(corruptions: readonly Corruption[]): Promise<NeededFile[]> {
     const files = await this.#options.storage.neededFiles();
-    return files.filter(({ path }) => damage.some(({ file }) => file.path === path));
+    return files.filter(({ path }) => corruptions.some(({ file }) => file.path === path));
   }
 
-  async #damageIn(files: readonly NeededFile[]): Promise<Damage[]> {
-    const found: Damage[] = [];
+  async #findCorruption(files: readonly NeededFile[]): Promise<Corruption[]> {
+    const found: Corruption[] = [];
     for (const file of files) {
       try {
         await file.verify(this.#reader);
       } catch (error) {
-        found.push({ file, problem: problemOf(file, error) });
+        found.push({ file, problem: describeCorruption(file, error) });
       }
     }
     return found;
@@ -156,11 +156,11 @@ export class FileScrub {
 }
 
 /** Describes the corruption, or rethrows the error if it is unrelated to the file's contents. */
-function problemOf({ path }: NeededFile, error: unknown): string {
-  const isOwn = error instanceof MokvError;
+function describeCorruption({ path }: NeededFile, error: unknown): string {
+  const isMokvError = error instanceof MokvError;
   // A CONFIG error also indicates corruption here: node.json now contains a different node name or an unknown format.
-  if (isOwn && (error.code === 'CORRUPT' || error.code === 'CONFIG')) return error.message;
-  const code = errnoCodeOf(isOwn ? error.cause : error) ?? '';
+  if (isMokvError && (error.code === 'CORRUPT' || error.code === 'CONFIG')) return error.message;
+  const code = errnoCodeOf(isMokvError ? error.cause : error) ?? '';
   if (!lossCodes.includes(code)) throw error;
   return `${path}: ${code === 'ENOENT' ? 'file is missing' : `cannot read file (${code})`}`;
 }

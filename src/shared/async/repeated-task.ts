@@ -3,7 +3,7 @@ export class RepeatedTask {
   readonly #run: () => Promise<number>;
   readonly #pauseMs: number;
   #timer: NodeJS.Timeout | undefined;
-  #begunAt = Number.NEGATIVE_INFINITY;
+  #startedAt = Number.NEGATIVE_INFINITY;
   #isRunning = false;
   #isDue = false;
   #isClosed = false;
@@ -28,7 +28,7 @@ export class RepeatedTask {
   soon(): void {
     if (this.#isDue) return;
     this.#isDue = true;
-    if (!this.#isRunning) this.after(this.#restMs);
+    if (!this.#isRunning) this.after(this.#remainingPauseMs);
   }
 
   close(): void {
@@ -36,16 +36,16 @@ export class RepeatedTask {
     clearTimeout(this.#timer);
   }
 
-  get #restMs(): number {
-    return Math.max(this.#begunAt + this.#pauseMs - performance.now(), 0);
+  get #remainingPauseMs(): number {
+    return Math.max(this.#startedAt + this.#pauseMs - performance.now(), 0);
   }
 
   async #begin(): Promise<void> {
-    this.#begunAt = performance.now();
+    this.#startedAt = performance.now();
     this.#isRunning = true;
     this.#isDue = false;
     const nextMs = await this.#run();
     this.#isRunning = false;
-    this.after(this.#isDue ? this.#restMs : nextMs);
+    this.after(this.#isDue ? this.#remainingPauseMs : nextMs);
   }
 }

@@ -5,6 +5,9 @@
 export const electionTimeouts = { defaultMs: 1000, msMax: 10_000 } as const;
 
 /** Scales a duration by the ratio of the election timeout to its default. A timeout of 0 means the default. */
-export function scaled(ms: number, { electionTimeoutMs }: { electionTimeoutMs: number }): number {
+export function scaleTimeout(
+  ms: number,
+  { electionTimeoutMs }: { electionTimeoutMs: number },
+): number {
   return ms * Math.max(electionTimeoutMs / electionTimeouts.defaultMs, 1);
 }

@@ -12,12 +12,12 @@ export const overload = 'overload';
 /** Error `reason`: the leader could not reach the node being added. */
 export const absentMember = 'absent-member';
 
-export function overloaded(message: string, hint: string): MokvError {
+export function overloadError(message: string, hint: string): MokvError {
   return new MokvError('RESOURCE_EXHAUSTED', message, { hint, metadata: { reason: overload } });
 }
 
 /** Creates the error for a leader-only call on another node. `leader` is undefined if there is no known leader. */
-export function notLeader(
+export function notLeaderError(
   leader: { readonly id: string; readonly address: string } | undefined,
 ): MokvError {
   if (leader === undefined) {
@@ -32,7 +32,7 @@ export function notLeader(
 }
 
 /** Creates the error for a call to a node whose data has diverged from the majority. */
-export function outvotedNode(id: string, metadata: Record<string, string> = {}): MokvError {
+export function divergedNodeError(id: string, metadata: Record<string, string> = {}): MokvError {
   return new MokvError('UNAVAILABLE', `the data on ${id} has diverged from the majority`, {
     hint: "use another server, and run 'mokv doctor' for repair steps",
     metadata,
@@ -40,7 +40,7 @@ export function outvotedNode(id: string, metadata: Record<string, string> = {}):
 }
 
 /** Creates the error for a call to a node that dropped its store to free memory for a snapshot. */
-export function loadingSnapshot(metadata: Record<string, string> = {}): MokvError {
+export function loadingSnapshotError(metadata: Record<string, string> = {}): MokvError {
   return new MokvError('UNAVAILABLE', 'this node is loading a snapshot', {
     hint: 'retry, or use another server',
     metadata,
@@ -48,20 +48,20 @@ export function loadingSnapshot(metadata: Record<string, string> = {}): MokvErro
 }
 
 /** Whether a call failed only because the node is not the leader. It had no effect and can be retried on the leader. */
-export function isForLeader(error: unknown): boolean {
-  return error instanceof MokvError && isLeaderRefusal(error);
+export function isNotLeaderError(error: unknown): boolean {
+  return error instanceof MokvError && isNotLeaderFailure(error);
 }
 
 /**
  * Whether the state machine returned this error. If so, an earlier attempt with the same request ID was not applied and
  * never will be.
  */
-export function isVerdict(code: string | null | undefined): boolean {
+export function isDefinitiveFailure(code: string | null | undefined): boolean {
   return code === 'CONDITION_FAILED' || code === 'NOT_FOUND' || code === 'ALREADY_EXISTS';
 }
 
-/** Like `isForLeader`, but for a failed operation in a batch. */
-export function isLeaderRefusal({
+/** Like `isNotLeaderError`, but for a failed operation in a batch. */
+export function isNotLeaderFailure({
   code,
   metadata,
 }: {
@@ -75,10 +75,10 @@ export function isLeaderRefusal({
  * Converts the error to OUTCOME_UNKNOWN if an import has already written some keys and the original code would imply
  * that nothing was written.
  */
-export function afterWrites(error: unknown, written: number): unknown {
+export function partialImportError(error: unknown, written: number): unknown {
   if (written === 0 || !(error instanceof MokvError)) return error;
   const isOverload = error.metadata.reason === overload;
-  if (!(isForLeader(error) || isOverload || error.code === 'UNAVAILABLE')) return error;
+  if (!(isNotLeaderError(error) || isOverload || error.code === 'UNAVAILABLE')) return error;
   return new MokvError('OUTCOME_UNKNOWN', `the import was interrupted: ${error.message}`, {
     hint: 'some keys were written; run the import again',
     cause: error,
@@ -86,8 +86,8 @@ export function afterWrites(error: unknown, written: number): unknown {
 }
 
 /** Creates the error for a feature that needs a higher cluster version. */
-export function notYet(unknown: string): MokvError {
-  return new MokvError('UNIMPLEMENTED', `not all cluster members support ${unknown}`, {
+export function clusterVersionError(feature: string): MokvError {
+  return new MokvError('UNIMPLEMENTED', `not all cluster members support ${feature}`, {
     hint: "nothing was written; upgrade all members to this version of mokv ('mokv status' shows their versions)",
   });
 }

@@ -47,7 +47,7 @@ export function countsAs(level: keyof typeof levels, state: MemberState): boolea
 }
 
 /** The leader's view of another member. */
-interface PeerFacts {
+interface PeerProgress {
   /** The Raft replication state: "probe", "pipeline" or "snapshot". */
   readonly state: string;
   readonly lastContactMs: number | undefined;
@@ -55,7 +55,7 @@ interface PeerFacts {
   readonly isCurrent: boolean;
 }
 
-export function peerState(peer: PeerFacts): MemberState {
+export function peerState(peer: PeerProgress): MemberState {
   if ((peer.lastContactMs ?? contactMsMax) >= contactMsMax) return 'unreachable';
   if (!peer.acceptsHeartbeats) return 'not-voting';
   if (peer.state === 'snapshot') return 'loading-snapshot';

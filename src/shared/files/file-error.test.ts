@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { fileErrorOf } from './file-error.ts';
+import { toFileError } from './file-error.ts';
 
-describe('fileErrorOf', () => {
+describe('toFileError', () => {
   it.each([
     ['EACCES', 'FILE_PERMISSION', 'permission denied'],
     ['EROFS', 'FILE_PERMISSION', 'permission denied'],
@@ -12,7 +12,7 @@ describe('fileErrorOf', () => {
     ['ENOSPC', 'DISK', 'disk full'],
   ])('calls %s %s', (errno, code, reason) => {
     const cause = Object.assign(new Error('disk full'), { code: errno });
-    expect(fileErrorOf(cause, 'read', '/a')).toMatchObject({
+    expect(toFileError(cause, 'read', '/a')).toMatchObject({
       code,
       message: `cannot read /a: ${reason}`,
       cause,

@@ -4,7 +4,7 @@ import { MokvError, messageOf } from '../errors.ts';
  * Converts a file system error to a user-facing error. `action` is a verb such as "read". A MokvError is returned
  * unchanged.
  */
-export function fileErrorOf(cause: unknown, action: string, path: string): MokvError {
+export function toFileError(cause: unknown, action: string, path: string): MokvError {
   if (cause instanceof MokvError) return cause;
   const failed = `cannot ${action} ${path}`;
   switch (errnoCodeOf(cause)) {
@@ -35,15 +35,15 @@ export function errnoCodeOf(error: unknown): string | undefined {
     : undefined;
 }
 
-/** Whether an error from `fileErrorOf` was caused by ENOENT. */
+/** Whether an error from `toFileError` was caused by ENOENT. */
 export function isMissingFile(error: unknown): error is MokvError {
   return error instanceof MokvError && errnoCodeOf(error.cause) === 'ENOENT';
 }
 
-/** For `catch`: throws the result of `fileErrorOf`. */
+/** For `catch`: throws the result of `toFileError`. */
 export function failedTo(action: string, path: string): (error: unknown) => never {
   return (error) => {
-    throw fileErrorOf(error, action, path);
+    throw toFileError(error, action, path);
   };
 }
 

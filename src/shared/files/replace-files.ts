@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, link, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { errnoCodeOf, failedTo, fileErrorOf } from './file-error.ts';
+import { errnoCodeOf, failedTo, toFileError } from './file-error.ts';
 
 export const privateMode = 0o600;
 
@@ -27,13 +27,13 @@ export interface Replacement {
 /**
  * Atomically replaces each file: writes and syncs a temporary file, renames it, and syncs the directory. All files are
  * written before any is renamed. Symbolic links are replaced, not followed. Issues one file operation at a time, as
- * `onSpareThread` requires. Errors are converted by `fileErrorOf`.
+ * `onSpareThread` requires. Errors are converted by `toFileError`.
  */
 export async function replaceFiles(...files: readonly Replacement[]): Promise<void> {
   const unfinished = new Map<string, Replacement>();
   try {
     for (const file of files) {
-      const temporary = temporaryOf(file);
+      const temporary = temporaryPath(file);
       unfinished.set(temporary, file);
       await write(temporary, file).catch(failedTo('write', file.path));
     }
@@ -52,12 +52,12 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
     await syncPath(directory).catch((error: unknown) => {
       // Ignore EINVAL, which means that the file system cannot fsync directories. A data directory on such a file
       // system is rejected when it is opened.
-      if (errnoCodeOf(error) !== 'EINVAL') throw fileErrorOf(error, 'write', directory);
+      if (errnoCodeOf(error) !== 'EINVAL') throw toFileError(error, 'write', directory);
     });
   }
 }
 
-function temporaryOf({ path, suffix }: Replacement): string {
+function temporaryPath({ path, suffix }: Replacement): string {
   if (suffix !== undefined) return `${path}${suffix}`;
   return join(dirname(path), `.${basename(path)}.${randomBytes(8).toString('hex')}.tmp`);
 }

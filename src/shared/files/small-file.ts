@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, promises, readSync, type Stats } from 'node:fs';
 import { MokvError } from '../errors.ts';
 import type { PemSource } from '../formats/pem.ts';
-import { fileErrorOf } from './file-error.ts';
+import { toFileError } from './file-error.ts';
 
 const limits = {
   /** Default file size limit. */
@@ -26,11 +26,11 @@ export async function readSmallFile(path: string, rules: FileRules = {}): Promis
   try {
     const flags = constants.O_RDONLY | (rules.isRegular ? constants.O_NONBLOCK : 0);
     handle = await promises.open(path, flags);
-    const content = new Content(path, await handle.stat(), rules);
-    while (!content.isWhole) content.add((await handle.read(content.room())).bytesRead);
+    const content = new ReadBuffer(path, await handle.stat(), rules);
+    while (!content.isComplete) content.add((await handle.read(content.freeSpace())).bytesRead);
     return content.file;
   } catch (error) {
-    throw fileErrorOf(error, 'read', path);
+    throw toFileError(error, 'read', path);
   } finally {
     await handle?.close();
   }
@@ -41,11 +41,11 @@ export function readSmallFileSync(path: string): SmallFile {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, 'r');
-    const content = new Content(path, fstatSync(descriptor), {});
-    while (!content.isWhole) content.add(readSync(descriptor, content.room()));
+    const content = new ReadBuffer(path, fstatSync(descriptor), {});
+    while (!content.isComplete) content.add(readSync(descriptor, content.freeSpace()));
     return content.file;
   } catch (error) {
-    throw fileErrorOf(error, 'read', path);
+    throw toFileError(error, 'read', path);
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
@@ -62,8 +62,8 @@ export async function readPemFile(path: string): Promise<PemSource> {
 }
 
 /** Accumulates file content and enforces the size limit while reading, because pipes and devices report no size. */
-class Content {
-  isWhole = false;
+class ReadBuffer {
+  isComplete = false;
   readonly #path: string;
   readonly #stats: Stats;
   readonly #bytesMax: number;
@@ -84,7 +84,7 @@ class Content {
   }
 
   /** Returns the unused part of the buffer, growing it if needed. */
-  room(): Buffer {
+  freeSpace(): Buffer {
     if (this.#length === this.#buffer.length) {
       this.#buffer = Buffer.concat([this.#buffer], Math.min(2 * this.#length, this.#bytesMax + 1));
     }
@@ -92,7 +92,7 @@ class Content {
   }
 
   add(bytesRead: number): void {
-    this.isWhole = bytesRead === 0;
+    this.isComplete = bytesRead === 0;
     this.#length += bytesRead;
     this.#check(this.#length);
   }

@@ -1,5 +1,5 @@
 import { MokvError } from '../errors.ts';
-import { isOtherSpelling, isSlip, nearestName } from '../text/nearest-name.ts';
+import { isOtherSpelling, isTypo, nearestName } from '../text/nearest-name.ts';
 import { quoted } from '../text/quoted.ts';
 
 /** Returns a description of the expected value, such as "a number", or undefined if the value is valid. */
@@ -16,7 +16,7 @@ export function checkFields(what: string, fields: unknown, checks: Checks): void
   for (const name in fields) {
     const check = Object.hasOwn(checks, name) ? checks[name] : undefined;
     const value = fields[name];
-    if (check === undefined) throw unknownField(what, name, Object.keys(checks));
+    if (check === undefined) throw unknownFieldError(what, name, Object.keys(checks));
     if (value === undefined) continue;
     const expected = check(value);
     if (expected !== undefined) throw mustBe(name, expected, value);
@@ -35,8 +35,10 @@ export function knownFields<Fields extends object>(
 ): Partial<Fields> {
   if (!isPlainObject(fields)) throw mustBe(what, 'an object', fields);
   for (const name in fields) {
-    const meant = Object.hasOwn(checks, name) ? undefined : meantField(fields, name, checks);
-    if (meant !== undefined) throw unknownField(what, name, [meant], meant);
+    const intended = Object.hasOwn(checks, name)
+      ? undefined
+      : findIntendedField(fields, name, checks);
+    if (intended !== undefined) throw unknownFieldError(what, name, [intended], intended);
   }
   const known: Partial<Fields> = {};
   for (const name in checks) {
@@ -53,7 +55,7 @@ export function knownFields<Fields extends object>(
  * Returns the known field that `written` is a misspelling of, if any. Skips fields that are already set, and similar
  * names whose value has the wrong type: a `tracer` object is not a typo for the `trace` function.
  */
-export function meantField(
+export function findIntendedField(
   fields: Readonly<Record<string, unknown>>,
   written: string,
   checks: Checks,
@@ -64,7 +66,7 @@ export function meantField(
     (name) =>
       isAbsent(fields[name]) &&
       (isOtherSpelling(written, name) ||
-        (isSlip(written, name) && checks[name]?.(value) === undefined)),
+        (isTypo(written, name) && checks[name]?.(value) === undefined)),
   );
 }
 
@@ -77,7 +79,9 @@ export function isAbsent(value: unknown): value is null | undefined {
  * secrets.
  */
 export function mustBe(name: string, expected: string, value: unknown, hint?: string): MokvError {
-  return new MokvError('USAGE', `${name} must be ${expected}, got ${kindOf(value)}`, { hint });
+  return new MokvError('USAGE', `${name} must be ${expected}, got ${describeType(value)}`, {
+    hint,
+  });
 }
 
 export const isBoolean: Check = (value) =>
@@ -111,7 +115,7 @@ export function isPlainObject(value: unknown): value is Readonly<Record<string, 
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function unknownField(
+function unknownFieldError(
   what: string,
   name: string,
   names: readonly string[],
@@ -122,7 +126,7 @@ function unknownField(
   });
 }
 
-function kindOf(value: unknown): string {
+function describeType(value: unknown): string {
   if (value === null || value === undefined || Number.isNaN(value)) return String(value);
   if (Array.isArray(value)) return 'an array';
   if (typeof value === 'object') return `an object (${value.constructor?.name ?? 'Object'})`;

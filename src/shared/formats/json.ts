@@ -2,7 +2,7 @@ import { limits } from '../keys/size-limits.ts';
 import { quoted } from '../text/quoted.ts';
 import { isPlainObject } from './check-fields.ts';
 import { JsonScanner } from './json-scanner.ts';
-import { halfCharacterIn } from './text.ts';
+import { describeUnpairedSurrogate } from './text.ts';
 
 /** Parses user-supplied JSON. @throws SyntaxError, including for unpaired surrogates, which JSON.parse accepts. */
 export function parseJson(text: string): unknown {
@@ -10,11 +10,11 @@ export function parseJson(text: string): unknown {
     throw new SyntaxError('unexpected Markdown code fence (```) in JSON');
   }
   // Use the reviver only when needed, since it makes parsing several times slower.
-  return JSON.parse(text, /\\ud[89a-f]/i.test(text) ? refuseHalfCharacter : undefined);
+  return JSON.parse(text, /\\ud[89a-f]/i.test(text) ? rejectUnpairedSurrogate : undefined);
 }
 
-function refuseHalfCharacter(name: string, value: unknown): unknown {
-  const defect = typeof value === 'string' ? halfCharacterIn(value) : undefined;
+function rejectUnpairedSurrogate(name: string, value: unknown): unknown {
+  const defect = typeof value === 'string' ? describeUnpairedSurrogate(value) : undefined;
   if (defect === undefined) return value;
   throw new SyntaxError(`${name}: ${defect}`);
 }
@@ -25,7 +25,7 @@ export function parseJsonRecord(text: string): Readonly<Record<string, unknown>>
   const record = parseJson(text);
   if (!isPlainObject(record)) throw new SyntaxError('expected a JSON object');
   // Cheap precheck: a duplicate is only possible if `":` occurs more often than there are fields.
-  if ((text.match(/"\s*:/g)?.length ?? 0) > Object.keys(record).length) refuseRepeatedField(text);
+  if ((text.match(/"\s*:/g)?.length ?? 0) > Object.keys(record).length) rejectDuplicateField(text);
   return record;
 }
 
@@ -38,7 +38,7 @@ function checkTokenCount(text: string): void {
   }
 }
 
-function refuseRepeatedField(text: string): void {
+function rejectDuplicateField(text: string): void {
   const names = new Set<string>();
   let depth = 0;
   let lastString = '';
@@ -107,11 +107,11 @@ function isContainer(value: unknown): value is Record<string, unknown> {
 }
 
 export function isJson(text: string): boolean {
-  return jsonOrNothing(text) !== undefined;
+  return tryParseJson(text) !== undefined;
 }
 
 /** Returns undefined for invalid JSON, such as a line truncated by a crash. */
-export function jsonOrNothing(text: string): unknown {
+export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -3,8 +3,8 @@ import { createSecureContext } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { createAuthority, issueIdentity } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
-import { trustedPemOf } from '../net/trusted-authorities.ts';
-import { certificatesIn, keyPairIn, privateKeyIn, tlsPemsOf } from './pem.ts';
+import { buildCaBundle } from '../net/trusted-authorities.ts';
+import { parseCertificates, parseKeyPair, parsePrivateKey, tlsPemsOf } from './pem.ts';
 
 const now = new Date();
 const ca = await createAuthority(builtInProfiles.ca, now);
@@ -16,7 +16,7 @@ const user = await issueIdentity(
 const chain = user.certificatePem + ca.certificatePem;
 const key = createPrivateKey(user.keyPem);
 const file = (content: string | Buffer) => ({ name: 'f', content });
-const pemsIn = (content: string | Buffer) => certificatesIn(file(content)).map(({ pem }) => pem);
+const pemsIn = (content: string | Buffer) => parseCertificates(file(content)).map(({ pem }) => pem);
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 
 describe('a certificate, its CA and its key', () => {
@@ -34,8 +34,8 @@ describe('a certificate, its CA and its key', () => {
     ['with the line breaks of JSON', (pem) => pem.replaceAll('\n', '\\n')],
   ])('are read from one file %s', (_, written) => {
     const source = file(written(chain + user.keyPem));
-    const trusted = trustedPemOf(certificatesIn(source).slice(1), Date.now());
-    const pems = { ...tlsPemsOf(keyPairIn(source, source)), ca: trusted };
+    const trusted = buildCaBundle(parseCertificates(source).slice(1), Date.now());
+    const pems = { ...tlsPemsOf(parseKeyPair(source, source)), ca: trusted };
     expect([pems.cert, pems.key, pems.ca].map(String)).toEqual([
       ...[chain, user.keyPem, ca.certificatePem],
     ]);
@@ -43,14 +43,14 @@ describe('a certificate, its CA and its key', () => {
   });
 
   it('are found in any order', () => {
-    const pair = keyPairIn(file(ca.certificatePem + user.certificatePem), file(user.keyPem));
+    const pair = parseKeyPair(file(ca.certificatePem + user.certificatePem), file(user.keyPem));
     expect(pair.chain.map(({ pem }) => pem).join('')).toBe(chain);
   });
 
   it('must belong together', () => {
-    expect(() => keyPairIn(file(user.certificatePem), { name: 'k', content: ca.keyPem })).toThrow(
-      'key k does not match certificate f',
-    );
+    expect(() =>
+      parseKeyPair(file(user.certificatePem), { name: 'k', content: ca.keyPem }),
+    ).toThrow('key k does not match certificate f');
   });
 });
 
@@ -99,5 +99,5 @@ it.each([
   ['f contains no private key, only CERTIFICATE', chain],
   ['f:1: malformed private key', user.keyPem.replace(/\n.{8}/, '\n')],
 ])('a key is rejected with: %s', (message, content) => {
-  expect(() => privateKeyIn(file(content))).toThrow(message);
+  expect(() => parsePrivateKey(file(content))).toThrow(message);
 });

@@ -22,23 +22,24 @@ export interface PemBlock {
  * @throws CONFIG for an incomplete block, since skipping it would silently drop a certificate.
  */
 export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
-  const text = linesOf(content)
+  const text = splitLines(content)
     .map((line) => (/^\s*#/.test(line) ? '' : line))
     .join('\n');
   // Concatenating files without a trailing newline puts END and BEGIN on the same line.
   const parts = text.split(/-----(BEGIN|END) ([A-Z0-9 ]+)-----/);
   const blocks: PemBlock[] = [];
   let line = 1;
-  const wrong = (what: string) => new MokvError('CONFIG', `${name}:${line}: ${what}`);
+  const syntaxError = (what: string) => new MokvError('CONFIG', `${name}:${line}: ${what}`);
   for (let at = 0; at + 1 < parts.length; at += 6) {
     const [before = '', begin, label = '', body = '', end, endLabel] = parts.slice(at, at + 6);
     const linesBefore = before.split('\n');
     line += linesBefore.length - 1;
-    if (begin !== 'BEGIN') throw wrong(`the ${label} block has no BEGIN line`);
-    if (end !== 'END' || endLabel !== label) throw wrong(`the ${label} block has no END line`);
+    if (begin !== 'BEGIN') throw syntaxError(`the ${label} block has no BEGIN line`);
+    if (end !== 'END' || endLabel !== label)
+      throw syntaxError(`the ${label} block has no END line`);
     // Text before BEGIN may be an attempt to comment out the block, e.g. with //.
     if (linesBefore.at(-1)?.replace(escapedLineEnds, '').trim()) {
-      throw wrong(`unexpected text before BEGIN ${label}`);
+      throw syntaxError(`unexpected text before BEGIN ${label}`);
     }
     blocks.push({ label, body, line });
     line += body.split('\n').length - 1;
@@ -49,7 +50,7 @@ export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
 const escapedLineEnds = /\\[rn]/g;
 
 /** PEM is ASCII, so stripping NUL bytes decodes UTF-16, even in a file with mixed encodings. */
-function linesOf(content: string | Buffer): string[] {
+function splitLines(content: string | Buffer): string[] {
   const text = typeof content === 'string' ? content : content.toString('latin1');
   return text
     .replaceAll('\0', '')
@@ -58,7 +59,7 @@ function linesOf(content: string | Buffer): string[] {
 }
 
 /** Decodes a block. Accepts spaces (from shell variables) or literal `\n` (from JSON) in place of line breaks. */
-export function derOf({ body }: PemBlock): Buffer {
+export function decodePemBlock({ body }: PemBlock): Buffer {
   return Buffer.from(body.replace(escapedLineEnds, ''), 'base64');
 }
 
@@ -85,28 +86,31 @@ export interface PemCertificate {
 type Certificates = readonly [PemCertificate, ...PemCertificate[]];
 
 /** Parses the certificates in a PEM or DER file. @throws CONFIG if one is malformed or there are none. */
-export function certificatesIn(source: PemSource): Certificates {
+export function parseCertificates(source: PemSource): Certificates {
   const { name, content } = source;
   const blocks = parsePem(source);
   const [first, ...others] = blocks
     .filter(({ label }) => /^(?:TRUSTED |X509 )?CERTIFICATE$/.test(label))
     .map((block) => {
-      const pem = formatPem(block.label, derOf(block));
-      const damaged = `${name}:${block.line}: malformed certificate`;
+      const pem = formatPem(block.label, decodePemBlock(block));
+      const malformed = `${name}:${block.line}: malformed certificate`;
       return {
-        certificate: parsed(() => new X509Certificate(pem), damaged),
+        certificate: parseOrThrow(() => new X509Certificate(pem), malformed),
         pem,
         line: block.line,
       };
     });
   if (first !== undefined) return [first, ...others];
-  if (!isDer(content)) throw holdsNo('certificate', source, blocks);
-  const certificate = parsed(() => new X509Certificate(content), ...notPem('certificate', name));
+  if (!isDer(content)) throw missingBlockError('certificate', source, blocks);
+  const certificate = parseOrThrow(
+    () => new X509Certificate(content),
+    ...notPem('certificate', name),
+  );
   return [{ certificate, pem: certificate.toString(), line: 1 }];
 }
 
 /** Parses the first private key in a PEM file. @throws CONFIG if it is missing, malformed or encrypted. */
-export function privateKeyIn(source: PemSource): KeyObject {
+export function parsePrivateKey(source: PemSource): KeyObject {
   const { name, content } = source;
   const blocks = parsePem(source);
   const block = blocks.find(isPrivateKey);
@@ -115,7 +119,7 @@ export function privateKeyIn(source: PemSource): KeyObject {
     throw new MokvError('CONFIG', message, { hint });
   }
   if (block === undefined || block.label === 'OPENSSH PRIVATE KEY') {
-    throw holdsNo('private key', source, blocks);
+    throw missingBlockError('private key', source, blocks);
   }
   if (block.label === 'ENCRYPTED PRIVATE KEY' || /Proc-Type:.*ENCRYPTED/.test(block.body)) {
     throw new MokvError(
@@ -126,8 +130,11 @@ export function privateKeyIn(source: PemSource): KeyObject {
       },
     );
   }
-  const damaged = `${name}:${block.line}: malformed private key`;
-  return parsed(() => createPrivateKey(formatPem(block.label, derOf(block))), damaged);
+  const malformed = `${name}:${block.line}: malformed private key`;
+  return parseOrThrow(
+    () => createPrivateKey(formatPem(block.label, decodePemBlock(block))),
+    malformed,
+  );
 }
 
 export function isPrivateKey({ label }: PemBlock): boolean {
@@ -141,9 +148,9 @@ export interface KeyPair {
 }
 
 /** Parses a certificate and its key, which may share a file. @throws CONFIG if they don't match. */
-export function keyPairIn(certificates: PemSource, privateKey: PemSource): KeyPair {
-  const all = certificatesIn(certificates);
-  const key = privateKeyIn(privateKey);
+export function parseKeyPair(certificates: PemSource, privateKey: PemSource): KeyPair {
+  const all = parseCertificates(certificates);
+  const key = parsePrivateKey(privateKey);
   const own = all.find(({ certificate }) => certificate.checkPrivateKey(key));
   if (own !== undefined) return { chain: [own, ...all.filter((one) => one !== own)], key };
   throw new MokvError(
@@ -164,23 +171,23 @@ export function tlsPemsOf({ chain, key }: KeyPair): Readonly<Record<'cert' | 'ke
 }
 
 /** @throws CONFIG if OpenSSL rejects the credentials, e.g. because the key is too short. */
-export function secureContextOf(options: SecureContextOptions, certFile: string): SecureContext {
+export function buildSecureContext(options: SecureContextOptions, certFile: string): SecureContext {
   try {
     return createSecureContext(options);
   } catch (error) {
-    throw unusable(`TLS cannot use ${certFile}: ${messageOf(error)}`, error);
+    throw configError(`TLS cannot use ${certFile}: ${messageOf(error)}`, error);
   }
 }
 
-function parsed<Parsed>(parse: () => Parsed, message: string, hint?: string): Parsed {
+function parseOrThrow<Parsed>(parse: () => Parsed, message: string, hint?: string): Parsed {
   try {
     return parse();
   } catch (error) {
-    throw unusable(message, error, hint);
+    throw configError(message, error, hint);
   }
 }
 
-function unusable(message: string, cause: unknown, hint?: string): MokvError {
+function configError(message: string, cause: unknown, hint?: string): MokvError {
   return new MokvError('CONFIG', message, { hint, cause });
 }
 
@@ -192,12 +199,12 @@ function notPem(what: string, name: string): [message: string, hint: string] {
 }
 
 /** Describes what the file contains instead, without quoting it, since it may be a secret. */
-function holdsNo(
+function missingBlockError(
   what: 'certificate' | 'private key',
   { name, content }: PemSource,
   blocks: readonly PemBlock[],
 ): MokvError {
-  const text = linesOf(content).join('').trim();
+  const text = splitLines(content).join('').trim();
   const labels = [...new Set(blocks.map(({ label }) => label))].join(' and ');
   const missing = (why: string, hint = `expected a -----BEGIN ${what.toUpperCase()}----- line`) =>
     new MokvError('CONFIG', `${name} contains no ${what}${why}`, { hint });

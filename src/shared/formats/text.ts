@@ -40,12 +40,12 @@ export async function* decodeLines(
 ): AsyncGenerator<readonly string[], void, void> {
   const decoder = new LineDecoder(source);
   for await (const chunk of chunks) {
-    yield* together(decoder.lines(typeof chunk === 'string' ? Buffer.from(chunk) : chunk, false));
+    yield* batchLines(decoder.lines(typeof chunk === 'string' ? Buffer.from(chunk) : chunk, false));
   }
-  yield* together(decoder.lines(new Uint8Array(0), true));
+  yield* batchLines(decoder.lines(new Uint8Array(0), true));
 }
 
-function* together(lines: Iterable<string>): Generator<readonly string[], void, void> {
+function* batchLines(lines: Iterable<string>): Generator<readonly string[], void, void> {
   const taken: string[] = [];
   try {
     for (const line of lines) taken.push(line);
@@ -65,7 +65,7 @@ class LineDecoder {
   #head: Uint8Array = new Uint8Array(0);
   /** `lenient` produces the text, with U+FFFD for invalid bytes. `strict` only detects whether there were any. */
   #decoders: Readonly<Record<'lenient' | 'strict', TextDecoder>> | undefined;
-  #hasWrongBytes = false;
+  #hasInvalidBytes = false;
   #rest = '';
   #number = 1;
   #isWithinLine = false;
@@ -84,7 +84,7 @@ class LineDecoder {
       yield this.#checked(line);
     }
     if (this.#rest.length > limits.lineCharsMax) {
-      throw this.#wrong(`the line is longer than ${limits.lineCharsMax} characters`);
+      throw this.#lineError(`the line is longer than ${limits.lineCharsMax} characters`);
     }
     const isPiece = this.#source.isInPieces && this.#rest.length > limits.pieceChars;
     if (isLast ? this.#rest === '' : !isPiece || this.#rest.endsWith('\r')) return;
@@ -101,17 +101,20 @@ class LineDecoder {
         return '';
       }
       if (bytes[0] === 0x1f && bytes[1] === 0x8b) {
-        throw this.#wrong('the input is gzip-compressed', "decompress it with 'gunzip' or 'zcat'");
+        throw this.#lineError(
+          'the input is gzip-compressed',
+          "decompress it with 'gunzip' or 'zcat'",
+        );
       }
-      refuseDatabaseOfEtcd(bytes, this.#source);
-      const encoding = encodingOf(bytes);
+      rejectEtcdDatabase(bytes, this.#source);
+      const encoding = detectEncoding(bytes);
       const strict = new TextDecoder(encoding, { fatal: true });
       this.#decoders = { lenient: new TextDecoder(encoding), strict };
     }
     try {
       this.#decoders.strict.decode(bytes, { stream: !isLast });
     } catch {
-      this.#hasWrongBytes = true;
+      this.#hasInvalidBytes = true;
     }
     return this.#decoders.lenient.decode(bytes, { stream: !isLast });
   }
@@ -120,20 +123,23 @@ class LineDecoder {
     // Concatenated files can have a BOM at the start of any line.
     const line = text.startsWith('\uFEFF') && !this.#isWithinLine ? text.slice(1) : text;
     const encoding = this.#decoders?.strict.encoding === 'utf-8' ? 'UTF-8' : 'UTF-16';
-    const isWrong = this.#hasWrongBytes && line.includes('\uFFFD');
-    if (isWrong && (this.#source.isVerbatim || !/^\s*#/.test(line))) {
-      throw this.#wrong(`the line is not valid ${encoding}`, encodingHint);
+    const isInvalid = this.#hasInvalidBytes && line.includes('\uFFFD');
+    if (isInvalid && (this.#source.isVerbatim || !/^\s*#/.test(line))) {
+      throw this.#lineError(`the line is not valid ${encoding}`, encodingHint);
     }
     // Windows PowerShell's >> appends UTF-16 regardless of the file's encoding.
     if (/^[^\0]?\0[^\0]?\0/.test(line)) {
-      throw this.#wrong(`the line contains NUL bytes and is not ${encoding} text`, encodingHint);
+      throw this.#lineError(
+        `the line contains NUL bytes and is not ${encoding} text`,
+        encodingHint,
+      );
     }
     this.#isWithinLine = !line.endsWith('\n') && !line.endsWith('\r');
     if (!this.#isWithinLine) this.#number += 1;
     return line;
   }
 
-  #wrong(what: string, hint?: string): MokvError {
+  #lineError(what: string, hint?: string): MokvError {
     const { name, code } = this.#source;
     return new MokvError(code, `${name}:${this.#number}: ${what}`, { hint });
   }
@@ -143,7 +149,7 @@ class LineDecoder {
 const boltMagic = { offset: 16, bytes: Buffer.from([0xed, 0xda, 0x0c, 0xed]) } as const;
 
 /** Throws if `head` is the start of an etcd database (`etcdctl snapshot save` output or `member/snap/db`). */
-export function refuseDatabaseOfEtcd(
+export function rejectEtcdDatabase(
   head: Uint8Array,
   { name, code }: { readonly name: string; readonly code: ErrorCode },
 ): void {
@@ -164,7 +170,7 @@ const encodingHint =
 /**
  * Detects the encoding from the BOM or, failing that, from the NUL byte of a leading ASCII character (YAML 1.2 §5.2).
  */
-export function encodingOf([first, second]: Uint8Array): string {
+export function detectEncoding([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
   return 'utf-8';
@@ -174,19 +180,19 @@ export function encodingOf([first, second]: Uint8Array): string {
  * Returns an error message if the string has an unpaired surrogate, e.g. from a truncated emoji in JSON or YAML.
  * Encoding it as UTF-8 would silently store U+FFFD.
  */
-export function halfCharacterIn(text: string): string | undefined {
+export function describeUnpairedSurrogate(text: string): string | undefined {
   if (text.isWellFormed()) return undefined;
   const half = /\p{Surrogate}/u.exec(text)?.[0].charCodeAt(0).toString(16);
   return `\\u${half} is an unpaired surrogate; the text may have been truncated mid-character`;
 }
 
 /** A 1-based line and column. */
-export interface TextPlace {
+export interface TextPosition {
   readonly line: number;
   readonly col: number;
 }
 
-export function placeIn(text: string, offset: number): TextPlace {
+export function positionAt(text: string, offset: number): TextPosition {
   let line = 1;
   let start = 0;
   for (let at = text.indexOf('\n'); at !== -1 && at < offset; at = text.indexOf('\n', start)) {

@@ -14,7 +14,7 @@ import {
 import { MokvError } from '../errors.ts';
 import { invariant } from '../invariant.ts';
 import { limits as sizes } from '../keys/size-limits.ts';
-import { halfCharacterIn, placeIn, type TextPlace } from './text.ts';
+import { describeUnpairedSurrogate, positionAt, type TextPosition } from './text.ts';
 
 const limits = {
   /** Limits memory use: the syntax tree takes a few hundred bytes per token. */
@@ -27,23 +27,23 @@ const limits = {
 
 export interface ParsedYaml {
   readonly document: Document.Parsed;
-  readonly placeOf: (offset: number | undefined) => TextPlace;
+  readonly positionOf: (offset: number | undefined) => TextPosition;
 }
 
 type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
-type ErrorFactory = (place: TextPlace, what: string) => MokvError;
+type ErrorFactory = (place: TextPosition, what: string) => MokvError;
 type Fail = (offset: number | undefined, what: string) => MokvError;
 
 /** Parses a single YAML or JSON document. Throws the first error, built by the given factory. */
 export function parseYamlDocument(
   text: string,
   options: YamlOptions,
-  wrong: ErrorFactory,
+  createError: ErrorFactory,
 ): ParsedYaml {
-  const [first, second] = parseYamlStream(text, options, wrong);
+  const [first, second] = parseYamlStream(text, options, createError);
   if (second === undefined) return first;
-  throw wrong(
-    second.placeOf(second.document.range[0]),
+  throw createError(
+    second.positionOf(second.document.range[0]),
     'expected a single document, found a second one',
   );
 }
@@ -52,25 +52,25 @@ export function parseYamlDocument(
 export function parseYamlStream(
   text: string,
   options: YamlOptions,
-  wrong: ErrorFactory,
+  createError: ErrorFactory,
 ): [ParsedYaml, ...ParsedYaml[]] {
-  const placeOf = (offset: number | undefined): TextPlace => placeIn(text, offset ?? 0);
-  const fail: Fail = (offset, what) => wrong(placeOf(offset), what);
+  const positionOf = (offset: number | undefined): TextPosition => positionAt(text, offset ?? 0);
+  const fail: Fail = (offset, what) => createError(positionOf(offset), what);
   checkSize(text, fail);
   const composer = new Composer({ ...options, logLevel: 'error' });
   const parsed: ParsedYaml[] = [];
   let empty: ParsedYaml | undefined;
-  for (const document of composer.compose(tokensOf(text, fail), true, text.length)) {
+  for (const document of composer.compose(parseTokens(text, fail), true, text.length)) {
     if (isEmpty(document)) {
-      empty ??= { document, placeOf };
+      empty ??= { document, positionOf };
       continue;
     }
     const isSuspect =
       document.errors.length > 0 || (parsed.length === 0 && isScalar(document.contents));
     const mistake =
-      (isSuspect ? syntaxMistakeIn(document, text) : undefined) ?? scalarMistakeIn(document);
+      (isSuspect ? findSyntaxError(document, text) : undefined) ?? findScalarError(document);
     if (mistake !== undefined) throw fail(mistake.offset, mistake.what);
-    parsed.push({ document, placeOf });
+    parsed.push({ document, positionOf });
   }
   const [first = empty, ...others] = parsed;
   invariant(first !== undefined, 'the composer yields at least one document');
@@ -126,7 +126,7 @@ function exceededLimit(tokens: number, values: number, tokenChars: number): stri
 }
 
 /** Like `Parser.parse`, but limits the depth and stops at the first error. */
-function* tokensOf(text: string, fail: Fail): Generator<CST.Token, void, void> {
+function* parseTokens(text: string, fail: Fail): Generator<CST.Token, void, void> {
   const parser = new Parser();
   for (const lexeme of new Lexer().lex(text)) {
     for (const token of parser.next(lexeme)) {
@@ -140,7 +140,7 @@ function* tokensOf(text: string, fail: Fail): Generator<CST.Token, void, void> {
   yield* parser.end();
 }
 
-interface Mistake {
+interface ParseProblem {
   readonly offset: number | undefined;
   readonly what: string;
 }
@@ -148,7 +148,7 @@ interface Mistake {
 const noBreakSpace = 'found a no-break space (U+00A0) where YAML requires a regular space';
 
 /** Common mistakes from pasting web content or other formats, for which the parser's own error is misleading. */
-const pasted = [
+const commonMistakes = [
   { pattern: /^```/m, what: 'unexpected Markdown code fence (```) in YAML' },
   { pattern: /\u00A0(?<=^[ -]*(?:[^\s#:]+:)?.)/m, what: noBreakSpace },
   {
@@ -160,29 +160,29 @@ const pasted = [
 ] as const;
 
 /** Replacements for parser messages that mention library options. */
-const ownWords: Partial<Record<ErrorCode, string>> = {
+const messageOverrides: Partial<Record<ErrorCode, string>> = {
   NON_STRING_KEY: 'keys must be strings; quote any key that starts with ! * [ or {',
 };
 
-function syntaxMistakeIn({ errors }: Document.Parsed, text: string): Mistake | undefined {
+function findSyntaxError({ errors }: Document.Parsed, text: string): ParseProblem | undefined {
   const [error] = errors;
-  const [first] = pasted
+  const [first] = commonMistakes
     .map(({ pattern, what }) => ({ offset: text.search(pattern), what }))
     .filter(({ offset }) => offset !== -1)
     .sort((a, b) => a.offset - b.offset);
   if (first !== undefined) return first;
   if (error === undefined) return undefined;
   const [message = ''] = error.message.split('\n', 1);
-  return { offset: error.pos[0], what: ownWords[error.code] ?? message };
+  return { offset: error.pos[0], what: messageOverrides[error.code] ?? message };
 }
 
-function scalarMistakeIn(document: Document.Parsed): Mistake | undefined {
-  let mistake: Mistake | undefined;
+function findScalarError(document: Document.Parsed): ParseProblem | undefined {
+  let mistake: ParseProblem | undefined;
   visit(document, {
     Scalar: (role, { value, type, range }) => {
       if (typeof value !== 'string') return undefined;
       const isPadded = role === 'key' && type === 'PLAIN' && /^\u00A0|\u00A0$/.test(value);
-      const what = isPadded ? noBreakSpace : halfCharacterIn(value);
+      const what = isPadded ? noBreakSpace : describeUnpairedSurrogate(value);
       if (what === undefined) return undefined;
       mistake = { offset: range?.[0], what };
       return visit.BREAK;

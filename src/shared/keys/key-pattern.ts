@@ -19,7 +19,7 @@ export function compilePattern(
 ): (key: string) => boolean {
   const sources = [''];
   for (const token of pattern.matchAll(tokens)) {
-    sources.push(token[0] === '*' ? '' : `${sources.pop()}${sourceOf(token)}`);
+    sources.push(token[0] === '*' ? '' : `${sources.pop()}${toRegExpSource(token)}`);
   }
   const parts = sources.flatMap((source, at) => {
     if (source === '' && sources.length > 1) return [];
@@ -76,13 +76,13 @@ export function hasShellNegation(pattern: string): boolean {
 }
 
 /** Translates a single-character token to regular expression source. */
-function sourceOf({ 0: token, groups = {} }: RegExpExecArray): string {
+function toRegExpSource({ 0: token, groups = {} }: RegExpExecArray): string {
   const { not, set, escaped } = groups;
-  if (set === undefined) return token === '?' ? '.' : escapeOf(codeOf(escaped ?? token));
+  if (set === undefined) return token === '?' ? '.' : escapeCodePoint(codeOf(escaped ?? token));
   const members = [...set.matchAll(membersOfSet)].map(([, from = '', to]) =>
     [codeOf(from), codeOf(to ?? from)]
       .sort((one, other) => one - other)
-      .map(escapeOf)
+      .map(escapeCodePoint)
       .join('-'),
   );
   return `[${not}${members.join('')}]`;
@@ -92,6 +92,6 @@ function codeOf(character: string): number {
   return character.codePointAt(0) ?? 0;
 }
 
-function escapeOf(code: number): string {
+function escapeCodePoint(code: number): string {
   return `\\u{${code.toString(16)}}`;
 }

@@ -9,7 +9,7 @@ export const stringBytesMax = 2047;
 export type StoredBytes = ByteString | Buffer;
 
 /** Returns a slice. A long slice shares memory with its source and keeps all of it alive. */
-export function partOf(bytes: StoredBytes, start: number, end: number): StoredBytes {
+export function sliceStored(bytes: StoredBytes, start: number, end: number): StoredBytes {
   if (typeof bytes === 'string') return bytes.slice(start, end) as ByteString;
   return end - start > stringBytesMax
     ? bytes.subarray(start, end)
@@ -17,7 +17,7 @@ export function partOf(bytes: StoredBytes, start: number, end: number): StoredBy
 }
 
 /** Copies a slice for long-term storage, bypassing Node's shared buffer pool. */
-export function copyOfPart(bytes: Buffer, start: number, end: number): StoredBytes {
+export function copySlice(bytes: Buffer, start: number, end: number): StoredBytes {
   if (end - start <= stringBytesMax) return bytes.toString('latin1', start, end) as ByteString;
   const copy = Buffer.allocUnsafeSlow(end - start);
   bytes.copy(copy, 0, start, end);

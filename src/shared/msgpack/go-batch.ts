@@ -7,7 +7,7 @@ const writesMax = 1000;
  * little-endian counts and lengths. A regular entry cannot be mistaken for a batch, because a batch's second byte would
  * be the tag of protobuf field 0, which is invalid.
  */
-export function keysOfGoBatch(data: Uint8Array): Buffer[] | undefined {
+export function parseGoBatchKeys(data: Uint8Array): Buffer[] | undefined {
   const entry = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   const numberAt = (at: number) => (at + 4 <= entry.length ? entry.readUInt32LE(at) : Number.NaN);
   const count = numberAt(0);

@@ -200,11 +200,11 @@ export class Reader {
       if (byte > 0x7f) return undefined;
       hash = (Math.imul(hash, 31) + byte) | 0;
     }
-    const place = hash & (knownTexts.length - 1);
-    const known = knownTexts[place] ?? '';
+    const slot = hash & (internedStrings.length - 1);
+    const known = internedStrings[slot] ?? '';
     if (known.length === end - start && this.#isText(start, known)) return known;
     const text = this.#bytes.toString('latin1', start, end);
-    knownTexts[place] = text;
+    internedStrings[slot] = text;
     return text;
   }
 
@@ -228,7 +228,7 @@ export class Reader {
  * Intern table for strings of up to 31 bytes. The same names and addresses recur in every message, and comparing is
  * several times faster than allocating.
  */
-const knownTexts = new Array<string>(256).fill('');
+const internedStrings = new Array<string>(256).fill('');
 
 function safe(value: bigint): number {
   const number = Number(value);

@@ -44,7 +44,7 @@ export class ValueScanner {
         if (this.#skip > 0) return undefined;
       }
       if (this.#left === 0 && this.#closeFinished()) {
-        this.#startAgain();
+        this.#reset();
         return offset;
       }
       const byte = chunk[offset];
@@ -54,7 +54,7 @@ export class ValueScanner {
     }
   }
 
-  #startAgain(): void {
+  #reset(): void {
     this.#consumed = 0;
     this.#values = 1;
     this.#left = 1;

@@ -35,16 +35,21 @@ export function notAfterOf({ validTo }: X509Certificate): Date {
 }
 
 /** Whether a certificate is in its last 14 days or the last fifth of its lifetime, whichever is shorter. */
-export function endsSoon({ validFromMs, expiryMs }: Validity, nowMs: number): boolean {
+export function expiresSoon({ validFromMs, expiryMs }: Validity, nowMs: number): boolean {
   const shareMs = (expiryMs - validFromMs) * limits.warningShare;
   return expiryMs - nowMs < Math.min(limits.warningMsMax, shareMs);
 }
 
 /** The remote certificate as reported by TLS. Empty if none was presented. */
-type Shown = Partial<Pick<PeerCertificate, 'subject' | 'issuer' | 'valid_from' | 'valid_to'>>;
+type PresentedCertificate = Partial<
+  Pick<PeerCertificate, 'subject' | 'issuer' | 'valid_from' | 'valid_to'>
+>;
 
 /** Returns an error message if the certificate is expired or not yet valid at `nowMs`. */
-export function timeDefectOf(certificate: Shown, nowMs: number): string | undefined {
+export function describeValidityError(
+  certificate: PresentedCertificate,
+  nowMs: number,
+): string | undefined {
   const from = new Date(certificate.valid_from ?? Number.NaN);
   const to = new Date(certificate.valid_to ?? Number.NaN);
   if (nowMs > to.getTime()) return `${nameOf(certificate)} expired on ${to.toISOString()}`;
@@ -53,29 +58,33 @@ export function timeDefectOf(certificate: Shown, nowMs: number): string | undefi
 }
 
 /** Translates an OpenSSL verification error code to a readable message. */
-export function defectOf(certificate: Shown, code: string, nowMs: number): string {
+export function describeVerifyError(
+  certificate: PresentedCertificate,
+  code: string,
+  nowMs: number,
+): string {
   const name = nameOf(certificate);
-  if (isOfForeignAuthority(code)) {
+  if (isUntrustedIssuer(code)) {
     const issuer = certificate.issuer?.CN;
     const authority = issuer === undefined ? 'a CA' : `a CA named ${quoted(`${issuer}`)}`;
     return `${name} was issued by ${authority} that is not trusted`;
   }
   if (code === 'INVALID_PURPOSE') return `${name} is not valid for this key usage`;
-  if (!isOfWrongTime(code)) return `${name} failed verification (${code})`;
+  if (!isValidityError(code)) return `${name} failed verification (${code})`;
   const state = code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet';
   const subject = certificate.subject === undefined ? name : `a CA in the chain of ${name}`;
-  return timeDefectOf(certificate, nowMs) ?? `${subject} ${state}`;
+  return describeValidityError(certificate, nowMs) ?? `${subject} ${state}`;
 }
 
-export function isOfWrongTime(code: string): boolean {
+export function isValidityError(code: string): boolean {
   return code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID';
 }
 
-function isOfForeignAuthority(code: string): boolean {
+function isUntrustedIssuer(code: string): boolean {
   return /^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED|^CERT_SIGNATURE_FAILURE/.test(code);
 }
 
-function nameOf({ subject }: Shown): string {
+function nameOf({ subject }: PresentedCertificate): string {
   const name = subject?.CN;
   return name === undefined ? 'the certificate' : `the certificate for ${quoted(`${name}`)}`;
 }

@@ -54,7 +54,7 @@ export function isHost(text: string): boolean {
 }
 
 /** Whether the host is a wildcard address (0.0.0.0 or ::), which is for listening only. */
-export function isEveryAddress(host: string): boolean {
+export function isWildcardAddress(host: string): boolean {
   const plain = host.replace(/^::ffff:/i, '');
   return plain === '0.0.0.0' || (isIPv6(plain) && /^[0:]+$/.test(plain));
 }

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../errors.ts';
 import { readSmallText } from '../files/small-file.ts';
-import { certificatesIn } from '../formats/pem.ts';
-import { trustedPemOf } from './trusted-authorities.ts';
+import { parseCertificates } from '../formats/pem.ts';
+import { buildCaBundle } from './trusted-authorities.ts';
 
 const limits = { callMs: 5000 } as const;
 
@@ -48,14 +48,14 @@ export function inClusterApi(): KubernetesApi {
   const server = { host, port };
   return {
     get: async (object) => {
-      const answer = await call(server, object, { method: 'GET', query: '' });
-      return answer.status === 404 ? undefined : JSON.parse(bodyOf(answer, object));
+      const response = await call(server, object, { method: 'GET', query: '' });
+      return response.status === 404 ? undefined : JSON.parse(bodyOrThrow(response, object));
     },
     apply: async (object, fields, { fieldManager, force }) => {
       const { apiVersion, kind, name } = object;
       const query = `?${new URLSearchParams({ fieldManager, force: String(force) })}`;
       const body = JSON.stringify({ apiVersion, kind, metadata: { name }, ...fields });
-      bodyOf(await call(server, object, { method: 'PATCH', query, body }), object);
+      bodyOrThrow(await call(server, object, { method: 'PATCH', query, body }), object);
     },
   };
 }
@@ -65,7 +65,7 @@ interface Server {
   readonly port: string;
 }
 
-interface Answer {
+interface ApiResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -75,12 +75,12 @@ async function call(
   { host, port }: Server,
   { apiVersion, kind, name }: ObjectName,
   { method, query, body }: { method: string; query: string; body?: string },
-): Promise<Answer> {
+): Promise<ApiResponse> {
   try {
     const [content = '', token, namespace] = await Promise.all(
       ['ca.crt', 'token', 'namespace'].map((file) => readSmallText(join(accountDirectory, file))),
     );
-    const ca = trustedPemOf(certificatesIn({ name: 'ca.crt', content }), Date.now());
+    const ca = buildCaBundle(parseCertificates({ name: 'ca.crt', content }), Date.now());
     const group = apiVersion.includes('/') ? 'apis' : 'api';
     const path = `/${group}/${apiVersion}/namespaces/${namespace}/${kind.toLowerCase()}s/${encodeURIComponent(name)}${query}`;
     const headers = {
@@ -95,18 +95,18 @@ async function call(
     });
     return { status: response.statusCode ?? 0, body: await text(response) };
   } catch (error) {
-    throw unanswered(host, error);
+    throw unreachableError(host, error);
   }
 }
 
-function unanswered(host: string, cause: unknown): MokvError {
+function unreachableError(host: string, cause: unknown): MokvError {
   return new MokvError('UNAVAILABLE', `cannot reach the Kubernetes API: ${messageOf(cause)}`, {
     hint: `the pod needs its service account token and network access to the API server at ${host}`,
     cause,
   });
 }
 
-function bodyOf({ status, body }: Answer, { kind, name }: ObjectName): string {
+function bodyOrThrow({ status, body }: ApiResponse, { kind, name }: ObjectName): string {
   if (status < 300) return body;
   const reason = /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(body)?.[1]?.replaceAll('\\"', '"');
   const code = status === 401 || status === 403 ? 'PERMISSION_DENIED' : 'UNAVAILABLE';

@@ -16,7 +16,7 @@ const reasons: Readonly<Record<string, string>> = {
   ENOTFOUND: 'unknown host',
 };
 
-const takenHint =
+const addressInUseHint =
   "stop the other process, or change this node's rpc-port, bind-addr and metrics-port";
 
 /**
@@ -26,10 +26,10 @@ const takenHint =
  */
 export async function listenOn(server: Server, options: ListenOptions): Promise<number> {
   await new Promise<void>((resolve, reject) => {
-    const refuse = (error: Error) => reject(listenError(options, error));
-    server.once('error', refuse);
+    const onError = (error: Error) => reject(listenError(options, error));
+    server.once('error', onError);
     server.listen(options, () => {
-      server.off('error', refuse);
+      server.off('error', onError);
       resolve();
     });
   });
@@ -42,7 +42,7 @@ export function listenError({ host, port }: ListenOptions, cause: Error): MokvEr
   const errno = errnoCodeOf(cause) ?? '';
   const code = errno === 'EACCES' ? 'FILE_PERMISSION' : 'CONFIG';
   const reason = reasons[errno] ?? messageOf(cause);
-  const hint = errno === 'EADDRINUSE' ? takenHint : undefined;
+  const hint = errno === 'EADDRINUSE' ? addressInUseHint : undefined;
   return new MokvError(code, `cannot listen on ${host}:${port}: ${reason}`, { cause, hint });
 }
 

@@ -3,8 +3,8 @@ import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { beforeAll, expect, it } from 'vitest';
 import { type Issued, issued } from '../../../test/support/issued-certificate.ts';
-import { certificatesIn } from '../formats/pem.ts';
-import { trustedPemOf } from './trusted-authorities.ts';
+import { parseCertificates } from '../formats/pem.ts';
+import { buildCaBundle } from './trusted-authorities.ts';
 
 let company: Issued;
 let office: Issued;
@@ -56,7 +56,7 @@ async function trusts(
   const pemOf = (all: readonly Issued[]) => all.map(({ pem }) => pem).join('');
   const leaf = await issued('leaf', chain[0]);
   const options = {
-    ca: trustedPemOf(certificatesIn({ name: 'ca.pem', content: pemOf(file) }), Date.now()),
+    ca: buildCaBundle(parseCertificates({ name: 'ca.pem', content: pemOf(file) }), Date.now()),
     cert: pemOf([leaf, ...(sendsChain ? chain : [])]),
     key: leaf.keyPem,
     rejectUnauthorized: false,

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { formatPem, type PemCertificate } from '../formats/pem.ts';
-import { timeDefectOf } from './certificate-validity.ts';
+import { describeValidityError } from './certificate-validity.ts';
 
 /** OIDs and DER encodings of the serverAuth and clientAuth extended key usages (RFC 5280 §4.2.1.12). */
 const purposes = [
@@ -13,12 +13,12 @@ const purposes = [
  * intermediate CA without its root is marked as trusted. OpenSSL then skips that CA's date and key usage checks, so it
  * is marked only for its own usages and only while valid. The result therefore depends on `nowMs`.
  */
-export function trustedPemOf(authorities: readonly PemCertificate[], nowMs: number): Buffer {
+export function buildCaBundle(authorities: readonly PemCertificate[], nowMs: number): Buffer {
   const all = authorities.map(({ certificate }) => certificate);
   const pems = authorities.map(({ certificate, pem }) => {
     if (!lacksRoot(certificate, all)) return pem;
-    if (timeDefectOf(certificate.toLegacyObject(), nowMs)) return certificate.toString();
-    return pem.includes('TRUSTED CERTIFICATE') ? pem : trustedCertificateOf(certificate);
+    if (describeValidityError(certificate.toLegacyObject(), nowMs)) return certificate.toString();
+    return pem.includes('TRUSTED CERTIFICATE') ? pem : toTrustedCertificate(certificate);
   });
   return Buffer.from(pems.join(''));
 }
@@ -29,7 +29,7 @@ export function lacksRoot(one: X509Certificate, authorities: readonly X509Certif
 }
 
 /** Equivalent to `openssl x509 -addtrust`: appends a SEQUENCE containing a SEQUENCE of the trusted usages. */
-function trustedCertificateOf(certificate: X509Certificate): string {
+function toTrustedCertificate(certificate: X509Certificate): string {
   // `keyUsage` can be undefined, despite its declared type.
   const own = purposes.filter(({ id }) => certificate.keyUsage?.includes(id) ?? true);
   if (own.length === 0) return certificate.toString();

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { isOtherSpelling, isSlip } from './nearest-name.ts';
+import { isOtherSpelling, isTypo } from './nearest-name.ts';
 
 const isNear = (written: string, name: string): boolean =>
-  isOtherSpelling(written, name) || isSlip(written, name);
+  isOtherSpelling(written, name) || isTypo(written, name);
 
 describe('misspelled names', () => {
   it.each([

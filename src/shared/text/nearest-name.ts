@@ -11,12 +11,12 @@ const otherUnit = /^(in)?(s|secs?|seconds|ms|millis|milliseconds|mins?|minutes)?
 
 /** Whether `written` differs from `name` only in case, separators or unit, e.g. `ttl_ms` or `ttl` for `ttlMs`. */
 export function isOtherSpelling(written: string, name: string): boolean {
-  if (!beginAlike(written, name)) return false;
-  const letters = lettersOf(written);
+  if (!haveSameInitial(written, name)) return false;
+  const letters = normalizeName(written);
   // Also match `lease` to `leaseId`. Other ID fields get no such alias, because properties named `client`, `cluster` or
   // `request` usually mean something else.
-  if (letters === lettersOf(name) || (letters === 'lease' && name === 'leaseId')) return true;
-  const stem = name.endsWith('Ms') ? lettersOf(name.slice(0, -2)) : undefined;
+  if (letters === normalizeName(name) || (letters === 'lease' && name === 'leaseId')) return true;
+  const stem = name.endsWith('Ms') ? normalizeName(name.slice(0, -2)) : undefined;
   return (
     stem !== undefined && letters.startsWith(stem) && otherUnit.test(letters.slice(stem.length))
   );
@@ -27,11 +27,11 @@ export function isOtherSpelling(written: string, name: string): boolean {
  * the call fail. Distinct words such as `port`/`cert`, `version`/`revision` and `batch`/`match` must not count as
  * typos.
  */
-export function isSlip(written: string, name: string): boolean {
+export function isTypo(written: string, name: string): boolean {
   // Never report typos of `note` or `authors`, which are one edit away from common property names such as `node`,
   // `notes` and `author`.
-  if (name === 'note' || name === 'authors' || !beginAlike(written, name)) return false;
-  const [letters, meant] = [lettersOf(written), lettersOf(name)];
+  if (name === 'note' || name === 'authors' || !haveSameInitial(written, name)) return false;
+  const [letters, meant] = [normalizeName(written), normalizeName(name)];
   const edits = distance(letters, meant);
   // In a short name, one changed letter is likely a different word, e.g. `env` and `end`.
   if (edits === 1) return meant.length > (letters.length === meant.length ? 3 : 2);
@@ -40,10 +40,10 @@ export function isSlip(written: string, name: string): boolean {
   return isSwap || meant.length > 8;
 }
 
-function beginAlike(written: string, name: string): boolean {
+function haveSameInitial(written: string, name: string): boolean {
   return written[0]?.toLowerCase() === name[0];
 }
 
-function lettersOf(name: string): string {
+function normalizeName(name: string): string {
   return name.toLowerCase().replace(/[-_]/g, '');
 }

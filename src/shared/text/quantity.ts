@@ -8,7 +8,7 @@ export function formatAge(ms: number): string {
 }
 
 /** Formats a short duration precisely, as in "12ms", "9.4s" or "3m". */
-export function formatContact(ms: number): string {
+export function formatShortDuration(ms: number): string {
   if (ms < 1000) return `${ms}ms`;
   return ms < 60_000 ? `${(ms / 1000).toFixed(1)}s` : formatAge(ms);
 }
@@ -17,7 +17,7 @@ export function formatContact(ms: number): string {
 export function formatTtl(ms: number): string {
   const seconds = Math.floor(ms / 1000) % 60;
   const hasSeconds = ms > 60_000 && ms < 3_600_000 && seconds > 0;
-  return `${formatContact(ms)}${hasSeconds ? `${seconds}s` : ''}`;
+  return `${formatShortDuration(ms)}${hasSeconds ? `${seconds}s` : ''}`;
 }
 
 /** Formats a round-trip time, as in "0.4ms" or "87ms". */
@@ -109,7 +109,7 @@ const durationUnits = [
 let durationPattern: RegExp | undefined;
 
 /** Parses a duration such as "1.5s", "1h30m" or "21 days"; NaN for any other text. */
-export function millisecondsOf(text: string): number {
+export function durationToMs(text: string): number {
   durationPattern ??= new RegExp(
     `^(?=\\d)${durationUnits.map(([names]) => `(?: ?(\\d+(?:\\.\\d+)?) ?(?:${names}))?`).join('')}$`,
   );
@@ -124,7 +124,7 @@ export function millisecondsOf(text: string): number {
 }
 
 /** Parses a size, or returns NaN. A bare `G` is rejected as ambiguous: 10^9 in Kubernetes, 2^30 in systemd. */
-export function bytesOfSize(text: string): number {
+export function sizeToBytes(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   const [, count, prefix = '', unit] =
     /^(\d+(?:\.\d+)?) ?([kmgt])(b|ib?)$/.exec(text.toLowerCase()) ?? [];

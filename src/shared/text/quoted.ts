@@ -5,7 +5,7 @@ const limits = { quotedBytesMax: 128 } as const;
  * log injection and flooding.
  */
 export function quoted(text: string): string {
-  return jsonText(shortened(text));
+  return jsonText(truncate(text));
 }
 
 /**
@@ -18,7 +18,7 @@ export function jsonText(value: unknown): string {
   );
 }
 
-function shortened(text: string): string {
+function truncate(text: string): string {
   if (text.length * 3 <= limits.quotedBytesMax) return text;
   const bytes = Buffer.from(text.slice(0, limits.quotedBytesMax + 1), 'utf8');
   if (bytes.length <= limits.quotedBytesMax) return text;

@@ -7,16 +7,16 @@ export const accessPrefix = 'mokv-access-';
 const secrets = /(mokv_[0-9a-f]{8,}_|mokv-access-\d+\.)[\w.-]{16,}/g;
 
 /** Redacts tokens and access file contents, which users sometimes paste in place of a name or path. */
-export function withoutSecrets(text: string): string {
+export function redactSecrets(text: string): string {
   return text.replace(secrets, '$1…');
 }
 
 export function hasSecret(text: string): boolean {
-  return withoutSecrets(text) !== text;
+  return redactSecrets(text) !== text;
 }
 
 /** Throws USAGE if a name, which would be displayed or saved, contains a secret. `where` is its source, e.g. a flag. */
-export function refuseSecret(text: string, where: string): void {
+export function rejectSecret(text: string, where: string): void {
   if (!hasSecret(text)) return;
   throw new MokvError('USAGE', `${where} expects a name, but the value looks like a secret`, {
     hint: 'pass a file path instead, or put the token in MOKV_TOKEN or the access file contents in MOKV_ACCESS',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isPlainWord, wordToPaste } from './shell-word.ts';
+import { isPlainWord, quoteOrPlaceholder } from './shell-word.ts';
 
 it.each([
   ['jobs/1', 'jobs/1'],
@@ -8,7 +8,7 @@ it.each([
   ['a\nb', 'KEY'],
   ['--all', 'KEY'],
 ])('%j is pasted as %s', (text, word) => {
-  expect(wordToPaste(text, 'KEY')).toBe(word);
+  expect(quoteOrPlaceholder(text, 'KEY')).toBe(word);
 });
 
 it('does not treat flags, expansions or hidden characters as plain words', () => {

@@ -9,6 +9,6 @@ export function isPlainWord(text: string): boolean {
 }
 
 /** Quotes an untrusted name for a suggested command, or returns `placeholder` if it cannot be quoted portably. */
-export function wordToPaste(text: string, placeholder: string): string {
+export function quoteOrPlaceholder(text: string, placeholder: string): string {
   return /^-|[\p{Cc}\p{Cf}\ufffd\\]/u.test(text) ? placeholder : shellWord(text);
 }

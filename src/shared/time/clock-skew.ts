@@ -3,7 +3,7 @@ import { MokvError } from '../errors.ts';
 /** Maximum tolerated clock skew between a client and the leader, including request latency. */
 export const clientSkewMsMax = 5000;
 
-export function ambiguousTime(cause: string, revisions: readonly number[]): MokvError {
+export function ambiguousTimeError(cause: string, revisions: readonly number[]): MokvError {
   const candidates = revisions.length > 1 ? revisions : [...revisions, 'an unknown revision'];
   const last = revisions.at(-1);
   return new MokvError(

@@ -2,16 +2,16 @@ import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import {
   count,
+  durationToMs,
   formatAge,
-  formatContact,
   formatDays,
   formatMicros,
   formatRtt,
+  formatShortDuration,
   formatTime,
   formatTtl,
-  millisecondsOf,
 } from '../text/quantity.ts';
-import { pastTimeOf } from './past-time.ts';
+import { tryParsePastTime } from './past-time.ts';
 import { formatUtcOffset } from './time-zones.ts';
 
 const nowMs = Date.parse('2026-02-01T00:00Z');
@@ -34,8 +34,8 @@ it.each([
 ])('parses %s in Tokyo as %s, and round-trips the result', (text, utc) => {
   vi.stubEnv('TZ', 'Asia/Tokyo');
   const timeMs = Date.parse(utc);
-  expect(pastTimeOf(text, nowMs)).toEqual({ timeMs });
-  expect(pastTimeOf(formatTime(timeMs), nowMs)).toEqual({ timeMs });
+  expect(tryParsePastTime(text, nowMs)).toEqual({ timeMs });
+  expect(tryParsePastTime(formatTime(timeMs), nowMs)).toEqual({ timeMs });
 });
 
 it.each([
@@ -56,7 +56,7 @@ it.each([
   '1 month',
   'ago',
 ])('refuses "%s"', (text) => {
-  expect(pastTimeOf(text, nowMs)).toBeUndefined();
+  expect(tryParsePastTime(text, nowMs)).toBeUndefined();
 });
 
 it.each([
@@ -73,7 +73,7 @@ it.each([
   'Mon, 05 Jan 2026 15:30:05 +0100',
   '@1767623405',
 ])('parses %s', (text) => {
-  expect(pastTimeOf(text, nowMs)).toEqual({ timeMs: Date.parse('2026-01-05T14:30:05Z') });
+  expect(tryParsePastTime(text, nowMs)).toEqual({ timeMs: Date.parse('2026-01-05T14:30:05Z') });
 });
 
 it.each([
@@ -82,7 +82,7 @@ it.each([
   ['2 hours ago', 7_200_000],
   ['1m 5ms', 60_005],
 ])('parses the duration %s', (text, agoMs) => {
-  expect(pastTimeOf(text, nowMs)).toEqual({ agoMs });
+  expect(tryParsePastTime(text, nowMs)).toEqual({ agoMs });
 });
 
 it.each([
@@ -93,7 +93,7 @@ it.each([
   ['America/Santiago', '2025-09-07', '2025-09-07T04:00Z'],
 ])('in %s, %s is %s', (zone, text, utc) => {
   vi.stubEnv('TZ', zone);
-  expect(pastTimeOf(text, nowMs)).toEqual({ timeMs: Date.parse(utc) });
+  expect(tryParsePastTime(text, nowMs)).toEqual({ timeMs: Date.parse(utc) });
 });
 
 it.each([
@@ -104,7 +104,7 @@ it.each([
   ['12:00 XYZ', /Unknown time zone XYZ/],
 ])('rejects %s in Berlin with the fix', (text, problem) => {
   vi.stubEnv('TZ', 'Europe/Berlin');
-  expect(pastTimeOf(text, Date.parse('2025-10-26T12:00Z'))).toEqual({
+  expect(tryParsePastTime(text, Date.parse('2025-10-26T12:00Z'))).toEqual({
     problem: expect.stringMatching(problem),
   });
 });
@@ -112,7 +112,7 @@ it.each([
 it('parses every duration that mokv prints', () => {
   const formats: ((ms: number) => string)[] = [
     formatAge,
-    formatContact,
+    formatShortDuration,
     formatTtl,
     formatRtt,
     (ms) => formatMicros(ms * 1000),
@@ -127,7 +127,7 @@ it('parses every duration that mokv prints', () => {
   );
   fc.assert(
     fc.property(durations, (ms) => {
-      for (const format of formats) expect(format(millisecondsOf(format(ms)))).toBe(format(ms));
+      for (const format of formats) expect(format(durationToMs(format(ms)))).toBe(format(ms));
     }),
     { seed: 1, numRuns: 300 },
   );
@@ -142,8 +142,8 @@ it.each(['UTC', 'America/St_Johns', 'Australia/Lord_Howe'])(
         const [timeMs, date] = [seconds * 1000, new Date(seconds * 1000)];
         const zoned = `${formatTime(timeMs)} ${formatUtcOffset(date.getTimezoneOffset() * -60_000)}`;
         for (const text of [zoned, date.toISOString()])
-          expect(pastTimeOf(text, nowMs)).toEqual({ timeMs });
-        expect(pastTimeOf(formatTime(timeMs), nowMs)).toBeOneOf([
+          expect(tryParsePastTime(text, nowMs)).toEqual({ timeMs });
+        expect(tryParsePastTime(formatTime(timeMs), nowMs)).toBeOneOf([
           { timeMs },
           { problem: expect.stringContaining(zoned) },
         ]);

@@ -1,11 +1,11 @@
-import { millisecondsOf } from '../text/quantity.ts';
+import { durationToMs } from '../text/quantity.ts';
 import { formatUtcOffset, isLocalOffset, localOffsetsAround, offsetsOfZone } from './time-zones.ts';
 
 /** An absolute time in Unix milliseconds, or a duration before the cluster's current time. */
 export type PastTime = { readonly timeMs: number } | { readonly agoMs: number };
 
 /** A well-formed but ambiguous time. */
-interface Unclear {
+interface AmbiguousTime {
   /** A sentence with the cause and the fix. */
   readonly problem: string;
 }
@@ -21,17 +21,24 @@ const forms = buildForms();
  * Parses a duration, a date, or a time of day such as `14:30` (its most recent occurrence). Defaults to the local time
  * zone. Returns undefined for any other text.
  */
-export function pastTimeOf(text: string, nowMs: number): PastTime | Unclear | undefined {
+export function tryParsePastTime(
+  text: string,
+  nowMs: number,
+): PastTime | AmbiguousTime | undefined {
   const words = text.trim().replaceAll(/\s+/g, ' ');
-  const agoMs = Math.round(millisecondsOf(words.replace(/ ago$/, '')));
+  const agoMs = Math.round(durationToMs(words.replace(/ ago$/, '')));
   if (Number.isSafeInteger(agoMs)) return { agoMs };
   if (/^@\d{1,12}(\.\d+)?$/.test(words))
     return { timeMs: Math.round(Number(words.slice(1)) * 1000) };
   const fields = forms.map((form) => form.exec(words.toUpperCase())?.groups).find(Boolean);
   if (fields === undefined) return undefined;
-  const shownMs = fields.year ? dayOf(fields) + timeOfDayOf(fields) : lastShown(fields, nowMs);
-  if (Number.isNaN(shownMs)) return undefined;
-  const time = fields.zone ? inZone(fields.zone, shownMs) : inLocalZone(fields, shownMs, nowMs);
+  const wallClockMs = fields.year
+    ? dayOf(fields) + timeOfDayOf(fields)
+    : lastOccurrence(fields, nowMs);
+  if (Number.isNaN(wallClockMs)) return undefined;
+  const time = fields.zone
+    ? inZone(fields.zone, wallClockMs)
+    : inLocalZone(fields, wallClockMs, nowMs);
   return 'timeMs' in time && time.timeMs < 0 ? undefined : time;
 }
 
@@ -84,47 +91,55 @@ function timeOfDayOf({
 }
 
 /** Finds the most recent occurrence of a time of day. In any zone, it is within two days of the current UTC date. */
-function lastShown(fields: Fields, nowMs: number): number {
+function lastOccurrence(fields: Fields, nowMs: number): number {
   const todayMs = nowMs - (nowMs % dayMs) + timeOfDayOf(fields);
-  const hasPassed = (shownMs: number): boolean => {
-    const offsets = fields.zone ? offsetsOfZone(fields.zone, shownMs) : localOffsetsOf(shownMs);
-    return offsets.some((offsetMs) => shownMs - offsetMs <= nowMs);
+  const hasPassed = (wallClockMs: number): boolean => {
+    const offsets = fields.zone
+      ? offsetsOfZone(fields.zone, wallClockMs)
+      : localOffsetsOf(wallClockMs);
+    return offsets.some((offsetMs) => wallClockMs - offsetMs <= nowMs);
   };
   return [1, 0, -1, -2].map((days) => todayMs + days * dayMs).find(hasPassed) ?? todayMs;
 }
 
-function inZone(zone: string, shownMs: number): PastTime | Unclear {
-  const offsets = offsetsOfZone(zone, shownMs);
+function inZone(zone: string, wallClockMs: number): PastTime | AmbiguousTime {
+  const offsets = offsetsOfZone(zone, wallClockMs);
   const [offsetMs] = offsets;
   if (offsetMs === undefined) {
     return { problem: `Unknown time zone ${zone}: use UTC or an offset such as +01:00.` };
   }
-  if (offsets.length === 1) return { timeMs: shownMs - offsetMs };
-  return { problem: `The time zone ${zone} is ambiguous: use ${formatChoices(shownMs, offsets)}.` };
+  if (offsets.length === 1) return { timeMs: wallClockMs - offsetMs };
+  return {
+    problem: `The time zone ${zone} is ambiguous: use ${formatChoices(wallClockMs, offsets)}.`,
+  };
 }
 
-function inLocalZone({ hour }: Fields, shownMs: number, nowMs: number): PastTime | Unclear {
-  const offsets = localOffsetsOf(shownMs);
+function inLocalZone(
+  { hour }: Fields,
+  wallClockMs: number,
+  nowMs: number,
+): PastTime | AmbiguousTime {
+  const offsets = localOffsetsOf(wallClockMs);
   const [beforeMs = 0, afterMs] = offsets;
   // A local time that a DST change repeats is not ambiguous if only a date was given, or if its second occurrence is
   // still in the future.
-  if (afterMs === undefined || hour === undefined || shownMs - afterMs > nowMs) {
-    return { timeMs: shownMs - beforeMs };
+  if (afterMs === undefined || hour === undefined || wallClockMs - afterMs > nowMs) {
+    return { timeMs: wallClockMs - beforeMs };
   }
   const what = afterMs < beforeMs ? 'occurred twice' : 'was skipped';
   return {
-    problem: `This local time ${what} because of daylight saving time: use ${formatChoices(shownMs, offsets)}.`,
+    problem: `This local time ${what} because of daylight saving time: use ${formatChoices(wallClockMs, offsets)}.`,
   };
 }
 
 /** Returns the local UTC offset, or both offsets if a DST transition repeats or skips the time. */
-function localOffsetsOf(shownMs: number): number[] {
-  const around = localOffsetsAround(shownMs);
-  const valid = around.filter((offsetMs) => isLocalOffset(offsetMs, shownMs));
+function localOffsetsOf(wallClockMs: number): number[] {
+  const around = localOffsetsAround(wallClockMs);
+  const valid = around.filter((offsetMs) => isLocalOffset(offsetMs, wallClockMs));
   return valid.length > 0 ? valid : around;
 }
 
-function formatChoices(shownMs: number, offsets: readonly number[]): string {
-  const shown = new Date(shownMs).toISOString().slice(0, 19).replace('T', ' ');
+function formatChoices(wallClockMs: number, offsets: readonly number[]): string {
+  const shown = new Date(wallClockMs).toISOString().slice(0, 19).replace('T', ' ');
   return offsets.map((offsetMs) => `'${shown} ${formatUtcOffset(offsetMs)}'`).join(' or ');
 }

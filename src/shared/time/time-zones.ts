@@ -1,6 +1,6 @@
 import { formatTime } from '../text/quantity.ts';
 
-// In this file, `shownMs` is a local wall-clock reading, encoded in Unix milliseconds as if it were UTC.
+// In this file, `wallClockMs` is a local wall-clock reading, encoded in Unix milliseconds as if it were UTC.
 
 const hourMs = 3_600_000;
 
@@ -37,7 +37,7 @@ const abbreviations: readonly (readonly [hours: number, names: string])[] = [
 /**
  * Returns the possible UTC offsets in milliseconds for an uppercase zone. If it is ambiguous, prefers the local zone.
  */
-export function offsetsOfZone(zone: string, shownMs: number): number[] {
+export function offsetsOfZone(zone: string, wallClockMs: number): number[] {
   const [, sign, hours, minutes = 0] =
     /^(?:UTC|GMT)?([+-])([01]\d|2[0-3]|\d(?!\d))(?::?([0-5]\d))?$/.exec(zone) ?? [];
   if (sign) return [Number(`${sign}1`) * (Number(hours) * hourMs + Number(minutes) * 60_000)];
@@ -46,18 +46,18 @@ export function offsetsOfZone(zone: string, shownMs: number): number[] {
     .map(([offset]) => offset * hourMs);
   if (offsets.length < 2) return offsets;
   const local = offsets.filter(
-    (ms) => isLocalOffset(ms, shownMs) && localAbbreviation(shownMs - ms) === zone,
+    (ms) => isLocalOffset(ms, wallClockMs) && localAbbreviation(wallClockMs - ms) === zone,
   );
   return local.length > 0 ? local : offsets;
 }
 
 /** Returns the local UTC offset, or both offsets if it changes within a day of the given time. */
-export function localOffsetsAround(shownMs: number): number[] {
-  return [...new Set([-24, 24].map((hours) => localOffsetAt(shownMs + hours * hourMs)))];
+export function localOffsetsAround(wallClockMs: number): number[] {
+  return [...new Set([-24, 24].map((hours) => localOffsetAt(wallClockMs + hours * hourMs)))];
 }
 
-export function isLocalOffset(offsetMs: number, shownMs: number): boolean {
-  return localOffsetAt(shownMs - offsetMs) === offsetMs;
+export function isLocalOffset(offsetMs: number, wallClockMs: number): boolean {
+  return localOffsetAt(wallClockMs - offsetMs) === offsetMs;
 }
 
 /** For example "+01:00". */

@@ -1,17 +1,17 @@
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import type { LineTerminal } from '../../terminal/command-shell.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { commonStart } from '../../terminal/terminal-text.ts';
+import { commonPrefix } from '../../terminal/terminal-text.ts';
 import type { KeyAction } from '../input/key-action.ts';
 import {
   screenCommandActions,
   screenCommandHint,
   screenCommandNames,
 } from '../input/screen-commands.ts';
-import { noticed, refusedText } from '../state/actions.ts';
+import { rejectInput, showNotice } from '../state/actions.ts';
 import type { Change } from '../state/changes.ts';
 import { commandLine, consoleColumns } from '../state/reduce-console.ts';
-import { refusalOfChanges, refusalOfCommands } from '../state/selectors.ts';
+import { changesBlockedReason, readOnlyReason } from '../state/selectors.ts';
 import type { Prompt } from '../state/state.ts';
 import { reportFailure } from './drafts.ts';
 import { Route } from './route.ts';
@@ -26,11 +26,11 @@ const limits = {
 export class CommandLine {
   readonly #options: ScreenOptions;
   readonly #control: TerminalControl;
-  readonly #carryOut: (actions: readonly KeyAction[]) => void;
+  readonly #dispatchAll: (actions: readonly KeyAction[]) => void;
   readonly #enqueue = serialQueue();
   #running: AbortController | undefined;
   /** Cancels the read-only command that previews a change's impact in the confirmation dialog. */
-  #costing: AbortController | undefined;
+  #preview: AbortController | undefined;
   /** Receives the next line while the running command is prompting. */
   #answer: ((line: string) => void) | undefined;
   /** History navigation state. `typed` is the input from before the user recalled the entry at `index`. */
@@ -39,11 +39,11 @@ export class CommandLine {
   constructor(
     options: ScreenOptions,
     control: TerminalControl,
-    carryOut: (actions: readonly KeyAction[]) => void,
+    dispatchAll: (actions: readonly KeyAction[]) => void,
   ) {
     this.#options = options;
     this.#control = control;
-    this.#carryOut = carryOut;
+    this.#dispatchAll = dispatchAll;
   }
 
   async run(line: string): Promise<void> {
@@ -53,7 +53,7 @@ export class CommandLine {
     const remembered = shell.history.add(line);
     const actions = screenCommandActions(store.getState(), line);
     if (actions !== undefined) {
-      this.#carryOut([
+      this.#dispatchAll([
         { type: 'consoleNoted', title: commandLine(line, shell.folder()), lines: [] },
         ...actions,
       ]);
@@ -61,49 +61,49 @@ export class CommandLine {
     }
     if (this.#running !== undefined) {
       store.dispatch(
-        noticed('info', 'queued behind the running command (Ctrl-C stops that command)'),
+        showNotice('info', 'queued behind the running command (Ctrl-C stops that command)'),
       );
     }
-    await Promise.all([this.#inTurn(() => this.#runInShell(line)), remembered]);
+    await Promise.all([this.#runQueued(() => this.#runInShell(line)), remembered]);
   }
 
   /** Opens the confirmation dialog for a change and loads a preview of its impact. */
   async propose(change: Change): Promise<void> {
     const { store, shell } = this.#options;
-    if (this.#refuses()) return;
+    if (this.#rejectIfBlocked()) return;
     store.dispatch({ type: 'changeProposed', change });
-    const { cost: line } = change;
+    const { previewCommand: line } = change;
     if (line === undefined) return;
     const cost: Line[] = [];
-    const costing = new AbortController();
-    const asked = this.#inTurn(() =>
-      shell.run(line, { ...this.#terminal(cost, costing.signal), hasFullKeys: true }),
+    const preview = new AbortController();
+    const asked = this.#runQueued(() =>
+      shell.run(line, { ...this.#terminal(cost, preview.signal), hasFullKeys: true }),
     );
-    this.#costing = costing;
+    this.#preview = preview;
     await asked;
     store.dispatch({ type: 'costReceived', change, cost });
   }
 
-  async make({ command, retry, made }: Change, draft: Prompt | undefined): Promise<void> {
+  async apply({ command, retry, selectAfter }: Change, draft: Prompt | undefined): Promise<void> {
     const { store, shell } = this.#options;
-    if (this.#refuses()) return;
+    if (this.#rejectIfBlocked()) return;
     // Add the command to the in-memory history so that the user can retry it. The leading space keeps it, and the value
     // in it, out of the history file.
     if (retry !== undefined) await shell.history.add(` ${retry}`);
     const errors: string[] = [];
-    const exitCode = await this.#inTurn(() => this.#runInShell(command, true, errors));
+    const exitCode = await this.#runQueued(() => this.#runInShell(command, true, errors));
     if (exitCode !== 0) await reportFailure(this.#options, draft, errors[0] ?? 'interrupted');
-    else if (made !== undefined) store.dispatch({ type: 'keyShown', key: made });
+    else if (selectAfter !== undefined) store.dispatch({ type: 'keyShown', key: selectAfter });
   }
 
   stop(): void {
-    this.#costing?.abort('SIGINT');
+    this.#preview?.abort('SIGINT');
     this.#running?.abort('SIGINT');
     this.#answer?.('');
   }
 
   /** Shows the argument hint for the current input. */
-  async advise(): Promise<void> {
+  async showHint(): Promise<void> {
     const { store, shell } = this.#options;
     const { text, cursor } = this.#prompt() ?? {};
     if (text === undefined || cursor !== [...text].length) return;
@@ -123,13 +123,13 @@ export class CommandLine {
       .map((name) => `${name} `);
     const candidates = [...new Set([...found, ...own])].sort();
     if (this.#prompt()?.text !== prompt.text) return;
-    const common = commonStart(candidates);
+    const common = commonPrefix(candidates);
     const head =
       common.length > typed.length
         ? before.slice(0, before.length - typed.length) + common
         : before;
     const text = head + characters.slice(prompt.cursor).join('');
-    this.#carryOut([
+    this.#dispatchAll([
       { type: 'promptEdited', text, cursor: [...head].length },
       { type: 'promptAdvised', text, candidates: candidates.length > 1 ? candidates : [] },
     ]);
@@ -151,7 +151,7 @@ export class CommandLine {
     if (index < 0 && which !== 'newer') return;
     const text = entries[index] ?? typed;
     this.#recalled = { typed, index, text };
-    this.#carryOut([{ type: 'promptEdited', text, cursor: [...text].length }]);
+    this.#dispatchAll([{ type: 'promptEdited', text, cursor: [...text].length }]);
   }
 
   #prompt(): Prompt | undefined {
@@ -159,22 +159,22 @@ export class CommandLine {
     return prompt?.purpose.type === 'command' ? prompt : undefined;
   }
 
-  #refuses(): boolean {
+  #rejectIfBlocked(): boolean {
     const { store, shell } = this.#options;
     const refusal = shell.isInTransaction()
       ? 'the console has an open transaction: run exec or discard'
-      : refusalOfChanges(store.getState());
+      : changesBlockedReason(store.getState());
     if (refusal === undefined) return false;
     // An open prompt hides footer notices, so show the error in the prompt instead, preserving the user's input.
     const { prompt } = store.getState().ui;
-    store.dispatch(prompt ? refusedText(prompt, refusal) : noticed('warning', refusal));
+    store.dispatch(prompt ? rejectInput(prompt, refusal) : showNotice('warning', refusal));
     return true;
   }
 
-  #inTurn(run: () => Promise<number>): Promise<number> {
+  #runQueued(run: () => Promise<number>): Promise<number> {
     // Cancel the preview command of a confirmation dialog that has since closed. If the cluster has no leader, the
     // preview would hang and block the command queue.
-    this.#costing?.abort('SIGINT');
+    this.#preview?.abort('SIGINT');
     return this.#enqueue(run);
   }
 
@@ -182,7 +182,7 @@ export class CommandLine {
     const state = this.#options.store.getState();
     return {
       columns: consoleColumns(state),
-      readOnlyHint: refusalOfCommands(state),
+      readOnlyHint: readOnlyReason(state),
       signal,
       onLine: (line) => void lines.push(line),
     };
@@ -203,7 +203,7 @@ export class CommandLine {
     this.#running = new AbortController();
     const { signal } = this.#running;
     const route = new Route();
-    let hasAsked = false;
+    let hasPrompted = false;
     const ask = async (question: string): Promise<string> => {
       const { promise, resolve } = Promise.withResolvers<string>();
       this.#answer = resolve;
@@ -216,7 +216,7 @@ export class CommandLine {
       flush();
       const answer = await promise;
       this.#answer = undefined;
-      hasAsked = true;
+      hasPrompted = true;
       waiting.push(plain(`answer: ${answer}`, 'dim'));
       route.restart();
       return answer;
@@ -235,12 +235,16 @@ export class CommandLine {
         lend: (work) => this.#control.lend(work).finally(() => route.restart()),
       });
     } finally {
-      const way = signal.aborted ? plain('stopped', 'dim') : await route.line(source);
+      const routeLine = signal.aborted ? plain('stopped', 'dim') : await route.line(source);
       clearInterval(timer);
       flush();
       this.#running = undefined;
       store.dispatch({ type: 'consoleFolderChanged', folder: shell.folder() });
-      store.dispatch({ type: 'commandEnded', route: way, staysAtEnd: signal.aborted || hasAsked });
+      store.dispatch({
+        type: 'commandEnded',
+        route: routeLine,
+        staysAtEnd: signal.aborted || hasPrompted,
+      });
       source.refresh();
     }
   }

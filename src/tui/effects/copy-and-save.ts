@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileErrorOf } from '../../shared/files/file-error.ts';
+import { toFileError } from '../../shared/files/file-error.ts';
 import { screenText } from '../screen/dashboard.tsx';
 import { shownCluster } from '../state/selectors.ts';
 import type { ScreenOptions } from './screen-options.ts';
@@ -48,17 +48,17 @@ export async function copyValue(options: ScreenOptions, key: string): Promise<st
 /** Writes a timestamped file that only its owner can read, and returns its path. */
 async function saveFile(
   directory: string,
-  ending: string,
+  extension: string,
   content: string | Uint8Array,
   moment = new Date(),
 ): Promise<string> {
   const name = moment.toISOString().replace(/[:.]/g, '-');
-  const path = join(directory, `mokv-top-${name}.${ending}`);
+  const path = join(directory, `mokv-top-${name}.${extension}`);
   try {
     await mkdir(directory, { recursive: true });
     await writeFile(path, content, { mode: 0o600, flag: 'wx' });
     return path;
   } catch (error) {
-    throw fileErrorOf(error, 'write', path);
+    throw toFileError(error, 'write', path);
   }
 }

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
-import { previewOf, previewText } from '../../terminal/value-preview.ts';
-import { noticed, refusedText } from '../state/actions.ts';
+import { createPreview, previewText } from '../../terminal/value-preview.ts';
+import { rejectInput, showNotice } from '../state/actions.ts';
 import { showsValues } from '../state/selectors.ts';
 import { outageOf } from '../state/staleness.ts';
 import type { Prompt, Purpose } from '../state/state.ts';
@@ -30,11 +30,11 @@ export async function reportFailure(
     prompt !== undefined ||
     dialog !== undefined
   ) {
-    const way = purpose?.type === 'value' ? ' (press Up in the console to retry)' : '';
-    return store.dispatch(noticed('warning', `failed${way}: ${reason}`));
+    const recallHint = purpose?.type === 'value' ? ' (press Up in the console to retry)' : '';
+    return store.dispatch(showNotice('warning', `failed${recallHint}: ${reason}`));
   }
   store.dispatch({ type: 'promptOpened', purpose, text: draft.text });
-  if (purpose.type !== 'value') store.dispatch(refusedText(draft, reason));
+  if (purpose.type !== 'value') store.dispatch(rejectInput(draft, reason));
 }
 
 /** Explains a failed save. After a conflict, also updates the expected revision to the one shown to the user. */
@@ -50,7 +50,7 @@ async function afterFailure(
     if (revision <= (purpose.revision ?? 0)) return unchanged;
     const what = purpose.revision === undefined ? 'already exists' : 'has changed';
     const shown = showsValues(store.getState())
-      ? previewText(previewOf(value, limits.previewBytes))
+      ? previewText(createPreview(value, limits.previewBytes))
       : '(hidden)';
     const notes = [
       `Not saved: the key ${what}. Confirm again to overwrite revision ${revision}.`,
@@ -73,5 +73,5 @@ export async function checkNewName({ store, source }: Options, key: string): Pro
     return;
   const isEmpty = prompt.text === '';
   if (isEmpty) store.dispatch({ type: 'promptOpened', purpose: { type: 'newKey' }, text: key });
-  store.dispatch(refusedText(isEmpty ? { ...prompt, text: key } : prompt, 'already exists'));
+  store.dispatch(rejectInput(isEmpty ? { ...prompt, text: key } : prompt, 'already exists'));
 }

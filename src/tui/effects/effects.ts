@@ -3,7 +3,7 @@ import { within } from '../../shared/async/within.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Effect, KeyAction } from '../input/key-action.ts';
 import type { TypeAhead } from '../input/type-ahead.ts';
-import { noticed } from '../state/actions.ts';
+import { showNotice } from '../state/actions.ts';
 import { showsValues } from '../state/selectors.ts';
 import { CommandLine } from './command-line.ts';
 import { copyToClipboard, copyValue, saveFrame } from './copy-and-save.ts';
@@ -18,7 +18,7 @@ const limits = {
   lineBytesMax: 4096,
 } as const;
 
-interface Parts {
+interface EffectContext {
   readonly options: ScreenOptions;
   readonly control: TerminalControl;
   readonly commandLine: CommandLine;
@@ -33,28 +33,28 @@ export function createEffects(
   typeAhead: TypeAhead,
 ): (actions: readonly KeyAction[]) => void {
   const { store } = options;
-  const warn = (error: unknown): void => store.dispatch(noticed('warning', messageOf(error)));
-  const carryOut = (actions: readonly KeyAction[]): void => {
+  const warn = (error: unknown): void => store.dispatch(showNotice('warning', messageOf(error)));
+  const dispatchAll = (actions: readonly KeyAction[]): void => {
     for (const action of actions) {
       if (action.type === 'effect') runEffect(parts, action.effect).catch(warn);
       else store.dispatch(action);
       if (action.type === 'promptOpened' || action.type === 'promptEdited')
-        commandLine.advise().catch(warn);
+        commandLine.showHint().catch(warn);
     }
   };
-  const commandLine = new CommandLine(options, control, carryOut);
+  const commandLine = new CommandLine(options, control, dispatchAll);
   // Cancel the command on shutdown, so that an unanswered prompt does not keep the process alive.
   options.signal.addEventListener('abort', () => commandLine.stop(), { once: true });
   const parts = { options, control, commandLine, typeAhead };
-  return carryOut;
+  return dispatchAll;
 }
 
 async function runEffect(
-  { options, control, commandLine, typeAhead }: Parts,
-  wanted: Effect,
+  { options, control, commandLine, typeAhead }: EffectContext,
+  effect: Effect,
 ): Promise<void> {
-  const notify = (text: string): void => options.store.dispatch(noticed('info', text));
-  switch (wanted.type) {
+  const notify = (text: string): void => options.store.dispatch(showNotice('info', text));
+  switch (effect.type) {
     case 'quit':
       return control.exit();
     case 'suspend':
@@ -67,30 +67,30 @@ async function runEffect(
     case 'saveFrame':
       return notify(`saved as ${await saveFrame(options)}`);
     case 'copy':
-      return notify(await copyToClipboard(options, wanted.text, wanted.what));
+      return notify(await copyToClipboard(options, effect.text, effect.what));
     case 'copyValue':
-      return notify(await copyValue(options, wanted.key));
+      return notify(await copyValue(options, effect.key));
     case 'editInLine':
-      return typeAhead.during(editInLine(options, wanted.key));
+      return typeAhead.holdDuring(editInLine(options, effect.key));
     case 'checkNewName':
-      return checkNewName(options, wanted.key);
+      return checkNewName(options, effect.key);
     case 'propose':
-      return commandLine.propose(wanted.change);
+      return commandLine.propose(effect.change);
     case 'make':
-      return typeAhead.during(commandLine.make(wanted.change, wanted.draft));
+      return typeAhead.holdDuring(commandLine.apply(effect.change, effect.draft));
     case 'runLine':
-      return commandLine.run(wanted.line);
+      return commandLine.run(effect.line);
 
     case 'controlNode':
       if (options.host?.type !== 'dev') return;
-      notify(await options.host.control(wanted.verb, wanted.name));
+      notify(await options.host.control(effect.verb, effect.name));
       return options.source.refresh();
     case 'stopCommand':
       return commandLine.stop();
     case 'complete':
       return commandLine.complete();
     case 'recall':
-      return commandLine.recall(wanted.which);
+      return commandLine.recall(effect.which);
   }
 }
 

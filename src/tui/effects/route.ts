@@ -4,7 +4,7 @@ import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { ScreenOptions } from './screen-options.ts';
 
 /** Error codes that mean a node did not serve the request. Any other error, such as NOT_FOUND, counts as a response. */
-const noAnswers = new Set([
+const unservedCodes = new Set([
   'UNAVAILABLE',
   'NO_LEADER',
   'NOT_LEADER',
@@ -14,7 +14,7 @@ const noAnswers = new Set([
 
 /** Records which nodes a command's requests were routed to. */
 export class Route {
-  readonly #passed = new Set<string>();
+  readonly #tried = new Set<string>();
   #last: AttemptTrace | undefined;
   /** Elapsed time from the start of the first attempt to the end of the last. */
   #ms = 0;
@@ -24,9 +24,9 @@ export class Route {
     const nowMs = performance.now();
     this.#ms += this.#endedAtMs === undefined ? attempt.ms : nowMs - this.#endedAtMs;
     this.#endedAtMs = nowMs;
-    const hasAnswered = !noAnswers.has(attempt.failure?.code ?? '');
-    if (!hasAnswered) this.#passed.add(nameOf(attempt));
-    this.#last = hasAnswered ? attempt : undefined;
+    const wasServed = !unservedCodes.has(attempt.failure?.code ?? '');
+    if (!wasServed) this.#tried.add(nameOf(attempt));
+    this.#last = wasServed ? attempt : undefined;
   }
 
   /** Resets the elapsed time to the last call's duration, to exclude time spent in a prompt or editor. */
@@ -42,13 +42,13 @@ export class Route {
   async line(source: ScreenOptions['source']): Promise<Line> {
     const time = formatMicros(1000 * this.#ms);
     const last = this.#last;
-    if (last === undefined && this.#passed.size === 0) return [];
+    if (last === undefined && this.#tried.size === 0) return [];
     const node = last && (await source.nodeAt(last.server));
     const name = last && (node?.nodeId ?? nameOf(last));
-    const passed = [...this.#passed].filter((one) => one !== name && one !== last?.server);
+    const tried = [...this.#tried].filter((one) => one !== name && one !== last?.server);
     const who = node ? `${name} ${node.role}` : name;
     return [
-      ...(passed.length === 0 ? [] : plain(`tried ${passed.join(' ')}  `, 'warning')),
+      ...(tried.length === 0 ? [] : plain(`tried ${tried.join(' ')}  `, 'warning')),
       ...(who ? plain(`${who}  `, node?.role === 'leader' ? 'leader' : 'normal') : []),
       ...plain(time.padStart(5), 'dim'),
     ];

@@ -1,5 +1,5 @@
 import type { NodeVerb } from '../../terminal/dashboard-host.ts';
-import { noticed } from '../state/actions.ts';
+import { showNotice } from '../state/actions.ts';
 import type { DashboardState } from '../state/state.ts';
 import { effect, type KeyAction } from './key-action.ts';
 import { selectedNode } from './selection.ts';
@@ -23,6 +23,6 @@ export function controlAction(
   if (name !== undefined || verb === 'start') return effect({ type: 'controlNode', verb, name });
   const leader = state.cluster.latest?.value.leaderId;
   return leader === undefined
-    ? noticed('warning', `no leader to ${verb}: press U to start the stopped nodes`)
+    ? showNotice('warning', `no leader to ${verb}: press U to start the stopped nodes`)
     : effect({ type: 'controlNode', verb, name: leader });
 }

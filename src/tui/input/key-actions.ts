@@ -1,6 +1,6 @@
-import { detailText, linesOfVersion } from '../screen/detail-text.ts';
-import { detailArea, inside, isTiny } from '../screen/layout.ts';
-import { noticed } from '../state/actions.ts';
+import { detailText, linesPerVersion } from '../screen/detail-text.ts';
+import { contentArea, detailArea, isTiny } from '../screen/layout.ts';
+import { showNotice } from '../state/actions.ts';
 import { listedVersions } from '../state/selectors.ts';
 import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
 import { interruptAction, quitAction } from './interrupt.ts';
@@ -11,7 +11,7 @@ import { promptActions } from './prompt-keys.ts';
 import { scrolledAction } from './scrolling.ts';
 
 /** Global shortcuts, which work in every view, prompt and dialog. */
-const screenKeys: ReadonlyMap<string, KeyAction> = new Map([
+const globalKeys: ReadonlyMap<string, KeyAction> = new Map([
   ['ctrl-z', effect({ type: 'suspend' })],
   ['ctrl-l', effect({ type: 'redraw' })],
   ['ctrl-s', effect({ type: 'saveFrame' })],
@@ -20,8 +20,8 @@ const screenKeys: ReadonlyMap<string, KeyAction> = new Map([
 /** Maps a key press to actions. The topmost layer handles it: dialog, prompt, detail, then list. */
 export function keyActions(state: DashboardState, key: KeyPress): readonly KeyAction[] {
   const { prompt, dialog } = state.ui;
-  const always = screenKeys.get(key);
-  if (always !== undefined) return [always];
+  const globalAction = globalKeys.get(key);
+  if (globalAction !== undefined) return [globalAction];
   if (key === 'ctrl-c') return [isTiny(state) ? quitAction(state) : interruptAction(state)];
   if (isTiny(state)) return key === 'q' ? [effect({ type: 'quit' })] : [];
   if (dialog === undefined && prompt !== undefined) return promptActions(state, prompt, key);
@@ -77,7 +77,7 @@ function answerActions(
       return [{ type: 'answerChosen', choice: 'required' }];
     case 'cancel':
       if (ui.prompt !== undefined) return [{ type: 'dismissed' }];
-      return [{ type: 'dismissed' }, noticed('warning', 'canceled: nothing was changed')];
+      return [{ type: 'dismissed' }, showNotice('warning', 'canceled: nothing was changed')];
     case 'confirm':
       if (setup.isProduction && typed !== setup.clusterName) return [];
       return [
@@ -114,8 +114,8 @@ function versionAction(state: DashboardState, key: KeyPress): KeyAction | undefi
   const versions = listedVersions(state);
   const { lines, scroll: top } = detailText(state, detail);
   const lineOf = (index: number): number =>
-    lines.length - (versions.length - index) * linesOfVersion;
-  const { height } = inside(detailArea(state));
+    lines.length - (versions.length - index) * linesPerVersion;
+  const { height } = contentArea(detailArea(state));
   const at = versions.findIndex(({ revision }) => revision === detail.selected);
   const firstShown = versions.findIndex((_, index) => lineOf(index) >= top);
   if (at < 0 && (to === 'up' || lineOf(firstShown) > top + height)) return undefined;

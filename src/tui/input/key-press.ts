@@ -66,7 +66,10 @@ export function parseKeys(text: string): {
 } {
   const rest = unfinished.exec(text)?.[0] ?? '';
   const tokens = text.slice(0, text.length - rest.length).match(token) ?? [];
-  return { presses: tokens.flatMap((one) => keyPressOf(one) ?? mouseEventOf(one) ?? []), rest };
+  return {
+    presses: tokens.flatMap((one) => parseKeyPress(one) ?? parseMouseEvent(one) ?? []),
+    rest,
+  };
 }
 
 /** Whether the text starts with a mouse report's escape sequence, in SGR or legacy format. */
@@ -81,7 +84,7 @@ const mouseButtons: ReadonlyMap<number, MouseEvent['type']> = new Map([
 ]);
 
 /** Parses a mouse report. Returns undefined for releases, unsupported buttons, and events with a modifier key. */
-function mouseEventOf(text: string): MouseEvent | undefined {
+function parseMouseEvent(text: string): MouseEvent | undefined {
   if (!isMouseReport(text)) return undefined;
   const fields = text.slice(3);
   // Legacy mouse reports encode each field as one raw byte. Accept only ASCII, because UTF-8 decoding corrupts bytes
@@ -93,7 +96,7 @@ function mouseEventOf(text: string): MouseEvent | undefined {
   return type && { type, column: column - 1, row: row - 1 };
 }
 
-function keyPressOf(text: string): KeyPress | undefined {
+function parseKeyPress(text: string): KeyPress | undefined {
   if (names.has(text) || text.startsWith('\x1b')) return names.get(text);
   const code = text.charCodeAt(0);
   if (code >= 1 && code <= 26) return `ctrl-${String.fromCharCode(code + 96)}`;

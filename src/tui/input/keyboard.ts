@@ -1,6 +1,6 @@
 import { bracketedPaste, PasteFilter } from '../../terminal/paste.ts';
 import { isMouseReport, type KeyPress, type MouseEvent, parseKeys } from './key-press.ts';
-import { type Burst, burstsOf } from './raw-paste.ts';
+import { type Burst, detectBursts } from './raw-paste.ts';
 
 const limits = {
   /** Esc also starts escape sequences, so it counts as a key press only if nothing follows within this time. */
@@ -48,7 +48,7 @@ export class Keyboard {
   start(): void {
     if (this.#isOn) return;
     this.#isOn = true;
-    this.#stdin.setEncoding('utf8').setRawMode(true).on('data', this.#take).resume();
+    this.#stdin.setEncoding('utf8').setRawMode(true).on('data', this.#onData).resume();
     this.#stdout.write(bracketedPaste.on + (this.#mouse === 'on' ? mouseReports.on : ''));
     process.on('SIGTSTP', this.#suspend);
   }
@@ -69,7 +69,7 @@ export class Keyboard {
     this.#rest = '';
     this.#expired = '';
     this.#pastes = new PasteFilter();
-    this.#stdin.off('data', this.#take).pause();
+    this.#stdin.off('data', this.#onData).pause();
     // After a hangup, setRawMode fails and Node emits an error event.
     const ignore = (): void => undefined;
     this.#stdin.on('error', ignore).setRawMode(false).off('error', ignore);
@@ -77,11 +77,11 @@ export class Keyboard {
 
   readonly #suspend = (): void => this.#events.press('ctrl-z');
 
-  readonly #take = (chunk: string): void => {
+  readonly #onData = (chunk: string): void => {
     this.#stopWaiting();
     for (const { type, text } of this.#pastes.push(chunk)) {
       if (type === 'paste') this.#events.paste(text);
-      else this.#takeKeys(text);
+      else this.#onKeys(text);
     }
     // A partial mouse report cannot be typed input, so wait for the rest without a timeout.
     if (this.#rest === '' || isMouseReport(this.#rest)) return;
@@ -106,7 +106,7 @@ export class Keyboard {
     if (rest === '[') this.#events.press('[');
   }
 
-  #takeKeys(text: string): void {
+  #onKeys(text: string): void {
     const input = this.#rest + text;
     // After Esc, `[` is either a key press or the second byte of a mouse report. Wait for the next byte.
     if (this.#expired === '\x1b' && input === '[') {
@@ -117,7 +117,7 @@ export class Keyboard {
     const { presses, rest } = parseKeys(isMouseReport(resumed) ? resumed : input);
     this.#expired = '';
     this.#rest = rest;
-    const burstAt = burstsOf(presses);
+    const burstAt = detectBursts(presses);
     for (const [index, press] of presses.entries()) {
       if (!this.#isOn) return;
       if (typeof press === 'string') this.#events.press(press, burstAt(index));

@@ -1,4 +1,4 @@
-import { noticed } from '../state/actions.ts';
+import { showNotice } from '../state/actions.ts';
 import type { KeyAction } from './key-action.ts';
 import type { KeyPress } from './key-press.ts';
 
@@ -10,18 +10,18 @@ const limits = {
   holdMs: 400,
 } as const;
 
-const ignored = noticed(
+const ignored = showNotice(
   'warning',
   'ignored the K (kill) shortcut because it was typed as part of a word',
 );
 
 /** Ignores `K` when it is typed as part of a word, because it kills a node without confirmation. */
 export class KillGuard {
-  readonly #carryOut: (actions: readonly KeyAction[]) => void;
+  readonly #dispatchAll: (actions: readonly KeyAction[]) => void;
   #pending: NodeJS.Timeout | undefined;
 
-  constructor(carryOut: (actions: readonly KeyAction[]) => void) {
-    this.#carryOut = carryOut;
+  constructor(dispatchAll: (actions: readonly KeyAction[]) => void) {
+    this.#dispatchAll = dispatchAll;
   }
 
   /**
@@ -32,14 +32,14 @@ export class KillGuard {
     if (this.#pending !== undefined && /^\p{L}$/u.test(key)) {
       clearTimeout(this.#pending);
       this.#pending = undefined;
-      this.#carryOut([ignored]);
+      this.#dispatchAll([ignored]);
     }
-    if (!actions.some(isKill)) this.#carryOut(actions);
-    else if (continuesWord) this.#carryOut([ignored]);
+    if (!actions.some(isKill)) this.#dispatchAll(actions);
+    else if (continuesWord) this.#dispatchAll([ignored]);
     else
       this.#pending = setTimeout(() => {
         this.#pending = undefined;
-        this.#carryOut(actions);
+        this.#dispatchAll(actions);
       }, limits.holdMs).unref();
   }
 }

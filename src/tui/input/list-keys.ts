@@ -3,10 +3,10 @@ import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { nameOf } from '../lists/keys.ts';
-import { listPageOf } from '../screen/layout.ts';
-import { noticed } from '../state/actions.ts';
+import { listPageSize } from '../screen/layout.ts';
+import { showNotice } from '../state/actions.ts';
 import { nodeChanges } from '../state/changes.ts';
-import { listOf, selectedEntry, selectedIdOf } from '../state/lists.ts';
+import { buildList, selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { keysQuery, shownTimeline } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { devKeyActions } from './dev-keys.ts';
@@ -18,7 +18,7 @@ import { writeActions } from './write-keys.ts';
 /** Maps a key press to actions in a list view. Also the fallback for keys that a detail pane does not handle. */
 export function listActions(state: DashboardState, key: KeyPress): readonly KeyAction[] {
   const to = movementOf(key);
-  if (to !== undefined) return [{ type: 'selectionMoved', to, page: listPageOf(state) }];
+  if (to !== undefined) return [{ type: 'selectionMoved', to, page: listPageSize(state) }];
   const view = views[Number(key) - 1];
   if (view !== undefined) return [{ type: 'viewChosen', view }];
   const fixed = fixedActions.get(key);
@@ -27,7 +27,7 @@ export function listActions(state: DashboardState, key: KeyPress): readonly KeyA
     actionsByKey.get(key)?.(state) ?? devKeyActions(state, key) ?? writeActions(state, key);
   if (!namingKeys.has(key) || actions.length === 0 || !mayBeInexact(selectedName(state) ?? ''))
     return actions;
-  return [noticed('warning', 'this key is not valid UTF-8: use the etcd API to access it')];
+  return [showNotice('warning', 'this key is not valid UTF-8: use the etcd API to access it')];
 }
 
 /** Shortcuts that send the selected key's name to the cluster. They are unavailable if the name is not valid UTF-8. */
@@ -57,9 +57,9 @@ const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>(
   ['v', { type: 'valuesToggled' }],
 ]);
 
-type ActionsOf = (state: DashboardState) => readonly KeyAction[] | undefined;
+type KeyHandler = (state: DashboardState) => readonly KeyAction[] | undefined;
 
-const actionsByKey: ReadonlyMap<string, ActionsOf> = new Map<string, ActionsOf>([
+const actionsByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler>([
   ['enter', openActions],
   ['right', openActions],
   ['left', backActions],
@@ -140,7 +140,7 @@ function filterActions({ ui }: DashboardState): readonly KeyAction[] {
 function sortActions(state: DashboardState): readonly KeyAction[] {
   const { view } = state.ui;
   if (view === 'load') return [];
-  const choices = listOf(state, view).sortColumns;
+  const choices = buildList(state, view).sortColumns;
   return [{ type: 'dialogOpened', dialog: { type: 'sort', choices, chosen: 0 } }];
 }
 

@@ -1,5 +1,5 @@
 import { tabAt } from '../screen/header.tsx';
-import { bandsOf, inside, isTiny, listPageOf } from '../screen/layout.ts';
+import { computeBands, contentArea, isTiny, listPageSize } from '../screen/layout.ts';
 import { listPaneProps, logPaneProps } from '../screen/list-props.ts';
 import { type PlacedPane, paneAt } from '../screen/panes.ts';
 import { previewProps } from '../screen/preview.tsx';
@@ -55,7 +55,7 @@ function clickActions(
       return focusActions('raft');
     case 'preview':
       return selectedEntry(state)?.type === 'key'
-        ? opening(state, focusActions('keys'))
+        ? withOpenActions(state, focusActions('keys'))
         : focusActions('keys');
     default:
       return rowActions(state, pane.kind, pane, event);
@@ -69,7 +69,7 @@ function clickedTab(
   { column, row }: MouseEvent,
 ): View | undefined {
   const props = { view: state.ui.view, columns: state.ui.size.columns };
-  if (bandsOf(state).tabs > 0) return row === 1 ? tabAt(props, column) : undefined;
+  if (computeBands(state).tabs > 0) return row === 1 ? tabAt(props, column) : undefined;
   const isInBorder = pane?.kind === 'console' && row === pane.top + pane.area.height - 1;
   return isInBorder ? tabAt(props, column - 1) : undefined;
 }
@@ -91,7 +91,7 @@ function rowActions(
     { type: 'rowClicked', view, id, cursorRow },
   ];
   return cursor === 'bar' && from + cursorRow === list.selectedIndex
-    ? opening(state, selecting)
+    ? withOpenActions(state, selecting)
     : selecting;
 }
 
@@ -100,7 +100,7 @@ function focusActions(view: View): readonly UiAction[] {
 }
 
 /** Appends the actions that pressing Enter would trigger next, excluding side effects. */
-function opening(state: DashboardState, actions: readonly UiAction[]): readonly UiAction[] {
+function withOpenActions(state: DashboardState, actions: readonly UiAction[]): readonly UiAction[] {
   const entering = listActions(actions.reduce(reduce, state), 'enter');
   return [...actions, ...entering.filter((action) => action.type !== 'effect')];
 }
@@ -135,13 +135,18 @@ function wheelActions(
       const { id, body } = previewProps(state, area);
       return 'list' in body
         ? peekTable(id, body)
-        : peek(id, body.scroll, body.lines.length - inside(area).height);
+        : peek(id, body.scroll, body.lines.length - contentArea(area).height);
     }
     default: {
       const { table } = listPaneProps(state, kind, area);
       if (table.cursor === 'none') return peekTable(kind, table);
       return [
-        { type: 'selectionMoved', view: kind, to: by < 0 ? 'up' : 'down', page: listPageOf(state) },
+        {
+          type: 'selectionMoved',
+          view: kind,
+          to: by < 0 ? 'up' : 'down',
+          page: listPageSize(state),
+        },
       ];
     }
   }

@@ -1,6 +1,6 @@
-import { millisecondsOf } from '../../shared/text/quantity.ts';
-import { listPageOf } from '../screen/layout.ts';
-import { type Movement, noticed, refusedText } from '../state/actions.ts';
+import { durationToMs } from '../../shared/text/quantity.ts';
+import { listPageSize } from '../screen/layout.ts';
+import { type Movement, rejectInput, showNotice } from '../state/actions.ts';
 import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
 import { momentHint, parseMoment, ttlHint } from '../state/moments.ts';
 import type { DashboardState, Prompt } from '../state/state.ts';
@@ -35,7 +35,7 @@ export function promptActions(
   if (key === 'ctrl-o' && type === 'value') return insertActions(prompt, '\n');
   if (key === 'enter') return acceptActions(state, prompt);
   if (key === 'escape') return [{ type: 'dismissed' }];
-  const next = edited([...prompt.text], prompt.cursor, key);
+  const next = applyEditKey([...prompt.text], prompt.cursor, key);
   if (next !== undefined) return [editAction(next.characters, next.cursor)];
   const to = movementOf(key);
   return to === undefined ? [] : movementActions(state, prompt, to);
@@ -47,7 +47,7 @@ function movementActions(
   to: Movement,
 ): readonly KeyAction[] {
   const { type } = prompt.purpose;
-  if (type === 'filter') return [{ type: 'selectionMoved', to, page: listPageOf(state) }];
+  if (type === 'filter') return [{ type: 'selectionMoved', to, page: listPageSize(state) }];
   if (to !== 'up' && to !== 'down') return [];
   if (type === 'find') return [{ type: 'matchStepped', by: to === 'up' ? -1 : 1 }];
   return type === 'value' ? [editAction([...prompt.text], cursorInNextLine(prompt, to))] : [];
@@ -76,7 +76,7 @@ export function pasteActions(
 ): readonly KeyAction[] {
   if (dialog?.type === 'confirm') return [];
   if (prompt === undefined)
-    return [noticed('info', 'paste ignored: press : or / to open a prompt first')];
+    return [showNotice('info', 'paste ignored: press : or / to open a prompt first')];
   // Terminals send pasted newlines as CR.
   const lines = text.replace(/\r\n?/g, '\n');
   const { type } = prompt.purpose;
@@ -89,7 +89,7 @@ function insertActions(prompt: Prompt, inserted: string): readonly KeyAction[] {
   const characters = [...prompt.text];
   const added = [...inserted];
   if (characters.length + added.length > limits.charactersMax)
-    return [refusedText(prompt, 'input too long')];
+    return [rejectInput(prompt, 'input too long')];
   return [
     editAction(characters.toSpliced(prompt.cursor, 0, ...added), prompt.cursor + added.length),
   ];
@@ -109,11 +109,11 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
       return [editAction([], 0), effect({ type: 'runLine', line: text })];
     case 'since': {
       const since = parseMoment(text.trim(), state.nowMs);
-      if (since === undefined) return [refusedText(prompt, momentHint)];
+      if (since === undefined) return [rejectInput(prompt, momentHint)];
       return [accepted, { type: 'changesShown', prefix: state.ui.watch?.prefix ?? '', since }];
     }
     case 'newKey':
-      if (text === '') return [refusedText(prompt, 'name is required')];
+      if (text === '') return [rejectInput(prompt, 'name is required')];
       return [
         {
           type: 'promptOpened',
@@ -125,27 +125,31 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
     case 'value': {
       const { key, revision } = purpose;
       // Empty input opens the editor. An empty value must be set explicitly, in the editor or with `set KEY ''`.
-      if (text === '') return [propose({ ...editKey(key), made: key })];
+      if (text === '') return [propose({ ...editKey(key), selectAfter: key })];
       return [propose(setKey(key, text, revision))];
     }
     case 'copy':
     case 'rename':
-      if (text === '' || text === purpose.key) return [refusedText(prompt, 'enter a new name')];
+      if (text === '' || text === purpose.key) return [rejectInput(prompt, 'enter a new name')];
       return [propose(moveKey(purpose.type, purpose.key, text))];
     case 'ttl': {
       const ttl = text.trim();
-      if (ttl !== 'never' && !(millisecondsOf(ttl) >= 1)) return [refusedText(prompt, ttlHint)];
+      if (ttl !== 'never' && !(durationToMs(ttl) >= 1)) return [rejectInput(prompt, ttlHint)];
       return [propose(expireKey(purpose.key, ttl))];
     }
   }
 }
 
-interface Edited {
+interface EditResult {
   readonly characters: readonly string[];
   readonly cursor: number;
 }
 
-function edited(characters: readonly string[], cursor: number, key: string): Edited | undefined {
+function applyEditKey(
+  characters: readonly string[],
+  cursor: number,
+  key: string,
+): EditResult | undefined {
   switch (key) {
     case 'left':
       return { characters, cursor: Math.max(cursor - 1, 0) };

@@ -15,7 +15,9 @@ const whitespace: ReadonlyMap<KeyPress, string> = new Map([
 ]);
 
 /** Returns a function that describes a key press's position in `presses`, a batch from one terminal read. */
-export function burstsOf(presses: readonly (KeyPress | MouseEvent)[]): (index: number) => Burst {
+export function detectBursts(
+  presses: readonly (KeyPress | MouseEvent)[],
+): (index: number) => Burst {
   const lastCharacter = presses.findLastIndex((one) => typeof one === 'string' && isCharacter(one));
   const lastSpecial = presses.findLastIndex(
     (one) => typeof one !== 'string' || !(isCharacter(one) || whitespace.has(one)),

@@ -1,7 +1,7 @@
 import { nodeVerbs } from '../../terminal/dashboard-host.ts';
 import { resolvePath } from '../../terminal/key-path.ts';
 import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
-import { noticed } from '../state/actions.ts';
+import { showNotice } from '../state/actions.ts';
 import { momentHint, parseMoment } from '../state/moments.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { controlAction } from './dev-keys.ts';
@@ -59,7 +59,9 @@ function wordActions(name: string): readonly KeyAction[] | undefined {
 
 function watchActions(prefix: string): readonly KeyAction[] {
   if (prefix.includes('*'))
-    return [noticed('warning', `patterns are not supported; try: watch ${prefix.split('*')[0]}`)];
+    return [
+      showNotice('warning', `patterns are not supported; try: watch ${prefix.split('*')[0]}`),
+    ];
   return [{ type: 'watchPinned', prefix }];
 }
 
@@ -70,6 +72,6 @@ function changesActions(
 ): readonly KeyAction[] {
   const since = parseMoment(moment, state.nowMs);
   if (since === undefined)
-    return [noticed('warning', `changes requires a start time, ${momentHint}`)];
+    return [showNotice('warning', `changes requires a start time, ${momentHint}`)];
   return [{ type: 'changesShown', prefix, since }];
 }

@@ -1,6 +1,6 @@
 import { detailText } from '../screen/detail-text.ts';
 import { helpLines } from '../screen/help-pane.tsx';
-import { bandsOf } from '../screen/layout.ts';
+import { computeBands } from '../screen/layout.ts';
 import type { Movement, UiAction } from '../state/actions.ts';
 import { consoleTop } from '../state/reduce-console.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -14,7 +14,7 @@ export function scrolledAction(
   to: Movement,
 ): Scrolled {
   const { console, detail, dialog } = state.ui;
-  const bands = bandsOf(state);
+  const bands = computeBands(state);
   const action = { type: 'scrolled', pane, to, page: bands.view - 2 } as const;
   switch (pane) {
     case 'console': {

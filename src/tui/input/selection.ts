@@ -1,7 +1,7 @@
 import { nameOf } from '../lists/keys.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import { changeId } from '../lists/watched.ts';
-import { noticed, type UiAction } from '../state/actions.ts';
+import { showNotice, type UiAction } from '../state/actions.ts';
 import { selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -35,5 +35,5 @@ export function selectedName(state: DashboardState): string | undefined {
 }
 
 export function selectFirst(what: string): UiAction {
-  return noticed('info', `select ${what} first`);
+  return showNotice('info', `select ${what} first`);
 }

@@ -23,13 +23,13 @@ export class TypeAhead {
     store.subscribe(() => this.#held.length > 0 && queueMicrotask(() => this.#release()));
   }
 
-  take(input: () => void): void {
+  enqueue(input: () => void): void {
     this.#held.push(input);
     this.#release();
   }
 
   /** Buffers keystrokes until `step` settles or opens a prompt or dialog. */
-  async during(step: Promise<void>): Promise<void> {
+  async holdDuring(step: Promise<void>): Promise<void> {
     this.#steps += 1;
     try {
       await step;
@@ -48,10 +48,10 @@ export class TypeAhead {
   #release(): void {
     while (this.#held.length > 0 && !this.#isWaiting()) this.#held.shift()?.();
     if (this.#held.length === 0) this.clear();
-    else this.#timer ??= setTimeout(() => this.#giveUp(), limits.holdMs).unref();
+    else this.#timer ??= setTimeout(() => this.#flush(), limits.holdMs).unref();
   }
 
-  #giveUp(): void {
+  #flush(): void {
     const held = this.#held;
     this.clear();
     for (const input of held) input();
@@ -60,11 +60,13 @@ export class TypeAhead {
   #isWaiting(): boolean {
     const state = this.#store.getState();
     const { prompt, dialog } = state.ui;
-    return prompt === undefined && dialog === undefined && (this.#steps > 0 || awaitsKeys(state));
+    return (
+      prompt === undefined && dialog === undefined && (this.#steps > 0 || isLoadingKeys(state))
+    );
   }
 }
 
-function awaitsKeys(state: DashboardState): boolean {
+function isLoadingKeys(state: DashboardState): boolean {
   const { view, keys } = state.ui;
   if (view !== 'keys' || state.keys.failure !== undefined || state.connection.type !== 'live')
     return false;

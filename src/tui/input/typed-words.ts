@@ -12,7 +12,7 @@ const limits = { pauseMs: 1000, textLetters: 3 } as const;
  */
 const common =
   'get set delete list edit events exists ls put rm watch status help history lease member version';
-const beginnings = new Set(`${common} ${common.toUpperCase()}`.match(/\b\w\w/g));
+const commandPrefixes = new Set(`${common} ${common.toUpperCase()}`.match(/\b\w\w/g));
 
 /**
  * Shortcut keys that a user may press just before typing a command, and that are skipped when matching it. Other
@@ -43,9 +43,9 @@ export class TypedWords {
   }
 
   /** @returns an action that moves the text typed before this key to the console, if it looks like a command. */
-  take(state: DashboardState, key: KeyPress, atMs: number): UiAction | undefined {
+  onKey(state: DashboardState, key: KeyPress, atMs: number): UiAction | undefined {
     const { ui } = state;
-    if (atMs - this.#atMs > limits.pauseMs) this.forget();
+    if (atMs - this.#atMs > limits.pauseMs) this.reset();
     this.#atMs = atMs;
     if (!ui.dialog && !ui.prompt && isCharacter(key)) {
       this.#isText ||= keyActions(state, key).length === 0;
@@ -57,7 +57,7 @@ export class TypedWords {
         ];
     }
     const word = this.#find(state, key);
-    if (word || !(isCharacter(key) || key === 'tab' || key === 'backspace')) this.forget();
+    if (word || !(isCharacter(key) || key === 'tab' || key === 'backspace')) this.reset();
     if (isCharacter(key))
       this.#words = this.#words.map((one) => ({ ...one, text: one.text + key }));
     return word && { type: 'promptClaimed', ...word };
@@ -70,7 +70,7 @@ export class TypedWords {
     const command = this.#words.find(({ text }) =>
       key === ' ' || key === 'enter'
         ? [...this.#commands, ...screenCommandNames(state)].includes(text.toLowerCase())
-        : beginnings.has(text + key) && !isName,
+        : commandPrefixes.has(text + key) && !isName,
     );
     const letters = (this.#words.at(-1)?.text.length ?? 0) + 1;
     const isText =
@@ -83,7 +83,7 @@ export class TypedWords {
     return (this.#words.at(-1)?.text.length ?? 0) > 1;
   }
 
-  forget(): void {
+  reset(): void {
     this.#words = [];
     this.#isText = false;
   }

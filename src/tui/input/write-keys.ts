@@ -1,4 +1,4 @@
-import { noticed } from '../state/actions.ts';
+import { showNotice } from '../state/actions.ts';
 import {
   type Change,
   deleteFolder,
@@ -9,14 +9,19 @@ import {
   transferLeadership,
 } from '../state/changes.ts';
 import { selectedEntry, selectedIdOf, shownEntries } from '../state/lists.ts';
-import { keysQuery, listedVersions, refusalOfChanges, showsValues } from '../state/selectors.ts';
+import {
+  changesBlockedReason,
+  keysQuery,
+  listedVersions,
+  showsValues,
+} from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { selectedKey, selectedNode, selectFirst } from './selection.ts';
 
-type ActionOf = (state: DashboardState) => KeyAction;
+type KeyHandler = (state: DashboardState) => KeyAction;
 
-const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
+const actionByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler>([
   [
     'n',
     (state) => ({
@@ -39,18 +44,18 @@ const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
 
 /** Handles shortcuts that make changes. If writes are disabled, they fail before prompting for input. */
 export function writeActions(state: DashboardState, key: string): readonly KeyAction[] {
-  const actionOf = actionByKey.get(key);
+  const handler = actionByKey.get(key);
   // Leave `u` (revert) unbound outside the key detail pane. `TypedWords` uses unbound letters to distinguish typed text
   // from shortcuts, and few letters are unbound.
-  if (actionOf === undefined || (key === 'u' && state.ui.detail?.type !== 'key')) return [];
-  const refusal = refusalOfChanges(state);
-  return [refusal === undefined ? actionOf(state) : noticed('warning', refusal)];
+  if (handler === undefined || (key === 'u' && state.ui.detail?.type !== 'key')) return [];
+  const refusal = changesBlockedReason(state);
+  return [refusal === undefined ? handler(state) : showNotice('warning', refusal)];
 }
 
-function onKey(actionOf: (key: string, state: DashboardState) => KeyAction): ActionOf {
+function onKey(handler: (key: string, state: DashboardState) => KeyAction): KeyHandler {
   return (state) => {
     const key = selectedKey(state);
-    return key === undefined ? selectFirst('a key') : actionOf(key, state);
+    return key === undefined ? selectFirst('a key') : handler(key, state);
   };
 }
 
@@ -58,14 +63,14 @@ function revertAction(key: string, state: DashboardState): KeyAction {
   const { detail } = state.ui;
   const selected = detail?.type === 'key' ? detail.selected : undefined;
   const [last] = listedVersions(state);
-  if (last === undefined) return noticed('info', 'no earlier version found');
+  if (last === undefined) return showNotice('info', 'no earlier version found');
   if (selected === undefined || selected === last.revision)
     return selectFirst('an earlier version (Down arrow)');
   return propose(revertKey(key, selected, last.revision, showsValues(state)));
 }
 
 function deleteAction(state: DashboardState): KeyAction {
-  const change = deletionOf(state);
+  const change = buildDeletion(state);
   return change === undefined ? selectFirst('a key, a folder or a lease') : propose(change);
 }
 
@@ -73,7 +78,7 @@ function deleteAction(state: DashboardState): KeyAction {
  * Builds the command that deletes the selected item. For a lock, it revokes the lease, which is the only way to notify
  * the lock's holder.
  */
-function deletionOf(state: DashboardState): Change | undefined {
+function buildDeletion(state: DashboardState): Change | undefined {
   const { view, detail } = state.ui;
   const key = selectedKey(state);
   const lock = state.leases.latest?.value.locks.find((row) => row.key === key);
@@ -98,5 +103,5 @@ function knownRevision(state: DashboardState, key: string): number | undefined {
 function transferAction(state: DashboardState): KeyAction {
   const node = selectedNode(state);
   if (node !== undefined) return propose(transferLeadership(node));
-  return noticed('info', 'select a node to transfer leadership, or press T to set a TTL');
+  return showNotice('info', 'select a node to transfer leadership, or press T to set a TTL');
 }

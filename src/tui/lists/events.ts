@@ -15,7 +15,7 @@ export interface EventRow extends WireEvent {
   readonly seenBy: readonly string[];
 }
 
-export function eventOf(event: mokv.v1.ClusterEvent): EventRow {
+export function toEventRow(event: mokv.v1.ClusterEvent): EventRow {
   const { nodeId, cursor, timeMs, type, text, cause, fields } = event;
   const id = `${nodeId} ${timeMs} ${cursor}`;
   return { id, timeMs, seenBy: [nodeId], type, text, cause: cause || undefined, fields };
@@ -36,7 +36,7 @@ export function eventColumns(isTerminal: boolean): readonly Column<EventRow>[] {
 }
 
 /** Formats a duration for use in a sentence, e.g. "0.3 s", "12 s" or "3m". */
-export function spanText(ms: number): string {
+export function formatSpan(ms: number): string {
   if (ms >= 60_000) return formatAge(ms);
   return `${ms < 10_000 ? Math.max(Math.round(ms / 100), 1) / 10 : Math.floor(ms / 1000)} s`;
 }

@@ -8,11 +8,11 @@ import { textColumn } from './table.ts';
 
 const limits = {
   /** How long a row stays highlighted after a change. */
-  litMs: 4000,
+  highlightMs: 4000,
   /** In a narrow pane, values longer than this appear only in the preview. */
   shortValueBytes: 16,
   /** Number of value characters that a row shows, starting at the search match. */
-  fromHit: 60,
+  excerptChars: 60,
 } as const;
 
 /**
@@ -94,38 +94,38 @@ export function keyColumns(
   pane: 'narrow' | 'wide',
   charset: Charset,
 ): readonly Column<KeyEntry>[] {
-  const { in: where, text } = searchOf(search);
-  const sought = where === 'values' ? text : '';
-  const inValue = searchPattern(sought.replace(/\s+/g, ' '), charset);
+  const { in: where, text } = parseSearch(search);
+  const valueSearch = where === 'values' ? text : '';
+  const inValue = searchPattern(valueSearch.replace(/\s+/g, ' '), charset);
   const inName = where === 'names' ? searchPattern(text, charset, 'wildcards') : undefined;
-  const isLit = ({ changedAtMs }: KeyEntry) =>
-    changedAtMs !== undefined && nowMs - changedAtMs < limits.litMs;
-  const toneOf = (entry: KeyEntry, tone: Tone): Tone => (isLit(entry) ? 'warning' : tone);
+  const isHighlighted = ({ changedAtMs }: KeyEntry) =>
+    changedAtMs !== undefined && nowMs - changedAtMs < limits.highlightMs;
+  const toneOf = (entry: KeyEntry, tone: Tone): Tone => (isHighlighted(entry) ? 'warning' : tone);
   const size = textColumn('SIZE', 4, sizeOf, {
     align: 'right',
     tone: (entry) => toneOf(entry, 'dim'),
     sortKey: (entry) => (entry.type === 'group' ? entry.keys : entry.value?.sizeBytes),
   });
   const valueText = (entry: KeyEntry): string =>
-    contentOf(entry, sought) ??
+    valueExcerpt(entry, valueSearch) ??
     (entry.type === 'key' && entry.value ? previewText(entry.value) : '');
   const value = textColumn('VALUE', 5, valueText, {
     // Never hide this column during a value search, because it shows the match.
-    hideOrder: sought ? 0 : 5,
-    flexible: { min: sought ? 20 : 12 },
-    sought: inValue,
+    hideOrder: valueSearch ? 0 : 5,
+    flexible: { min: valueSearch ? 20 : 12 },
+    highlightPattern: inValue,
     tone: (entry) => toneOf(entry, 'normal'),
   });
   return [
     textColumn('KEY', 0, (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry), {
-      flexible: { min: sought ? 12 : 16 },
-      sought: inName,
+      flexible: { min: valueSearch ? 12 : 16 },
+      highlightPattern: inName,
       shorten: 'middle',
       tone: (entry) => toneOf(entry, entry.type === 'group' ? 'leader' : 'normal'),
       sortKey: nameOf,
     }),
     // Reserve a space for the change marker so that the other columns do not shift.
-    textColumn('', 0, (entry) => (isLit(entry) ? '*' : ' '), {
+    textColumn('', 0, (entry) => (isHighlighted(entry) ? '*' : ' '), {
       tone: (entry) => toneOf(entry, 'normal'),
     }),
     pane === 'wide'
@@ -133,12 +133,12 @@ export function keyColumns(
       : {
           ...size,
           name: 'VALUE',
-          align: sought ? 'left' : 'right',
+          align: valueSearch ? 'left' : 'right',
           hideOrder: 0,
-          sought: inValue,
-          flexible: { min: sought ? 20 : 9 },
-          text: (entry) => contentOf(entry, sought) ?? sizeOf(entry),
-          tone: (entry) => toneOf(entry, contentOf(entry, sought) ? 'normal' : 'dim'),
+          highlightPattern: inValue,
+          flexible: { min: valueSearch ? 20 : 9 },
+          text: (entry) => valueExcerpt(entry, valueSearch) ?? sizeOf(entry),
+          tone: (entry) => toneOf(entry, valueExcerpt(entry, valueSearch) ? 'normal' : 'dim'),
         },
     keyColumn('TTL', 3, ({ expiresAtMs }) => expiresAtMs && Math.max(expiresAtMs - nowMs, 0)),
     { ...keyColumn('REV', 2, ({ revision }) => revision, String), wideOnly: true },
@@ -155,7 +155,10 @@ export function nameOf(entry: KeyEntry): string {
 }
 
 /** Parses search input. A leading `=` searches values instead of names. */
-export function searchOf(text: string): { readonly in: 'names' | 'values'; readonly text: string } {
+export function parseSearch(text: string): {
+  readonly in: 'names' | 'values';
+  readonly text: string;
+} {
   return text.startsWith('=') ? { in: 'values', text: text.slice(1) } : { in: 'names', text };
 }
 
@@ -173,7 +176,7 @@ export function foldersOf(name: string): readonly string[] {
  * Whether a list entry represents `name`. True for an exact match, for a folder that contains `name`, and for a key
  * that is listed in place of the single-key folder `name`.
  */
-export function standsFor(entry: KeyEntry, name: string): boolean {
+export function represents(entry: KeyEntry, name: string): boolean {
   const own = nameOf(entry);
   if (entry.type === 'group' && name.startsWith(own)) return true;
   return name.endsWith(delimiters.softDelimiter) ? own.startsWith(name) : own === name;
@@ -194,17 +197,17 @@ function keyColumn(
 }
 
 /** Returns a short value in full, or the matching excerpt of a longer value. */
-function contentOf(entry: KeyEntry, sought: string): string | undefined {
+function valueExcerpt(entry: KeyEntry, valueSearch: string): string | undefined {
   if (entry.type === 'group' || entry.value === undefined) return undefined;
   const short = entry.value.sizeBytes <= limits.shortValueBytes && decodedText(entry.value)?.trim();
   if (short && !/\p{Cc}/u.test(short)) return short;
-  if (sought === '') return undefined;
+  if (valueSearch === '') return undefined;
   const text = decodedText(entry.value) ?? '';
-  const at = text.toLowerCase().indexOf(sought.toLowerCase());
+  const at = text.toLowerCase().indexOf(valueSearch.toLowerCase());
   const { head, sizeBytes } = entry.value;
   if (at < 0) return head.length < sizeBytes ? `(after ${formatBytes(head.length)})` : undefined;
 
-  const to = at + limits.fromHit;
+  const to = at + limits.excerptChars;
   // Collapse whitespace, and replace any unpaired surrogate left by slicing.
   const part = text.slice(at, to).replace(/[\s\p{Cs}]+/gu, ' ');
   return `${at > 0 ? '..' : ''}${part}${to < text.length ? '..' : ''}`;

@@ -5,15 +5,15 @@ import type { MemberState } from '../../shared/cluster/member-state.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import {
   formatAge,
-  formatContact,
   formatCount,
   formatDays,
   formatRtt,
+  formatShortDuration,
   formatSize,
 } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
-import { spanText } from './events.ts';
+import { formatSpan } from './events.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 
 type Status = mokv.v1.StatusResponse;
@@ -65,14 +65,14 @@ type Rtt =
   | { readonly type: 'timeout' }
   | { readonly type: 'unknown' };
 
-export interface Answer<Value> {
+export interface TimedResponse<Value> {
   readonly value: Value;
   /** Unix milliseconds. */
   readonly atMs: number;
 }
 
-export interface NodeAnswers {
-  readonly last: Answer<Status> | undefined;
+export interface NodeResponses {
+  readonly last: TimedResponse<Status> | undefined;
   /** `rttMs` is undefined for the first response on a connection, because its latency includes connection setup. */
   readonly attempt:
     | { readonly type: 'answered'; readonly rttMs: number | undefined }
@@ -80,14 +80,14 @@ export interface NodeAnswers {
     | { readonly type: 'none' };
 }
 
-export function nodeRowOf(
+export function toNodeRow(
   member: ReportedMember,
   view: ClusterView,
-  answers: NodeAnswers | undefined,
+  responses: NodeResponses | undefined,
 ): Omit<NodeRow, 'condition'> {
   const { id, raft, gossip, state } = member;
   const status = view.nodes.get(id);
-  const known = status ?? answers?.last?.value;
+  const known = status ?? responses?.last?.value;
   return {
     id,
     addr: member.addr ?? undefined,
@@ -101,7 +101,7 @@ export function nodeRowOf(
       member.applied_index ?? (state === 'healthy' ? member.match_index : null) ?? undefined,
     lag: lagOf(member, view, status),
     contactMs: member.contact_ms ?? undefined,
-    rtt: rttOf(answers),
+    rtt: rttOf(responses),
     operationsPerSecond: status?.operationsPerSecond,
     rssBytes: status?.rssBytes,
     keys: status?.keys,
@@ -110,9 +110,9 @@ export function nodeRowOf(
     version: member.version ?? known?.version,
     ready: status?.ready,
     drained: status?.drained,
-    seenAtMs: answers?.last?.atMs,
+    seenAtMs: responses?.last?.atMs,
     problem:
-      member.problem ?? (answers?.attempt.type === 'failed' ? 'does not answer here' : undefined),
+      member.problem ?? (responses?.attempt.type === 'failed' ? 'does not answer here' : undefined),
     state,
   };
 }
@@ -140,12 +140,12 @@ function lagOf(
   return (lag ?? 0) + Math.max(commitIndex - own.appliedIndex, 0);
 }
 
-function rttOf(answers: NodeAnswers | undefined): NodeRow['rtt'] {
-  switch (answers?.attempt.type) {
+function rttOf(responses: NodeResponses | undefined): NodeRow['rtt'] {
+  switch (responses?.attempt.type) {
     case 'answered':
-      return answers.attempt.rttMs === undefined
+      return responses.attempt.rttMs === undefined
         ? { type: 'unknown' }
-        : { type: 'measured', ms: answers.attempt.rttMs };
+        : { type: 'measured', ms: responses.attempt.rttMs };
     case 'failed':
       return { type: 'timeout' };
     case 'none':
@@ -174,7 +174,7 @@ export function nodeColumns({
     ),
     textColumn('RAFT', 0, (row) => `${markOf(row, star)} ${roleText(row)}`),
     gossipColumn,
-    ...factColumns(nowMs),
+    ...statColumns(nowMs),
     textColumn('', 6.5, problemText, { flexible: { min: 20 } }),
   ];
 }
@@ -201,7 +201,7 @@ export function paneColumns({
     { ...(cluster?.nodes.every(isLost) ? unlessLost(gossipColumn) : gossipColumn), hideOrder: 12 },
     // In a narrow pane, hide the CONTACT column before RTT, because the last column already reports a long loss of
     // contact.
-    ...factColumns(nowMs)
+    ...statColumns(nowMs)
       .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
       .map((column) => (column.wideOnly ? column : unlessLost(column))),
     { ...always, name: 'REMARK', flexible: { min: 40 }, text: (row) => remarkText(row, nowMs) },
@@ -216,14 +216,14 @@ const gossipColumn: Column<NodeRow> = {
   tone: ({ gossip }) => gossipTone(gossip),
 };
 
-function factColumns(nowMs: number): readonly Column<NodeRow>[] {
+function statColumns(nowMs: number): readonly Column<NodeRow>[] {
   return [
     numberColumn('APPLIED', 6, ({ appliedIndex }) => appliedIndex),
     {
       ...numberColumn('LAG', 11, ({ lag }) => lag),
       tone: ({ lag, problem }) => (lag && problem !== undefined ? 'warning' : 'normal'),
     },
-    numberColumn('CONTACT', 9, ({ contactMs }) => contactMs, formatContact),
+    numberColumn('CONTACT', 9, ({ contactMs }) => contactMs, formatShortDuration),
     {
       name: 'RTT',
       align: 'right',
@@ -269,7 +269,7 @@ function remarkText({ condition }: NodeRow, nowMs: number): string {
   if (condition.type !== 'lost') return condition.remark;
   if (condition.heardAtMs === undefined) return 'not responding';
   const seconds = Math.max(Math.round((nowMs - condition.heardAtMs) / 1000), 1);
-  return `last seen ${spanText(seconds * 1000)} ago`;
+  return `last seen ${formatSpan(seconds * 1000)} ago`;
 }
 
 function conditionTone({ condition, raft }: NodeRow): Tone {

@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { MemberRecord } from '../../client/health/members.ts';
-import { formatContact, formatShare, formatSize } from '../../shared/text/quantity.ts';
+import { formatShare, formatShortDuration, formatSize } from '../../shared/text/quantity.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 
 /** A follower's replication progress, as reported by the leader. */
@@ -28,7 +28,7 @@ export const peerColumns: readonly Column<PeerRow>[] = [
   numberColumn('NEXT', 3, ({ nextIndex }) => nextIndex),
   numberColumn('IN FLIGHT', 2, ({ inFlight }) => inFlight),
   numberColumn('LAG', 7, ({ lag }) => lag),
-  numberColumn('CONTACT', 5, ({ contactMs }) => contactMs, formatContact),
+  numberColumn('CONTACT', 5, ({ contactMs }) => contactMs, formatShortDuration),
   numberColumn('LOG', 4, ({ progress }) => progress, formatShare),
 ];
 
@@ -36,7 +36,7 @@ export function isPeer({ raft }: MemberRecord): boolean {
   return raft === 'voter' || raft === 'non-voter';
 }
 
-export function peerRowOf(
+export function toPeerRow(
   { id, raft, lag, contact_ms }: MemberRecord,
   leader: mokv.v1.StatusResponse,
 ): PeerRow {

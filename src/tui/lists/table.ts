@@ -2,13 +2,13 @@ import type { Line, Span, Tone } from '../../terminal/styled-text.ts';
 import {
   type Charset,
   clip,
-  commonStart,
+  commonPrefix,
   padTo,
   printable,
   shortenMiddle,
   widthOf,
 } from '../../terminal/terminal-text.ts';
-import { clipAround, type Stretch, searchPattern } from '../../terminal/text-search.ts';
+import { clipAround, searchPattern, type TextRange } from '../../terminal/text-search.ts';
 
 /** How a list shows, sorts and filters one field of its rows. */
 export interface Column<Row> {
@@ -24,7 +24,7 @@ export interface Column<Row> {
   /** Where to truncate long text. Defaults to the end. */
   readonly shorten?: 'middle';
   /** The search pattern for this column. Truncation keeps the first match visible. */
-  readonly sought?: RegExp | undefined;
+  readonly highlightPattern?: RegExp | undefined;
   /** Shown only in wide mode (Ctrl-W). */
   readonly wideOnly?: boolean;
   readonly text: (row: Row) => string;
@@ -67,7 +67,7 @@ export interface Table {
   readonly header: readonly string[];
   readonly rows: readonly (readonly Span[])[];
   /** Each row's search matches, as offsets into its joined cells. */
-  readonly matches: readonly (readonly Stretch[])[];
+  readonly matches: readonly (readonly TextRange[])[];
 }
 
 /** Separates two cells. */
@@ -86,14 +86,14 @@ interface TableOptions<Row> {
  * Lays out a table, hiding columns until it fits. The header and each row, joined by `cellGap`, are at most `width`
  * cells wide.
  */
-export function fitTable<Row>(columns: readonly Column<Row>[], placed: TableOptions<Row>): Table {
-  const { rows, width, charset, wide } = placed;
-  const drawn = columns
+export function fitTable<Row>(columns: readonly Column<Row>[], options: TableOptions<Row>): Table {
+  const { rows, width, charset, wide } = options;
+  const measured = columns
     .filter(({ wideOnly }) => wide || !wideOnly)
-    .map((column) => draw(column, placed));
-  const shown = withWidths(columnsThatFit(drawn, width), width).map((one) => ({
+    .map((column) => measureColumn(column, options));
+  const shown = withWidths(columnsThatFit(measured, width), width).map((one) => ({
     ...one,
-    texts: fitted(one, one.width, charset),
+    texts: fitCells(one, one.width, charset),
   }));
   const cells = rows.map((row, index) =>
     shown.map(({ column, texts, width: cells }) => ({
@@ -101,26 +101,27 @@ export function fitTable<Row>(columns: readonly Column<Row>[], placed: TableOpti
       tone: column.tone?.(row) ?? 'normal',
     })),
   );
-  const patterns = shown.map(({ column }) => column.sought);
+  const patterns = shown.map(({ column }) => column.highlightPattern);
   return {
     header: shown.map(({ column, width: cells }) =>
       padTo(column.name, cells, column.align, charset),
     ),
     rows: cells,
-    matches: cells.map((row) => matchesOfRow(row, patterns)),
+    matches: cells.map((row) => findRowMatches(row, patterns)),
   };
 }
 
-function fitted<Row>(
-  { column, texts }: Drawn<Row>,
+function fitCells<Row>(
+  { column, texts }: MeasuredColumn<Row>,
   width: number,
   charset: Charset,
 ): readonly string[] {
-  const usual = column.shorten ? shortened(texts, width, charset) : texts;
+  const usual = column.shorten ? shortenNames(texts, width, charset) : texts;
   return texts.map((text, at) => {
-    const [match] = stretchesOf(text, column.sought);
+    const [match] = findRanges(text, column.highlightPattern);
     const short = usual[at] ?? text;
-    const isHidden = match && stretchesOf(clip(short, width, charset), column.sought).length === 0;
+    const isHidden =
+      match && findRanges(clip(short, width, charset), column.highlightPattern).length === 0;
     if (!isHidden) return short;
     return (column.shorten ? clipKeepingEnd : clipAround)(text, match, width, charset);
   });
@@ -130,7 +131,7 @@ function fitted<Row>(
  * Truncates a name, keeping both the search match and the name's end visible, since names often differ only at the end.
  * The end gets half of the width left after the match.
  */
-function clipKeepingEnd(text: string, match: Stretch, width: number, charset: Charset): string {
+function clipKeepingEnd(text: string, match: TextRange, width: number, charset: Charset): string {
   const ellipses = 2;
   const kept = Math.floor((width - widthOf(text.slice(match.start, match.end)) - ellipses) / 2);
   const end = kept > 0 ? [...text.slice(match.end)].slice(-kept).join('') : '';
@@ -138,19 +139,19 @@ function clipKeepingEnd(text: string, match: Stretch, width: number, charset: Ch
   return clipAround(start, match, width - widthOf(end), charset) + end;
 }
 
-function matchesOfRow(
+function findRowMatches(
   cells: readonly Span[],
   patterns: readonly (RegExp | undefined)[],
-): readonly Stretch[] {
+): readonly TextRange[] {
   let next = 0;
   return cells.flatMap(({ text }, at) => {
     const offset = next;
     next += text.length + cellGap.length;
-    return stretchesOf(text.trimEnd(), patterns[at], offset);
+    return findRanges(text.trimEnd(), patterns[at], offset);
   });
 }
 
-function stretchesOf(text: string, pattern: RegExp | undefined, offset = 0): readonly Stretch[] {
+function findRanges(text: string, pattern: RegExp | undefined, offset = 0): readonly TextRange[] {
   return Array.from(pattern ? text.matchAll(pattern) : [], ({ index, 0: { length } }) => ({
     start: offset + index,
     end: offset + index + length,
@@ -158,12 +159,16 @@ function stretchesOf(text: string, pattern: RegExp | undefined, offset = 0): rea
 }
 
 /** Truncates names in the middle. If that makes names identical, shows the part where they first differ instead. */
-function shortened(names: readonly string[], width: number, charset: Charset): readonly string[] {
+function shortenNames(
+  names: readonly string[],
+  width: number,
+  charset: Charset,
+): readonly string[] {
   const short = names.map((name) => shortenMiddle(name, width, charset));
   return names.map((name, at) => {
     const alike = names.filter((other, index) => other !== name && short[index] === short[at]);
     if (alike.length === 0) return short[at] ?? name;
-    const same = Math.max(...alike.map((other) => [...commonStart([name, other])].length));
+    const same = Math.max(...alike.map((other) => [...commonPrefix([name, other])].length));
     return (
       clip(name, 1, charset) + [...name].slice(Math.max(same - Math.floor(width / 2), 1)).join('')
     );
@@ -198,14 +203,16 @@ export function filterRows<Row>(
 }
 
 /** Enables match highlighting in the columns that the filter searches. */
-export function withFilterShown<Row>(
+export function withFilterHighlight<Row>(
   columns: readonly Column<Row>[],
   filter: string,
   charset: Charset,
 ): readonly Column<Row>[] {
   const { text, searched } = parseFilter(columns, filter);
-  const sought = searchPattern(text, charset);
-  return columns.map((one) => (sought && searched.includes(one) ? { ...one, sought } : one));
+  const highlightPattern = searchPattern(text, charset);
+  return columns.map((one) =>
+    highlightPattern && searched.includes(one) ? { ...one, highlightPattern } : one,
+  );
 }
 
 interface Filter<Row> {
@@ -223,46 +230,52 @@ function parseFilter<Row>(columns: readonly Column<Row>[], filter: string): Filt
   return { isInverted, text, searched: named === undefined ? columns : [named] };
 }
 
-interface Drawn<Row> {
+interface MeasuredColumn<Row> {
   readonly column: Column<Row>;
   readonly texts: readonly string[];
   readonly natural: number;
 }
 
-function draw<Row>(column: Column<Row>, { rows, charset }: TableOptions<Row>): Drawn<Row> {
+function measureColumn<Row>(
+  column: Column<Row>,
+  { rows, charset }: TableOptions<Row>,
+): MeasuredColumn<Row> {
   const texts = rows.map((row) => printable(column.text(row), charset));
   const natural = Math.max(widthOf(column.name), ...texts.map(widthOf));
   return { column, texts, natural };
 }
 
-function columnsThatFit<Row>(drawn: readonly Drawn<Row>[], width: number): readonly Drawn<Row>[] {
-  if (minimalWidth(drawn) <= width) return drawn;
-  const hideable = drawn.filter(({ column }) => column.hideOrder > 0);
-  if (hideable.length === 0) return drawn;
+function columnsThatFit<Row>(
+  measured: readonly MeasuredColumn<Row>[],
+  width: number,
+): readonly MeasuredColumn<Row>[] {
+  if (minimalWidth(measured) <= width) return measured;
+  const hideable = measured.filter(({ column }) => column.hideOrder > 0);
+  if (hideable.length === 0) return measured;
   const first = hideable.reduce((least, one) =>
     one.column.hideOrder < least.column.hideOrder ? one : least,
   );
   return columnsThatFit(
-    drawn.filter((one) => one !== first),
+    measured.filter((one) => one !== first),
     width,
   );
 }
 
-function minimalWidth<Row>(drawn: readonly Drawn<Row>[]): number {
-  const cells = drawn.reduce((sum, { column, natural }) => {
+function minimalWidth<Row>(measured: readonly MeasuredColumn<Row>[]): number {
+  const cells = measured.reduce((sum, { column, natural }) => {
     return sum + Math.min(natural, column.flexible?.min ?? natural);
   }, 0);
-  return cells + cellGap.length * Math.max(drawn.length - 1, 0);
+  return cells + cellGap.length * Math.max(measured.length - 1, 0);
 }
 
 /** Assigns spare width to flexible columns from left to right. Any overflow is truncated on the right. */
 function withWidths<Row>(
-  drawn: readonly Drawn<Row>[],
+  measured: readonly MeasuredColumn<Row>[],
   width: number,
-): (Drawn<Row> & { readonly width: number })[] {
-  let spare = Math.max(width - minimalWidth(drawn), 0);
+): (MeasuredColumn<Row> & { readonly width: number })[] {
+  let spare = Math.max(width - minimalWidth(measured), 0);
   let left = width;
-  return drawn.flatMap((one, at) => {
+  return measured.flatMap((one, at) => {
     const least = Math.min(one.natural, one.column.flexible?.min ?? one.natural);
     const more = Math.min(one.natural - least, spare);
     spare -= more;

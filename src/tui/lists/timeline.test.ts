@@ -13,7 +13,7 @@ const recorded = readFileSync(
   .filter((line) => /^\d/.test(line));
 
 it('reports starts, failures, transfers, quorum loss and membership changes', () => {
-  expect(told(recorded)).toMatchInlineSnapshot(`
+  expect(timelineTexts(recorded)).toMatchInlineSnapshot(`
     [
       "n1, n2, n3 started",
       "n3 elected at 14:00:02",
@@ -59,7 +59,7 @@ it('builds the same timeline from the fields of a new node, without reading its 
     buildTimeline(newer)
       .map(({ text }) => text)
       .reverse(),
-  ).toEqual(told(recorded));
+  ).toEqual(timelineTexts(recorded));
   expect(groups(newer.map((row) => ({ ...row, text: '?', cause: row.cause && '?' })))).toEqual(
     groups(older),
   );
@@ -84,14 +84,14 @@ it("keeps an entry's ID as it grows", () => {
 });
 
 it('reports no exact outage when older nodes omit their last leader contact', () => {
-  const timeline = told(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
+  const timeline = timelineTexts(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
   expect(timeline).toContain('n2 is unreachable; n3 elected at 14:00:30');
   expect(timeline).toContain('n1 elected at 14:02:13, after over 16 s without a leader');
 });
 
 it('does not count the time for which one follower was cut off as an outage', () => {
   expect(
-    told([
+    timelineTexts([
       '0|n2|leader|n1 leads term 2||term=2&leader=n1',
       '5000|n3|leader|no leader is known in term 2||term=2&leader=&silent_ms=1000',
       '9000|n3|leader|n1 leads term 2||term=2&leader=n1',
@@ -109,7 +109,7 @@ it('does not count the time for which one follower was cut off as an outage', ()
 
 it('ignores stale heartbeats reported by a paused follower', () => {
   expect(
-    told([
+    timelineTexts([
       '0|n1,n2|leader|n1 leads term 2||term=2&leader=n1',
       '5000|n1|step-down|n1 leads no more|no quorum answered within the lease|term=2',
       '5000|n1|leader|no leader is known in term 2||term=2&leader=&silent_ms=500',
@@ -126,7 +126,7 @@ it('ignores stale heartbeats reported by a paused follower', () => {
 
 it('omits a duration reported only by a lagging node', () => {
   expect(
-    told([
+    timelineTexts([
       '0|n2|leader|n1 leads term 2||term=2&leader=n1',
       '9000|n2|alarm|it is behind||kind=behind&state=raised',
       '9020|n2|leader|no leader is known in term 2||term=2&leader=&silent_ms=6',
@@ -137,7 +137,7 @@ it('omits a duration reported only by a lagging node', () => {
 
 it('does not report a restarted leader as unreachable', () => {
   expect(
-    told([
+    timelineTexts([
       '0|n2|leader|n1 leads term 2||term=2&leader=n1',
       '7000|n1|start|n1 started, mokv 0.3.0',
       '9000|n2|election|n2 stands for election in term 2|nothing was heard of a leader|term=2',
@@ -148,7 +148,7 @@ it('does not report a restarted leader as unreachable', () => {
 
 it('counts repeats, clears alarms, and passes unknown events through', () => {
   expect(
-    told([
+    timelineTexts([
       '1|n1|denied|user "a" was denied Get||peer=h:1&user=a',
       '2|n1|denied|user "b" was denied Get||peer=h:1&user=b',
       '3|n2|denied|user "a" was denied Set||peer=h:1&user=a',
@@ -168,7 +168,7 @@ it('counts repeats, clears alarms, and passes unknown events through', () => {
 });
 
 /** Input and output are both oldest first. */
-function told(lines: readonly string[]): string[] {
+function timelineTexts(lines: readonly string[]): string[] {
   return buildTimeline(eventsOf(lines))
     .map(({ text }) => text)
     .reverse();

@@ -3,7 +3,7 @@ import { decodeEvent } from '../../shared/events/event-codec.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
-import { type EventRow, eventTone, spanText } from './events.ts';
+import { type EventRow, eventTone, formatSpan } from './events.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
 
@@ -15,7 +15,7 @@ const limits = {
   /** Maximum time between repeats of an event for them to be collapsed into one timeline entry. */
   repeatMs: 20 * 60_000,
   /** Losing contact with the leader for less than this counts as a reconnect and is not reported. */
-  blinkMs: 1000,
+  reconnectMs: 1000,
 } as const;
 
 /** A timeline entry, which may summarize many events reported by different nodes. */
@@ -45,7 +45,7 @@ export function buildTimeline(events: readonly EventRow[]): readonly TimelineEnt
     lines: new Set(),
     latest: new Map(),
     absent: new Map(),
-    doubtful: new Set(),
+    unreliable: new Set(),
     index: 1,
   };
   for (const row of events.toReversed()) {
@@ -86,9 +86,9 @@ interface Timeline {
   index: number;
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
   /** The timeline entry for an ongoing loss of the leader. Cleared once a leader is known again. */
-  search?: Line | undefined;
+  leaderLoss?: Line | undefined;
   /** Reports with unreliable timing, from nodes that may have been paused and then processed stale heartbeats. */
-  readonly doubtful: Set<Report>;
+  readonly unreliable: Set<Report>;
 }
 
 function lineFor(timeline: Timeline, event: Report): Line {
@@ -101,33 +101,33 @@ function lineFor(timeline: Timeline, event: Report): Line {
   }
   switch (event.code) {
     case 'started':
-      return started(timeline, event, event.node);
+      return nodeStarted(timeline, event, event.node);
     case 'voting-enabled':
-      return timeline.latest.get(`start ${event.node}`) ?? repeated(timeline, event);
+      return timeline.latest.get(`start ${event.node}`) ?? mergeRepeat(timeline, event);
     case 'stopping':
     case 'gossip-failed':
     case 'gossip-left':
-      return gone(timeline, event, event.node);
+      return nodeDown(timeline, event, event.node);
     case 'gossip-joined':
-      return appeared(timeline, event, event.node);
+      return nodeUp(timeline, event, event.node);
     case 'members-listed':
     case 'member-added':
     case 'member-changed':
     case 'member-moved':
     case 'member-removed':
-      return configured(timeline, event);
+      return memberLine(timeline, event);
     case 'drained':
     case 'undrained':
-      return begin(timeline, event, { text: formatEvent(event), topic: `drain ${event.node}` });
+      return addEntry(timeline, event, { text: formatEvent(event), topic: `drain ${event.node}` });
     case 'transferred':
-      return recent(timeline, event, 'leader') ?? repeated(timeline, event);
+      return recent(timeline, event, 'leader') ?? mergeRepeat(timeline, event);
     case 'admin':
-      return administered(timeline, event) ?? repeated(timeline, event);
+      return mergeAdmin(timeline, event) ?? mergeRepeat(timeline, event);
     case 'alarm-raised':
     case 'alarm-cleared':
-      return alarmed(timeline, event);
+      return alarmChanged(timeline, event);
     default:
-      return repeated(timeline, event);
+      return mergeRepeat(timeline, event);
   }
 }
 
@@ -139,9 +139,9 @@ function leaderLost(timeline: Timeline, event: Report, term: number): Line {
   // A step-down after the new leader's election means that the former leader is back and has just learned of its
   // successor.
   const isLate = term === leader?.term && node !== leader.id;
-  if (event.type === 'step-down' && isLate) return appeared(timeline, event, node);
-  const line = searchFor(timeline, event);
-  timeline.search = line;
+  if (event.type === 'step-down' && isLate) return nodeUp(timeline, event, node);
+  const line = leaderLossEntry(timeline, event);
+  timeline.leaderLoss = line;
   if (event.type === 'step-down') return rewrite(line, `${stepDownText(event)}; no leader`, 'bad');
   if (line.tone === 'bad' || (event.type === 'election' && line.text !== '')) return line;
   const what = leader === undefined ? 'found no leader' : `lost contact with leader ${leader.id}`;
@@ -152,54 +152,61 @@ function leaderLost(timeline: Timeline, event: Report, term: number): Line {
  * Finds or creates the timeline entry for a loss of the leader. Starts a separate entry if the reporting node still
  * received heartbeats long after other nodes lost contact.
  */
-function searchFor(timeline: Timeline, event: Report): Line {
-  const { search } = timeline;
+function leaderLossEntry(timeline: Timeline, event: Report): Line {
+  const { leaderLoss } = timeline;
   if (timeline.latest.get(`alarm ${event.seenBy[0]} behind `)?.tone === 'bad')
-    timeline.doubtful.add(event);
+    timeline.unreliable.add(event);
   const isSame =
-    event.type === 'election' || search?.events.some(({ type }) => type === 'step-down');
-  if (search && (isSame || heardAtMs(event) - search.timeMs <= limits.stepMs)) return search;
-  const line = begin(timeline, event, { tone: 'warning' });
-  if (search && event.type !== 'step-down') timeline.doubtful.add(event);
+    event.type === 'election' || leaderLoss?.events.some(({ type }) => type === 'step-down');
+  if (leaderLoss && (isSame || lastContactMs(event) - leaderLoss.timeMs <= limits.stepMs))
+    return leaderLoss;
+  const line = addEntry(timeline, event, { tone: 'warning' });
+  if (leaderLoss && event.type !== 'step-down') timeline.unreliable.add(event);
   return line;
 }
 
 function leaderFound(timeline: Timeline, event: Report, id: string, term: number): Line {
-  const { leader, search } = timeline;
+  const { leader, leaderLoss } = timeline;
   if (term === leader?.term) {
-    if (!search?.events[0]?.seenBy.some((node) => event.seenBy.includes(node))) return leader.line;
-    timeline.search = undefined;
-    const ms = event.timeMs - Math.min(...search.events.map(heardAtMs));
-    if (ms < limits.blinkMs) return absorb(timeline, leader.line, search);
-    return rewrite(search, `${search.text} for ${spanText(ms)}`, 'warning');
+    if (!leaderLoss?.events[0]?.seenBy.some((node) => event.seenBy.includes(node)))
+      return leader.line;
+    timeline.leaderLoss = undefined;
+    const ms = event.timeMs - Math.min(...leaderLoss.events.map(lastContactMs));
+    if (ms < limits.reconnectMs) return absorb(timeline, leader.line, leaderLoss);
+    return rewrite(leaderLoss, `${leaderLoss.text} for ${formatSpan(ms)}`, 'warning');
   }
   // Show the election time only if the new leader reported the event, which is the case when `cause` is set. Other
   // nodes may learn the result much later.
-  const since = event.cause === undefined ? '' : formatTimeOfDay(event.timeMs);
-  const leads = since ? `${id} elected at ${since}` : `${id} is the leader`;
-  const handover = search && handedOver(timeline, event, search, id);
+  const electedAt = event.cause === undefined ? '' : formatTimeOfDay(event.timeMs);
+  const summary = electedAt ? `${id} elected at ${electedAt}` : `${id} is the leader`;
+  const transfer = leaderLoss && transferred(timeline, event, leaderLoss, id);
   const line =
-    search === undefined
-      ? begin(timeline, event, { text: leads, tone: 'leader' })
-      : (handover ?? elected(timeline, event, search, { id, leads }));
-  if (since && !handover) line.electionTime = line.text === leads ? 'alone' : 'included';
-  timeline.search = undefined;
+    leaderLoss === undefined
+      ? addEntry(timeline, event, { text: summary, tone: 'leader' })
+      : (transfer ?? elected(timeline, event, leaderLoss, { id, summary }));
+  if (electedAt && !transfer) line.electionTime = line.text === summary ? 'alone' : 'included';
+  timeline.leaderLoss = undefined;
   timeline.absent.delete(id);
   timeline.leader = { id, term, line };
   timeline.latest.set('leader', line);
   return line;
 }
 
-function handedOver(timeline: Timeline, event: Report, search: Line, id: string): Line | undefined {
-  const campaigns = search.events.filter((one) => one.code === 'campaigning');
+function transferred(
+  timeline: Timeline,
+  event: Report,
+  leaderLoss: Line,
+  id: string,
+): Line | undefined {
+  const campaigns = leaderLoss.events.filter((one) => one.code === 'campaigning');
   const from = campaigns.findLast(({ node }) => node === id)?.handover_from;
   if (from === undefined) return undefined;
   const stop = timeline.absent.has(from) ? recent(timeline, event, `stop ${from}`) : undefined;
   if (stop === undefined)
-    return rewrite(search, `${from} transferred leadership to ${id}`, 'leader');
+    return rewrite(leaderLoss, `${from} transferred leadership to ${id}`, 'leader');
   stop.successor = id;
   return rewrite(
-    absorb(timeline, stop, search),
+    absorb(timeline, stop, leaderLoss),
     `${stop.text}; ${id} took over as leader`,
     'leader',
   );
@@ -208,53 +215,55 @@ function handedOver(timeline: Timeline, event: Report, search: Line, id: string)
 function elected(
   timeline: Timeline,
   event: Report,
-  search: Line,
-  { id, leads }: { id: string; leads: string },
+  leaderLoss: Line,
+  { id, summary }: { id: string; summary: string },
 ): Line {
   const before = timeline.leader?.id;
-  const stepDown = search.events.find(({ type }) => type === 'step-down');
+  const stepDown = leaderLoss.events.find(({ type }) => type === 'step-down');
   // Measure the outage from the last heartbeat that any node received. Ignore stale heartbeats received after the
   // leader stepped down.
-  const losses = search.events.filter(
+  const losses = leaderLoss.events.filter(
     (one) =>
       one.type === 'leader' &&
-      !timeline.doubtful.has(one) &&
-      heardAtMs(one) <= (stepDown ?? one).timeMs,
+      !timeline.unreliable.has(one) &&
+      lastContactMs(one) <= (stepDown ?? one).timeMs,
   );
-  const ms = event.timeMs - Math.max(...losses.map(heardAtMs));
+  const ms = event.timeMs - Math.max(...losses.map(lastContactMs));
   // Nodes running older versions omit `silent_ms` and report only when they detected the leader's loss, up to an
   // election timeout late. The outage duration is then a lower bound.
   const isExact = losses.every((one) => 'silent_ms' in one);
   const isKnown =
-    event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.blinkMs);
+    event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.reconnectMs);
   const text = isKnown
-    ? `${leads}, after ${isExact ? '' : 'over '}${spanText(ms)} without a leader`
-    : leads;
+    ? `${summary}, after ${isExact ? '' : 'over '}${formatSpan(ms)} without a leader`
+    : summary;
 
-  if (event.timeMs - search.timeMs > limits.stepMs) {
+  if (event.timeMs - leaderLoss.timeMs > limits.stepMs) {
     // Give the end of a long outage its own entry, so that it appears above the events during the outage.
-    if (stepDown !== undefined) search.text = stepDownText(stepDown);
-    return begin(timeline, event, { text, tone: 'leader' });
+    if (stepDown !== undefined) leaderLoss.text = stepDownText(stepDown);
+    return addEntry(timeline, event, { text, tone: 'leader' });
   }
   if (stepDown !== undefined)
-    return rewrite(search, `${stepDownText(stepDown)}; ${text}`, 'warning');
-  const wasSilent = search.events.some((one) => one.code === 'campaigning' && !one.handover_from);
-  if (!wasSilent || before === undefined || before === id || !isUntold(timeline, before)) {
-    search.timeMs = event.timeMs;
-    return rewrite(search, text, 'leader');
+    return rewrite(leaderLoss, `${stepDownText(stepDown)}; ${text}`, 'warning');
+  const wasSilent = leaderLoss.events.some(
+    (one) => one.code === 'campaigning' && !one.handover_from,
+  );
+  if (!wasSilent || before === undefined || before === id || !isUnreported(timeline, before)) {
+    leaderLoss.timeMs = event.timeMs;
+    return rewrite(leaderLoss, text, 'leader');
   }
-  timeline.absent.set(before, search);
-  return rewrite(search, `${before} is unreachable; ${text}`, 'warning');
+  timeline.absent.set(before, leaderLoss);
+  return rewrite(leaderLoss, `${before} is unreachable; ${text}`, 'warning');
 }
 
 /** Whether the timeline has not yet reported the former leader as down or restarted. */
-function isUntold({ absent, latest, leader }: Timeline, node: string): boolean {
+function isUnreported({ absent, latest, leader }: Timeline, node: string): boolean {
   return (
     !absent.has(node) && (latest.get(`start ${node}`)?.timeMs ?? 0) <= (leader?.line.timeMs ?? 0)
   );
 }
 
-function heardAtMs(event: Report): number {
+function lastContactMs(event: Report): number {
   return event.timeMs - (event.code === 'leader-lost' ? (event.silent_ms ?? 0) : 0);
 }
 
@@ -266,7 +275,7 @@ function stepDownText(event: Report): string {
   return formatEvent(event.code === 'deposed' ? { ...event, cause: undefined } : event);
 }
 
-function started(timeline: Timeline, event: Report, node: string): Line {
+function nodeStarted(timeline: Timeline, event: Report, node: string): Line {
   const topic = `start ${node}`;
   const wasAbsent = timeline.absent.delete(node);
   const stop = wasAbsent ? recent(timeline, event, `stop ${node}`) : undefined;
@@ -276,22 +285,22 @@ function started(timeline: Timeline, event: Report, node: string): Line {
     return rewrite(stop, `${node} was restarted${takeover}`, 'normal');
   }
   if (wasAbsent || timeline.latest.has(topic))
-    return begin(timeline, event, { text: `${node} started again`, tone: 'good', topic });
+    return addEntry(timeline, event, { text: `${node} started again`, tone: 'good', topic });
   const line =
     recent(timeline, event, 'start', limits.settleMs) ??
-    begin(timeline, event, { tone: 'good', topic: 'start' });
+    addEntry(timeline, event, { tone: 'good', topic: 'start' });
   timeline.latest.set(topic, line);
   const starts = [...line.events, event].filter(({ code }) => code === 'started');
   return rewrite(line, `${reporters(starts)} started`, 'good');
 }
 
-function gone(timeline: Timeline, event: Report, node: string): Line {
+function nodeDown(timeline: Timeline, event: Report, node: string): Line {
   const { type, timeMs } = event;
   const absence = timeline.absent.get(node);
-  const isTold = type !== 'stop' && timeMs - (absence?.timeMs ?? 0) < limits.settleMs;
-  const known = removalOf(timeline, node) ?? (isTold ? absence : undefined);
+  const isReported = type !== 'stop' && timeMs - (absence?.timeMs ?? 0) < limits.settleMs;
+  const known = removalOf(timeline, node) ?? (isReported ? absence : undefined);
   const line =
-    known ?? begin(timeline, event, { text: formatEvent(event), topic: `${type} ${node}` });
+    known ?? addEntry(timeline, event, { text: formatEvent(event), topic: `${type} ${node}` });
   timeline.absent.set(node, line);
   if (known === undefined && type === 'stop')
     return rewrite(line, `${node} was stopped`, 'warning');
@@ -314,20 +323,20 @@ function removalOf(timeline: Timeline, node: string): Line | undefined {
   return line?.isRemoval ? line : undefined;
 }
 
-function appeared(timeline: Timeline, event: Report, node: string): Line {
+function nodeUp(timeline: Timeline, event: Report, node: string): Line {
   const topic = `back ${node}`;
   if (timeline.absent.delete(node))
-    return begin(timeline, event, { text: `${node} is back`, tone: 'good', topic });
+    return addEntry(timeline, event, { text: `${node} is back`, tone: 'good', topic });
   return (
     recent(timeline, event, topic) ??
     recent(timeline, event, `start ${node}`, limits.settleMs) ??
     // A starting node reports every other node as newly joined, so merge those events into its startup entry.
     recent(timeline, event, `start ${event.seenBy[0]}`, limits.settleMs) ??
-    begin(timeline, event, { text: formatEvent(event), topic })
+    addEntry(timeline, event, { text: formatEvent(event), topic })
   );
 }
 
-function configured(timeline: Timeline, event: Extract<Report, { code: `member${string}` }>): Line {
+function memberLine(timeline: Timeline, event: Extract<Report, { code: `member${string}` }>): Line {
   const { code, seenBy, index } = event;
   // A node that is catching up reports old configuration changes as it replays them. Merge them into its startup entry.
   const start = timeline.latest.get(`start ${seenBy[0]}`);
@@ -337,12 +346,12 @@ function configured(timeline: Timeline, event: Extract<Report, { code: `member${
   timeline.index = Math.max(timeline.index, index);
   const text = formatEvent(event);
   // For its first configuration change after startup, a node reports the full member list instead of the difference.
-  if (code === 'members-listed') return begin(timeline, event, { text, topic: 'members' });
+  if (code === 'members-listed') return addEntry(timeline, event, { text, topic: 'members' });
   const { node } = event;
   const joining =
     'role' in event && event.role === 'voter' && recent(timeline, event, `join ${node}`);
   if (joining) return rewrite(joining, `${node} joined as a voter`, 'good');
-  const line = begin(timeline, event, { text, topic: `member ${node}` });
+  const line = addEntry(timeline, event, { text, topic: `member ${node}` });
   line.isRemoval = code === 'member-removed';
   if (code !== 'member-added') return line;
   timeline.latest.set(`join ${node}`, line);
@@ -350,7 +359,7 @@ function configured(timeline: Timeline, event: Extract<Report, { code: `member${
 }
 
 /** Merges an admin event into the entry that describes its effect, and adds the requesting user. */
-function administered(
+function mergeAdmin(
   timeline: Timeline,
   event: Extract<Report, { code: 'admin' }>,
 ): Line | undefined {
@@ -398,41 +407,41 @@ function memberChanged(
   return rewrite(line, isJoin ? `${node} joined as a ${first.role}` : line.text, 'good');
 }
 
-function alarmed(timeline: Timeline, event: Extract<Report, { kind: string }>): Line {
+function alarmChanged(timeline: Timeline, event: Extract<Report, { kind: string }>): Line {
   const { code, kind, subject = '' } = event;
   const who = reporters([event]);
   const topic = `alarm ${who} ${kind} ${subject}`;
   const text = `${who}: ${formatEvent(event)}`;
-  if (code === 'alarm-raised') return begin(timeline, event, { text, tone: 'bad', topic });
+  if (code === 'alarm-raised') return addEntry(timeline, event, { text, tone: 'bad', topic });
   const line = timeline.latest.get(topic);
-  if (line?.tone !== 'bad') return begin(timeline, event, { text });
-  const ended = `cleared after ${spanText(event.timeMs - line.timeMs)}: ${line.text}`;
+  if (line?.tone !== 'bad') return addEntry(timeline, event, { text });
+  const ended = `cleared after ${formatSpan(event.timeMs - line.timeMs)}: ${line.text}`;
   return rewrite(line, kind === 'behind' ? `${who} temporarily fell behind` : ended, 'normal');
 }
 
 /** Collapses repeated events into one entry with a count and the latest event's time and text. */
-function repeated(timeline: Timeline, event: Report): Line {
+function mergeRepeat(timeline: Timeline, event: Report): Line {
   const { type, code, seenBy } = event;
-  const isOfNode = ['slow', 'alarm', 'restore', 'reload', 'snapshot'].includes(type);
-  const text = isOfNode ? `${reporters([event])}: ${formatEvent(event)}` : formatEvent(event);
-  let [topic, things] = [text, ''];
-  if ('user' in event && event.user) [topic, things] = [event.user, 'denials'];
-  if (type === 'slow') [topic, things] = [`${seenBy[0]}`, 'slow writes'];
-  if (type === 'snapshot') [topic, things] = ['', 'snapshots'];
-  if (code === 'backup-saved') [topic, things] = ['', 'backups'];
+  const isPerNode = ['slow', 'alarm', 'restore', 'reload', 'snapshot'].includes(type);
+  const text = isPerNode ? `${reporters([event])}: ${formatEvent(event)}` : formatEvent(event);
+  let [topic, noun] = [text, ''];
+  if ('user' in event && event.user) [topic, noun] = [event.user, 'denials'];
+  if (type === 'slow') [topic, noun] = [`${seenBy[0]}`, 'slow writes'];
+  if (type === 'snapshot') [topic, noun] = ['', 'snapshots'];
+  if (code === 'backup-saved') [topic, noun] = ['', 'backups'];
   const key = `repeat ${type} ${topic}`;
   const line = recent(timeline, event, key, limits.repeatMs);
   if (line === undefined)
-    return begin(timeline, event, { text, tone: eventTone(event), topic: key });
+    return addEntry(timeline, event, { text, tone: eventTone(event), topic: key });
   line.timeMs = event.timeMs;
   return rewrite(
     line,
-    `${line.events.length + 1} ${things ? `${things}, last` : 'times'}: ${text}`,
+    `${line.events.length + 1} ${noun ? `${noun}, last` : 'times'}: ${text}`,
     line.tone,
   );
 }
 
-function begin(
+function addEntry(
   timeline: Timeline,
   { id, timeMs }: Report,
   { text = '', tone = 'normal', topic = '' }: { text?: string; tone?: Tone; topic?: string },

@@ -19,7 +19,7 @@ export interface WatchedChanges {
   /** The total number of changes, including those dropped from `rows`. */
   readonly total: number;
   /** Changes up to this revision are missing because of compaction. Undefined if none are missing. */
-  readonly forgottenUntil: number | undefined;
+  readonly compactedUntil: number | undefined;
 }
 
 export interface ChangeRow {

@@ -5,7 +5,7 @@ import { printableInput, widthOf } from '../../terminal/terminal-text.ts';
 import { consolePrompt, consoleTop } from '../state/reduce-console.ts';
 import type { ConsoleState, Prompt } from '../state/state.ts';
 import { InputLine } from './input-line.tsx';
-import { type Area, inside } from './layout.ts';
+import { type Area, contentArea } from './layout.ts';
 import { Pane } from './pane.tsx';
 import { Row } from './row.tsx';
 import { ThemeContext } from './theme.ts';
@@ -22,7 +22,7 @@ interface ConsoleProps {
 
 /** The console pane: previous commands, their output, and the prompt. */
 export function Console({ area, console, prompt, foot }: ConsoleProps): ReactNode {
-  const { width, height } = inside(area);
+  const { width, height } = contentArea(area);
   const from = consoleTop(console, height - 1);
   const shown = console.rows.slice(from, from + height - 1);
   const below = console.rows.length - from - shown.length;

@@ -12,7 +12,7 @@ import { DraftPane } from './draft-pane.tsx';
 import { Footer, footerProps } from './footer.tsx';
 import { Header, headerProps, Tabs } from './header.tsx';
 import { HelpPane } from './help-pane.tsx';
-import { bandsOf, isTiny } from './layout.ts';
+import { computeBands, isTiny } from './layout.ts';
 import { LastEvent, ListPane } from './list-pane.tsx';
 import { listPaneProps, logPaneProps } from './list-props.ts';
 import { LoadPane, loadPaneProps } from './load-pane.tsx';
@@ -44,7 +44,7 @@ export function Dashboard({
     <ThemeContext value={theme}>
       <Box flexDirection="column" width={width} height={height}>
         <Header {...headerProps(state)} />
-        {bandsOf(state).tabs > 0 && <Tabs view={ui.view} columns={width} />}
+        {computeBands(state).tabs > 0 && <Tabs view={ui.view} columns={width} />}
         {paneBands(state).map((panes, at) => (
           <Box key={at}>
             {panes.map((pane) => (
@@ -74,7 +74,7 @@ export function screenText(state: DashboardState): string {
 
 function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode {
   const { view, size, console, detail, dialog, prompt } = state.ui;
-  const bands = bandsOf(state);
+  const bands = computeBands(state);
   switch (kind) {
     case 'help':
       return dialog?.type === 'help' && <HelpPane area={area} scroll={dialog.scroll} />;
@@ -112,7 +112,7 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
       return (
         <ListPane
           {...listPaneProps(state, kind, area)}
-          foot={kind === 'nodes' && nodesFoot(state)}
+          foot={kind === 'nodes' && nodesFooter(state)}
         />
       );
   }
@@ -121,12 +121,12 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
 /**
  * Renders the nodes pane's footer: the connection error, or the latest event if the events pane is hidden or narrow.
  */
-function nodesFoot(state: DashboardState): ReactNode {
+function nodesFooter(state: DashboardState): ReactNode {
   const { connection, cluster, ui } = state;
   const width = ui.size.columns - 3;
   if (connection.type === 'stale' && cluster.latest !== undefined)
     return <Row line={plain(` ${connection.reason} `, 'bad')} width={width} />;
-  const { nodes, strip } = bandsOf(state);
+  const { nodes, strip } = computeBands(state);
   const hasTimeline = nodes > 0 && (strip === 0 || ui.size.columns < 160);
   return hasTimeline && <LastEvent last={shownTimeline(state)[0]} width={width} />;
 }

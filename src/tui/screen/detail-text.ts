@@ -19,9 +19,9 @@ import type { KeyVersion } from '../state/model.ts';
 import { hasViewFocus, listedVersions, shownCluster, showsValues } from '../state/selectors.ts';
 import { outageOf } from '../state/staleness.ts';
 import type { DashboardState, Detail } from '../state/state.ts';
-import { clampScroll, detailArea, inside, scrollTo } from './layout.ts';
+import { clampScroll, contentArea, detailArea, scrollTo } from './layout.ts';
 import type { TextPaneProps } from './pane.tsx';
-import { keyFacts } from './preview.tsx';
+import { formatKeyMetadata } from './preview.tsx';
 import { shownValue } from './shown-value.ts';
 
 /** Builds the detail pane: a node with its configuration and log, or a key with its recent versions. */
@@ -58,7 +58,7 @@ interface DetailText {
 }
 
 export function detailText(state: DashboardState, detail: Detail): DetailText {
-  const { width, height } = inside(detailArea(state));
+  const { width, height } = contentArea(detailArea(state));
   const { charset } = state.setup;
   const { failure } = statusOf(state, detail);
   const lines = [
@@ -140,11 +140,11 @@ function keyLines(
   { key, format, selected }: Extract<Detail, { type: 'key' }>,
 ): readonly Line[] {
   const detail = state.keyDetail.latest?.value;
-  const { width } = inside(detailArea(state));
+  const { width } = contentArea(detailArea(state));
   const entry = listedEntry(state, key);
   if (entry !== undefined)
     return [
-      plain(keyFacts(entry, format, state.nowMs).join('  '), 'dim'),
+      plain(formatKeyMetadata(entry, format, state.nowMs).join('  '), 'dim'),
       ...shownValue(state, entry.value, format, width),
     ];
   if (detail?.key !== key) return [plain('loading', 'dim')];
@@ -154,21 +154,21 @@ function keyLines(
   );
   const past = versions.length > 0 ? [[], plain('Recent versions', 'strong'), ...versions] : [];
   if (item === undefined) return [plain('key not found', 'warning'), ...past];
-  const room = { width: width - 2, charset: state.setup.charset };
-  const name = wrapSpans(plain(key, 'strong'), room);
-  const facts = keyFacts(item, format, state.nowMs).join('  ');
+  const available = { width: width - 2, charset: state.setup.charset };
+  const name = wrapSpans(plain(key, 'strong'), available);
+  const facts = formatKeyMetadata(item, format, state.nowMs).join('  ');
   return [
     // Repeat a long name in full, because the title truncates it.
     ...(name.length > 1 ? name : []),
     plain(`${facts}  version ${item.version}  created at ${item.createRevision}`, 'dim'),
-    ...wrapSpans(authorLine(history[0]?.author), room),
+    ...wrapSpans(authorLine(history[0]?.author), available),
     ...shownValue(state, item.value, format, width),
     ...past,
   ];
 }
 
 /** Lines per entry in the version list at the end of the pane. */
-export const linesOfVersion = 2;
+export const linesPerVersion = 2;
 
 function versionLines(
   state: DashboardState,

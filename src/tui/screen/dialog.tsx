@@ -8,7 +8,7 @@ import { InputLine } from './input-line.tsx';
 import { Row } from './row.tsx';
 import { useGlyphs, useStyle } from './theme.ts';
 
-const limits = { widthMax: 64, linesOfSentence: 2, costLines: 7 } as const;
+const limits = { widthMax: 64, linesPerSentence: 2, costLines: 7 } as const;
 
 interface DialogProps {
   readonly dialog: OpenDialog | undefined;
@@ -44,7 +44,7 @@ export function Dialog({ dialog, size, setup, hasDraft }: DialogProps): ReactNod
         backgroundColor="default"
       >
         {dialog.type === 'confirm' ? (
-          <Question {...dialog} setup={setup} hasDraft={hasDraft} width={width} />
+          <ConfirmDialog {...dialog} setup={setup} hasDraft={hasDraft} width={width} />
         ) : (
           <Menu {...dialog} width={width} rows={size.rows - 5} />
         )}
@@ -73,15 +73,15 @@ function Menu({ type, choices, chosen, width, rows }: MenuProps): ReactNode {
   );
 }
 
-function Question(
+function ConfirmDialog(
   props: Confirmation & Pick<DialogProps, 'setup' | 'hasDraft'> & { readonly width: number },
 ): ReactNode {
-  const { change, cost, typed, choice, width, hasDraft } = props;
+  const { change, preview, typed, choice, width, hasDraft } = props;
   const { charset, isProduction, clusterName } = props.setup;
   const styleOf = useStyle();
   const sentence = (text: string, tone: Tone): ReactNode => (
     <Text key={text} {...styleOf(tone)}>
-      {shortenMiddle(printable(text, charset), limits.linesOfSentence * width, charset)}
+      {shortenMiddle(printable(text, charset), limits.linesPerSentence * width, charset)}
     </Text>
   );
   const [verb] = change.title.split(' ');
@@ -89,8 +89,10 @@ function Question(
     <>
       {sentence(`${change.title}?`, 'strong')}
       {sentence(`> ${change.command}`, 'name')}
-      {change.cost !== undefined && cost === undefined && sentence('checking the impact', 'dim')}
-      {cost
+      {change.previewCommand !== undefined &&
+        preview === undefined &&
+        sentence('checking the impact', 'dim')}
+      {preview
         ?.slice(0, limits.costLines)
         .map((line) => sentence(textOf(line), line[0]?.tone === 'bad' ? 'bad' : 'warning'))}
       {isProduction && (

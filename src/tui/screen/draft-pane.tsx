@@ -2,7 +2,7 @@ import { type ReactNode, use } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
 import type { Prompt } from '../state/state.ts';
-import { type Area, clampScroll, inside, scrollTo } from './layout.ts';
+import { type Area, clampScroll, contentArea, scrollTo } from './layout.ts';
 import { TextPane } from './pane.tsx';
 import { ThemeContext } from './theme.ts';
 
@@ -19,14 +19,14 @@ interface DraftPaneProps {
 /** The inline editor pane, shown for a multiline value or after a failed save. */
 export function DraftPane({ area, name, notes, prompt, hasFocus }: DraftPaneProps): ReactNode {
   const { charset } = use(ThemeContext);
-  const { width, height } = inside(area);
+  const { width, height } = contentArea(area);
   const lines = linesWithCursor(prompt).flatMap((line) => wrapSpans(line, { width, charset }));
   const cursorLine = lines.findIndex((line) => line.some(({ tone }) => tone === 'current'));
   const above = notes
     .flatMap((note) => wrapSpans(plain(note, 'warning'), { width, charset }))
     .slice(0, height - 1);
-  const room = height - above.length;
-  const scroll = clampScroll(scrollTo(cursorLine, room), lines.length, room);
+  const available = height - above.length;
+  const scroll = clampScroll(scrollTo(cursorLine, available), lines.length, available);
   return (
     <TextPane
       area={area}

@@ -13,26 +13,33 @@ interface FooterProps extends Pick<DashboardState['ui'], 'view' | 'prompt' | 'no
   readonly width: number;
   readonly hints: Hints;
   /** Right-aligned hints, such as how to quit or go back, which are never hidden. */
-  readonly ways: Hints;
+  readonly pinnedHints: Hints;
 }
 
 export function footerProps(state: DashboardState): FooterProps {
   const { view, prompt, dialog, notice, size } = state.ui;
-  const [hints, ways] = hintsOf(state);
+  const [hints, pinnedHints] = hintsOf(state);
   return {
     view,
     prompt: dialog ? undefined : prompt,
     notice,
     width: size.columns - 1,
     hints,
-    ways,
+    pinnedHints,
   };
 }
 
 /** The bottom line. Shows the active prompt, completion candidates, a notice, or the most useful shortcuts. */
-export function Footer({ view, prompt, notice, width, hints, ways }: FooterProps): ReactNode {
+export function Footer({
+  view,
+  prompt,
+  notice,
+  width,
+  hints,
+  pinnedHints,
+}: FooterProps): ReactNode {
   if (prompt !== undefined && prompt.purpose.type !== 'command') {
-    const [label, placeholder = ''] = wordsOf(prompt.purpose, view);
+    const [label, placeholder = ''] = promptLabels(prompt.purpose, view);
     const isValue = prompt.purpose.type === 'value' && prompt.text !== '';
     const hint = prompt.hint || (isValue ? `   ${newlineHint}` : '');
     return (
@@ -61,23 +68,23 @@ export function Footer({ view, prompt, notice, width, hints, ways }: FooterProps
         width={width}
       />
     );
-  const room = width - ways.join('  ').length - 4;
-  const fitting = hints.filter((_, at) => hints.slice(0, at + 1).join('  ').length <= room);
+  const available = width - pinnedHints.join('  ').length - 4;
+  const fitting = hints.filter((_, at) => hints.slice(0, at + 1).join('  ').length <= available);
   return (
     <Box>
       <Row line={fitting.flatMap(hintLine)} width={width} />
       <Spacer />
-      <Row line={ways.flatMap(hintLine)} width={width} />
+      <Row line={pinnedHints.flatMap(hintLine)} width={width} />
     </Box>
   );
 }
 
 function hintLine(hint: string): Line {
-  const blank = hint.indexOf(' ');
-  return [...plain(` ${hint.slice(0, blank)}`, 'strong'), ...plain(`${hint.slice(blank)} `, 'dim')];
+  const space = hint.indexOf(' ');
+  return [...plain(` ${hint.slice(0, space)}`, 'strong'), ...plain(`${hint.slice(space)} `, 'dim')];
 }
 
-function wordsOf(
+function promptLabels(
   purpose: Exclude<Purpose, { type: 'command' }>,
   view: View,
 ): readonly [label: string, placeholder?: string] {

@@ -5,7 +5,7 @@ import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.
 import { clusterLabel, fitSegments, segment, stateSegments } from '../header.ts';
 import { joinCells } from '../lists/table.ts';
 import { formatRate, type LoadSummary, loadSummary } from '../state/load-summary.ts';
-import { refusalOfCommands, shownCluster } from '../state/selectors.ts';
+import { readOnlyReason, shownCluster } from '../state/selectors.ts';
 import { type DashboardState, type View, views, viewTitle } from '../state/state.ts';
 import { sparkline } from './charts.ts';
 import { Row } from './row.tsx';
@@ -37,7 +37,7 @@ export function Header({ line, width, mode, modeTone }: HeaderProps): ReactNode 
 
 export function headerProps(state: DashboardState): HeaderProps {
   const { setup, ui } = state;
-  const mode = ui.writes === 'on' ? ' WRITES ON ' : refusalOfCommands(state) ? ' READ-ONLY ' : '';
+  const mode = ui.writes === 'on' ? ' WRITES ON ' : readOnlyReason(state) ? ' READ-ONLY ' : '';
   const width = ui.size.columns - mode.length - 2;
   const isLive = state.connection.type === 'live';
   const load = loadSummary(state, undefined, limits.loadSeconds);

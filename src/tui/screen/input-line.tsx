@@ -6,7 +6,7 @@ import { ThemeContext, useStyle } from './theme.ts';
 
 interface InputLineProps {
   readonly label: string;
-  readonly prompt: Pick<Prompt, 'text' | 'cursor' | 'hint' | 'isRefused'>;
+  readonly prompt: Pick<Prompt, 'text' | 'cursor' | 'hint' | 'isRejected'>;
   /** Shown instead of the hint while the input is empty. */
   readonly placeholder?: string;
   readonly width: number;
@@ -15,7 +15,7 @@ interface InputLineProps {
 /** A single-line text input. Long text scrolls to keep the cursor visible. */
 export function InputLine({
   label,
-  prompt: { text, cursor, hint, isRefused },
+  prompt: { text, cursor, hint, isRejected },
   placeholder = '',
   width,
 }: InputLineProps): ReactNode {
@@ -27,15 +27,16 @@ export function InputLine({
   const characters = [...text];
   const advice = [...(hint || (text === '' ? ` ${placeholder}` : ''))];
   const under = printableInput(characters[cursor] ?? advice.shift() ?? ' ', charset);
-  const room = width - widthOf(name + under);
+  const available = width - widthOf(name + under);
   const kept = characters
     .slice(Math.max(cursor - width, 0), cursor)
     .map((one) => printableInput(one, charset));
-  while (kept.length > 0 && widthOf(kept.join('')) > (isRefused ? room / 2 : room)) kept.shift();
+  while (kept.length > 0 && widthOf(kept.join('')) > (isRejected ? available / 2 : available))
+    kept.shift();
   const before = kept.join('');
   const after = shown(
     characters.slice(cursor + 1, cursor + width).join(''),
-    room - widthOf(before),
+    available - widthOf(before),
   );
   return (
     <Text wrap="truncate">
@@ -43,8 +44,8 @@ export function InputLine({
       {before}
       <Text inverse>{under}</Text>
       {after}
-      <Text {...styleOf(isRefused ? 'warning' : 'dim')}>
-        {shown(advice.join(''), room - widthOf(before + after))}
+      <Text {...styleOf(isRejected ? 'warning' : 'dim')}>
+        {shown(advice.join(''), available - widthOf(before + after))}
       </Text>
     </Text>
   );

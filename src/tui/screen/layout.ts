@@ -1,7 +1,7 @@
 import { lastCommand } from '../state/reduce-console.ts';
 import { hasConsoleFocus, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
-import { isRoomy } from '../state/subscriptions.ts';
+import { isLargeScreen } from '../state/subscriptions.ts';
 
 /** A size in terminal cells. */
 export interface Area {
@@ -15,20 +15,20 @@ export interface Area {
  */
 export type Bands = Readonly<Record<'tabs' | 'nodes' | 'strip' | 'view' | 'console', number>>;
 
-export function bandsOf(state: DashboardState): Bands {
+export function computeBands(state: DashboardState): Bands {
   const { size, console, dialog, isZoomed } = state.ui;
   const none = { tabs: 0, nodes: 0, strip: 0, view: 0, console: 0 };
   // The header and the footer take a line each.
   const body = size.rows - 2;
   if (dialog?.type === 'help') return { ...none, view: body };
-  const tabs = isRoomy(size) ? 1 : 0;
+  const tabs = isLargeScreen(size) ? 1 : 0;
   if (size.rows < 18 || isZoomed)
     return { ...none, tabs, [hasConsoleFocus(state) ? 'console' : 'view']: body - tabs };
   const count = shownCluster(state)?.nodes.length || 1;
   const nodes = Math.min(count + 3, Math.floor(body * 0.41));
   const rest = body - tabs - nodes;
   if (console.isLarge && hasConsoleFocus(state)) return { ...none, tabs, nodes, console: rest };
-  const strip = isRoomy(size) ? Math.max(Math.round(rest * 0.22), 5) : 0;
+  const strip = isLargeScreen(size) ? Math.max(Math.round(rest * 0.22), 5) : 0;
   const own = consoleHeight(state, rest - strip);
   return { tabs, nodes, strip, view: rest - strip - own, console: own };
 }
@@ -37,14 +37,14 @@ export function bandsOf(state: DashboardState): Bands {
  * Returns the console's height. It grows with its content up to about 40% of the available rows, or more if it has
  * focus and the last command's output is long.
  */
-function consoleHeight(state: DashboardState, room: number): number {
+function consoleHeight(state: DashboardState, available: number): number {
   const {
     console: { rows },
     detail,
     view,
   } = state.ui;
   const fitting = (lines: number, share: number): number =>
-    Math.min(lines + 3, Math.round(room * share));
+    Math.min(lines + 3, Math.round(available * share));
   const usual = fitting(Math.max(rows.length, 2), 0.41);
   if (hasConsoleFocus(state))
     return Math.max(usual, fitting(rows.length - lastCommand(rows), 0.62));
@@ -58,7 +58,7 @@ export function isTiny({ ui: { size } }: DashboardState): boolean {
 }
 
 /** Returns a pane's content area, excluding the border and one space of padding on each side. */
-export function inside({ width, height }: Area): Area {
+export function contentArea({ width, height }: Area): Area {
   return { width: width - 4, height: height - 2 };
 }
 
@@ -74,13 +74,13 @@ export function split({ width, height }: Area): readonly [Area, Area] {
 /** Returns the detail pane's area. On wide terminals, the key list stays visible next to it. */
 export function detailArea(state: DashboardState): Area {
   const { size, view, isZoomed } = state.ui;
-  const whole = { width: size.columns, height: bandsOf(state).view };
+  const whole = { width: size.columns, height: computeBands(state).view };
   return view === 'keys' && size.columns >= 120 && !isZoomed ? split(whole)[1] : whole;
 }
 
 /** The number of rows that PgUp and PgDn move in a list. */
-export function listPageOf(state: DashboardState): number {
-  return Math.max(bandsOf(state).view - 3, 1);
+export function listPageSize(state: DashboardState): number {
+  return Math.max(computeBands(state).view - 3, 1);
 }
 
 /** Clamps a scroll offset so that the last line cannot scroll above the bottom of the pane. */

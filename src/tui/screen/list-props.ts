@@ -2,45 +2,48 @@ import { count } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle, wrapLine } from '../../terminal/terminal-text.ts';
 import { paneStatus } from '../header.ts';
-import { searchOf } from '../lists/keys.ts';
-import { type List, listOf, logList, shownPage } from '../state/lists.ts';
+import { parseSearch } from '../lists/keys.ts';
+import { buildList, type List, logList, shownPage } from '../state/lists.ts';
 import type { Part } from '../state/model.ts';
-import { hasViewFocus, keysQuery, peekedScroll, showsValues } from '../state/selectors.ts';
+import { hasViewFocus, keysQuery, showsValues, wheelScrollOffset } from '../state/selectors.ts';
 import { type DashboardState, type ListView, viewTitle } from '../state/state.ts';
-import { type Area, clampScroll, inside } from './layout.ts';
+import { type Area, clampScroll, contentArea } from './layout.ts';
 import type { ListPaneProps } from './list-pane.tsx';
 import { headingWidth } from './pane.tsx';
 
 /** Builds a list pane: the rows around the selection, or a message explaining why the list is empty. */
 export function listPaneProps(state: DashboardState, view: ListView, area: Area): ListPaneProps {
   const { ui } = state;
-  const list = listOf(state, view);
+  const list = buildList(state, view);
   const part = partOf(state, view);
   const hasData = (view === 'keys' ? shownPage(state) : state[part].latest) !== undefined;
   const { failure, staleMs } = paneStatus(state, part, hasData);
   const notes = notesOf(list, area, failure, emptyText(state, view, list));
-  const { width, height } = inside(area);
-  const isHeaded = list.ids.length > 0 && hasHeader(view, list, height - notes.length);
-  const room = height - notes.length - Number(isHeaded);
+  const { width, height } = contentArea(area);
+  const showsHeader = list.ids.length > 0 && hasHeader(view, list, height - notes.length);
+  const available = height - notes.length - Number(showsHeader);
   const isChosen = ui.view === view;
   const hasFocus = isChosen && ui.detail === undefined && hasViewFocus(state);
   const cursor = hasFocus ? 'bar' : isChosen || view === 'keys' ? 'mark' : 'none';
-  const cursorRow = Math.min(ui.lists[view].cursorRow ?? Math.floor(room / 2), room - 1);
+  const cursorRow = Math.min(ui.lists[view].cursorRow ?? Math.floor(available / 2), available - 1);
   const scroll =
-    cursor === 'none' ? (peekedScroll(state, view) ?? 0) : list.selectedIndex - cursorRow;
-  const from = clampScroll(scroll, list.ids.length, room);
+    cursor === 'none' ? (wheelScrollOffset(state, view) ?? 0) : list.selectedIndex - cursorRow;
+  const from = clampScroll(scroll, list.ids.length, available);
   return {
     area,
     title: viewTitle(view),
     remarks: [
-      ...ownRemarks(state, view, headingWidth(area, staleMs)),
+      ...viewRemarks(state, view, headingWidth(area, staleMs)),
       ...orderRemarks(state, view, list),
     ],
     staleMs,
     hasFocus,
-    table: { list, from, width, height: height - notes.length, cursor, hasHeader: isHeaded },
+    table: { list, from, width, height: height - notes.length, cursor, hasHeader: showsHeader },
     notes,
-    place: cursor !== 'none' && list.ids.length > room ? placeText(state, view, list) : undefined,
+    place:
+      cursor !== 'none' && list.ids.length > available
+        ? positionText(state, view, list)
+        : undefined,
   };
 }
 
@@ -50,9 +53,9 @@ export function logPaneProps(state: DashboardState, area: Area): ListPaneProps {
   const list = logList(state);
   const { failure, staleMs } = paneStatus(state, 'raft');
   const notes = notesOf(list, area, paneStatus(state, 'cluster').failure ?? failure, '');
-  const { width, height: whole } = inside(area);
+  const { width, height: whole } = contentArea(area);
   const height = whole - notes.length;
-  const from = clampScroll(peekedScroll(state, 'log') ?? 0, list.ids.length, height - 1);
+  const from = clampScroll(wheelScrollOffset(state, 'log') ?? 0, list.ids.length, height - 1);
   return {
     area,
     title: 'Log',
@@ -70,7 +73,7 @@ function notesOf(
   failure: string | undefined,
   empty: string,
 ): readonly Line[] {
-  const { width, height } = inside(area);
+  const { width, height } = contentArea(area);
   if (failure === undefined && ids.length > 0) return [];
   return wrapLine(failure ?? empty, width)
     .slice(0, ids.length === 0 ? height : 2)
@@ -78,7 +81,7 @@ function notesOf(
 }
 
 /** Formats the cursor position. Long key lists are paginated, so the absolute position may be unknown. */
-function placeText(state: DashboardState, view: ListView, { ids, selectedIndex }: List): string {
+function positionText(state: DashboardState, view: ListView, { ids, selectedIndex }: List): string {
   const page = view === 'keys' ? shownPage(state) : undefined;
   if (page?.earlier)
     return page.more ? 'more above and below' : `${ids.length - selectedIndex - 1} more below`;
@@ -119,7 +122,7 @@ function noKeysText(state: DashboardState): string {
   const { prefix, search } = keysQuery(state);
   if (shownPage(state) === undefined) return search === '' ? 'loading' : 'searching';
   if (search === '') return prefix === '' ? 'no keys yet' : `no keys under ${prefix}`;
-  const sought = searchOf(search);
+  const sought = parseSearch(search);
   return sought.in === 'values'
     ? `no values contain ${sought.text}`
     : `no keys match ${search}; use /=${search} to search values`;
@@ -137,7 +140,7 @@ function orderRemarks(
   ];
 }
 
-function ownRemarks(
+function viewRemarks(
   state: DashboardState,
   view: ListView,
   width: number,
@@ -173,10 +176,10 @@ function keysRemarks(state: DashboardState, width: number): readonly (string | f
 
 function changesRemarks(state: DashboardState): readonly (string | false)[] {
   const { prefix, since = '' } = state.ui.watch ?? {};
-  const { total = 0, rows = [], forgottenUntil } = state.changes.latest?.value ?? {};
+  const { total = 0, rows = [], compactedUntil } = state.changes.latest?.value ?? {};
   return [
     prefix || 'all keys',
-    forgottenUntil === undefined ? since : `compacted up to revision ${forgottenUntil}`,
+    compactedUntil === undefined ? since : `compacted up to revision ${compactedUntil}`,
     total > rows.length ? `last ${rows.length} of ${total}` : count(total, 'change'),
     !showsValues(state) && 'v shows values',
   ];

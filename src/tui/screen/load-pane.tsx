@@ -17,7 +17,7 @@ import {
 import { hasViewFocus } from '../state/selectors.ts';
 import { type DashboardState, viewTitle } from '../state/state.ts';
 import { barChart, downsample, type Series, sparkline } from './charts.ts';
-import { type Area, inside } from './layout.ts';
+import { type Area, contentArea } from './layout.ts';
 import { type FrameProps, Pane, TextPane } from './pane.tsx';
 import { Row } from './row.tsx';
 import { Table } from './table.tsx';
@@ -44,7 +44,7 @@ export function loadPaneProps(
   area: Area,
   size: 'full' | 'strip',
 ): LoadPaneProps {
-  const { width } = inside(area);
+  const { width } = contentArea(area);
   const { view, loadNodeId } = state.ui;
   const series = [...(state.load.latest?.value.values() ?? [])];
   const known = Math.max(1, ...series.map((buckets) => buckets.length));
@@ -70,11 +70,11 @@ export function loadPaneProps(
 /** Shows rates and latencies per operation kind, with charts in the remaining space. */
 export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPaneProps): ReactNode {
   const frame = { ...rest, title: viewTitle('load') };
-  const { width, height } = inside(frame.area);
+  const { width, height } = contentArea(frame.area);
   if (summary === undefined)
     return <TextPane {...frame} lines={[plain(failure ?? 'loading', failure ? 'bad' : 'dim')]} />;
-  const room = kinds ? Math.max(height - kinds.total - 1, 0) : height;
-  const charts = chartsOf(summary).slice(0, kinds ? Math.floor(room / 2) : 2);
+  const available = kinds ? Math.max(height - kinds.total - 1, 0) : height;
+  const charts = buildCharts(summary).slice(0, kinds ? Math.floor(available / 2) : 2);
   const { p50Us, p99Us, errorShare } = summary.all;
   const seconds = summary.counts.length;
   const foot = [
@@ -88,7 +88,7 @@ export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPanePr
       {kinds && (
         <Table list={kinds} from={0} width={width} height={height} cursor="none" hasHeader />
       )}
-      <Charts charts={charts} width={width} height={room} />
+      <Charts charts={charts} width={width} height={available} />
     </Pane>
   );
 }
@@ -131,7 +131,7 @@ interface Chart {
 const chartTones: readonly Tone[] = ['name', 'string', 'literal'];
 
 /** Builds the charts for keys written, read requests, and overall p99 latency. */
-function chartsOf({ keysWritten, reads, p99sUs, all }: LoadSummary): readonly Chart[] {
+function buildCharts({ keysWritten, reads, p99sUs, all }: LoadSummary): readonly Chart[] {
   return [
     rateChart('write/s', keysWritten),
     rateChart('read/s', reads),

@@ -2,7 +2,7 @@ import { Box } from 'ink';
 import type { ReactNode } from 'react';
 import { formatAge } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { type Area, clampScroll, inside } from './layout.ts';
+import { type Area, clampScroll, contentArea } from './layout.ts';
 import { Row, Rows } from './row.tsx';
 import { useGlyphs, useStyle } from './theme.ts';
 
@@ -21,7 +21,7 @@ export interface FrameProps {
 
 /** Returns the width available for the title and its labels. */
 export function headingWidth(area: Area, staleMs: number | undefined): number {
-  return inside(area).width - staleBadge(staleMs).length;
+  return contentArea(area).width - staleBadge(staleMs).length;
 }
 
 function staleBadge(staleMs: number | undefined): string {
@@ -80,7 +80,7 @@ export interface TextPaneProps extends FrameProps {
 
 /** A pane of text, scrolled down by `scroll` lines. */
 export function TextPane({ lines, scroll = 0, tag, ...frame }: TextPaneProps): ReactNode {
-  const { width, height } = inside(frame.area);
+  const { width, height } = contentArea(frame.area);
   const from = clampScroll(scroll, lines.length, height);
   const position = plain(` lines ${from + 1}-${from + height} of ${lines.length} `, 'dim');
   const foot = [

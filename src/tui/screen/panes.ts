@@ -1,5 +1,5 @@
 import type { DashboardState, ListView } from '../state/state.ts';
-import { type Area, bandsOf, detailArea, split } from './layout.ts';
+import { type Area, computeBands, detailArea, split } from './layout.ts';
 
 type PaneKind =
   | ListView
@@ -25,7 +25,7 @@ export interface PlacedPane extends SizedPane {
 
 /** Lays out the panes in rows, top to bottom and left to right. Used for both rendering and mouse hit testing. */
 export function paneBands(state: DashboardState): readonly (readonly PlacedPane[])[] {
-  const { tabs, nodes, strip, view, console } = bandsOf(state);
+  const { tabs, nodes, strip, view, console } = computeBands(state);
   const band = (height: number): Area => ({ width: state.ui.size.columns, height });
   const bands: readonly (readonly SizedPane[])[] = [
     nodes > 0 ? [{ kind: 'nodes', area: band(nodes) }] : [],
@@ -83,7 +83,7 @@ function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
 function listPanes(state: DashboardState, view: ListView, area: Area): readonly SizedPane[] {
   const { lists, size } = state.ui;
   const [narrow, wide] = split(area);
-  const { nodes, strip } = bandsOf(state);
+  const { nodes, strip } = computeBands(state);
   // In the Nodes view, show keys in the main area if the nodes are already visible in the top pane.
   const list = view === 'nodes' && nodes > 0 ? 'keys' : view;
   const hasWatch = isWatching(state) && strip === 0;
@@ -92,10 +92,10 @@ function listPanes(state: DashboardState, view: ListView, area: Area): readonly 
   // Search results show full key names, so they need the width more than the preview does.
   const isWide =
     list === 'raft' || (list === 'keys' && lists.keys.filter !== '' && size.columns < 120);
-  const beside = list === 'raft' ? 'log' : 'preview';
+  const sidePane = list === 'raft' ? 'log' : 'preview';
   return [
     { kind: list, area: isWide ? wide : narrow },
-    { kind: hasWatch ? 'changes' : beside, area: isWide ? narrow : wide },
+    { kind: hasWatch ? 'changes' : sidePane, area: isWide ? narrow : wide },
   ];
 }
 

@@ -3,14 +3,14 @@ import { count, formatBytes, formatTtl } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
 import { findMatches, highlightMatches, searchPattern } from '../../terminal/text-search.ts';
-import { formatOf } from '../../terminal/value-lines.ts';
+import { resolveValueFormat } from '../../terminal/value-lines.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
 import { paneStatus } from '../header.ts';
 import { type KeyEntry, nameOf } from '../lists/keys.ts';
 import { entryId, folderList, selectedEntry } from '../state/lists.ts';
-import { peekedScroll, soughtValue } from '../state/selectors.ts';
+import { valueSearchText, wheelScrollOffset } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
-import { type Area, clampScroll, inside, scrollTo } from './layout.ts';
+import { type Area, clampScroll, contentArea, scrollTo } from './layout.ts';
 import { type FrameProps, headingWidth, Pane, TextPane } from './pane.tsx';
 import { Row } from './row.tsx';
 import { shownValue } from './shown-value.ts';
@@ -25,7 +25,7 @@ interface PreviewProps extends Pick<FrameProps, 'area' | 'title' | 'staleMs'> {
 
 /** Previews the selection in the keys pane: a key's value or a folder's first entries. */
 export function Preview({ id: _, body, facts, ...frame }: PreviewProps): ReactNode {
-  const foot = facts.length > 0 && <Row line={facts} width={inside(frame.area).width} />;
+  const foot = facts.length > 0 && <Row line={facts} width={contentArea(frame.area).width} />;
   if ('lines' in body) return <TextPane {...frame} {...body} foot={foot} />;
   return (
     <Pane {...frame} foot={foot}>
@@ -38,10 +38,10 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
   const entry = selectedEntry(state);
   if (entry === undefined)
     return { area, id: '', title: 'Value', body: { lines: [], scroll: 0 }, facts: [] };
-  const { width, height } = inside(area);
+  const { width, height } = contentArea(area);
   const { charset } = state.setup;
   const id = entryId(entry);
-  const peeked = peekedScroll(state, id);
+  const peeked = wheelScrollOffset(state, id);
   const frameOf = (staleMs: number | undefined): Omit<PreviewProps, 'body' | 'facts'> => {
     const title = shortenMiddle(
       printable(nameOf(entry), charset),
@@ -65,14 +65,14 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
     };
   }
   const lines = shownValue(state, entry.value, 'auto', width);
-  const matches = findMatches(lines, searchPattern(soughtValue(state), charset));
+  const matches = findMatches(lines, searchPattern(valueSearchText(state), charset));
   const scroll = clampScroll(
     peeked ?? scrollTo(matches[0]?.[0]?.line ?? 0, height),
     lines.length,
     height,
   );
   const facts = [
-    ...keyFacts(entry, 'auto', state.nowMs),
+    ...formatKeyMetadata(entry, 'auto', state.nowMs),
     ...(lines.length > height ? ['Enter shows all'] : []),
   ];
   return {
@@ -82,20 +82,20 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
   };
 }
 
-type KeyFacts = Pick<
+type KeyMetadata = Pick<
   Extract<KeyEntry, { type: 'key' }>,
   'value' | 'revision' | 'expiresAtMs' | 'leaseId'
 >;
 
-export function keyFacts(
-  { value, revision, expiresAtMs, leaseId }: KeyFacts,
+export function formatKeyMetadata(
+  { value, revision, expiresAtMs, leaseId }: KeyMetadata,
   format: ValueFormat,
   nowMs: number,
 ): readonly string[] {
   const ttl =
     expiresAtMs === undefined ? [] : [`ttl ${formatTtl(Math.max(expiresAtMs - nowMs, 0))}`];
   return [
-    ...(value ? [`${formatBytes(value.sizeBytes)} ${formatOf(value, format)}`] : []),
+    ...(value ? [`${formatBytes(value.sizeBytes)} ${resolveValueFormat(value, format)}`] : []),
     `rev ${revision}`,
     // Show the lease instead of a TTL. Keep-alives do not modify the key, so its last known expiry may be stale.
     ...(leaseId === 0 ? ttl : [`lease ${leaseId}`]),

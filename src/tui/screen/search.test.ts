@@ -8,7 +8,7 @@ import {
   type ExampleScreen,
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
-import { previewOf } from '../../terminal/value-preview.ts';
+import { createPreview } from '../../terminal/value-preview.ts';
 import { withFilter } from '../state/reduce-prompt.ts';
 import { keysQuery } from '../state/selectors.ts';
 
@@ -16,7 +16,7 @@ const key = 'services/payments/eu-west-1/production/database/primary/connection/
 const text = Array.from({ length: 90 }, (_, at) =>
   at % 30 === 29 ? `a Needle in ${at + 1}` : 'hay',
 ).join('\n');
-const value = previewOf(Buffer.from(text), 4096);
+const value = createPreview(Buffer.from(text), 4096);
 const facts = { revision: 1, leaseId: 0, expiresAtMs: undefined, value };
 
 /** Opens an 80x24 screen without colors, with a single key as the search result. */
@@ -57,7 +57,7 @@ it('shows the last part of a pattern, and the end of the name', async () => {
 
 it('says how much of a long value was searched', async () => {
   const screen = await searched('');
-  await open(screen, previewOf(Buffer.from(`${'hay '.repeat(20_000)}needle`), 64 * 1024));
+  await open(screen, createPreview(Buffer.from(`${'hay '.repeat(20_000)}needle`), 64 * 1024));
   await screen.press('/needle\r');
   expect(screen.terminal.text()).toContain('/needle no match in the first 64 KiB');
 });

@@ -7,7 +7,7 @@ import type { DashboardState } from '../state/state.ts';
 /**
  * Caches wrapped lines. Wrapping a long value exceeds the frame budget, and scrolling and search also need the lines.
  */
-const laidOut = new WeakMap<ValuePreview, readonly [how: string, lines: readonly Line[]]>();
+const layoutCache = new WeakMap<ValuePreview, readonly [how: string, lines: readonly Line[]]>();
 
 /** Renders a value at the given width, or a placeholder if values are hidden. */
 export function shownValue(
@@ -19,10 +19,10 @@ export function shownValue(
   if (!showsValues(state)) return [plain('hidden (v to show)', 'dim')];
   if (value === undefined) return [];
   const { charset } = state.setup;
-  const how = `${format} ${width} ${charset}`;
-  const known = laidOut.get(value);
-  if (known?.[0] === how) return known[1];
+  const cacheKey = `${format} ${width} ${charset}`;
+  const cached = layoutCache.get(value);
+  if (cached?.[0] === cacheKey) return cached[1];
   const lines = valueLines(value, format, { width, charset });
-  laidOut.set(value, [how, lines]);
+  layoutCache.set(value, [cacheKey, lines]);
   return lines;
 }

@@ -20,9 +20,13 @@ export interface TableProps extends Area {
 /** Renders as many rows and columns as fit in the area. */
 export function Table({ list, from, width, height, cursor, hasHeader }: TableProps): ReactNode {
   const mark = useGlyphs().cursor;
-  const room = height - Number(hasHeader);
+  const available = height - Number(hasHeader);
   const selected = cursor === 'none' ? -1 : list.selectedIndex;
-  const { header, rows, matches } = list.tableOf({ width: width - 1, from, to: from + room });
+  const { header, rows, matches } = list.renderTable({
+    width: width - 1,
+    from,
+    to: from + available,
+  });
   return (
     <>
       {hasHeader && <Row line={plain(` ${header.join(cellGap).trimEnd()}`, 'dim')} width={width} />}

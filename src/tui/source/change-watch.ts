@@ -1,6 +1,6 @@
 import type { Item, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { previewOf, type ValuePreview } from '../../terminal/value-preview.ts';
+import { createPreview, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { ChangeRow, WatchQuery } from '../lists/watched.ts';
 import { outageOf } from '../state/staleness.ts';
 import { afterFailure, type SourceContext, showFailure } from './source-context.ts';
@@ -25,14 +25,14 @@ export class ChangeWatch {
   #rows: ChangeRow[] = [];
   #total = 0;
   #nextRevision: number | undefined;
-  #forgottenUntil: number | undefined;
+  #compactedUntil: number | undefined;
   #publishing: NodeJS.Timeout | undefined;
   #failures = 0;
   /**
    * Whether the watch is connected. Rows are not published while it is disconnected, because that would clear the
    * pane's error.
    */
-  #isInTouch = true;
+  #isConnected = true;
 
   constructor(context: SourceContext, query: WatchQuery) {
     this.#context = context;
@@ -50,31 +50,31 @@ export class ChangeWatch {
       progressIntervalMs: limits.progressMs,
       signal,
       onOutOfTouch: (reason: MokvError) => {
-        this.#isInTouch = false;
+        this.#isConnected = false;
         showFailure(this.#context, 'changes', reason);
       },
       onInTouch: () => {
-        this.#isInTouch = true;
+        this.#isConnected = true;
       },
     };
-    this.#isInTouch = true;
-    const presentRevision = this.#context.stateOf().cluster.latest?.value.revision ?? 0;
-    let isPresent = this.#nextRevision === undefined;
+    this.#isConnected = true;
+    const currentRevision = this.#context.getState().cluster.latest?.value.revision ?? 0;
+    let isCaughtUp = this.#nextRevision === undefined;
     try {
       for await (const message of client.watch({ prefix }, options)) {
         this.#failures = 0;
         this.#nextRevision = Math.max(this.#nextRevision ?? 0, message.revision + 1);
         if (message.type === 'changes') this.#add(message.events);
         // Don't publish until the replay has caught up, or old changes would appear to be the latest.
-        isPresent ||= message.type === 'progress' || message.revision >= presentRevision;
-        if (isPresent) this.#publishing ??= setTimeout(() => this.#publish(), limits.publishMs);
+        isCaughtUp ||= message.type === 'progress' || message.revision >= currentRevision;
+        if (isCaughtUp) this.#publishing ??= setTimeout(() => this.#publish(), limits.publishMs);
       }
       return intervalMs();
     } catch (error) {
       if (signal.aborted) return 0;
       this.#failures += 1;
       if (error instanceof MokvError && error.code === 'COMPACTED')
-        return this.#skipForgotten(error);
+        return this.#skipCompacted(error);
       return afterFailure(this.#context, 'changes', { error, failures: this.#failures }, signal);
     } finally {
       clearTimeout(this.#publishing);
@@ -85,22 +85,22 @@ export class ChangeWatch {
   /**
    * Skips past compacted revisions. A busy cluster keeps compacting between retries, so each retry skips further ahead.
    */
-  #skipForgotten({ metadata }: MokvError): number {
+  #skipCompacted({ metadata }: MokvError): number {
     const present = Number(metadata.revision ?? 0);
     const compacted = Number(metadata.compacted_revision ?? present);
     const margin = 1000 * (this.#failures - 1);
-    this.#forgottenUntil = Math.max(Math.min(compacted + margin, present), compacted);
-    this.#nextRevision = this.#forgottenUntil + 1;
+    this.#compactedUntil = Math.max(Math.min(compacted + margin, present), compacted);
+    this.#nextRevision = this.#compactedUntil + 1;
     return this.#failures > 10 ? this.#context.intervalMs() : 0;
   }
 
   #add(events: readonly WatchEvent[]): void {
     this.#total += events.length;
-    for (const event of events.slice(-limits.rowsMax)) this.#rows.push(this.#rowOf(event));
+    for (const event of events.slice(-limits.rowsMax)) this.#rows.push(this.#toRow(event));
     if (this.#rows.length > 2 * limits.rowsMax) this.#rows = this.#rows.slice(-limits.rowsMax);
   }
 
-  #rowOf(event: WatchEvent): ChangeRow {
+  #toRow(event: WatchEvent): ChangeRow {
     const before = this.#previewOf(event.previous);
     if (event.type === 'delete') {
       const { revision, key, expired, author } = event;
@@ -113,17 +113,17 @@ export class ChangeWatch {
   }
 
   #previewOf(item: Item | undefined): ValuePreview | undefined {
-    return item && previewOf(item.value, limits.previewBytes);
+    return item && createPreview(item.value, limits.previewBytes);
   }
 
   #publish(): void {
     this.#publishing = undefined;
-    if (!this.#isInTouch) return;
+    if (!this.#isConnected) return;
     const rows = this.#rows.slice(-limits.rowsMax).reverse();
-    const changes = { rows, total: this.#total, forgottenUntil: this.#forgottenUntil };
+    const changes = { rows, total: this.#total, compactedUntil: this.#compactedUntil };
     // Mark the rows as stale during an outage. A node without a leader still serves its history, but only up to its
     // last contact with the leader.
-    const state = this.#context.stateOf();
+    const state = this.#context.getState();
     const staleSinceMs = outageOf(state) && state.cluster.latest?.value.leaderContactAtMs;
     this.#context.updates.add({ type: 'changes', value: changes, staleSinceMs }, 'soon');
   }

@@ -1,11 +1,11 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { rpcAddressOf } from '../../client/health/cluster-view.ts';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { Answer, NodeAnswers } from '../lists/nodes.ts';
+import type { NodeResponses, TimedResponse } from '../lists/nodes.ts';
 import type { Failure } from '../state/model.ts';
-import { clusterStateOf, type PollResults } from './cluster-state.ts';
-import { failureOf, retryMs, type SourceContext, untilRulesChange } from './source-context.ts';
+import { buildClusterState, type PollResults } from './cluster-state.ts';
+import { retryMs, type SourceContext, toFailure, untilRulesChange } from './source-context.ts';
 
 const limits = {
   /** Timeout for finding a reachable node. The client may try several nodes within this time. */
@@ -33,10 +33,10 @@ export type Addresses = ReadonlyMap<string, string>;
 export class ClusterPoll {
   readonly #context: SourceContext;
   readonly #onNodes: (addresses: Addresses) => void;
-  readonly #nodes = new Map<string, NodeAnswers>();
-  #first: Answer<Status> | undefined;
-  #leader: Answer<Status> | undefined;
-  #pool: Answer<mokv.v1.MembersResponse> | undefined;
+  readonly #nodes = new Map<string, NodeResponses>();
+  #first: TimedResponse<Status> | undefined;
+  #leader: TimedResponse<Status> | undefined;
+  #pool: TimedResponse<mokv.v1.MembersResponse> | undefined;
   #failures = 0;
   #urgent = '';
 
@@ -51,7 +51,7 @@ export class ClusterPoll {
       const deadline = this.#deadline(limits.firstMs);
       const value = await client.cluster.status({ deadline, signal });
       this.#first = { value, atMs: Date.now() };
-      this.#showContact(undefined, 0);
+      this.#publishConnection(undefined, 0);
       this.#leader = await this.#forwardedLeader(signal);
       this.#publish();
       return intervalMs();
@@ -62,7 +62,7 @@ export class ClusterPoll {
   }
 
   /** Fetches the leader's status through the connected node when this client cannot reach the leader directly. */
-  async #forwardedLeader(signal: AbortSignal): Promise<Answer<Status> | undefined> {
+  async #forwardedLeader(signal: AbortSignal): Promise<TimedResponse<Status> | undefined> {
     const { role, leaderId = '' } = this.#first?.value ?? {};
     if (role === 'leader' || this.#nodes.get(leaderId)?.attempt.type !== 'failed') return undefined;
     try {
@@ -83,7 +83,7 @@ export class ClusterPoll {
       this.#publish();
     } catch (error) {
       // On failure, the gossip columns stay empty or keep their last values.
-      if (!signal.aborted && failureOf(error).type === 'denied') {
+      if (!signal.aborted && toFailure(error).type === 'denied') {
         return untilRulesChange(this.#context, signal);
       }
     }
@@ -93,13 +93,13 @@ export class ClusterPoll {
   async pollNode(id: string, addr: string, signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
     const before = this.#nodes.get(id);
-    const begun = performance.now();
+    const startedMs = performance.now();
     const deadline = this.#deadline(limits.nodeMs);
     try {
       const value = await client.cluster.statusAt(addr, { deadline, signal });
       if (signal.aborted) return 0;
       const isConnected = before?.attempt.type === 'answered';
-      const rttMs = isConnected ? performance.now() - begun : undefined;
+      const rttMs = isConnected ? performance.now() - startedMs : undefined;
       this.#nodes.set(
         id,
         value.nodeId === id
@@ -110,7 +110,7 @@ export class ClusterPoll {
       return isConnected ? intervalMs() : limits.secondPollMs;
     } catch (error) {
       if (signal.aborted) return 0;
-      const { type } = failureOf(error);
+      const { type } = toFailure(error);
       const attempt = {
         type: type === 'denied' ? 'none' : 'failed',
         error: error instanceof MokvError ? error : undefined,
@@ -132,20 +132,20 @@ export class ClusterPoll {
    * network latency.
    */
   #deadline(ms: number): number {
-    return Date.now() + (this.#first === undefined ? ms : scaled(ms, this.#first.value));
+    return Date.now() + (this.#first === undefined ? ms : scaleTimeout(ms, this.#first.value));
   }
 
   async #failed(error: unknown, signal: AbortSignal): Promise<number> {
-    const failure = failureOf(error);
+    const failure = toFailure(error);
     const waitMs = retryMs(this.#failures);
-    this.#showContact(failure, waitMs);
+    this.#publishConnection(failure, waitMs);
     if (failure.type !== 'denied') return waitMs;
     this.#context.updates.add({ type: 'failure', part: 'cluster', failure }, 'soon');
-    return untilRulesChange(this.#context, signal, (next, ms) => this.#showContact(next, ms));
+    return untilRulesChange(this.#context, signal, (next, ms) => this.#publishConnection(next, ms));
   }
 
   /** Updates the connection state. A permission error still counts as connected. */
-  #showContact(failure: Failure | undefined, waitMs: number): void {
+  #publishConnection(failure: Failure | undefined, waitMs: number): void {
     const { updates } = this.#context;
     if (failure?.type === 'failed') {
       const retryAtMs = Date.now() + waitMs;
@@ -161,7 +161,7 @@ export class ClusterPoll {
   /** Publishes leader, membership and alarm changes promptly. Metrics wait for the next one-second flush. */
   #publish(): void {
     if (this.#first === undefined) return;
-    const { events, load } = this.#context.stateOf();
+    const { events, load } = this.#context.getState();
     const results: PollResults = {
       first: this.#first,
       leader: this.#leader,
@@ -171,7 +171,7 @@ export class ClusterPoll {
       events: events.latest?.value,
       load: load.latest?.value,
     };
-    const cluster = clusterStateOf(results, Date.now());
+    const cluster = buildClusterState(results, Date.now());
     const { leaderId, term, alarms, nodes } = cluster;
     const urgent = JSON.stringify([
       leaderId,
@@ -196,8 +196,8 @@ export class ClusterPoll {
 
 /** Returns addresses from the Raft configuration, falling back to those advertised through gossip. */
 function addressesOf({ first, nodes, pool }: PollResults): Addresses {
-  const answers = [first.value, ...[...nodes.values()].flatMap(({ last }) => last?.value ?? [])];
-  const newest = answers.reduce((best, one) =>
+  const statuses = [first.value, ...[...nodes.values()].flatMap(({ last }) => last?.value ?? [])];
+  const newest = statuses.reduce((best, one) =>
     one.configurationIndex > best.configurationIndex ? one : best,
   );
   const announced = (pool?.value.members ?? [])

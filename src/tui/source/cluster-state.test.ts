@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
-import { eventOf } from '../lists/events.ts';
-import { type NodeAnswers, paneColumns } from '../lists/nodes.ts';
-import { clusterStateOf, type PollResults } from './cluster-state.ts';
+import { toEventRow } from '../lists/events.ts';
+import { type NodeResponses, paneColumns } from '../lists/nodes.ts';
+import { buildClusterState, type PollResults } from './cluster-state.ts';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const server = (id: string, voter = true) => ({ id, addr: `10.0.0.${id.slice(1)}:8400`, voter });
@@ -42,18 +42,18 @@ const follower = {
   servers,
 } satisfies mokv.v1.IStatusResponse;
 
-function answered(status: mokv.v1.IStatusResponse, rttMs = 3): NodeAnswers {
+function answered(status: mokv.v1.IStatusResponse, rttMs = 3): NodeResponses {
   const value = mokv.v1.StatusResponse.create(status);
   return { last: { value, atMs: nowMs - 500 }, attempt: { type: 'answered', rttMs } };
 }
 
-function failed({ last }: NodeAnswers): NodeAnswers {
+function failed({ last }: NodeResponses): NodeResponses {
   return { last, attempt: { type: 'failed' } };
 }
 
 function heardOf(change: {
   readonly first?: mokv.v1.IStatusResponse;
-  readonly nodes?: Readonly<Record<string, NodeAnswers>>;
+  readonly nodes?: Readonly<Record<string, NodeResponses>>;
   readonly members?: readonly mokv.v1.IPoolMember[];
 }): PollResults {
   const {
@@ -69,9 +69,9 @@ function heardOf(change: {
   };
 }
 
-describe('clusterStateOf', () => {
+describe('buildClusterState', () => {
   it("combines the leader's view with each node's own status", () => {
-    const cluster = clusterStateOf(heardOf({}), nowMs);
+    const cluster = buildClusterState(heardOf({}), nowMs);
     expect(cluster).toMatchObject({
       connectedId: 'n2',
       leaderId: 'n1',
@@ -109,7 +109,7 @@ describe('clusterStateOf', () => {
 
   it("uses the leader's view and the last known status for an unreachable node", () => {
     const silent = failed(answered({ ...follower, nodeId: 'n10', certificateExpiryMs: 77 }));
-    const { nodes, alarms } = clusterStateOf(heardOf({ nodes: { n10: silent } }), nowMs);
+    const { nodes, alarms } = buildClusterState(heardOf({ nodes: { n10: silent } }), nowMs);
     expect(nodes[2]).toMatchObject({
       appliedIndex: undefined,
       lag: 75,
@@ -127,11 +127,11 @@ describe('clusterStateOf', () => {
 
   it('counts unapplied entries as lag, but not writes since the node responded', () => {
     const n2 = answered({ ...follower, commitIndex: 40, appliedIndex: 37 });
-    expect(clusterStateOf(heardOf({ nodes: { n2 } }), nowMs).nodes[1]?.lag).toBe(3);
+    expect(buildClusterState(heardOf({ nodes: { n2 } }), nowMs).nodes[1]?.lag).toBe(3);
   });
 
   it("shows each follower's progress", () => {
-    expect(clusterStateOf(heardOf({}), nowMs).peers).toEqual([
+    expect(buildClusterState(heardOf({}), nowMs).peers).toEqual([
       expect.objectContaining({ id: 'n2', state: 'pipeline', lag: 0, progress: 1 }),
       expect.objectContaining({ id: 'n10', state: 'snapshot', lag: 75, progress: 0.25 }),
     ]);
@@ -139,7 +139,7 @@ describe('clusterStateOf', () => {
 
   it('marks gossip-only and Raft-only nodes', () => {
     const members = [member('n1'), member('n2'), member('n4')];
-    const { nodes } = clusterStateOf(heardOf({ members }), nowMs);
+    const { nodes } = buildClusterState(heardOf({ members }), nowMs);
     expect(nodes.map(({ id, ghost, problem }) => [id, ghost, problem])).toEqual([
       ['n1', undefined, undefined],
       ['n2', undefined, undefined],
@@ -150,10 +150,10 @@ describe('clusterStateOf', () => {
 
   it('trusts the leader with the highest term, and counts responding nodes if there is none', () => {
     const deposed = answered({ ...leader, nodeId: 'n10', term: 6, leaderId: 'n10' });
-    expect(clusterStateOf(heardOf({ nodes: { n10: deposed } }), nowMs).leaderId).toBe('n1');
+    expect(buildClusterState(heardOf({ nodes: { n10: deposed } }), nowMs).leaderId).toBe('n1');
     const lost = { ...follower, leaderId: '', role: 'candidate', term: 9 };
     const without = { n1: failed(answered(leader)), n2: answered(lost) };
-    expect(clusterStateOf(heardOf({ first: lost, nodes: without }), nowMs)).toMatchObject({
+    expect(buildClusterState(heardOf({ first: lost, nodes: without }), nowMs)).toMatchObject({
       leaderId: undefined,
       term: 9,
       peers: [],
@@ -165,7 +165,7 @@ describe('clusterStateOf', () => {
 
 describe('the nodes pane', () => {
   function rowOf(id: string, results: PollResults): string {
-    const cluster = clusterStateOf(results, nowMs);
+    const cluster = buildClusterState(results, nowMs);
     const row = cluster.nodes.find((node) => node.id === id);
     return paneColumns({ cluster, nowMs, charset: 'unicode' })
       .filter(({ name }) => ['', 'ROLE', 'GOSSIP', 'APPLIED', 'LAG', 'REMARK'].includes(name))
@@ -192,7 +192,7 @@ describe('the nodes pane', () => {
   it("uses the leader's own election time", () => {
     const events = ['n2', 'n1'].map((nodeId, second) => {
       const timeMs = new Date(2026, 0, 1, 14, 2, second).getTime();
-      return eventOf(
+      return toEventRow(
         mokv.v1.ClusterEvent.create({ nodeId, timeMs, fields: { leader: 'n1', term: '7' } }),
       );
     });

@@ -6,8 +6,13 @@ import { isToleranceKnown } from '../../client/health/quorum.ts';
 import { describeState } from '../../client/health/states.ts';
 import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { EventRow } from '../lists/events.ts';
-import { type Answer, type Condition, type NodeAnswers, nodeRowOf } from '../lists/nodes.ts';
-import { isPeer, peerRowOf } from '../lists/peers.ts';
+import {
+  type Condition,
+  type NodeResponses,
+  type TimedResponse,
+  toNodeRow,
+} from '../lists/nodes.ts';
+import { isPeer, toPeerRow } from '../lists/peers.ts';
 import type { ClusterState, Parts } from '../state/model.ts';
 
 const limits = {
@@ -23,11 +28,11 @@ type Status = mokv.v1.StatusResponse;
 /** The latest response from each poll. */
 export interface PollResults {
   /** The status of the node that the client reached last. */
-  readonly first: Answer<Status>;
+  readonly first: TimedResponse<Status>;
   /** The leader's status, fetched through the connected node if the leader is not directly reachable. */
-  readonly leader?: Answer<Status> | undefined;
-  readonly nodes: ReadonlyMap<string, NodeAnswers>;
-  readonly pool: Answer<mokv.v1.MembersResponse> | undefined;
+  readonly leader?: TimedResponse<Status> | undefined;
+  readonly nodes: ReadonlyMap<string, NodeResponses>;
+  readonly pool: TimedResponse<mokv.v1.MembersResponse> | undefined;
   /** True if no node responded to the last poll, in which case `first` and `leader` are stale. */
   readonly isStale?: boolean;
   readonly events?: readonly EventRow[] | undefined;
@@ -35,8 +40,8 @@ export interface PollResults {
 }
 
 /** Builds the cluster state from responses that arrived at different times. */
-export function clusterStateOf(results: PollResults, nowMs: number): ClusterState {
-  const view = assess(viewOf(results, nowMs));
+export function buildClusterState(results: PollResults, nowMs: number): ClusterState {
+  const view = assess(buildView(results, nowMs));
   const { status, quorum } = view;
   const leader = status.role === 'leader' ? status : undefined;
   const { leaderContactMs } = results.first.value;
@@ -64,10 +69,10 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
     alarms: view.problems.map(({ what }) => what),
     findings: view.findings,
     nodes: members.map((member) => ({
-      ...nodeRowOf(member, view, results.nodes.get(member.id)),
+      ...toNodeRow(member, view, results.nodes.get(member.id)),
       condition: conditionOf(member, view, results),
     })),
-    peers: leader === undefined ? [] : members.filter(isPeer).map((one) => peerRowOf(one, leader)),
+    peers: leader === undefined ? [] : members.filter(isPeer).map((one) => toPeerRow(one, leader)),
     heard: {
       statusAtMs: results.first.atMs,
       leaderAtMs: leader === undefined ? undefined : receivedAtMs(results, leader),
@@ -83,18 +88,18 @@ function byName(left: ReportedMember, right: ReportedMember): number {
   return left.id.localeCompare(right.id, 'en', { numeric: true });
 }
 
-function viewOf({ first, leader, nodes, pool }: PollResults, nowMs: number): ClusterView {
-  const answering = [...nodes.values()].flatMap(({ last, attempt }) =>
+function buildView({ first, leader, nodes, pool }: PollResults, nowMs: number): ClusterView {
+  const responding = [...nodes.values()].flatMap(({ last, attempt }) =>
     last !== undefined && attempt.type === 'answered' ? [last.value] : [],
   );
-  const status = bestStatus(first.value, leader ? [...answering, leader.value] : answering);
+  const status = bestStatus(first.value, leader ? [...responding, leader.value] : responding);
   const failures = [...nodes].flatMap(([id, { attempt }]) =>
     attempt.type === 'failed' && attempt.error ? [[id, attempt.error] as const] : [],
   );
   return {
     status,
     pool: pool?.value,
-    nodes: new Map([status, first.value, ...answering].map((one) => [one.nodeId, one])),
+    nodes: new Map([status, first.value, ...responding].map((one) => [one.nodeId, one])),
     now: nowMs,
     failures: new Map(failures),
   };
@@ -114,10 +119,11 @@ function conditionOf(member: ReportedMember, view: Assessment, results: PollResu
     const byLeaderMs = contact_ms === null ? 0 : receivedAtMs(results, view.status) - contact_ms;
     return { type: 'lost', heardAtMs: Math.max(last?.atMs ?? 0, byLeaderMs) || undefined };
   }
-  const trouble = troubleOf(member, view, results);
+  const trouble = describeProblem(member, view, results);
   if (trouble !== undefined) return { type: 'trouble', remark: trouble };
   if (hasFailed) return { type: 'trouble', remark: 'unreachable from here' };
-  if (raft !== 'leader') return { type: 'well', remark: distanceOf(member, view, results) ?? '' };
+  if (raft !== 'leader')
+    return { type: 'well', remark: describeDistance(member, view, results) ?? '' };
   // Take the election time from the leader's own event, because other nodes may learn of the election much later.
   const won = results.events?.find(
     ({ fields, seenBy }) =>
@@ -130,7 +136,7 @@ function conditionOf(member: ReportedMember, view: Assessment, results: PollResu
  * Describes a member's problem from the health assessment. Adds the dashboard's own load and round-trip measurements,
  * which can explain lag.
  */
-function troubleOf(
+function describeProblem(
   member: ReportedMember,
   view: Assessment,
   results: PollResults,
@@ -146,14 +152,14 @@ function troubleOf(
     return `busy: event loop delay ${formatRtt(Math.max(...delaysMs))}`;
   if (state !== 'behind') return problem ?? undefined;
   const amount = lag ? `${entriesText(lag)} behind` : 'behind';
-  return [amount, distanceOf(member, view, results)].filter(Boolean).join(', ');
+  return [amount, describeDistance(member, view, results)].filter(Boolean).join(', ');
 }
 
 /**
  * Returns a "high RTT" note if a node is far from both the reporting node and this client. Both are checked, because
  * every node looks slow if the reporting node is itself the distant one.
  */
-function distanceOf(
+function describeDistance(
   { id, rtt_ms }: ReportedMember,
   { pool }: ClusterView,
   { nodes }: PollResults,

@@ -1,6 +1,6 @@
 import type { Consistency, Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { previewOf } from '../../terminal/value-preview.ts';
+import { createPreview } from '../../terminal/value-preview.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
 import { consistencyOf } from '../state/staleness.ts';
 import {
@@ -46,7 +46,7 @@ export class KeyWatch {
    * Whether the watch is connected. While it is disconnected, only stale reads update the pane, because any update
    * clears the pane's error.
    */
-  #isInTouch = true;
+  #isConnected = true;
 
   constructor(context: SourceContext, key: string) {
     this.#context = context;
@@ -56,16 +56,16 @@ export class KeyWatch {
 
   /** @returns how many milliseconds to wait before the next attempt. */
   async follow(signal: AbortSignal): Promise<number> {
-    this.#isInTouch = true;
+    this.#isConnected = true;
     const messages = this.#context.client.watch(this.#range, {
       initial: true,
       signal,
       onOutOfTouch: (reason) => {
-        this.#isInTouch = false;
+        this.#isConnected = false;
         showFailure(this.#context, 'keyDetail', reason);
       },
       onInTouch: () => {
-        this.#isInTouch = true;
+        this.#isConnected = true;
         this.#staleSinceMs = undefined;
         if (this.#isWatched) this.#publish('soon');
       },
@@ -91,8 +91,8 @@ export class KeyWatch {
    * @returns how many milliseconds to wait before the next check.
    */
   async pollDuringOutage(signal: AbortSignal): Promise<number> {
-    const { client, stateOf, intervalMs } = this.#context;
-    if (this.#isInTouch && consistencyOf(stateOf()) === 'linearizable') {
+    const { client, getState, intervalMs } = this.#context;
+    if (this.#isConnected && consistencyOf(getState()) === 'linearizable') {
       const wasStale = this.#staleSinceMs !== undefined;
       this.#staleSinceMs = undefined;
       if (wasStale && this.#isWatched) this.#publish('soon');
@@ -202,7 +202,7 @@ export class KeyWatch {
   #setItem(item: Item): void {
     const { createRevision, modRevision, version, leaseId, valueBytes = item.value.length } = item;
     this.#item = {
-      value: { ...previewOf(item.value, limits.valueBytes), sizeBytes: valueBytes },
+      value: { ...createPreview(item.value, limits.valueBytes), sizeBytes: valueBytes },
       revision: modRevision,
       expiresAtMs: expiryOf(item),
       createRevision,
@@ -212,7 +212,7 @@ export class KeyWatch {
   }
 
   #remember(event: WatchEvent): void {
-    const version = versionOf(event);
+    const version = toKeyVersion(event);
     const others = this.#history.filter(({ revision }) => revision !== version.revision);
     this.#history = [version, ...others]
       .sort((a, b) => b.revision - a.revision)
@@ -221,7 +221,7 @@ export class KeyWatch {
 
   #publish(when: 'now' | 'soon'): void {
     const staleSinceMs = this.#staleSinceMs;
-    if (!this.#isInTouch && staleSinceMs === undefined) return;
+    if (!this.#isConnected && staleSinceMs === undefined) return;
     const detail: KeyDetail = { key: this.#key, item: this.#item, history: this.#history };
     this.#context.updates.add(
       { type: 'keyDetail', value: detail, staleSinceMs, revision: this.#staleRevision },
@@ -238,7 +238,7 @@ function ignoreCompacted(error: unknown): undefined {
   if (!isCompacted(error)) throw error;
 }
 
-function versionOf(event: WatchEvent): KeyVersion {
+function toKeyVersion(event: WatchEvent): KeyVersion {
   if (event.type === 'delete') {
     const { revision, author, expired } = event;
     return { revision, author, change: { type: expired ? 'expired' : 'deleted' } };
@@ -247,6 +247,6 @@ function versionOf(event: WatchEvent): KeyVersion {
   return {
     revision,
     author,
-    change: { type: 'set', value: { ...previewOf(value, limits.versionBytes), sizeBytes } },
+    change: { type: 'set', value: { ...createPreview(value, limits.versionBytes), sizeBytes } },
   };
 }

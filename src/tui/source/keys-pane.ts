@@ -3,18 +3,18 @@ import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
 import { compileContains, compilePattern } from '../../shared/keys/key-pattern.ts';
-import { foldersOf, type KeysQuery, nameOf, searchOf } from '../lists/keys.ts';
+import { foldersOf, type KeysQuery, nameOf, parseSearch } from '../lists/keys.ts';
 import { shownPage } from '../state/lists.ts';
 import { consistencyOf } from '../state/staleness.ts';
-import type { Page } from './known-pages.ts';
+import type { Page } from './page-cache.ts';
 import { Polling } from './polling.ts';
 import { readKeys, searchOptions } from './read-keys.ts';
 import {
   afterFailure,
-  failureOf,
-  restMs,
+  cooldownMs,
   type SourceContext,
   showFailure,
+  toFailure,
   untilRulesChange,
 } from './source-context.ts';
 import type { Urgency } from './update-buffer.ts';
@@ -31,12 +31,12 @@ const limits = {
    * then catches up in one batch. At 100 writes per second, handling each write separately costs 3% of a CPU core, and
    * batching halves that.
    */
-  flood: { revisions: 20, ms: 800 },
+  burst: { revisions: 20, ms: 800 },
   /** If a page takes longer than this to load, the pane marks its data as stale. */
   lateMs: 5000,
 } as const;
 
-interface Seen {
+interface WatchPosition {
   readonly key: string;
   readonly revision: number;
 }
@@ -63,28 +63,28 @@ export class KeysPane {
    * Whether a key changed inside a listed folder, which requires highlighting the folder's row but not reloading the
    * page.
    */
-  #isLit = false;
+  #needsHighlight = false;
   readonly #waiting = new Polling();
   /** Aborted when the user requests another page or a refresh. */
-  #turn = new AbortController();
+  #reload = new AbortController();
   #failures = 0;
   /** Whether the watch is connected. While disconnected, the page is polled with stale reads. */
-  #isInTouch = true;
+  #isConnected = true;
   /** The last change received before the watch was closed to throttle a burst. */
-  #closedAt: Seen | undefined;
+  #closedAt: WatchPosition | undefined;
 
   constructor(context: SourceContext, query: KeysQuery, changed: Map<string, number>) {
     this.#changed = changed;
     this.#context = context;
     this.#query = query;
-    this.#matches = matcherOf(query);
+    this.#matches = createMatcher(query);
   }
 
   /** Requests another page with the same prefix. */
-  turnTo(query: KeysQuery): void {
+  setQuery(query: KeysQuery): void {
     if (JSON.stringify(query) === JSON.stringify(this.#query)) return;
     if (query.search !== this.#query.search) {
-      this.#matches = matcherOf(query);
+      this.#matches = createMatcher(query);
       this.#total = undefined;
       this.#isCounted = false;
     }
@@ -94,14 +94,14 @@ export class KeysPane {
 
   /** Reloads the page immediately, skipping the cooldown between reads. */
   refresh(): void {
-    this.#turn.abort();
+    this.#reload.abort();
   }
 
   /** Reads the page, then waits until it needs reloading. */
   async readPage(paneSignal: AbortSignal): Promise<number> {
-    const isAwaited = this.#turn.signal.aborted || this.#total === undefined;
-    this.#turn = new AbortController();
-    const { signal } = this.#turn;
+    const isAwaited = this.#reload.signal.aborted || this.#total === undefined;
+    this.#reload = new AbortController();
+    const { signal } = this.#reload;
     // Avoid `AbortSignal.any`, which would leak a reference on the long-lived pane signal for every read.
     using _ = addAbortListener(paneSignal, () => this.refresh());
     const startedMs = performance.now();
@@ -111,8 +111,8 @@ export class KeysPane {
         signal,
       );
       this.#failures = 0;
-      await this.#rest(startedMs, signal);
-      if (page.staleSinceMs === undefined) await this.#keep(page, signal);
+      await this.#coolDown(startedMs, signal);
+      if (page.staleSinceMs === undefined) await this.#waitUntilOutdated(page, signal);
       else await this.#context.polling.pause(this.#context.intervalMs(), signal);
     } catch (error) {
       if (signal.aborted) return 0;
@@ -136,7 +136,7 @@ export class KeysPane {
     try {
       const range = { prefix: this.#query.prefix };
       // For a value search, watch the values too, so that irrelevant changes do not trigger a full scan.
-      const needsValues = searchOf(this.#query.search).in === 'values';
+      const needsValues = parseSearch(this.#query.search).in === 'values';
       const options = {
         keysOnly: !needsValues,
         previous: needsValues,
@@ -144,22 +144,22 @@ export class KeysPane {
         signal,
         onOutOfTouch: (reason: unknown) => {
           showFailure(this.#context, 'keys', reason);
-          this.#setInTouch(false);
+          this.#setConnected(false);
         },
-        onInTouch: () => this.#setInTouch(true),
+        onInTouch: () => this.#setConnected(true),
       };
-      this.#isInTouch = true;
+      this.#isConnected = true;
       // When resuming the watch, fetch the current revision to detect when it has caught up, which the watch itself
       // does not signal. A single-key count is a cheap way to get the revision.
       const present =
         last && (await client.count({ start: last.key, end: `${last.key}\0` }, { signal }));
-      this.#closedAt = await this.#takeChanges(client.watch(range, options), present?.revision);
-      if (this.#closedAt !== undefined) return limits.flood.ms;
+      this.#closedAt = await this.#consumeChanges(client.watch(range, options), present?.revision);
+      if (this.#closedAt !== undefined) return limits.burst.ms;
     } catch (error) {
-      if (!signal.aborted && failureOf(error).type === 'denied')
-        await untilRulesChange(this.#context, signal, () => this.#outdate('count'));
+      if (!signal.aborted && toFailure(error).type === 'denied')
+        await untilRulesChange(this.#context, signal, () => this.#invalidate('count'));
     }
-    this.#outdate('count');
+    this.#invalidate('count');
     return intervalMs();
   }
 
@@ -167,29 +167,29 @@ export class KeysPane {
    * Consumes watch messages. Returns early to throttle a burst of writes, but only after catching up to revision
    * `missedUntil`.
    */
-  async #takeChanges(
+  async #consumeChanges(
     messages: AsyncIterable<WatchMessage>,
     missedUntil = 0,
-  ): Promise<Seen | undefined> {
+  ): Promise<WatchPosition | undefined> {
     let recent = { revisions: 0, endMs: 0 };
     for await (const message of messages) {
       // Reload the page once the watch is established, so that no earlier change is missed.
-      if (message.type === 'created' && missedUntil === 0) this.#outdate('count');
+      if (message.type === 'created' && missedUntil === 0) this.#invalidate('count');
       if (message.type !== 'changes') continue;
       const { events, revision } = message;
       for (const event of events) this.#onEvent(event);
       const nowMs = performance.now();
-      if (nowMs > recent.endMs) recent = { revisions: 0, endMs: nowMs + limits.flood.ms };
+      if (nowMs > recent.endMs) recent = { revisions: 0, endMs: nowMs + limits.burst.ms };
       recent.revisions += 1;
-      if (recent.revisions >= limits.flood.revisions && revision >= missedUntil && events[0])
+      if (recent.revisions >= limits.burst.revisions && revision >= missedUntil && events[0])
         return { key: keyOf(events[0]), revision };
     }
     return undefined;
   }
 
-  #setInTouch(isInTouch: boolean): void {
-    this.#isInTouch = isInTouch;
-    this.#outdate('count');
+  #setConnected(isConnected: boolean): void {
+    this.#isConnected = isConnected;
+    this.#invalidate('count');
     this.refresh();
   }
 
@@ -201,32 +201,32 @@ export class KeysPane {
     if (!isHit && !wasHit) return;
     const folders = foldersOf(key);
     for (const name of [key, ...folders]) this.#noteChange(name);
-    if (isHit !== wasHit) this.#outdate('count');
-    else if (this.#shown?.has(key) ?? true) this.#outdate('page');
+    if (isHit !== wasHit) this.#invalidate('count');
+    else if (this.#shown?.has(key) ?? true) this.#invalidate('page');
     else if (folders.some((folder) => this.#shown?.has(folder))) {
-      this.#isLit = true;
+      this.#needsHighlight = true;
       this.#waiting.wake();
     }
   }
 
-  #rest(startedMs: number, signal: AbortSignal): Promise<void> {
+  #coolDown(startedMs: number, signal: AbortSignal): Promise<void> {
     const { polling, updates } = this.#context;
-    return polling.pause(restMs(startedMs, updates.gapMs('keys')), signal);
+    return polling.pause(cooldownMs(startedMs, updates.gapMs('keys')), signal);
   }
 
   /** Waits until the page of keys needs reloading. Meanwhile, highlights folders whose keys change. */
-  async #keep(page: Page, signal: AbortSignal): Promise<void> {
+  async #waitUntilOutdated(page: Page, signal: AbortSignal): Promise<void> {
     const isLeased = page.entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
     const endMs = performance.now() + (isLeased ? limits.leasedMs : limits.idleMs);
     while (!this.#isOutdated && !signal.aborted && performance.now() < endMs) {
-      if (this.#isLit) {
+      if (this.#needsHighlight) {
         this.#publish(page, 'soon');
-        await this.#rest(performance.now(), signal);
+        await this.#coolDown(performance.now(), signal);
       } else await this.#waiting.pause(endMs - performance.now(), signal);
     }
   }
 
-  #outdate(what: 'page' | 'count'): void {
+  #invalidate(what: 'page' | 'count'): void {
     this.#isOutdated = true;
     if (what === 'count') this.#isCounted = false;
     this.#waiting.wake();
@@ -234,10 +234,10 @@ export class KeysPane {
 
   /** Publishes the page as soon as it loads, and again when the slower total count arrives. */
   async #show(when: Urgency, signal: AbortSignal): Promise<Page> {
-    const { client, pages, stateOf } = this.#context;
+    const { client, pages, getState } = this.#context;
     const query = this.#query;
-    const consistency = this.#isInTouch ? consistencyOf(stateOf()) : 'stale';
-    const known = consistency === 'stale' && !shownPage(stateOf()) && pages.recall(query);
+    const consistency = this.#isConnected ? consistencyOf(getState()) : 'stale';
+    const known = consistency === 'stale' && !shownPage(getState()) && pages.get(query);
     if (known) this.#publish(known, 'soon');
     this.#isOutdated = false;
     this.#shown = undefined;
@@ -248,14 +248,14 @@ export class KeysPane {
     signal.throwIfAborted();
     const page = pages.keepNewest(query, read);
     this.#shown = new Set(page.entries.map(nameOf));
-    const isWhole = !page.more && !page.earlier;
-    if (isWhole)
+    const isComplete = !page.more && !page.earlier;
+    if (isComplete)
       this.#total = page.entries.reduce(
         (sum, one) => sum + (one.type === 'group' ? one.keys : 1),
         0,
       );
     this.#publish(page, when);
-    if (isWhole || this.#isCounted || page !== read) return page;
+    if (isComplete || this.#isCounted || page !== read) return page;
     const { count } = await client.count(
       { prefix: query.prefix },
       { ...searchOptions(query), consistency, signal },
@@ -268,7 +268,7 @@ export class KeysPane {
   }
 
   #publish({ staleSinceMs, revision, wasCurrent, ...page }: Page, when: Urgency): void {
-    this.#isLit = false;
+    this.#needsHighlight = false;
     const entries = page.entries.map((entry) => ({
       ...entry,
       changedAtMs: this.#changed.get(nameOf(entry)),
@@ -282,7 +282,7 @@ export class KeysPane {
 
   /** Reports a slow read, unless a disconnected watch has already reported an error. */
   #showLate(): void {
-    if (!this.#isInTouch) return;
+    if (!this.#isConnected) return;
     showFailure(this.#context, 'keys', new MokvError('UNAVAILABLE', 'still loading keys'));
   }
 
@@ -302,7 +302,7 @@ function keyOf(event: WatchEvent): string {
 /** Tests whether a key matches the search. An unknown value is treated as a possible match. */
 type Matcher = (key: string, item: Item | undefined) => boolean;
 
-function matcherOf(query: KeysQuery): Matcher {
+function createMatcher(query: KeysQuery): Matcher {
   const { match = '*', valueContains, ignoreCase } = searchOptions(query);
   if (valueContains === undefined) return compilePattern(match, { ignoreCase });
   const contains = compileContains(valueContains, { ignoreCase });

@@ -1,13 +1,13 @@
 import type { Item, LeaseInfo } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { previewOf } from '../../terminal/value-preview.ts';
+import { createPreview } from '../../terminal/value-preview.ts';
 import type { LeaseRow, LockRow } from '../lists/leases.ts';
 import { poll, type SourceClient, type SourceContext } from './source-context.ts';
 
 const limits = {
   leasesMax: 2000,
   /** Maximum number of leases to inspect for locks. Each costs one RPC. */
-  lookedAtMax: 200,
+  inspectedMax: 200,
   /** Leases with more keys than this are assumed not to hold locks. */
   keysMax: 100,
   /** Maximum number of keys to read from one lock's queue. */
@@ -22,23 +22,23 @@ const limits = {
 export function pollLeases(context: SourceContext, signal: AbortSignal): Promise<number> {
   const { client, updates } = context;
   return poll(context, 'leases', signal, async () => {
-    const all = (await client.leases({ limit: limits.leasesMax, signal })).map(rowOf);
+    const all = (await client.leases({ limit: limits.leasesMax, signal })).map(toLeaseRow);
     const small = all.filter(({ keysCount }) => keysCount > 0 && keysCount <= limits.keysMax);
-    const lookedAt = await Promise.all(
-      small.slice(0, limits.lookedAtMax).map((lease) => withKeys(client, lease, signal)),
+    const inspected = await Promise.all(
+      small.slice(0, limits.inspectedMax).map((lease) => withKeys(client, lease, signal)),
     );
-    const byId = new Map([...all, ...lookedAt].map((lease) => [lease.id, lease]));
+    const byId = new Map([...all, ...inspected].map((lease) => [lease.id, lease]));
     const names = new Set(
-      lookedAt.flatMap(({ id, keys }) => keys.flatMap((key) => lockNameOf(key, id) ?? [])),
+      inspected.flatMap(({ id, keys }) => keys.flatMap((key) => parseLockName(key, id) ?? [])),
     );
     const locks: LockRow[] = [];
     // Read sequentially, because the server limits concurrent range reads per user.
     for (const name of [...names].sort()) {
-      for (const row of await queueOf(client, name, signal))
+      for (const row of await readQueue(client, name, signal))
         locks.push({ ...row, lease: byId.get(row.leaseId) });
     }
     const hasMoreLeases = all.length === limits.leasesMax;
-    const hasMoreLocks = hasMoreLeases || small.length > lookedAt.length;
+    const hasMoreLocks = hasMoreLeases || small.length > inspected.length;
     const leases = { leases: [...byId.values()], locks, hasMoreLeases, hasMoreLocks };
     updates.add({ type: 'leases', value: leases }, 'now');
   });
@@ -52,7 +52,7 @@ export function pollSessions(context: SourceContext, signal: AbortSignal): Promi
   });
 }
 
-function rowOf({ id, owner, ttlMs, remainingMs, keysCount, keys }: LeaseInfo): LeaseRow {
+function toLeaseRow({ id, owner, ttlMs, remainingMs, keysCount, keys }: LeaseInfo): LeaseRow {
   return { id, owner, ttlMs, expiresAtMs: Date.now() + (remainingMs ?? 0), keysCount, keys };
 }
 
@@ -75,7 +75,7 @@ async function withKeys(
  * Extracts the lock name from a queue key, NAME/LEASE. mokv clients write the lease ID in decimal, and etcd clients in
  * hex.
  */
-function lockNameOf(key: string, leaseId: number): string | undefined {
+function parseLockName(key: string, leaseId: number): string | undefined {
   const at = key.lastIndexOf('/');
   const end = key.slice(at + 1);
   return at > 0 && (end === `${leaseId}` || end === leaseId.toString(16))
@@ -87,7 +87,7 @@ function lockNameOf(key: string, leaseId: number): string | undefined {
  * Reads a lock's queue, in which the oldest key holds the lock. The queue is built from keys rather than leases,
  * because the user may not have permission to see every lease.
  */
-async function queueOf(
+async function readQueue(
   client: SourceClient,
   name: string,
   signal: AbortSignal,
@@ -105,6 +105,6 @@ async function queueOf(
       place,
       leaseId,
       fencingToken: createRevision,
-      value: previewOf(value, limits.previewBytes),
+      value: createPreview(value, limits.previewBytes),
     }));
 }

@@ -154,8 +154,8 @@ describe('load and events', () => {
   it('come from all nodes, including history', async () => {
     client.load.get('n1')?.push(bucket(1), bucket(2));
     client.load.get('n2')?.push(bucket(2));
-    client.happened.get('n2')?.push(event('n2', 1, 'n1 leads'));
-    client.happened.get('n3')?.push(event('n3', 5, 'n1 leads'));
+    client.eventFeeds.get('n2')?.push(event('n2', 1, 'n1 leads'));
+    client.eventFeeds.get('n3')?.push(event('n3', 5, 'n1 leads'));
     start();
     const load = await shows('the load', ({ load: { latest } }) =>
       latest?.value.size === 2 ? latest.value : undefined,
@@ -172,17 +172,17 @@ describe('load and events', () => {
   it('resume after a failure without gaps or duplicates', async () => {
     const nowSecond = Math.floor(Date.now() / 1000);
     client.load.get('n1')?.push(bucket(nowSecond - 3));
-    client.happened.get('n1')?.push(event('n1', 1, 'first'), event('n1', 2, 'second'));
+    client.eventFeeds.get('n1')?.push(event('n1', 1, 'first'), event('n1', 2, 'second'));
     start();
     await shows('both', ({ load, events }) => (load.latest && events.latest) || undefined);
     client.load.get('n1')?.fail(unavailable);
-    client.happened.get('n1')?.fail(unavailable);
+    client.eventFeeds.get('n1')?.fail(unavailable);
     const again = await until(
       'the next attempt',
       () => client.asked.filter((call) => call.startsWith('stats n1'))[1],
     );
     expect(Number(again.split(' ')[2])).toBeLessThan(60);
-    client.happened.get('n1')?.push(event('n1', 2, 'second'), event('n1', 3, 'third'));
+    client.eventFeeds.get('n1')?.push(event('n1', 2, 'second'), event('n1', 3, 'third'));
     const told = await shows('the third', ({ events }) =>
       events.latest?.value.length === 3 ? events.latest.value : undefined,
     );
@@ -204,7 +204,7 @@ describe('load and events', () => {
     start();
     await until('the stream', () => client.openStreams >= 6 || undefined);
     const many = Array.from({ length: 20_000 }, (_, at) => event('n1', at + 1, `event ${at}`));
-    client.happened.get('n1')?.push(...many);
+    client.eventFeeds.get('n1')?.push(...many);
     const told = await shows('the last', ({ events }) =>
       events.latest?.value.at(-1)?.text === 'event 19999' ? events.latest.value : undefined,
     );
@@ -342,12 +342,12 @@ describe('the changes', () => {
       since: { type: 'revision', revision: 7 },
     });
     start();
-    const { rows, forgottenUntil } = await shows(
+    const { rows, compactedUntil } = await shows(
       'the change',
       ({ changes }) => changes.latest?.value,
     );
     expect(client.asked).toContain('watch a/ from 41');
-    expect(forgottenUntil).toBe(40);
+    expect(compactedUntil).toBe(40);
     expect(rows).toMatchObject([{ type: 'changed', key: 'a/x', author, before: { sizeBytes: 3 } }]);
   });
 });

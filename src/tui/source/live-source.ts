@@ -1,6 +1,6 @@
 import { whenAborted } from '../../shared/async/abort.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
-import { searchOf } from '../lists/keys.ts';
+import { parseSearch } from '../lists/keys.ts';
 import { consistencyOf, outageOf } from '../state/staleness.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
@@ -9,10 +9,10 @@ import { ChangeWatch } from './change-watch.ts';
 import { type Addresses, ClusterPoll } from './cluster-poll.ts';
 import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
-import { KnownPages } from './known-pages.ts';
 import { pollLeases, pollSessions } from './lease-polls.ts';
 import { pollNodeInfo, pollRaftLog } from './node-polls.ts';
 import { NodeStreams } from './node-streams.ts';
+import { PageCache } from './page-cache.ts';
 import { Polling } from './polling.ts';
 import { followFolder } from './read-keys.ts';
 import type { SourceClient, SourceContext } from './source-context.ts';
@@ -62,8 +62,8 @@ export class LiveSource {
       client: options.client,
       updates: new UpdateBuffer(options.store),
       polling: new Polling(),
-      pages: new KnownPages(),
-      stateOf: () => options.store.getState(),
+      pages: new PageCache(),
+      getState: () => options.store.getState(),
       intervalMs: () => options.store.getState().ui.intervalMs,
     };
     this.#intervalMs = this.#context.intervalMs();
@@ -73,7 +73,7 @@ export class LiveSource {
   /** Runs until the signal aborts. Rejects only for unexpected errors. */
   async run(signal: AbortSignal): Promise<void> {
     const { updates } = this.#context;
-    const unsubscribe = this.#store.subscribe(() => this.#follow());
+    const unsubscribe = this.#store.subscribe(() => this.#onStateChange());
     updates.start();
     this.#repeat((own) => this.#poll.pollConnected(own), this.#controller.signal);
     this.#repeat((own) => this.#poll.pollPool(own), this.#controller.signal);
@@ -119,7 +119,7 @@ export class LiveSource {
     return (result?.count ?? 0) > 0;
   }
 
-  #follow(): void {
+  #onStateChange(): void {
     const { clusterId } = this.#store.getState().newest;
     if (this.#clusterId !== '' && clusterId !== this.#clusterId) this.#context.pages.clear();
     this.#clusterId = clusterId;
@@ -160,34 +160,36 @@ export class LiveSource {
   #applySubscriptions(): void {
     const context = this.#context;
     const wanted = this.#subscriptionsOf(this.#store.getState());
-    this.#show('keys', wanted.keys, (query) => {
+    this.#syncPane('keys', wanted.keys, (query) => {
       const pane = new KeysPane(context, query, this.#changedKeys);
       this.#keysPane = pane;
       return [(own) => pane.readPage(own), (own) => pane.followChanges(own)];
     });
-    if (wanted.keys !== undefined) this.#keysPane?.turnTo(wanted.keys);
-    this.#show('folder', wanted.folder, (folder) => [followFolder(context, folder)]);
-    this.#show('raft', wanted.raft, () => [(own) => pollRaftLog(context, own)]);
-    this.#show('leases', wanted.leases, () => [(own) => pollLeases(context, own)]);
-    this.#show('sessions', wanted.sessions, () => [(own) => pollSessions(context, own)]);
-    this.#show('nodeDetail', wanted.nodeDetail, (id) => [(own) => pollNodeInfo(context, id, own)]);
-    this.#show('changes', wanted.changes, (query) => {
+    if (wanted.keys !== undefined) this.#keysPane?.setQuery(wanted.keys);
+    this.#syncPane('folder', wanted.folder, (folder) => [followFolder(context, folder)]);
+    this.#syncPane('raft', wanted.raft, () => [(own) => pollRaftLog(context, own)]);
+    this.#syncPane('leases', wanted.leases, () => [(own) => pollLeases(context, own)]);
+    this.#syncPane('sessions', wanted.sessions, () => [(own) => pollSessions(context, own)]);
+    this.#syncPane('nodeDetail', wanted.nodeDetail, (id) => [
+      (own) => pollNodeInfo(context, id, own),
+    ]);
+    this.#syncPane('changes', wanted.changes, (query) => {
       const watch = new ChangeWatch(context, query);
       return [(own) => watch.follow(own)];
     });
-    this.#show('keyDetail', wanted.keyDetail, (key) => {
+    this.#syncPane('keyDetail', wanted.keyDetail, (key) => {
       const watch = new KeyWatch(context, key);
       return [(own) => watch.follow(own), (own) => watch.pollDuringOutage(own)];
     });
   }
 
   /** Starts, stops or restarts a pane's polling loops when its subscription changes. */
-  #show<Pane extends keyof Subscriptions>(
+  #syncPane<Pane extends keyof Subscriptions>(
     pane: Pane,
     wanted: Subscriptions[Pane],
-    jobsOf: (wanted: NonNullable<Subscriptions[Pane]>) => readonly Job[],
+    createJobs: (wanted: NonNullable<Subscriptions[Pane]>) => readonly Job[],
   ): void {
-    const name = wanted ? nameOf(wanted) : undefined;
+    const name = wanted ? subscriptionId(wanted) : undefined;
     const running = this.#panes.get(pane);
     if (running?.name === name) return;
     running?.controller.abort();
@@ -196,7 +198,7 @@ export class LiveSource {
     if (!wanted || name === undefined) return;
     const controller = new AbortController();
     this.#panes.set(pane, { name, controller });
-    for (const job of jobsOf(wanted)) this.#repeat(job, controller.signal);
+    for (const job of createJobs(wanted)) this.#repeat(job, controller.signal);
   }
 
   #repeat(job: Job, signal: AbortSignal): void {
@@ -208,8 +210,8 @@ export class LiveSource {
  * Returns a subscription's ID. A pane's polling restarts when the ID changes. The keys pane handles its own paging, so
  * its ID depends only on the prefix and on whether it searches names or values.
  */
-function nameOf(wanted: NonNullable<Subscriptions[keyof Subscriptions]>): string {
+function subscriptionId(wanted: NonNullable<Subscriptions[keyof Subscriptions]>): string {
   return typeof wanted === 'object' && 'anchor' in wanted
-    ? `${searchOf(wanted.search).in} ${wanted.prefix}`
+    ? `${parseSearch(wanted.search).in} ${wanted.prefix}`
     : JSON.stringify(wanted);
 }

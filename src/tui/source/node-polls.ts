@@ -14,7 +14,7 @@ const limits = {
  */
 export function pollRaftLog(context: SourceContext, signal: AbortSignal): Promise<number> {
   return poll(context, 'raft', signal, async () => {
-    const nodeId = context.stateOf().cluster.latest?.value.leaderId ?? '';
+    const nodeId = context.getState().cluster.latest?.value.leaderId ?? '';
     const call = { at: addressOf(context, nodeId), ...limitsOf(signal) };
     const { firstIndex, entries } = await context.client.cluster.raftLog(limits.logEntries, call);
     context.updates.add({ type: 'raft', value: { nodeId, firstIndex, entries } }, 'soon');
@@ -40,8 +40,8 @@ function limitsOf(signal: AbortSignal) {
   return { deadline: Date.now() + limits.callMs, signal };
 }
 
-function addressOf({ stateOf }: SourceContext, id: string) {
-  const row = stateOf().cluster.latest?.value.nodes.find((node) => node.id === id);
+function addressOf({ getState }: SourceContext, id: string) {
+  const row = getState().cluster.latest?.value.nodes.find((node) => node.id === id);
   if (row?.addr !== undefined) return parseEndpoint(row.addr);
   throw id === ''
     ? new MokvError('NO_LEADER', 'there is no leader')

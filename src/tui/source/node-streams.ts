@@ -1,6 +1,6 @@
 import { mokv } from '../../api/gen/messages.js';
 import type { HostPort } from '../../shared/net/host-port.ts';
-import { eventOf } from '../lists/events.ts';
+import { toEventRow } from '../lists/events.ts';
 import {
   type LoadBucket,
   type OperationKind,
@@ -8,10 +8,10 @@ import {
   operationKinds,
 } from '../state/model.ts';
 import {
-  failureOf,
   retryLimits,
   retryMs,
   type SourceContext,
+  toFailure,
   untilRulesChange,
 } from './source-context.ts';
 
@@ -47,7 +47,7 @@ export class NodeStreams {
       for await (const bucket of client.cluster.stats({ seconds, follow: true }, call)) {
         this.#failures.load = 0;
         this.#lastSecond = Math.max(this.#lastSecond, bucket.second);
-        updates.addBucket(this.#id, bucketOf(bucket));
+        updates.addBucket(this.#id, toLoadBucket(bucket));
       }
       return retryLimits.initialMs;
     } catch (error) {
@@ -69,7 +69,7 @@ export class NodeStreams {
         const { timeMs, cursor } = this.#lastEvent;
         if (event.timeMs < timeMs || (event.timeMs === timeMs && event.cursor <= cursor)) continue;
         this.#lastEvent = { timeMs: event.timeMs, cursor: event.cursor };
-        updates.addEvent(eventOf(event));
+        updates.addEvent(toEventRow(event));
       }
       return retryLimits.initialMs;
     } catch (error) {
@@ -83,7 +83,7 @@ export class NodeStreams {
    */
   async #failed(part: 'load' | 'events', error: unknown, signal: AbortSignal): Promise<number> {
     if (signal.aborted) return 0;
-    const failure = failureOf(error);
+    const failure = toFailure(error);
     if (failure.type === 'denied') {
       this.#context.updates.add({ type: 'failure', part, failure }, 'soon');
       return untilRulesChange(this.#context, signal);
@@ -93,18 +93,18 @@ export class NodeStreams {
   }
 }
 
-function bucketOf(bucket: mokv.v1.StatsBucket): LoadBucket {
+function toLoadBucket(bucket: mokv.v1.StatsBucket): LoadBucket {
   const { second, revision, loopDelayUs, operations, keysWritten } = bucket;
   return {
     second,
     revision,
     loopDelayUs,
     keysWritten: keysWritten ?? undefined,
-    operations: operations.flatMap((one) => loadOf(one) ?? []),
+    operations: operations.flatMap((one) => toOperationLoad(one) ?? []),
   };
 }
 
-function loadOf(operation: mokv.v1.IOperationStats): OperationLoad | undefined {
+function toOperationLoad(operation: mokv.v1.IOperationStats): OperationLoad | undefined {
   const { count, errors, p50Us, p99Us, maxUs } = new mokv.v1.OperationStats(operation);
   const kind = operationKinds.find((one: OperationKind) => one === operation.kind);
   if (kind === undefined || !count) return undefined;

@@ -7,19 +7,19 @@ import type {
 } from '../../client/kv-api.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { escapePattern } from '../../shared/keys/key-pattern.ts';
-import { previewOf } from '../../terminal/value-preview.ts';
+import { createPreview } from '../../terminal/value-preview.ts';
 import {
   delimiters,
   foldersOf,
   type KeyEntry,
   type KeysQuery,
   nameOf,
-  searchOf,
-  standsFor,
+  parseSearch,
+  represents,
 } from '../lists/keys.ts';
 import { selectedEntry } from '../state/lists.ts';
 import type { FolderQuery } from '../state/subscriptions.ts';
-import type { Page } from './known-pages.ts';
+import type { Page } from './page-cache.ts';
 import {
   expiryOf,
   poll,
@@ -71,16 +71,16 @@ export async function readKeys(
     );
     revision = Math.min(revision ?? readAt, readAt);
     if (consistency === 'stale') staleSinceMs ??= staleSinceOf({ ageMs });
-    return { entries: entries.map((entry) => entryOf(entry, { keysOnly })), more };
+    return { entries: entries.map((entry) => toKeyEntry(entry, { keysOnly })), more };
   };
   const page = await readPage(read, query, foldersFirstMax);
   return { ...page, staleSinceMs, revision };
 }
 
 async function readPage(read: Read, query: KeysQuery, foldersFirstMax: number): Promise<Page> {
-  if (query.layout === 'flat') return byName(read, query);
+  if (query.layout === 'flat') return readInNameOrder(read, query);
   const level = await read({}, { keysOnly: true, limit: foldersFirstMax });
-  if (level.more) return byName(read, query);
+  if (level.more) return readInNameOrder(read, query);
   const page = foldersFirst(level.entries, query);
   return query.values === 'hidden' ? page : withValues(read, page);
 }
@@ -98,12 +98,12 @@ export function followFolder(
     when: Urgency,
   ): void =>
     context.updates.add({ type: 'folder', value: { prefix, entries }, ...freshness }, when);
-  const known = consistency === 'stale' ? context.pages.recall(query) : undefined;
+  const known = consistency === 'stale' ? context.pages.get(query) : undefined;
   if (known !== undefined) publish(known, 'soon');
   return (signal) =>
     poll(context, 'folder', signal, async () => {
-      const row = JSON.stringify(selectedEntry(context.stateOf()));
-      if (row === shownRow && context.stateOf().folder.failure === undefined) return;
+      const row = JSON.stringify(selectedEntry(context.getState()));
+      if (row === shownRow && context.getState().folder.failure === undefined) return;
       const page = await readKeys(context.client, query, signal, 2 * rows);
       if (signal.aborted) return;
       publish(context.pages.keepNewest(query, page), shownRow ? 'later' : 'now');
@@ -116,14 +116,14 @@ export function followFolder(
  * keys.
  */
 export function searchOptions(query: KeysQuery): MatchOptions {
-  const { in: where, text } = searchOf(query.search);
+  const { in: where, text } = parseSearch(query.search);
   const options = { timeoutMs: limits.timeoutMs, ignoreCase: true };
   if (text === '') return options;
   if (where === 'values') return { ...options, valueContains: text };
   return { ...options, match: `*${text.replace(/[^*?]+/g, escapePattern)}*` };
 }
 
-async function byName(read: Read, { anchor, rows }: KeysQuery): Promise<Page> {
+async function readInNameOrder(read: Read, { anchor, rows }: KeysQuery): Promise<Page> {
   const { type } = anchor;
   const key = 'key' in anchor ? anchor.key : undefined;
   const limit = type === 'around' ? rows : 2 * rows;
@@ -148,7 +148,7 @@ function foldersFirst(level: readonly KeyEntry[], { anchor, rows }: KeysQuery): 
   const all = level.toSorted(
     (one, other) => Number(one.type === 'key') - Number(other.type === 'key'),
   );
-  const at = 'key' in anchor ? placeOf(all, anchor.key) : all.length;
+  const at = 'key' in anchor ? findPosition(all, anchor.key) : all.length;
   const before = at - 2 * rows;
   const from = Math.max(
     { first: 0, from: at, around: at - rows, before, last: before }[anchor.type],
@@ -162,11 +162,11 @@ function foldersFirst(level: readonly KeyEntry[], { anchor, rows }: KeysQuery): 
  * Returns the index of `name` in the list. Falls back to the entry shown in its place, such as its folder, and then to
  * its insertion point.
  */
-function placeOf(all: readonly KeyEntry[], name: string): number {
+function findPosition(all: readonly KeyEntry[], name: string): number {
   const isFolder = foldersOf(name).includes(name);
   const places = [
     all.findIndex((entry) => nameOf(entry) === name),
-    all.findIndex((entry) => standsFor(entry, name)),
+    all.findIndex((entry) => represents(entry, name)),
     all.findIndex((entry) =>
       entry.type === 'key' ? isFolder || entry.key > name : isFolder && entry.prefix > name,
     ),
@@ -190,7 +190,7 @@ async function withValues(read: Read, page: Page): Promise<Page> {
   return { ...page, entries: page.entries.map(whole) };
 }
 
-function entryOf(entry: RangeEntry, { keysOnly }: RangeOptions): KeyEntry {
+function toKeyEntry(entry: RangeEntry, { keysOnly }: RangeOptions): KeyEntry {
   if (entry.type === 'group') return entry;
   const { key, rawKey, value, valueBytes: sizeBytes = value.length } = entry;
   return {
@@ -201,7 +201,7 @@ function entryOf(entry: RangeEntry, { keysOnly }: RangeOptions): KeyEntry {
 
     expiresAtMs: expiryOf(entry),
     leaseId: entry.leaseId,
-    value: keysOnly ? undefined : { ...previewOf(value, limits.previewBytes), sizeBytes },
+    value: keysOnly ? undefined : { ...createPreview(value, limits.previewBytes), sizeBytes },
     changedAtMs: undefined,
   };
 }

@@ -6,7 +6,7 @@ import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Failure, Part } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
-import type { KnownPages } from './known-pages.ts';
+import type { PageCache } from './page-cache.ts';
 import type { Polling } from './polling.ts';
 import type { UpdateBuffer } from './update-buffer.ts';
 
@@ -15,9 +15,9 @@ export interface SourceContext {
   readonly client: SourceClient;
   readonly updates: UpdateBuffer;
   readonly polling: Polling;
-  readonly pages: KnownPages;
+  readonly pages: PageCache;
   /** Returns the current state. */
-  readonly stateOf: () => DashboardState;
+  readonly getState: () => DashboardState;
   readonly intervalMs: () => number;
 }
 
@@ -47,7 +47,7 @@ export const retryLimits = {
 } as const;
 
 /** Converts a MokvError to a `Failure`, and rethrows any other error. */
-export function failureOf(error: unknown): Failure {
+export function toFailure(error: unknown): Failure {
   if (!(error instanceof MokvError)) throw error;
   const type = error.code === 'PERMISSION_DENIED' ? 'denied' : 'failed';
   return { type, message: error.message, cause: error };
@@ -55,7 +55,7 @@ export function failureOf(error: unknown): Failure {
 
 /** Shows the error in a pane until new data arrives. */
 export function showFailure({ updates }: SourceContext, part: Part, error: unknown): Failure {
-  const failure = failureOf(error);
+  const failure = toFailure(error);
   updates.add({ type: 'failure', part, failure }, 'soon');
   return failure;
 }
@@ -100,7 +100,7 @@ export async function untilRulesChange(
       rulesByNode.set(nodeId, text);
       onContact?.(undefined, waitMs);
     } catch (error) {
-      if (!signal.aborted) onContact?.(failureOf(error), waitMs);
+      if (!signal.aborted) onContact?.(toFailure(error), waitMs);
     }
     await polling.pause(waitMs, signal);
   }
@@ -112,8 +112,8 @@ export async function untilRulesChange(
  * nine times the request's duration, so that repeated large scans use about 10% of the server's time. It is capped,
  * because an outage may have slowed the request.
  */
-export function restMs(startedMs: number, leastMs: number): number {
-  return Math.max(leastMs, Math.min(9 * (performance.now() - startedMs), retryLimits.maxMs));
+export function cooldownMs(startedMs: number, minMs: number): number {
+  return Math.max(minMs, Math.min(9 * (performance.now() - startedMs), retryLimits.maxMs));
 }
 
 /**
@@ -129,7 +129,7 @@ export async function poll(
   const startedMs = performance.now();
   try {
     await request();
-    return restMs(startedMs, Math.max(context.intervalMs(), retryLimits.pollMsMin));
+    return cooldownMs(startedMs, Math.max(context.intervalMs(), retryLimits.pollMsMin));
   } catch (error) {
     if (signal.aborted) return 0;
     return afterFailure(context, part, { error, failures: 1 }, signal);

@@ -69,7 +69,7 @@ export class UpdateBuffer {
     const slot = slotOf(update);
     this.#latest.delete(slot);
     this.#latest.set(slot, update);
-    if (when === 'soon') this.#hurry(slot);
+    if (when === 'soon') this.#scheduleFlush(slot);
     if (when === 'now') this.#flush();
   }
 
@@ -97,10 +97,10 @@ export class UpdateBuffer {
     this.#events.push(event);
     // Trim in batches, because removing one event per insert would be slow.
     if (this.#events.length > 2 * limits.eventsMax) this.#events = this.#recentEvents();
-    this.#hurry('events');
+    this.#scheduleFlush('events');
   }
 
-  #hurry(slot: string): void {
+  #scheduleFlush(slot: string): void {
     const atMs = performance.now();
     const isWaiting = (this.#streaks.get(slot)?.atMs ?? 0) > this.#flushedMs;
     const waitMs = this.gapMs(slot) - (atMs - this.#flushedMs);

@@ -120,7 +120,7 @@ export type UiAction =
       readonly type: 'promptAdvised';
       readonly text: string;
       readonly hint?: string;
-      readonly isRefused?: boolean;
+      readonly isRejected?: boolean;
       readonly candidates?: readonly string[];
     }
   /** Closes the prompt, keeping any filter applied. */
@@ -151,11 +151,11 @@ export type UiAction =
 
 export type Movement = 'up' | 'down' | 'pageUp' | 'pageDown' | 'first' | 'last';
 
-export function noticed(severity: Notice['severity'], text: string): UiAction {
+export function showNotice(severity: Notice['severity'], text: string): UiAction {
   return { type: 'noticed', notice: { severity, text } };
 }
 
 /** Shows a validation error after the prompt's text. */
-export function refusedText({ text }: Prompt, why: string): UiAction {
-  return { type: 'promptAdvised', text, hint: `  ! ${why}`, isRefused: true };
+export function rejectInput({ text }: Prompt, reason: string): UiAction {
+  return { type: 'promptAdvised', text, hint: `  ! ${reason}`, isRejected: true };
 }

@@ -30,9 +30,10 @@ it.each([
   `"'\\ \n`,
 ])('treats %j as a literal name and value', async (text) => {
   cluster.setKeys({ other: 'stays', [`${text}/x`]: '' });
-  const make = async ({ command, cost }: Change) => {
+  const make = async ({ command, previewCommand }: Change) => {
     const before = await stored();
-    if (cost !== undefined) expect(await run(cost)).toBe('would delete 1 key\n');
+    if (previewCommand !== undefined)
+      expect(await run(previewCommand)).toBe('would delete 1 key\n');
     expect(await stored()).toEqual(before);
     expect(await run(command)).not.toMatch(/^failed/);
   };

@@ -9,14 +9,14 @@ export interface Change {
   readonly title: string;
   readonly command: string;
   /** A read-only command that previews the change's impact. */
-  readonly cost?: string | undefined;
+  readonly previewCommand?: string | undefined;
   /**
    * A command to add to the console history, so that the user can press Up to retry a failed save. It works from any
    * folder.
    */
   readonly retry?: string;
   /** The key to select after the change succeeds. */
-  readonly made?: string | undefined;
+  readonly selectAfter?: string | undefined;
   /**
    * Whether the command opens an editor. If so, Confirm is preselected, because nothing changes until the user saves.
    */
@@ -32,27 +32,30 @@ export function setKey(key: string, value: string, revision: number | undefined)
   const flags = isNew ? '--if-absent' : `--if-rev ${revision} --keep-ttl`;
   return {
     title: `Set ${key}`,
-    command: line(`set ${flags}`, key, value),
-    retry: line(`set ${flags}`, `~/${key}`, value),
-    made: isNew ? key : undefined,
+    command: buildCommand(`set ${flags}`, key, value),
+    retry: buildCommand(`set ${flags}`, `~/${key}`, value),
+    selectAfter: isNew ? key : undefined,
   };
 }
 
 export function editKey(key: string): Change {
-  return { title: `Edit ${key}`, command: line('edit', key), opensEditor: true };
+  return { title: `Edit ${key}`, command: buildCommand('edit', key), opensEditor: true };
 }
 
 export function moveKey(verb: 'copy' | 'rename', key: string, to: string): Change {
   return {
     title: `${verb === 'copy' ? 'Copy' : 'Rename'} ${key}`,
-    command: line(verb, key, to),
-    made: to,
+    command: buildCommand(verb, key, to),
+    selectAfter: to,
   };
 }
 
 /** `ttl` is a duration such as 30s, or `never`. */
 export function expireKey(key: string, ttl: string): Change {
-  const command = line(ttl === 'never' ? 'ttl --clear' : `ttl --set ${quoteWord(ttl)}`, key);
+  const command = buildCommand(
+    ttl === 'never' ? 'ttl --clear' : `ttl --set ${quoteWord(ttl)}`,
+    key,
+  );
   return { title: `Change the TTL of ${key}`, command };
 }
 
@@ -78,14 +81,14 @@ export function deleteFolder(prefix: string): Change {
 
 export function revokeLease(id: number): Change {
   const title = `Revoke lease ${id} and its keys (its holder may still be running)`;
-  return { title, command: `lease revoke ${id}`, cost: `lease show ${id}` };
+  return { title, command: `lease revoke ${id}`, previewCommand: `lease show ${id}` };
 }
 
 /** Transfers leadership to this node or, if it is the leader, to the most up-to-date voter. */
 export function transferLeadership({ id, raft }: NodeRow): Change {
   return raft === 'leader'
     ? { title: `Transfer leadership away from ${id}`, command: 'leader transfer' }
-    : { title: `Transfer leadership to ${id}`, command: line('leader transfer', id) };
+    : { title: `Transfer leadership to ${id}`, command: buildCommand('leader transfer', id) };
 }
 
 /** Returns the actions available for a node in its current state. */
@@ -100,11 +103,11 @@ export function nodeChanges(node: NodeRow): readonly Change[] {
     ...(raft === 'voter' ? [withDryRun(`Demote ${id} to a non-voter`, 'member demote', id)] : []),
     withDryRun(`Remove ${id} from the cluster`, 'member remove -y', id),
     drained
-      ? { title: `Undrain ${id}`, command: line('node undrain', id) }
+      ? { title: `Undrain ${id}`, command: buildCommand('node undrain', id) }
       : {
           title: `Drain ${id}`,
-          command: line('node drain', id),
-          cost: line('node ok-to-stop', id),
+          command: buildCommand('node drain', id),
+          previewCommand: buildCommand('node ok-to-stop', id),
         },
   ];
 }
@@ -112,13 +115,13 @@ export function nodeChanges(node: NodeRow): readonly Change[] {
 function withDryRun(title: string, start: string, ...operands: readonly string[]): Change {
   return {
     title,
-    command: line(start, ...operands),
-    cost: line(`${start} --dry-run`, ...operands),
+    command: buildCommand(start, ...operands),
+    previewCommand: buildCommand(`${start} --dry-run`, ...operands),
   };
 }
 
 /** Builds a command line, inserting `--` if an operand would be parsed as a flag or @file. */
-function line(start: string, ...operands: readonly string[]): string {
+function buildCommand(start: string, ...operands: readonly string[]): string {
   const dashes = operands.some((word) => /^[-@]/.test(word)) ? ['--'] : [];
   return operands.length === 0 ? start : `${start} ${joinCommands([[...dashes, ...operands]])}`;
 }

@@ -8,11 +8,11 @@ import {
   fitTable,
   sortRows,
   type Table,
-  withFilterShown,
+  withFilterHighlight,
 } from '../lists/table.ts';
 import { timelineColumns } from '../lists/timeline.ts';
 import { changeColumns, changeId } from '../lists/watched.ts';
-import { timeOfRevisions } from './moments.ts';
+import { revisionTimeLookup } from './moments.ts';
 import { keysQuery, shownAtMs, shownCluster, shownTimeline, showsValues } from './selectors.ts';
 import type { DashboardState, ListView } from './state.ts';
 
@@ -27,7 +27,7 @@ export interface List {
   /** A column's initial sort direction: descending for numbers, ascending for text. */
   readonly directionOf: (column: string) => 'up' | 'down';
   /** Renders the rows in the range [from, to). */
-  readonly tableOf: (window: TableWindow) => Table;
+  readonly renderTable: (window: TableWindow) => Table;
 }
 
 interface TableWindow {
@@ -37,7 +37,7 @@ interface TableWindow {
   readonly to: number;
 }
 
-export function listOf(state: DashboardState, view: ListView): List {
+export function buildList(state: DashboardState, view: ListView): List {
   const cluster = shownCluster(state);
   const nowMs = shownAtMs(state);
   const { leases, locks } = state.leases.latest?.value ?? {};
@@ -52,7 +52,7 @@ export function listOf(state: DashboardState, view: ListView): List {
     const listed = sortRows(filterRows(rows ?? [], columns, filter), columns, sort);
     const ids = listed.map(idOf);
     return {
-      ...plainList(state, listed, withFilterShown(columns, filter, state.setup.charset)),
+      ...plainList(state, listed, withFilterHighlight(columns, filter, state.setup.charset)),
       ids,
       selectedIndex: selectedIndexOf(state, view, ids),
       total: rows?.length ?? 0,
@@ -78,7 +78,7 @@ export function listOf(state: DashboardState, view: ListView): List {
     case 'changes':
       return list(
         state.changes.latest?.value.rows,
-        changeColumns(timeOfRevisions(state), nowMs, showsValues(state)),
+        changeColumns(revisionTimeLookup(state), nowMs, showsValues(state)),
         changeId,
       );
     case 'leases':
@@ -109,7 +109,7 @@ export function plainList<Row>(
     sortColumns: columns.flatMap(({ name }) => name || []),
     directionOf: (column) =>
       columns.find(({ name }) => name === column)?.align === 'right' ? 'down' : 'up',
-    tableOf: ({ width, from, to }) =>
+    renderTable: ({ width, from, to }) =>
       fitTable(columns.filter(hasContent), {
         rows: rows.slice(from, to),
         width,
@@ -161,7 +161,7 @@ export function selectedEntry(state: DashboardState): KeyEntry | undefined {
 }
 
 export function selectedIdOf(state: DashboardState, view: ListView): string | undefined {
-  const { ids, selectedIndex } = listOf(state, view);
+  const { ids, selectedIndex } = buildList(state, view);
   return ids[selectedIndex];
 }
 

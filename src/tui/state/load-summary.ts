@@ -65,7 +65,7 @@ export interface Rates {
  * The operation kinds that have a meaningful latency. Watches are excluded, because they stay open until the client
  * cancels.
  */
-const answeredKinds = operationKinds.filter((kind) => kind !== 'watch');
+const requestKinds = operationKinds.filter((kind) => kind !== 'watch');
 const writeKinds: readonly OperationKind[] = ['set', 'delete', 'txn'];
 
 /** Summarizes one node's load, or all nodes' if `nodeId` is undefined. Returns undefined if there is no data. */
@@ -77,9 +77,9 @@ export function loadSummary(
   const series = [...(state.load.latest?.value ?? [])]
     .filter(([id]) => nodeId === undefined || id === nodeId)
     .map(([, buckets]) => buckets);
-  const endSecond = endOf(series, Math.floor(shownAtMs(state) / 1000));
+  const endSecond = lastCompleteSecond(series, Math.floor(shownAtMs(state) / 1000));
   if (endSecond === undefined) return undefined;
-  const bySecond = windowOf(series, endSecond, seconds);
+  const bySecond = groupBySecond(series, endSecond, seconds);
   const kinds = operationKinds.filter(
     (kind) =>
       kind === 'set' ||
@@ -90,23 +90,23 @@ export function loadSummary(
     throughputOf(bySecond, (bucket) => countOf(bucket, some)).counts;
   return {
     endSecond,
-    counts: countsOf(answeredKinds),
+    counts: countsOf(requestKinds),
     kinds: kinds.map((kind) => ({ kind, counts: countsOf([kind]), ...ratesOf(bySecond, [kind]) })),
-    all: ratesOf(bySecond, answeredKinds),
+    all: ratesOf(bySecond, requestKinds),
     writes: ratesOf(bySecond, writeKinds),
     keysWritten: throughputOf(bySecond, (one) => one.keysWritten ?? countOf(one, writeKinds)),
     reads: throughputOf(bySecond, (one) => countOf(one, ['get', 'range'])),
     p99sUs: bySecond.map((buckets) =>
       buckets.length === 0
         ? undefined
-        : Math.max(0, ...operationsOf(buckets, answeredKinds).map(({ p99Us }) => p99Us)),
+        : Math.max(0, ...operationsOf(buckets, requestKinds).map(({ p99Us }) => p99Us)),
     ),
     loopDelayUs: Math.max(0, ...bySecond.flat().map(({ loopDelayUs }) => loopDelayUs)),
   };
 }
 
 /** Returns the latest second that all nodes have reported, ignoring nodes that are far behind. */
-function endOf(
+function lastCompleteSecond(
   series: readonly (readonly LoadBucket[])[],
   untilSecond: number,
 ): number | undefined {
@@ -118,7 +118,7 @@ function endOf(
   return Math.min(...ends.filter((second) => second > newest - limits.lateSeconds));
 }
 
-function windowOf(
+function groupBySecond(
   series: readonly (readonly LoadBucket[])[],
   endSecond: number,
   seconds: number,

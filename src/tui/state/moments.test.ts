@@ -1,6 +1,6 @@
 import { beforeAll, expect, it } from 'vitest';
 import { exampleDashboard, exampleNowMs } from '../../../test/support/tui/example-dashboard.ts';
-import { parseMoment, startOf, timeOfRevisions } from './moments.ts';
+import { parseMoment, resolveStart, revisionTimeLookup } from './moments.ts';
 
 // The fixture's time is 12:04:00, with ten revisions per second up to revision 48,213.
 const state = exampleDashboard({ size: { columns: 80, rows: 24 } });
@@ -24,19 +24,21 @@ it.each([
 
 it("starts after the nodes' revision at that time, regardless of the local clock", () => {
   for (const nowMs of [exampleNowMs, exampleNowMs + 3_600_000]) {
-    expect(startOf({ ...state, nowMs }, { type: 'ago', ms: 60_000 }).fromRevision).toBe(47_614);
+    expect(resolveStart({ ...state, nowMs }, { type: 'ago', ms: 60_000 }).fromRevision).toBe(
+      47_614,
+    );
   }
 });
 
 it('includes all changes when the time is too far back', () => {
-  expect(startOf(state, { type: 'ago', ms: 3_600_000 })).toEqual({
+  expect(resolveStart(state, { type: 'ago', ms: 3_600_000 })).toEqual({
     fromRevision: 1,
     since: 'all retained history',
   });
 });
 
 it("maps revisions to times as far back as the nodes' data goes", () => {
-  const timeOf = timeOfRevisions(state);
+  const timeOf = revisionTimeLookup(state);
   expect([48_213, 48_204, 48_203, 1].map(timeOf)).toEqual([
     exampleNowMs,
     exampleNowMs,

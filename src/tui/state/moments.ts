@@ -1,5 +1,5 @@
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
-import { pastTimeOf } from '../../shared/time/past-time.ts';
+import { tryParsePastTime } from '../../shared/time/past-time.ts';
 import type { DashboardState } from './state.ts';
 
 /**
@@ -24,7 +24,7 @@ export const ttlHint = '30s, 10m, 1h, 30d, or never';
 /** Parses a duration such as `5m`, a time of day such as `14:30`, or a revision. */
 export function parseMoment(text: string, nowMs: number): Moment | undefined {
   if (/^\d{1,15}$/.test(text)) return { type: 'revision', revision: Number(text) };
-  const time = pastTimeOf(text, nowMs);
+  const time = tryParsePastTime(text, nowMs);
   if (time === undefined || 'problem' in time) return undefined;
   const ms = 'agoMs' in time ? time.agoMs : nowMs - time.timeMs;
   return ms >= 0 ? { type: 'ago', ms } : undefined;
@@ -34,14 +34,14 @@ export function parseMoment(text: string, nowMs: number): Moment | undefined {
  * Returns the first revision after `moment`, with a display label. If that revision is unknown, starts at 1 so that no
  * change is missed.
  */
-export function startOf(
+export function resolveStart(
   state: DashboardState,
   moment: Moment,
 ): { readonly fromRevision: number; readonly since: string } {
   if (moment.type === 'revision') {
     return { fromRevision: moment.revision + 1, since: `after revision ${moment.revision}` };
   }
-  const points = timelineOf(state);
+  const points = revisionTimeline(state);
   // Measure from the latest data point, because the node's clock may differ from the local clock.
   const atMs = (points.at(-1)?.atMs ?? state.nowMs) - moment.ms;
   const point = points.findLast((one) => one.atMs <= atMs);
@@ -50,8 +50,10 @@ export function startOf(
 }
 
 /** Returns a function that gives a revision's time, to the second, or undefined if it is unknown. */
-export function timeOfRevisions(state: DashboardState): (revision: number) => number | undefined {
-  const points = timelineOf(state);
+export function revisionTimeLookup(
+  state: DashboardState,
+): (revision: number) => number | undefined {
+  const points = revisionTimeline(state);
   return (revision) => points.findLast((point) => point.revision < revision)?.atMs;
 }
 
@@ -59,7 +61,7 @@ export function timeOfRevisions(state: DashboardState): (revision: number) => nu
  * Returns revisions over time, oldest first. Falls back to the dashboard's recorded states if the nodes do not report
  * revisions.
  */
-function timelineOf({ load, recordings }: DashboardState): readonly Point[] {
+function revisionTimeline({ load, recordings }: DashboardState): readonly Point[] {
   const series = [...(load.latest?.value.values() ?? [])].map((buckets) =>
     buckets.filter((bucket, at) => bucket.revision > 0 || (buckets[at + 1]?.revision ?? 0) > 0),
   );

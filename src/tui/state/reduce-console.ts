@@ -14,13 +14,13 @@ const limits = {
 export const consoleReducers = {
   commandStarted: (state, { line, folder }) =>
     withConsole(withUi(state, { notice: undefined }), {
-      rows: bounded([...state.ui.console.rows, { line: commandLine(line, folder), route: [] }]),
+      rows: trimRows([...state.ui.console.rows, { line: commandLine(line, folder), route: [] }]),
       activity: 'running',
       scroll: undefined,
     }),
   commandPrinted: (state, { lines, isQuestion }) =>
     withConsole(state, {
-      rows: bounded([...state.ui.console.rows, ...rowsOf(state, lines)]),
+      rows: trimRows([...state.ui.console.rows, ...wrapRows(state, lines)]),
       activity: isQuestion ? 'asking' : 'running',
     }),
   commandEnded: (state, { route, staysAtEnd }) => {
@@ -33,9 +33,9 @@ export const consoleReducers = {
     const { rows, activity } = state.ui.console;
     // Insert the message above a running command, so that the command's output stays directly below it.
     const at = activity === 'idle' ? rows.length : lastCommand(rows);
-    const noted = rows.toSpliced(at, 0, { line: title, route: [] }, ...rowsOf(state, lines));
+    const noted = rows.toSpliced(at, 0, { line: title, route: [] }, ...wrapRows(state, lines));
     return withConsole(state, {
-      rows: bounded(noted),
+      rows: trimRows(noted),
       scroll: activity === 'idle' || lines.length === 0 ? undefined : at,
     });
   },
@@ -76,11 +76,11 @@ function withConsole(state: DashboardState, change: Partial<ConsoleState>): Dash
   return withUi(state, { console: { ...state.ui.console, ...change } });
 }
 
-function rowsOf(state: DashboardState, lines: readonly Line[]): readonly ConsoleRow[] {
-  const room = { width: consoleColumns(state), charset: state.setup.charset };
+function wrapRows(state: DashboardState, lines: readonly Line[]): readonly ConsoleRow[] {
+  const available = { width: consoleColumns(state), charset: state.setup.charset };
   return lines
     .slice(-limits.rowsMax)
-    .flatMap((one) => wrapSpans(one, room).map((line) => ({ line })));
+    .flatMap((one) => wrapSpans(one, available).map((line) => ({ line })));
 }
 
 export function lastCommand(rows: readonly ConsoleRow[]): number {
@@ -91,7 +91,7 @@ export function lastCommand(rows: readonly ConsoleRow[]): number {
  * Drops the oldest rows. If one command's output exceeds the limit, keeps the command line and adds a truncation
  * notice.
  */
-function bounded(rows: readonly ConsoleRow[]): readonly ConsoleRow[] {
+function trimRows(rows: readonly ConsoleRow[]): readonly ConsoleRow[] {
   const at = lastCommand(rows);
   const kept = rows.slice(-limits.rowsMax);
   if (rows.length - at <= limits.rowsMax) return kept;

@@ -14,21 +14,21 @@ export const dialogReducers = {
     const unconfirmed = state.ui.prompt === undefined ? 'cancel' : 'none';
     const choice = state.setup.isProduction || change.opensEditor ? 'confirm' : unconfirmed;
     return withUi(state, {
-      dialog: { type: 'confirm', change, cost: undefined, typed: '', choice },
+      dialog: { type: 'confirm', change, preview: undefined, typed: '', choice },
       notice: undefined,
     });
   },
-  costReceived: (state, { change, cost }) => {
+  costReceived: (state, { change, cost: preview }) => {
     const { dialog } = state.ui;
     return dialog?.type === 'confirm' && dialog.change === change
-      ? answered(state, { cost })
+      ? updateConfirmation(state, { preview })
       : state;
   },
-  answerChosen: (state, { choice }) => answered(state, { choice }),
-  answerTyped: (state, { text }) => answered(state, { typed: text }),
+  answerChosen: (state, { choice }) => updateConfirmation(state, { choice }),
+  answerTyped: (state, { text }) => updateConfirmation(state, { typed: text }),
 } satisfies Partial<Reducers>;
 
-function answered(state: DashboardState, fields: Partial<Confirmation>): DashboardState {
+function updateConfirmation(state: DashboardState, fields: Partial<Confirmation>): DashboardState {
   const { dialog } = state.ui;
   return dialog?.type === 'confirm' ? withUi(state, { dialog: { ...dialog, ...fields } }) : state;
 }

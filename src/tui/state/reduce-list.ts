@@ -1,7 +1,7 @@
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { foldersOf, type KeysAnchor, nameOf } from '../lists/keys.ts';
 import type { Movement, Reducers } from './actions.ts';
-import { listOf, shownEntries } from './lists.ts';
+import { buildList, shownEntries } from './lists.ts';
 import { type DashboardState, type ListView, withList, withNotice, withUi } from './state.ts';
 
 /** Reducers for row selection, sorting and key navigation. */
@@ -9,7 +9,7 @@ export const listReducers = {
   selectionMoved: (
     state,
     { view = state.ui.view === 'load' ? undefined : state.ui.view, ...movement },
-  ) => (view === undefined ? state : moved(state, view, movement)),
+  ) => (view === undefined ? state : moveSelection(state, view, movement)),
   rowClicked: (state, { view, id, cursorRow }) =>
     withList(state, view, { selectedId: id, cursorRow }),
   sorted: (state, action) => sorted(state, action.view, action.column),
@@ -57,12 +57,12 @@ function withKeyShown(state: DashboardState, key: string): DashboardState {
   return withList(shown, 'keys', { selectedId: `key ${key}`, filter: '' });
 }
 
-function moved(
+function moveSelection(
   state: DashboardState,
   view: ListView,
   { to, page }: { readonly to: Movement; readonly page: number },
 ): DashboardState {
-  const { ids, selectedIndex } = listOf(state, view);
+  const { ids, selectedIndex } = buildList(state, view);
   if (view === 'keys' && (to === 'first' || to === 'last')) {
     const keys = { ...state.ui.keys, anchor: { type: to } };
     const selectedId = shownEnd(state, to);
@@ -88,7 +88,7 @@ function towardMiddle(row: number | undefined, by: number, page: number): number
 function shownEnd(state: DashboardState, to: 'first' | 'last'): string | undefined {
   const page = state.keys.latest?.value;
   const isThere = to === 'first' ? page?.earlier === false : page?.more === false;
-  return isThere ? listOf(state, 'keys').ids.at(to === 'first' ? 0 : -1) : undefined;
+  return isThere ? buildList(state, 'keys').ids.at(to === 'first' ? 0 : -1) : undefined;
 }
 
 export function movedIndex(
@@ -145,7 +145,7 @@ function sorted(state: DashboardState, view: ListView, column: string | undefine
   const sort =
     column === undefined
       ? undefined
-      : { column, direction: listOf(state, view).directionOf(column) };
+      : { column, direction: buildList(state, view).directionOf(column) };
   return withUi(withList(state, view, { sort }), { dialog: undefined });
 }
 

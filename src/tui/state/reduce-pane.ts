@@ -1,15 +1,15 @@
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { valueFormats } from '../../terminal/value-preview.ts';
 import type { Reducers, UiAction } from './actions.ts';
-import { type Moment, startOf } from './moments.ts';
+import { type Moment, resolveStart } from './moments.ts';
 
 import { movedIndex, withParentPrefix } from './reduce-list.ts';
 import { withFilter, withoutPrompt, withSearch } from './reduce-prompt.ts';
-import { forbidden, shownCluster, soughtValue } from './selectors.ts';
+import { readOnlyMessage, shownCluster, valueSearchText } from './selectors.ts';
 import {
   type DashboardState,
   type Detail,
-  nothing,
+  emptyResource,
   type View,
   views,
   withNotice,
@@ -20,7 +20,7 @@ import {
  * By default, the Changes view starts 14 minutes ago, because times can be mapped to revisions only for the last 15
  * minutes.
  */
-const recently: Moment = { type: 'ago', ms: 14 * 60_000 };
+const defaultChangesStart: Moment = { type: 'ago', ms: 14 * 60_000 };
 
 /** The possible poll intervals in milliseconds. */
 const intervalsMs = [500, 1000, 2000, 5000, 10_000, 30_000, 60_000] as const;
@@ -37,14 +37,14 @@ export const paneReducers = {
   intervalChanged: (state, action) =>
     withUi(state, { intervalMs: nextInterval(state.ui.intervalMs, action.by) }),
   writesToggled: (state) => {
-    if (state.ui.writes === 'forbidden') return withNotice(state, 'warning', forbidden);
+    if (state.ui.writes === 'forbidden') return withNotice(state, 'warning', readOnlyMessage);
     return withUi(state, { writes: state.ui.writes === 'off' ? 'on' : 'off', notice: undefined });
   },
   freezeToggled: (state) =>
     state.ui.position.type === 'frozen'
       ? withUi(state, { position: { type: 'live' } })
-      : frozen(state, 0),
-  stepped: (state, action) => frozen(state, action.by),
+      : freeze(state, 0),
+  stepped: (state, action) => freeze(state, action.by),
   loadNodeStepped: (state) => withUi(state, { loadNodeId: nextLoadNode(state) }),
   wideToggled: (state) => withUi(state, { wide: !state.ui.wide }),
   zoomToggled: (state) => withUi(state, { isZoomed: !state.ui.isZoomed }),
@@ -63,7 +63,7 @@ export const paneReducers = {
     const search = { ...detail.search, index: detail.search.index + by, isFollowed: true };
     return withUi(state, { detail: { ...detail, search } });
   },
-  detailOpened: (state, action) => openedDetail(state, action.detail),
+  detailOpened: (state, action) => openDetail(state, action.detail),
   versionSelected: (state, { selected, scroll }) => {
     const { detail } = state.ui;
     return detail?.type === 'key'
@@ -87,7 +87,7 @@ function dismiss(state: DashboardState): DashboardState {
 
   if (dialog !== undefined) return withUi(state, { dialog: undefined });
   if (prompt !== undefined) return withoutPrompt(state, prompt);
-  if (detail?.search && detail.search.text !== soughtValue(state)) return withSearch(state, '');
+  if (detail?.search && detail.search.text !== valueSearchText(state)) return withSearch(state, '');
   if (detail !== undefined) return withUi(state, { detail: undefined });
   if (view !== 'load' && lists[view].filter !== '') return withFilter(state, '');
   if (view === 'keys' && state.ui.keys.prefix !== '') return withParentPrefix(state);
@@ -106,19 +106,22 @@ function withView(state: DashboardState, view: View): DashboardState {
     peek: undefined,
     watch: isKept ? watch : undefined,
   });
-  return view === 'changes' && !isKept ? withChanges(chosen, '', recently) : chosen;
+  return view === 'changes' && !isKept ? withChanges(chosen, '', defaultChangesStart) : chosen;
 }
 
 function withChanges(state: DashboardState, prefix: string, since: Moment): DashboardState {
   const isPinned = state.ui.watch?.isPinned ?? false;
-  const watch = { prefix, ...startOf(state, since), isPinned };
-  return withUi({ ...state, changes: nothing }, { view: 'changes', detail: undefined, watch });
+  const watch = { prefix, ...resolveStart(state, since), isPinned };
+  return withUi(
+    { ...state, changes: emptyResource },
+    { view: 'changes', detail: undefined, watch },
+  );
 }
 
 function withPinnedWatch(state: DashboardState, prefix: string): DashboardState {
   const since = `since ${formatTimeOfDay(state.nowMs)}`;
   const watch = { prefix, fromRevision: undefined, since, isPinned: true };
-  return withUi({ ...state, changes: nothing }, { watch });
+  return withUi({ ...state, changes: emptyResource }, { watch });
 }
 
 /** Unpins the watch. It keeps running only if the Changes view is open. */
@@ -137,7 +140,7 @@ function nextInterval(intervalMs: number, by: 1 | -1): number {
   return next ?? intervalMs;
 }
 
-function frozen(state: DashboardState, by: 1 | -1 | 0): DashboardState {
+function freeze(state: DashboardState, by: 1 | -1 | 0): DashboardState {
   const { recordings } = state;
   const shown = shownCluster(state);
   if (shown === undefined) return withNotice(state, 'info', 'nothing has been recorded yet');
@@ -153,9 +156,12 @@ function nextLoadNode({ ui, load }: DashboardState): string | undefined {
 }
 
 /** Opens a detail pane, clearing the previous node's or key's data. A value search result opens at its match. */
-function openedDetail(state: DashboardState, detail: Detail): DashboardState {
+function openDetail(state: DashboardState, detail: Detail): DashboardState {
   const part = detail.type === 'node' ? 'nodeDetail' : 'keyDetail';
-  return withSearch(withUi({ ...state, [part]: nothing }, { detail }), soughtValue(state));
+  return withSearch(
+    withUi({ ...state, [part]: emptyResource }, { detail }),
+    valueSearchText(state),
+  );
 }
 
 function withNextFormat(state: DashboardState): DashboardState {

@@ -3,22 +3,22 @@ import { type DashboardState, type Prompt, type Purpose, withList, withUi } from
 
 /** Reducers for the input prompt. */
 export const promptReducers = {
-  promptOpened: (state, action) => opened(state, action.purpose, action.text),
+  promptOpened: (state, action) => openPrompt(state, action.purpose, action.text),
   promptEdited: (state, action) => {
     const { prompt } = state.ui;
-    return prompt === undefined ? state : edited(state, prompt, action);
+    return prompt === undefined ? state : editPrompt(state, prompt, action);
   },
   promptAdvised: (state, action) => {
     const { prompt } = state.ui;
     if (prompt?.text !== action.text) return state;
-    const { hint, isRefused = false, candidates = prompt.candidates } = action;
-    const advice = hint === undefined ? {} : { hint, isRefused };
+    const { hint, isRejected = false, candidates = prompt.candidates } = action;
+    const advice = hint === undefined ? {} : { hint, isRejected: isRejected };
     return withUi(state, { prompt: { ...prompt, ...advice, candidates } });
   },
   promptAccepted: (state) => withUi(state, { prompt: undefined }),
   promptClaimed: (state, action) => {
     const { size, console } = state.ui;
-    return opened(
+    return openPrompt(
       withUi(state, { ...action.before, size, console }),
       { type: 'command' },
       action.text,
@@ -50,12 +50,12 @@ export function withSearch(state: DashboardState, text: string): DashboardState 
   return withUi(state, { detail: { ...detail, search } });
 }
 
-function opened(state: DashboardState, purpose: Purpose, text: string): DashboardState {
+function openPrompt(state: DashboardState, purpose: Purpose, text: string): DashboardState {
   const prompt = { purpose, text, cursor: [...text].length, hint: '', candidates: [] };
   return withUi(state, { prompt, notice: undefined });
 }
 
-function edited(
+function editPrompt(
   state: DashboardState,
   { purpose }: Prompt,
   { text, cursor }: { readonly text: string; readonly cursor: number },

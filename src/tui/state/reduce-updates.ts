@@ -1,5 +1,5 @@
 import type { EventRow } from '../lists/events.ts';
-import { delimiters, foldersOf, type KeyEntry, type KeysPage, standsFor } from '../lists/keys.ts';
+import { delimiters, foldersOf, type KeyEntry, type KeysPage, represents } from '../lists/keys.ts';
 import type { Freshness, Update } from './actions.ts';
 import { entryId, shownEntries, shownPage } from './lists.ts';
 import type { ClusterState, LoadBucket, Part, Parts, Resource } from './model.ts';
@@ -14,7 +14,7 @@ const limits = {
   bucketsMax: 900,
   eventsMax: 1000,
   /** Maximum gap between different nodes' reports of the same event. */
-  sameMs: 10_000,
+  mergeWindowMs: 10_000,
 } as const;
 
 /** Applies one update from the data source. */
@@ -25,8 +25,8 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
       return withWatchesCurrentAt(update.value.heard.statusAtMs, {
         ...state,
         cluster: loaded(update.value, nowMs),
-        newest: newestOf(state.newest, update.value),
-        recordings: recorded(state.recordings, update.value),
+        newest: updateNewest(state.newest, update.value),
+        recordings: appendRecording(state.recordings, update.value),
       });
     case 'load':
       return { ...state, load: loaded(withBuckets(state, update.nodeId, update.buckets), nowMs) };
@@ -53,7 +53,7 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     case 'disconnected':
       return { ...state, connection: stale(state, update) };
     default:
-      return isHeld(state, update.type)
+      return isFrozenList(state, update.type)
         ? state
         : { ...state, [update.type]: loaded(update.value, nowMs, update) };
   }
@@ -80,7 +80,7 @@ function loaded<Value>(
  * Tracks the highest term, index and revision seen. Resets for a different cluster, or for a new leader with a quorum,
  * since the cluster may have been recovered from older data.
  */
-function newestOf(
+function updateNewest(
   known: DashboardState['newest'],
   { clusterId, term, commitIndex, revision, leaderId, quorum }: ClusterState,
 ): DashboardState['newest'] {
@@ -119,7 +119,7 @@ function withWatchesCurrentAt(atMs: number, state: DashboardState): DashboardSta
  * Whether to ignore an update to a list because the dashboard is frozen. A list that has no data yet still accepts its
  * first response.
  */
-function isHeld(state: DashboardState, part: Part): boolean {
+function isFrozenList(state: DashboardState, part: Part): boolean {
   const isList = ['raft', 'changes', 'leases', 'sessions'].includes(part);
   return isList && state.ui.position.type === 'frozen' && state[part].latest !== undefined;
 }
@@ -145,8 +145,8 @@ function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): 
   if (selectedId === undefined || page.entries.some(isSelected)) return next;
   const name = selectedId.slice(selectedId.indexOf(' ') + 1);
   const index = Math.min(shownEntries(state).findIndex(isSelected), page.entries.length - 1);
-  const heir = page.entries.find((entry) => standsFor(entry, name)) ?? page.entries[index];
-  return heir ? withList(next, 'keys', { selectedId: entryId(heir) }) : next;
+  const replacement = page.entries.find((entry) => represents(entry, name)) ?? page.entries[index];
+  return replacement ? withList(next, 'keys', { selectedId: entryId(replacement) }) : next;
 }
 
 /**
@@ -157,7 +157,7 @@ function isUnlistedFolder({ query: { anchor, prefix }, total }: KeysPage): boole
   return anchor.type === 'around' && total === 1 && prefix.endsWith(delimiters.softDelimiter);
 }
 
-function recorded(
+function appendRecording(
   recordings: readonly ClusterState[],
   cluster: ClusterState,
 ): readonly ClusterState[] {
@@ -196,8 +196,8 @@ function stale(
   disconnection: Disconnection,
 ): DashboardState['connection'] {
   // Use the last response time, because failed polls also update the cluster state's timestamp.
-  const answeredAtMs = cluster.latest?.value.heard.statusAtMs ?? nowMs;
-  const sinceMs = connection.type === 'live' ? answeredAtMs : connection.sinceMs;
+  const respondedAtMs = cluster.latest?.value.heard.statusAtMs ?? nowMs;
+  const sinceMs = connection.type === 'live' ? respondedAtMs : connection.sinceMs;
   return { ...disconnection, type: 'stale', sinceMs };
 }
 
@@ -240,8 +240,8 @@ function byTime(left: EventRow, right: EventRow): number {
  */
 function isSame(first: EventRow, second: EventRow): boolean {
   if (first.id === second.id) return true;
-  if (Math.abs(second.timeMs - first.timeMs) > limits.sameMs) return false;
-  return !second.seenBy.every((teller) => first.seenBy.includes(teller));
+  if (Math.abs(second.timeMs - first.timeMs) > limits.mergeWindowMs) return false;
+  return !second.seenBy.every((reporter) => first.seenBy.includes(reporter));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { EventRow } from '../lists/events.ts';
-import { type KeysQuery, searchOf } from '../lists/keys.ts';
+import { type KeysQuery, parseSearch } from '../lists/keys.ts';
 import { buildTimeline, type TimelineEntry } from '../lists/timeline.ts';
 import type { ClusterState, KeyVersion } from './model.ts';
 import type { DashboardState } from './state.ts';
@@ -60,11 +60,11 @@ export function shownTimeline(state: DashboardState): readonly TimelineEntry[] {
   return timeline;
 }
 
-export const forbidden = 'read-only: restart mokv top without --read-only to make changes';
+export const readOnlyMessage = 'read-only: restart mokv top without --read-only to make changes';
 
 /** Returns why write shortcuts are currently blocked, or undefined if they are allowed. */
-export function refusalOfChanges({ ui }: DashboardState): string | undefined {
-  if (ui.writes === 'forbidden') return forbidden;
+export function changesBlockedReason({ ui }: DashboardState): string | undefined {
+  if (ui.writes === 'forbidden') return readOnlyMessage;
   if (ui.writes === 'off') return 'press W to enable write shortcuts';
   if (ui.console.activity !== 'idle') return 'a command is running: press Ctrl-C to stop it';
   if (ui.position.type === 'frozen') return 'frozen: press z to resume before making changes';
@@ -75,8 +75,8 @@ export function refusalOfChanges({ ui }: DashboardState): string | undefined {
  * Returns why console commands cannot write, or undefined if they can. In production, the user must first enable writes
  * by pressing `W`.
  */
-export function refusalOfCommands({ ui, setup }: DashboardState): string | undefined {
-  if (ui.writes === 'forbidden') return forbidden;
+export function readOnlyReason({ ui, setup }: DashboardState): string | undefined {
+  if (ui.writes === 'forbidden') return readOnlyMessage;
   return ui.writes === 'off' && setup.isProduction
     ? 'production: press Esc, then W to allow writes'
     : undefined;
@@ -118,13 +118,16 @@ export function keysQuery({ ui: { keys, lists, size } }: DashboardState): KeysQu
 }
 
 /** Returns the text of the active value search, or an empty string if there is none. */
-export function soughtValue({ ui }: DashboardState): string {
-  const search = searchOf(ui.lists.keys.filter);
+export function valueSearchText({ ui }: DashboardState): string {
+  const search = parseSearch(ui.lists.keys.filter);
   return ui.view === 'keys' && search.in === 'values' ? search.text : '';
 }
 
 /** Returns a pane's mouse wheel scroll offset, or undefined if it has not been scrolled. */
-export function peekedScroll({ ui: { peek } }: DashboardState, id: string): number | undefined {
+export function wheelScrollOffset(
+  { ui: { peek } }: DashboardState,
+  id: string,
+): number | undefined {
   return peek?.id === id ? peek.scroll : undefined;
 }
 

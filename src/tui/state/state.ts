@@ -163,7 +163,7 @@ export interface Confirmation {
   readonly type: 'confirm';
   readonly change: Change;
   /** The output of the change's preview command. */
-  readonly cost: readonly Line[] | undefined;
+  readonly preview: readonly Line[] | undefined;
   /** The confirmation text, which must match the cluster name in production. */
   readonly typed: string;
   /**
@@ -181,7 +181,7 @@ export interface Prompt {
   readonly cursor: number;
   /** Shown after the text: an argument hint or a validation error. */
   readonly hint: string;
-  readonly isRefused?: boolean;
+  readonly isRejected?: boolean;
   /** Tab completion candidates, if there is more than one. */
   readonly candidates: readonly string[];
 }
@@ -231,7 +231,7 @@ export interface Notice {
   readonly armsQuit?: boolean;
 }
 
-export const nothing: Resource<never> = { latest: undefined, failure: undefined };
+export const emptyResource: Resource<never> = { latest: undefined, failure: undefined };
 const plainList: ListState = { selectedId: undefined, sort: undefined, filter: '' };
 
 /** Creates the state before the first response. The size defaults to 80x24 for terminals that do not report one. */
@@ -255,18 +255,18 @@ export function initialState({
     setup,
     connection: { type: 'connecting', sinceMs: nowMs },
     newest: { clusterId: '', term: 0, commitIndex: 0, revision: 0 },
-    cluster: nothing,
+    cluster: emptyResource,
     recordings: [],
-    load: nothing,
-    events: nothing,
-    keys: nothing,
-    folder: nothing,
-    raft: nothing,
-    changes: nothing,
-    leases: nothing,
-    sessions: nothing,
-    nodeDetail: nothing,
-    keyDetail: nothing,
+    load: emptyResource,
+    events: emptyResource,
+    keys: emptyResource,
+    folder: emptyResource,
+    raft: emptyResource,
+    changes: emptyResource,
+    leases: emptyResource,
+    sessions: emptyResource,
+    nodeDetail: emptyResource,
+    keyDetail: emptyResource,
     ui: {
       view: setup.host === 'dev' ? 'nodes' : 'keys',
       size,

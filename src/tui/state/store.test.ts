@@ -9,7 +9,7 @@ import { plain, textOf } from '../../terminal/styled-text.ts';
 import { pageHeader } from '../header.ts';
 import type { KeysPage } from '../lists/keys.ts';
 import type { Action } from './actions.ts';
-import { entryId, listOf, selectedEntry } from './lists.ts';
+import { buildList, entryId, selectedEntry } from './lists.ts';
 import type { ClusterState } from './model.ts';
 import { shownCluster } from './selectors.ts';
 import type { DashboardState } from './state.ts';
@@ -112,7 +112,9 @@ describe('freezing', () => {
 
   it('hides later events and keeps the page of keys', () => {
     const back = played(state, { type: 'stepped', by: -1 });
-    expect(listOf(back, 'events').ids.length).toBeLessThan(listOf(state, 'events').ids.length);
+    expect(buildList(back, 'events').ids.length).toBeLessThan(
+      buildList(state, 'events').ids.length,
+    );
     const page = { ...(state.keys.latest?.value as KeysPage), revision: 99 };
     expect(arrive(back, exampleNowMs, [{ type: 'keys', value: page }]).keys).toBe(back.keys);
   });
@@ -124,7 +126,7 @@ describe('freezing', () => {
       { type: 'sorted', view: 'nodes', column: 'RTT' },
       { type: 'selectionMoved', to: 'last', page: 5 },
     );
-    expect(listOf(frozen, 'nodes')).toMatchObject({
+    expect(buildList(frozen, 'nodes')).toMatchObject({
       ids: ['n2', 'n1', 'n3', 'n4'],
       selectedIndex: 3,
     });
@@ -139,7 +141,7 @@ describe('rows', () => {
       { type: 'sorted', view: 'nodes', column: 'NODE' },
       { type: 'sortReversed' },
     );
-    expect(listOf(selected, 'nodes')).toMatchObject({
+    expect(buildList(selected, 'nodes')).toMatchObject({
       ids: ['n4', 'n3', 'n2', 'n1'],
       selectedIndex: 2,
     });
@@ -151,11 +153,11 @@ describe('rows', () => {
       { type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' },
       { type: 'promptEdited', text: 'gossip:sus', cursor: 10 },
     );
-    expect(listOf(typed, 'nodes').ids).toEqual(['n3']);
-    expect(listOf(played(typed, { type: 'dismissed' }), 'nodes').ids.length).toBe(4);
+    expect(buildList(typed, 'nodes').ids).toEqual(['n3']);
+    expect(buildList(played(typed, { type: 'dismissed' }), 'nodes').ids.length).toBe(4);
     const kept = played(typed, { type: 'promptAccepted' });
     expect(kept.ui.prompt).toBeUndefined();
-    expect(listOf(kept, 'nodes').ids).toEqual(['n3']);
+    expect(buildList(kept, 'nodes').ids).toEqual(['n3']);
     expect(played(kept, { type: 'dismissed' }).ui.lists.nodes.filter).toBe('');
   });
 });

@@ -26,7 +26,7 @@ export interface FolderQuery extends Pick<KeysQuery, 'prefix' | 'rows' | 'values
 export const noSubscriptions: Subscriptions = {};
 
 /** Whether the terminal is large enough to show the load and events panes alongside the main view. */
-export function isRoomy({ columns, rows }: DashboardState['ui']['size']): boolean {
+export function isLargeScreen({ columns, rows }: DashboardState['ui']['size']): boolean {
   return columns >= 100 && rows >= 30;
 }
 
@@ -47,7 +47,9 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
         ? { prefix: entry.prefix, rows: query.rows, values: query.values, consistency }
         : undefined,
     keys:
-      hasPreview || (isRoomy(size) && (view === 'load' || view === 'events')) ? query : undefined,
+      hasPreview || (isLargeScreen(size) && (view === 'load' || view === 'events'))
+        ? query
+        : undefined,
     raft: view === 'raft',
     changes: watch && { prefix, fromRevision, since },
     leases: view === 'leases' || view === 'locks',

@@ -1,9 +1,9 @@
 import { addAbortListener } from 'node:events';
 import { within } from '../../shared/async/within.ts';
-import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { Polling } from '../source/polling.ts';
-import { type DashboardState, nothing } from '../state/state.ts';
+import { type DashboardState, emptyResource } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 import { changeLines } from './change-lines.ts';
 import { snapshotRecord, snapshotText } from './page.ts';
@@ -24,25 +24,25 @@ export interface TextOptions {
 }
 
 /** Waits for the first response, then briefly for the other nodes. Resolves with false if nothing responds in time. */
-export async function whenAnswered(
+export async function awaitFirstResponse(
   { store, signal }: Pick<TextOptions, 'store' | 'signal'>,
   timeoutMs: number,
 ): Promise<boolean> {
-  const isAnswered = await whenState({ store, signal }, timeoutMs, (state) => {
+  const hasResponded = await whenState({ store, signal }, timeoutMs, (state) => {
     const { latest, failure } = state.cluster;
     return latest !== undefined || failure !== undefined;
   });
-  if (!isAnswered) return false;
+  if (!hasResponded) return false;
   const first = store.getState().cluster.latest?.value;
   if (first === undefined) return true;
-  await whenState({ store, signal }, scaled(limits.settleMs, first), (state) => {
+  await whenState({ store, signal }, scaleTimeout(limits.settleMs, first), (state) => {
     const cluster = state.cluster.latest?.value;
     if (cluster === undefined) return true;
-    const isAsked = cluster.nodes.every(({ rtt, addr }) => rtt.type !== 'unknown' || !addr);
+    const isPolled = cluster.nodes.every(({ rtt, addr }) => rtt.type !== 'unknown' || !addr);
     const isFilled = [state.load, state.events].every(
       ({ latest, failure }) => latest !== undefined || failure !== undefined,
     );
-    return isAsked && isFilled && cluster.heard.poolAtMs !== undefined;
+    return isPolled && isFilled && cluster.heard.poolAtMs !== undefined;
   });
   return true;
 }
@@ -80,7 +80,7 @@ export async function printBatch(
 /** Prints the state and then only its changes until the signal aborts, for a screen reader. */
 export async function printChanges(options: TextOptions): Promise<void> {
   const { store, signal, print } = options;
-  let reported: DashboardState = { ...store.getState(), cluster: nothing };
+  let reported: DashboardState = { ...store.getState(), cluster: emptyResource };
   while (!signal.aborted) {
     const state = store.getState();
     for (const line of changeLines(reported, state)) await print(`${line}\n`);
@@ -93,13 +93,13 @@ export async function printChanges(options: TextOptions): Promise<void> {
 async function whenState(
   { store, signal }: Pick<TextOptions, 'store' | 'signal'>,
   timeoutMs: number,
-  isThere: (state: DashboardState) => boolean,
+  predicate: (state: DashboardState) => boolean,
 ): Promise<boolean> {
-  if (isThere(store.getState())) return true;
+  if (predicate(store.getState())) return true;
   const { promise, resolve } = Promise.withResolvers<boolean>();
   using _ = addAbortListener(signal, () => resolve(false));
   const unsubscribe = store.subscribe(() => {
-    if (isThere(store.getState())) resolve(true);
+    if (predicate(store.getState())) resolve(true);
   });
   const found = await (Number.isFinite(timeoutMs) ? within(timeoutMs, promise) : promise);
   unsubscribe();

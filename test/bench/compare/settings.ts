@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { type Cell, cells } from '../measure/cells.ts';
-import { chosen, countOf } from '../settings.ts';
+import { parseChoices, parseCount } from '../settings.ts';
 
 export const workload = { nodes: 3, security: 'TLS', valueBytes: 128 } as const;
 
@@ -48,11 +48,11 @@ export function parseSettings(args: readonly string[]): CompareSettings | undefi
   if (!revision) throw new Error('missing argument: COMMIT');
   if (extra !== undefined) throw new Error(`unexpected argument "${extra}" after COMMIT`);
   const base = values.quick ? quick : full;
-  const names = chosen('--only', values.only ?? defaultLoads, loadNames);
+  const names = parseChoices('--only', values.only ?? defaultLoads, loadNames);
   return {
     ...base,
     revision,
-    rounds: countOf('--rounds', values.rounds ?? `${base.rounds}`),
+    rounds: parseCount('--rounds', values.rounds ?? `${base.rounds}`),
     loads: loads.filter(({ scenario }) => names.includes(scenario)),
   };
 }

@@ -5,7 +5,7 @@ import type { TlsFiles } from '../load/plan.ts';
 const clientsPerProcessMax = 5000;
 
 /** A command that all clients run concurrently. Implemented in test/interop/etcd/go/clientv3/fleet.go. */
-type Order =
+type FleetCommand =
   | { readonly type: 'connect' | 'join'; readonly roundRobin: boolean; readonly atOnce: boolean }
   | { readonly type: 'list' | 'renew' | 'count' }
   | { readonly type: 'awaitConnections' | 'awaitHandshakes'; readonly connections: number }
@@ -25,7 +25,7 @@ export type FleetCredentials = Pick<TlsFiles, 'ca'> &
 
 /** A fleet of clientv3 clients, each with a TLS connection, a watch and a lease. */
 export class Fleet implements AsyncDisposable {
-  readonly #parts: Part[] = [];
+  readonly #parts: FleetProcess[] = [];
   #counts: readonly Counts[] = [];
 
   constructor(
@@ -40,13 +40,13 @@ export class Fleet implements AsyncDisposable {
       ...[`--cacert=${ca}`, `--cert=${cert}`, `--key=${key}`, `--user=${user}`, '--timeout=30m'],
     ];
     for (let left = clients; left > 0; left -= clientsPerProcessMax) {
-      this.#parts.push(new Part(command, args, Math.min(left, clientsPerProcessMax)));
+      this.#parts.push(new FleetProcess(command, args, Math.min(left, clientsPerProcessMax)));
     }
   }
 
   /** Resolves when the last client is done. */
-  async all(order: Order): Promise<void> {
-    this.#counts = await Promise.all(this.#parts.map((part) => part.obey(order)));
+  async all(order: FleetCommand): Promise<void> {
+    this.#counts = await Promise.all(this.#parts.map((part) => part.execute(order)));
   }
 
   /** How many connections the clients have opened since their start. */
@@ -69,7 +69,9 @@ export class Fleet implements AsyncDisposable {
   }
 }
 
-class Part extends ControlledProcess<Order & { readonly id: number; readonly clients: number }> {
+class FleetProcess extends ControlledProcess<
+  FleetCommand & { readonly id: number; readonly clients: number }
+> {
   readonly #clients: number;
 
   constructor(command: string, args: readonly string[], clients: number) {
@@ -78,7 +80,7 @@ class Part extends ControlledProcess<Order & { readonly id: number; readonly cli
     this.spawn(['fleet']);
   }
 
-  obey(order: Order): Promise<Counts> {
+  execute(order: FleetCommand): Promise<Counts> {
     return this.ask({ ...order, clients: this.#clients }) as Promise<Counts>;
   }
 }

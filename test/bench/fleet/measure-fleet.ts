@@ -9,7 +9,7 @@ import { etcdProgram } from '../../interop/etcd/programs.ts';
 import { until } from '../../support/poll.ts';
 import type { Target } from '../load/plan.ts';
 import { cpuSecondsOf, residentBytesOf } from '../load/process-cpu.ts';
-import { type Ask, withEtcdApi } from '../systems/etcd-api.ts';
+import { type EtcdCall, withEtcdApi } from '../systems/etcd-api.ts';
 import type { NodeProgram } from '../systems/node-program.ts';
 import { onLoopback, pidsOf, type System, untilFound } from '../systems/system.ts';
 import { Fleet } from './fleet.ts';
@@ -147,7 +147,7 @@ async function percentAtRest({ system, restMs }: Run): Promise<number> {
 async function killLeader(run: Run): Promise<void> {
   const { node } = await leaderOf(run.nodes);
   const others = run.nodes.filter((other) => other !== node);
-  run.report('kill', await msToMove(run, node, 'SIGKILL'));
+  run.report('kill', await measureFailoverMs(run, node, 'SIGKILL'));
   run.report('changeAfterKill', await msOfChange(run, others));
   run.report('memoryAfterKill', bytesPerClient(run, others));
   await withoutElection(run, others, () => startAgain(run, node));
@@ -160,7 +160,7 @@ async function restartInTurn(run: Run): Promise<void> {
       await node.program.stop('SIGTERM');
       await startAgain(run, node);
     } else {
-      await msToMove(run, node, 'SIGTERM');
+      await measureFailoverMs(run, node, 'SIGTERM');
       await withoutElection(run, others, () => startAgain(run, node));
     }
   }
@@ -169,7 +169,11 @@ async function restartInTurn(run: Run): Promise<void> {
 /**
  * Stops a node and writes a change while its clients fail over. Returns the time until all clients have received it.
  */
-async function msToMove(run: Run, node: Node, signal: 'SIGKILL' | 'SIGTERM'): Promise<number> {
+async function measureFailoverMs(
+  run: Run,
+  node: Node,
+  signal: 'SIGKILL' | 'SIGTERM',
+): Promise<number> {
   const others = run.nodes.filter((other) => other !== node);
   invariant(others[0] !== undefined, 'a node is left');
   const before = await leaderOf(run.nodes);
@@ -238,7 +242,7 @@ const setting = { key: Buffer.from('fleet/settings/colour'), value: Buffer.alloc
  * Writes the setting as soon as the node has a leader. Only one attempt takes effect, since each change fans out to all
  * clients.
  */
-function changeSoon(ask: Ask): Promise<{ revision: number; term: number }> {
+function changeSoon(ask: EtcdCall): Promise<{ revision: number; term: number }> {
   const written = Promise.withResolvers<{ revision: number; term: number }>();
   const { key } = setting;
   const value = randomBytes(setting.value.length);

@@ -1,4 +1,4 @@
-import { frameOf, prefixBytes } from '../../../src/api/message-frame.ts';
+import { encodeMessageFrame, prefixBytes } from '../../../src/api/message-frame.ts';
 import type { Wire } from './wire.ts';
 
 /** The HTTP/2 frame types that gRPC needs (RFC 9113 §6). */
@@ -42,7 +42,7 @@ export function sendMessage(
     wire.output.set(message, at + prefixBytes);
     return;
   }
-  const body = frameOf(message);
+  const body = encodeMessageFrame(message);
   for (let at = 0; at < bodyBytes; at += limits.framePayloadBytes) {
     const end = at + limits.framePayloadBytes;
     const head = { type: frames.data, flags: end >= bodyBytes ? lastFlags : flags.none, stream };

@@ -10,7 +10,7 @@ import {
 } from './frames.ts';
 import { HeaderEncoder } from './header-encoder.ts';
 import type { Target } from './plan.ts';
-import { type Carrier, RequestStream } from './request-stream.ts';
+import { RequestStream, type StreamTransport } from './request-stream.ts';
 import { type OnLost, Wire } from './wire.ts';
 
 const limits = {
@@ -23,7 +23,7 @@ const limits = {
 const defaultWindowBytes = 65_535;
 const settingBytes = 6;
 
-export interface AnswerListener {
+export interface ResponseListener {
   /** Receives the next chunk of the response body, split at any byte. The buffer is reused afterwards. */
   data(bytes: Buffer, start: number, end: number): void;
   /** Called when the stream closes for any reason. */
@@ -33,7 +33,7 @@ export interface AnswerListener {
 interface Request {
   readonly path: string;
   readonly message: Uint8Array;
-  readonly listener: AnswerListener;
+  readonly listener: ResponseListener;
 }
 
 /**
@@ -43,10 +43,10 @@ interface Request {
 export class LeanConnection {
   readonly #wire: Wire;
   readonly #headers: HeaderEncoder;
-  readonly #listeners = new Map<number, AnswerListener>();
+  readonly #listeners = new Map<number, ResponseListener>();
   readonly #requests = new Map<number, RequestStream>();
   readonly #blocked: Request[] = [];
-  readonly #carrier: Carrier;
+  readonly #carrier: StreamTransport;
   readonly #ready = Promise.withResolvers<void>();
   #nextStream = 1;
   #sendWindow = defaultWindowBytes;
@@ -68,7 +68,7 @@ export class LeanConnection {
   }
 
   /** Starts a call with one request. It is sent with the other calls of this event loop tick, or on `flush`. */
-  call(path: string, message: Uint8Array, listener: AnswerListener): void {
+  call(path: string, message: Uint8Array, listener: ResponseListener): void {
     if (!this.#take(message.length + prefixBytes)) {
       this.#blocked.push({ path, message, listener });
       return;
@@ -77,7 +77,7 @@ export class LeanConnection {
   }
 
   /** Starts a client-streaming call. */
-  stream(path: string, listener: AnswerListener): RequestStream {
+  stream(path: string, listener: ResponseListener): RequestStream {
     const id = this.#opened(path, listener);
     const request = new RequestStream(id, this.#carrier, this.#streamWindow);
     this.#requests.set(id, request);
@@ -92,7 +92,7 @@ export class LeanConnection {
     this.#wire.close();
   }
 
-  #opened(path: string, listener: AnswerListener): number {
+  #opened(path: string, listener: ResponseListener): number {
     const stream = this.#nextStream;
     this.#nextStream += 2;
     this.#listeners.set(stream, listener);

@@ -15,7 +15,7 @@ const limits = {
   batchedValueBytes: 512,
 } as const;
 
-export type Order =
+export type LoadCommand =
   | { readonly type: 'begin'; readonly plan: LoadPlan }
   /** The warm-up is over. */
   | { readonly type: 'count' }
@@ -89,7 +89,7 @@ export class LoadGenerator implements Disposable {
     return measured;
   }
 
-  async #ask(order: Order): Promise<Reply> {
+  async #ask(order: LoadCommand): Promise<Reply> {
     if (!this.#child.connected) throw new Error('the client has lost its connection');
     this.#child.send(order);
     const signal = AbortSignal.timeout(limits.replyMs + (order.type === 'end' ? order.afterMs : 0));

@@ -1,8 +1,8 @@
 import { prefixBytes } from '../../../src/api/message-frame.ts';
-import type { AnswerListener } from './lean-connection.ts';
+import type { ResponseListener } from './lean-connection.ts';
 
 /** Reassembles gRPC messages from arbitrary chunks and passes each to `take`, which must not retain the buffer. */
-export function messagesOfPieces(take: (message: Buffer) => void): AnswerListener['data'] {
+export function messagesOfPieces(take: (message: Buffer) => void): ResponseListener['data'] {
   let unread: Buffer[] = [];
   let missing = 0;
   return (chunk, start, end) => {

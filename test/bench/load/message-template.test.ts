@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KeySource, keyAt } from './key-source.ts';
-import { anyKey, MessageTemplate } from './message-template.ts';
+import { MessageTemplate, placeholderKey } from './message-template.ts';
 
 it('replaces only the keys in a message', () => {
-  const template = new MessageTemplate(`a ${anyKey} b ${anyKey}`);
+  const template = new MessageTemplate(`a ${placeholderKey} b ${placeholderKey}`);
   const keys = new KeySource(11, 'ascending');
   const messages = Array.from({ length: 7 }, () => `${template.filled(keys)}`);
   expect(messages.slice(4)).toEqual([

@@ -1,7 +1,7 @@
 import { type KeySource, keyAt } from './key-source.ts';
 
 /** The placeholder key that a template replaces. */
-export const anyKey = keyAt(0);
+export const placeholderKey = keyAt(0);
 
 /** Enough for 100 million keys. */
 const changingDigits = 8;
@@ -16,8 +16,12 @@ export class MessageTemplate {
   constructor(message: Uint8Array | string) {
     const bytes = Buffer.from(message);
     this.#bytes = bytes;
-    for (let at = bytes.indexOf(anyKey); at >= 0; at = bytes.indexOf(anyKey, at + 1)) {
-      this.#ends.push(at + anyKey.length);
+    for (
+      let at = bytes.indexOf(placeholderKey);
+      at >= 0;
+      at = bytes.indexOf(placeholderKey, at + 1)
+    ) {
+      this.#ends.push(at + placeholderKey.length);
     }
   }
 

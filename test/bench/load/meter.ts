@@ -51,7 +51,7 @@ export class Meter {
   }
 
   /** Records the time span of a call if it was slow. */
-  place(waitedMs: number): void {
+  recordLongWait(waitedMs: number): void {
     const wait = longWaitOf(waitedMs);
     if (wait !== undefined) this.#longWaits.push(wait);
   }

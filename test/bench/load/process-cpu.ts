@@ -34,13 +34,13 @@ export function machineBusy(): () => number {
 export async function untilQuiet(
   pids: readonly number[],
   atMostMs: number,
-  lookMs = 300,
+  pollMs = 300,
 ): Promise<void> {
-  for (let leftMs = atMostMs; leftMs > 0; leftMs -= lookMs) {
+  for (let leftMs = atMostMs; leftMs > 0; leftMs -= pollMs) {
     const before = pids.map((pid) => cpuSecondsOf([pid]));
-    await delay(lookMs);
+    await delay(pollMs);
     const used = pids.map((pid, at) => cpuSecondsOf([pid]) - (before[at] ?? 0));
-    if (Math.max(...used) * 1000 < lookMs * 0.4) return;
+    if (Math.max(...used) * 1000 < pollMs * 0.4) return;
   }
 }
 

@@ -3,7 +3,7 @@ import { flags, sendMessage } from './frames.ts';
 import type { Wire } from './wire.ts';
 
 /** The part of a connection that a stream needs. */
-export interface Carrier {
+export interface StreamTransport {
   /** Reserves bytes in the connection window. Returns false if they don't fit. */
   take(bytes: number): boolean;
   readonly wire: Wire;
@@ -12,12 +12,12 @@ export interface Carrier {
 /** A client-streaming call. Queues messages that don't fit in the server's flow control windows. */
 export class RequestStream {
   readonly #id: number;
-  readonly #carrier: Carrier;
+  readonly #carrier: StreamTransport;
   readonly #initialWindowBytes: number;
   #window: number;
   readonly #waiting: Uint8Array[] = [];
 
-  constructor(id: number, carrier: Carrier, windowBytes: number) {
+  constructor(id: number, carrier: StreamTransport, windowBytes: number) {
     this.#id = id;
     this.#carrier = carrier;
     this.#initialWindowBytes = windowBytes;

@@ -58,7 +58,7 @@ export class RunningLoad {
       this.meter.count(nowMs - sentMs, this.#load.operations, failures);
       if (pauseMs === undefined) next(nowMs);
       else {
-        this.meter.place(nowMs - sentMs);
+        this.meter.recordLongWait(nowMs - sentMs);
         setTimeout(afterPause, pauseMs);
       }
     });

@@ -6,7 +6,7 @@ import { scenarioOf } from '../scenarios/scenarios.ts';
 import { type Contender, pidsOf, type System, shapeText, stopSystem } from '../systems/system.ts';
 import type { Cell } from './cells.ts';
 import { type CellResult, summarised } from './results.ts';
-import { type BenchRun, remarking, withSystems } from './start-systems.ts';
+import { type BenchRun, tryOrRemark, withSystems } from './start-systems.ts';
 
 const limits = {
   /** Time allowed for background work, such as a snapshot, to finish before the next system is measured. */
@@ -26,7 +26,7 @@ export async function measureLoads(
     const [{ nodes, security }] = cells as [CellResult];
     const wanted = contenders.filter(({ name }) => cells.some((cell) => takesPart(name, cell)));
     await withSystems(run, wanted, { nodes, security }, async (systems) => {
-      using turns = new Turns(run, systems);
+      using turns = new InterleavedRunner(run, systems);
       for (const [valueBytes, ofSize] of Map.groupBy(cells, (cell) => cell.valueBytes)) {
         await turns.fill(valueBytes);
         for (const cell of inOrder(ofSize)) await turns.measure(cell);
@@ -51,7 +51,7 @@ function takesPart(name: SystemName, cell: Cell): boolean {
   return cell.security === 'plain' && loads.includes(cell.inFlight);
 }
 
-interface Player {
+interface Participant {
   readonly generator: LoadGenerator;
   /** Number of preloaded keys with the current value size. */
   keys: number;
@@ -60,13 +60,13 @@ interface Player {
 }
 
 /** Interleaves the systems so that background noise affects them equally. A system that fails is dropped. */
-class Turns implements Disposable {
+class InterleavedRunner implements Disposable {
   readonly #run: BenchRun;
-  readonly #players: Map<System, Player>;
+  readonly #participants: Map<System, Participant>;
 
   constructor(run: BenchRun, systems: readonly System[]) {
     this.#run = run;
-    this.#players = new Map(
+    this.#participants = new Map(
       systems.map((system) => [
         system,
         { generator: new LoadGenerator(system), keys: 1, warm: new Set() },
@@ -77,19 +77,20 @@ class Turns implements Disposable {
   async fill(valueBytes: number): Promise<void> {
     const { settings, progress, remarks } = this.#run;
     const keys = valueBytes < 1024 ? settings.keys : settings.largeKeys;
-    for (const [system, player] of this.#players) {
+    for (const [system, participant] of this.#participants) {
       if (system.name === 'floor') continue;
       const who = `${system.name} on ${shapeText(system)}`;
       progress(`${who}: setting ${countText(keys)} keys of ${valueBytes} B`);
       await this.#turn(system, 'setting its keys', async () => {
-        player.keys = await player.generator.fill(keys, valueBytes);
-        if (player.keys === keys) return;
+        participant.keys = await participant.generator.fill(keys, valueBytes);
+        if (participant.keys === keys) return;
         remarks?.push(
-          `${who} had ${countText(player.keys)} keys of ${valueBytes} B: it took too long to set ${countText(keys)}`,
+          `${who} had ${countText(participant.keys)} keys of ${valueBytes} B: it took too long to set ${countText(keys)}`,
         );
       });
       if (system.name !== 'mokv' || settings.profileDirectory === undefined) continue;
-      if (player.warm.size === 0) for (const pid of pidsOf(system)) process.kill(pid, 'SIGUSR2');
+      if (participant.warm.size === 0)
+        for (const pid of pidsOf(system)) process.kill(pid, 'SIGUSR2');
     }
   }
 
@@ -101,7 +102,7 @@ class Turns implements Disposable {
     const path = `${scenario} ${inFlight === 1 ? 'alone' : 'in groups'}`;
     const rounds = new Map<SystemName, Measured[]>();
     for (let round = 1; round <= settings.rounds; round += 1) {
-      for (const [system, { generator, keys, warm }] of this.#players) {
+      for (const [system, { generator, keys, warm }] of this.#participants) {
         if (!takesPart(system.name, cell)) continue;
         const warmUpMs = settings.warmUpMs * (warm.has(path) ? 1 : limits.firstWarmUps);
         warm.add(path);
@@ -121,18 +122,18 @@ class Turns implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const { generator } of this.#players.values()) generator[Symbol.dispose]();
+    for (const { generator } of this.#participants.values()) generator[Symbol.dispose]();
   }
 
   async #turn(system: System, what: string, work: () => Promise<void>): Promise<void> {
     const consequence = `${system.name} dropped out on ${shapeText(system)} (${what})`;
-    const isWell = await remarking(this.#run, consequence, async () => {
+    const isWell = await tryOrRemark(this.#run, consequence, async () => {
       await work();
       await untilQuiet(pidsOf(system), limits.settleMs, limits.lookMs);
     });
     if (isWell) return;
-    this.#players.get(system)?.generator[Symbol.dispose]();
-    this.#players.delete(system);
+    this.#participants.get(system)?.generator[Symbol.dispose]();
+    this.#participants.delete(system);
     await stopSystem(system);
   }
 }

@@ -38,7 +38,7 @@ export async function contendersOf(
 ): Promise<Contender[]> {
   const contenders: Contender[] = [];
   for (const name of names) {
-    await remarking(run, `skipped ${name}`, async () => {
+    await tryOrRemark(run, `skipped ${name}`, async () => {
       contenders.push(await finders[name](run.settings));
     });
   }
@@ -56,7 +56,7 @@ export async function withSystems<Result>(
   const systems: System[] = [];
   try {
     for (const { name, start } of contenders) {
-      await remarking(run, `${name} did not start on ${shapeText(shape)}`, async () => {
+      await tryOrRemark(run, `${name} did not start on ${shapeText(shape)}`, async () => {
         systems.push(await start({ ...shape, directory: join(directory, name) }));
       });
     }
@@ -69,7 +69,7 @@ export async function withSystems<Result>(
 }
 
 /** Runs `work` and records a failure as a remark instead of throwing. @returns whether it succeeded. */
-export async function remarking(
+export async function tryOrRemark(
   run: Pick<BenchRun, 'remarks' | 'progress'>,
   consequence: string,
   work: () => Promise<void>,

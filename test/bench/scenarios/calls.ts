@@ -2,9 +2,9 @@ import { etcdserverpb as pb } from '../../../src/api/gen/etcd.js';
 import { api, mokv } from '../../../src/api/gen/messages.js';
 import { keysService, kvService } from '../../../src/api/services.ts';
 import { keyAt, keyPrefix } from '../load/key-source.ts';
-import { anyKey } from '../load/message-template.ts';
+import { placeholderKey } from '../load/message-template.ts';
 
-/** A gRPC call template. Each call replaces every `anyKey` in the message with the load's next key. */
+/** A gRPC call template. Each call replaces every `placeholderKey` in the message with the load's next key. */
 export interface Call {
   readonly path: string;
   readonly message: Uint8Array;
@@ -27,11 +27,11 @@ const consistency = api.Consistency.CONSISTENCY_LINEARIZABLE;
 const rangeStart = keyAt(1);
 
 export const mokvCalls = {
-  set: (value: Buffer, key = anyKey): Call => ({
+  set: (value: Buffer, key = placeholderKey): Call => ({
     path: kvService.set.path,
     message: api.SetRequest.encode({ key, value }).finish(),
   }),
-  get: (value: Buffer, key = anyKey): Call => ({
+  get: (value: Buffer, key = placeholderKey): Call => ({
     path: kvService.get.path,
     message: api.GetRequest.encode({ key, consistency }).finish(),
     answerBytes: value.length,
@@ -51,7 +51,7 @@ export const mokvCalls = {
 
 /** Encodes `length` sets with consecutive IDs starting at `firstId`. */
 export function pipelineMessage(value: Buffer, firstId: number, length: number): Uint8Array {
-  const operation = { set: { key: anyKey, value } };
+  const operation = { set: { key: placeholderKey, value } };
   const operations = Array.from({ length }, (_, at) => ({ id: firstId + at, operation }));
   return mokv.v1.PipelineRequest.encode({ operations }).finish();
 }
@@ -60,23 +60,24 @@ export function pipelineMessage(value: Buffer, firstId: number, length: number):
 export const allKeys = { key: Buffer.from(keyPrefix), rangeEnd: Buffer.from(`${keyPrefix}~`) };
 
 export const etcdCalls = {
-  put: (value: Buffer, key = anyKey): Call => ({
+  put: (value: Buffer, key = placeholderKey): Call => ({
     path: '/etcdserverpb.KV/Put',
     message: pb.PutRequest.encode({ key: Buffer.from(key), value }).finish(),
   }),
-  get: (value: Buffer, key = anyKey): Call => etcdRange({ key: Buffer.from(key) }, value.length),
+  get: (value: Buffer, key = placeholderKey): Call =>
+    etcdRange({ key: Buffer.from(key) }, value.length),
   /** Uses a range end instead of a limit, because etcd counts all keys in the range regardless of the limit. */
   range: (value: Buffer, count: number): Call => {
     const range = { key: Buffer.from(rangeStart), rangeEnd: Buffer.from(keyAt(1 + count)) };
     return etcdRange(range, count * value.length);
   },
   puts: (value: Buffer, length: number): Call => {
-    const requestPut = { key: Buffer.from(anyKey), value };
+    const requestPut = { key: Buffer.from(placeholderKey), value };
     return etcdTxn({ success: Array.from({ length }, () => ({ requestPut })) });
   },
   /** Compares one key and puts another. */
   compareAndPut: (value: Buffer): Call => {
-    const key = Buffer.from(anyKey);
+    const key = Buffer.from(placeholderKey);
     const { CompareResult, CompareTarget } = pb.Compare;
     const isThere = {
       key,

@@ -1,12 +1,12 @@
 import { prefixBytes } from '../../../src/api/message-frame.ts';
 import { keysService } from '../../../src/api/services.ts';
 import type { KeySource } from '../load/key-source.ts';
-import { type AnswerListener, LeanConnection } from '../load/lean-connection.ts';
+import { LeanConnection, type ResponseListener } from '../load/lean-connection.ts';
 import { type Channel, type Load, valueFor } from '../load/load.ts';
 import { messagesOfPieces } from '../load/message-pieces.ts';
 import { MessageTemplate } from '../load/message-template.ts';
-import { countOf, forEachResult } from './answers.ts';
 import { type Call, pipelineMessage, type WatchCall } from './calls.ts';
+import { countOf, forEachResult } from './responses.ts';
 
 const watchersPerConnection = 50;
 
@@ -28,13 +28,13 @@ export function unary(operations: number, ...callsFor: ((value: Buffer) => Call)
 }
 
 /** Checks success by response size: a failed call has no body, and a read of a missing key has a short one. */
-class UnaryCaller implements AnswerListener {
+class UnaryCaller implements ResponseListener {
   readonly #connection: LeanConnection;
   readonly #call: Call;
   readonly #template: MessageTemplate;
   readonly #keys: KeySource;
   readonly #done: (isGood: boolean) => void;
-  readonly #check: AnswerListener['data'] | undefined;
+  readonly #check: ResponseListener['data'] | undefined;
   #bytes = 0;
   #isGood = true;
 
@@ -166,7 +166,7 @@ function openWatch(
   return promise;
 }
 
-function endless(what: string, take: (message: Buffer) => void): AnswerListener {
+function endless(what: string, take: (message: Buffer) => void): ResponseListener {
   const ended = (): never => {
     throw new Error(`the server closed ${what}`);
   };

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type Load, valueFor } from '../load/load.ts';
-import { anyKey, MessageTemplate } from '../load/message-template.ts';
+import { MessageTemplate, placeholderKey } from '../load/message-template.ts';
 import type { Target } from '../load/plan.ts';
 import { numberBefore, type OnLost, Wire } from '../load/wire.ts';
 
@@ -13,14 +13,14 @@ const [letterH, letterM, letterS] = Buffer.from('HMs');
 /** An acknowledgment starts with {"stream", and a rejection with {"error". */
 export const natsSet = natsLoad(
   (inbox, value) =>
-    `PUB ${natsBucket.subjectPrefix}${anyKey} ${inbox} ${value.length}\r\n${value}\r\n`,
+    `PUB ${natsBucket.subjectPrefix}${placeholderKey} ${inbox} ${value.length}\r\n${value}\r\n`,
   (bytes, start, end) => end > start && bytes[start + 2] === letterS,
 );
 
 /** A direct get, which NATS clients use by default. */
 export const natsGet = natsLoad(
   (inbox) =>
-    `PUB $JS.API.DIRECT.GET.${natsBucket.name}.${natsBucket.subjectPrefix}${anyKey} ${inbox} 0\r\n\r\n`,
+    `PUB $JS.API.DIRECT.GET.${natsBucket.name}.${natsBucket.subjectPrefix}${placeholderKey} ${inbox} 0\r\n\r\n`,
   (_, start, end, valueBytes) => end - start === valueBytes,
 );
 

@@ -1,6 +1,6 @@
 import type { KeySource } from '../load/key-source.ts';
 import { type Channel, type Load, valueFor } from '../load/load.ts';
-import { anyKey, MessageTemplate } from '../load/message-template.ts';
+import { MessageTemplate, placeholderKey } from '../load/message-template.ts';
 import type { LoadPlan } from '../load/plan.ts';
 import { numberBefore, Wire } from '../load/wire.ts';
 
@@ -16,12 +16,18 @@ const waitForDisks = Buffer.from(command('WAIT', '1', '0') + command('WAITAOF', 
 export const redisSet: Load = {
   operations: 1,
   connect: async (plan, keys) =>
-    new RedisChannel(plan, keys, command('SET', anyKey, `${valueFor(plan)}`), plan.nodes > 1),
+    new RedisChannel(
+      plan,
+      keys,
+      command('SET', placeholderKey, `${valueFor(plan)}`),
+      plan.nodes > 1,
+    ),
 };
 
 export const redisGet: Load = {
   operations: 1,
-  connect: async (plan, keys) => new RedisChannel(plan, keys, command('GET', anyKey), false),
+  connect: async (plan, keys) =>
+    new RedisChannel(plan, keys, command('GET', placeholderKey), false),
 };
 
 function command(...words: string[]): string {

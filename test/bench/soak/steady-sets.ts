@@ -22,17 +22,17 @@ export async function steadySets(
   signal: AbortSignal,
 ): Promise<number> {
   const value = Buffer.alloc(valueBytes, 'v');
-  const underWay = new Set<Promise<unknown>>();
+  const inFlight = new Set<Promise<unknown>>();
   const startedMs = performance.now();
   let sets = 0;
   while (!signal.aborted) {
     const due = ((performance.now() - startedMs) * setsPerSecond) / 1000;
-    for (; sets < due && underWay.size < limits.inFlightMax; sets += 1) {
-      const set = client.set(`user:${sets % keys}`, value).finally(() => underWay.delete(set));
-      underWay.add(set);
+    for (; sets < due && inFlight.size < limits.inFlightMax; sets += 1) {
+      const set = client.set(`user:${sets % keys}`, value).finally(() => inFlight.delete(set));
+      inFlight.add(set);
     }
-    await Promise.race([delay(1), ...underWay]);
+    await Promise.race([delay(1), ...inFlight]);
   }
-  await Promise.all(underWay);
+  await Promise.all(inFlight);
   return sets;
 }

@@ -17,7 +17,7 @@ export class DiskProbe implements AsyncDisposable {
   }
 
   /** Returns the duration of a wait, minus its overlap with disk stalls. */
-  without({ fromMs, toMs }: LongWait): number {
+  excludeStalls({ fromMs, toMs }: LongWait): number {
     const shared = (stall: LongWait) => Math.min(toMs, stall.toMs) - Math.max(fromMs, stall.fromMs);
     return this.#stalls.reduce((ms, stall) => ms - Math.max(shared(stall), 0), toMs - fromMs);
   }

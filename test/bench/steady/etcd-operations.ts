@@ -6,7 +6,7 @@ import { leaseMethods } from '../../../src/node/server/etcd/lease-service.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
 import { keyAt, keyPrefix } from '../load/key-source.ts';
 import { allKeys } from '../scenarios/calls.ts';
-import { type Ask, withEtcdApi } from '../systems/etcd-api.ts';
+import { type EtcdCall, withEtcdApi } from '../systems/etcd-api.ts';
 import {
   expectCount,
   inParallel,
@@ -69,7 +69,7 @@ export const etcdOperations: Operations = {
 };
 
 /** Writes the backup and syncs it once, as etcdctl does. Also verifies the trailing SHA-256, as mokv's client does. */
-async function saveBackup(ask: Ask, path: string): Promise<void> {
+async function saveBackup(ask: EtcdCall, path: string): Promise<void> {
   const file = createWriteStream(path, { flush: true });
   const hash = createHash('sha256');
   let last = Buffer.alloc(0);
@@ -82,7 +82,7 @@ async function saveBackup(ask: Ask, path: string): Promise<void> {
   if (!hash.digest().equals(last)) throw new Error('backup checksum mismatch');
 }
 
-function put(ask: Ask, count: number, prefix: string, lease = 0n): Promise<void> {
+function put(ask: EtcdCall, count: number, prefix: string, lease = 0n): Promise<void> {
   const puts = scattered(count, (at) => ({
     requestPut: { key: Buffer.from(keyAt(at, prefix)), value, lease },
   }));

@@ -33,7 +33,7 @@ const limits = {
 } as const;
 
 /** The latency probe. It pauses between calls to keep its own load low. */
-const otherLoad = {
+const probeLoad = {
   scenario: 'set-and-get',
   inFlight: 1,
   keys: 1,
@@ -90,7 +90,8 @@ export async function* measureSteadiness(
       }
       hasKeys = !name.endsWith('delete');
       if (operation === undefined) await restart(system, store, row);
-      else await operation(store, (work, expiry) => beside({ other, disk }, row, work, expiry));
+      else
+        await operation(store, (work, expiry) => measureDuring({ other, disk }, row, work, expiry));
       row.residentBytes = Math.max(...pidsOf(system).map((pid) => residentBytesOf([pid])));
     } catch (error) {
       row.remarks.push(`failed: ${messageOf(error).split('\n')[0]}`);
@@ -105,7 +106,7 @@ function needsKeys(name: OperationName, { backupFile }: Size): boolean {
 }
 
 /** Runs `work` while the probe client measures latency on the leader. */
-async function beside(
+async function measureDuring(
   { other, disk }: { readonly other: LoadGenerator; readonly disk: DiskProbe },
   row: Row,
   work: () => Promise<unknown>,
@@ -117,7 +118,7 @@ async function beside(
   const warmUpMs = Math.max(limits.warmUpMs, (expiry?.atMs ?? 0) - Date.now() - limits.earlyMs);
   let sinceMs = 0;
   const { latencyMs, longWaits, failures, serverCpuSeconds } = await other.measure(
-    otherLoad,
+    probeLoad,
     warmUpMs,
     async () => {
       sinceMs = Date.now();
@@ -131,7 +132,7 @@ async function beside(
   );
   if (system.name === 'mokv') row.longestTurnMs = await longestTurnMs(system, sinceMs);
   row.waits = latencyMs;
-  const left = longWaits.map((wait) => disk.without(wait));
+  const left = longWaits.map((wait) => disk.excludeStalls(wait));
   row.longestWithoutDiskMs = Math.max(Math.min(latencyMs.longest, longMs), ...left);
   row.cpuSeconds = serverCpuSeconds / system.nodes;
   if (failures > 0) row.remarks.push(`${failures} probe calls failed`);

@@ -15,7 +15,7 @@ interface Method<Request, Response> {
  * Makes a call and returns the last response message, whose byte fields are no longer valid. `take` receives every
  * message intact.
  */
-export type Ask = <Request, Response>(
+export type EtcdCall = <Request, Response>(
   method: Method<Request, Response>,
   request: Request,
   take?: (response: Response) => void,
@@ -24,12 +24,12 @@ export type Ask = <Request, Response>(
 /** Connects to the etcd API of either system for the duration of `use`. */
 export async function withEtcdApi<Result>(
   target: Target,
-  use: (ask: Ask) => Promise<Result>,
+  use: (ask: EtcdCall) => Promise<Result>,
 ): Promise<Result> {
   const lost = Promise.withResolvers<never>();
   setTimeout(() => lost.reject(new Error('no response')), timeLimitMs).unref();
   const connection = await Promise.race([LeanConnection.open(target, lost.reject), lost.promise]);
-  const ask: Ask = (method, request, take) =>
+  const ask: EtcdCall = (method, request, take) =>
     new Promise((resolve, reject) => {
       let last: ReturnType<typeof method.responseDeserialize> | undefined;
       connection.call(method.path, method.requestSerialize(request), {

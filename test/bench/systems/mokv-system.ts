@@ -1,7 +1,7 @@
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { commitOfCheckout } from '../../../scripts/build/commit.ts';
+import { readCurrentCommit } from '../../../scripts/build/commit.ts';
 import {
   configFileOf,
   portsPerNode,
@@ -41,7 +41,7 @@ export function mokvContender(options: MokvOptions): Contender {
   return {
     name: 'mokv',
     description:
-      `${options.program ?? buildText({ version, commit: commitOfCheckout() })} on Node ${process.version} with \`${nodeFlags.join(' ')}\` as packaged, and default settings. ` +
+      `${options.program ?? buildText({ version, commit: readCurrentCommit() })} on Node ${process.version} with \`${nodeFlags.join(' ')}\` as packaged, and default settings. ` +
       'A write is acknowledged once a majority has synced it, and reads are linearizable.',
     start: (request) => startMokv({ ...request, ...options }),
   };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { hasProgram } from '../../support/prerequisites.ts';
 import { ControlledProcess } from '../controlled-process.ts';
-import { fetched } from '../soak/clients.ts';
+import { cachedInstall } from '../soak/clients.ts';
 
 export interface WatchState {
   readonly changes: [key: string, value: string][];
@@ -47,7 +47,7 @@ export class ClientProcess extends ControlledProcess<{
 
 /** Returns the directory that has the packages eventsource-3 and eventsource-4. */
 export async function installEventSources(what: string): Promise<string | undefined> {
-  const directory = await fetched(what, `${eventSources}`, (prefix) =>
+  const directory = await cachedInstall(what, `${eventSources}`, (prefix) =>
     run('npm', ['install', '--prefix', prefix, '--ignore-scripts', '--no-audit', ...eventSources]),
   );
   return directory && join(directory, 'node_modules');
@@ -58,7 +58,7 @@ export async function installPythonClients(what: string): Promise<string | undef
   if (!hasProgram('python3', what, '--version')) return undefined;
   const pins = join(import.meta.dirname, 'requirements.txt');
   const { stdout: version } = await run('python3', ['--version']);
-  return fetched(what, version + (await readFile(pins)), (directory) =>
+  return cachedInstall(what, version + (await readFile(pins)), (directory) =>
     run('python3', ['-m', 'pip', 'install', '--quiet', '--target', directory, '-r', pins]),
   );
 }

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { anyServerName } from '../../../src/shared/cluster/names.ts';
-import { answers, type Container, type Podman } from '../../support/containers/podman.ts';
+import { type Container, type Podman, respondsOk } from '../../support/containers/podman.ts';
 import type { ApiServer } from './api-server.ts';
 import type { ContainerSpec, DataObject, Metadata, Pod, Probe, Service } from './objects.ts';
 import { type Contents, prepareClaim, project } from './pod-volumes.ts';
@@ -70,7 +70,7 @@ export class Kubelet {
     });
   }
 
-  /** Kills a pod's container, and keeps pods with this name down until `mend` is called. */
+  /** Kills a pod's container, and keeps pods with this name down until `repair` is called. */
   async fail(name: string): Promise<void> {
     this.#down.add(name);
     const { container } = this.nodes().find(({ pod }) => pod.metadata.name === name) ?? {};
@@ -78,7 +78,7 @@ export class Kubelet {
     await container?.ended;
   }
 
-  mend(name: string): void {
+  repair(name: string): void {
     this.#down.delete(name);
     for (const running of this.pods.values()) {
       if (running.pod.metadata.name === name && !running.isStopping) delete running.container;
@@ -288,7 +288,7 @@ async function* probeResults(
   const port = ports?.find(({ name }) => name === probe.httpGet.port)?.containerPort;
   const url = `http://${container.address}:${port}${probe.httpGet.path}`;
   for (let failures = 0; container.exitCode === undefined; ) {
-    failures = (await answers(url, probe.timeoutSeconds * 1000)) ? 0 : failures + 1;
+    failures = (await respondsOk(url, probe.timeoutSeconds * 1000)) ? 0 : failures + 1;
     if (failures === 0 || failures >= probe.failureThreshold) yield failures === 0;
     await Promise.race([
       delay(probe.periodSeconds * 1000, undefined, { ref: false }),

@@ -40,16 +40,16 @@ export interface TestCluster {
   readonly directory: string;
 }
 
-/** Adds cleanup functions to `ending`, which the caller must run even if startup fails. */
-export async function startTestCluster(ending: (() => unknown)[]): Promise<TestCluster> {
+/** Adds cleanup functions to `cleanups`, which the caller must run even if startup fails. */
+export async function startTestCluster(cleanups: (() => unknown)[]): Promise<TestCluster> {
   const store = await startMokvCluster({ nodes: 1, security: 'TLS' });
-  ending.push(() => store.end());
+  cleanups.push(() => store.end());
   const [port = 0] = await freePorts(1);
   const api = new ApiServer('kube-apiserver', store, port);
-  ending.push(() => api.kill());
+  cleanups.push(() => api.kill());
   api.spawn([]);
   const podman = await Podman.start();
-  ending.push(() => podman.close());
+  cleanups.push(() => podman.close());
   // The network's gateway exists only while a container is running, so start one that blocks on stdin.
   podman.run(['--interactive', Podman.image, 'set', 'key', '-']);
   const addresses = () => Object.values(networkInterfaces()).flat();
@@ -57,7 +57,7 @@ export async function startTestCluster(ending: (() => unknown)[]): Promise<TestC
   await api.ready();
 
   const manager = new ProgramProcess({ command: 'kube-controller-manager', args: [] });
-  ending.push(() => manager.kill());
+  cleanups.push(() => manager.kill());
   manager.spawn([
     ...[`--kubeconfig=${api.kubeconfig}`, `--root-ca-file=${store.tls?.ca}`],
     ...['--secure-port=0', '--leader-elect=false', `--controllers=${controllers}`],
@@ -65,10 +65,10 @@ export async function startTestCluster(ending: (() => unknown)[]): Promise<TestC
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
   await api.json('POST', '/api/v1/namespaces', { metadata: { name: namespace, labels } });
   const forward = await PortForward.to({ host: '127.0.0.1', port }, podman.gateway);
-  ending.push(() => forward.close());
+  cleanups.push(() => forward.close());
   const apiPort = parseEndpoint(forward.endpoint).port;
   const kubelet = new Kubelet({ api, apiPort, podman, namespace });
-  ending.push(() => kubelet.close());
+  cleanups.push(() => kubelet.close());
 
   const env = {
     PATH: process.env.PATH,
@@ -84,7 +84,7 @@ export async function startTestCluster(ending: (() => unknown)[]): Promise<TestC
     fileURLToPath(new URL('../../../deploy', import.meta.url)),
     join(directory, 'deploy'),
   );
-  const shell = pageShell(standIns(podman), directory, env);
+  const shell = pageShell(shellStubs(podman), directory, env);
   return { podman, kubelet, helm: tool('helm'), kubectl: tool('kubectl'), shell, directory };
 }
 
@@ -92,7 +92,7 @@ export async function startTestCluster(ending: (() => unknown)[]): Promise<TestC
  * Shell stubs for the docs samples. Pods run from podman's local store, so a push only tags the image. With no real
  * kubelet, `kubectl exec` is mapped to `podman exec`.
  */
-function standIns(podman: Podman): string {
+function shellStubs(podman: Podman): string {
   return `
     podman() { [ "$1" = push ] && ${podman.command} tag "$2" "$3"; }
     helm() { command helm --namespace=${namespace} "$@"; }

@@ -35,7 +35,7 @@ export const clusterFaults: readonly Fault[] = [
           for (const name of ['n1', 'n2']) await cluster.until(name, 'mokv_raft_leader_known', 0);
         },
         minutes: 12,
-        load: writeInVain,
+        load: writeWithoutLeader,
         firing: [
           ...['MokvNodeDown n5', 'MokvNodeDown n4', 'MokvNodeDown n3'],
           ...['MokvQuorumLost', 'MokvOperationsFailing'],
@@ -143,7 +143,7 @@ async function untilLeaderHas(
 }
 
 /** Writes until the node reports that there is no leader, which it does 100 ms before the deadline. */
-async function writeInVain(cluster: WatchedCluster): Promise<void> {
+async function writeWithoutLeader(cluster: WatchedCluster): Promise<void> {
   const client = cluster.rawClient('n2');
   await until('a write to fail with no leader', () =>
     client.unary(kvService.set, { key: 'key' }, 150).then(

@@ -121,21 +121,21 @@ export const nodeFaults: readonly Fault[] = [
     name: 'one node, whose certificate and revocation list are not renewed',
     cluster: { size: 1 },
     stages: [
-      { act: (cluster) => giveCertificate(cluster, 2, 0.6), minutes: 6, firing: [] },
+      { act: (cluster) => installCertificate(cluster, 2, 0.6), minutes: 6, firing: [] },
       {
-        act: (cluster) => giveCertificate(cluster, 2, 0.4),
+        act: (cluster) => installCertificate(cluster, 2, 0.4),
         minutes: 6,
         firing: ['MokvCertificateExpiring n1'],
       },
-      { act: (cluster) => giveCertificate(cluster, 365, 40), minutes: 6, firing: [] },
+      { act: (cluster) => installCertificate(cluster, 365, 40), minutes: 6, firing: [] },
       {
-        act: (cluster) => giveCertificate(cluster, 365, 5),
+        act: (cluster) => installCertificate(cluster, 365, 5),
         minutes: 6,
         firing: ['MokvCertificateExpiring n1', 'MokvCertificateAboutToExpire n1'],
       },
       {
         act: async (cluster) => {
-          await giveCertificate(cluster, 2, 2);
+          await installCertificate(cluster, 2, 2);
           await writeFile(cluster.file('nodes/n1/server.pem'), 'this is no certificate\n');
           await cluster.writeRevocationList(Date.now() - 60_000);
           cluster.signal('n1', 'SIGHUP');
@@ -148,7 +148,7 @@ export const nodeFaults: readonly Fault[] = [
       {
         act: async (cluster) => {
           await cluster.writeRevocationList(Date.now() + dayMs);
-          await giveCertificate(cluster, 3, 3);
+          await installCertificate(cluster, 3, 3);
           await cluster.until('n1', listDue, (seconds) => !isPast(seconds));
         },
         minutes: 1,
@@ -257,7 +257,7 @@ function ballastIn(cluster: WatchedCluster, directory: string): string {
 }
 
 /** Installs a backdated server certificate. */
-async function giveCertificate(
+async function installCertificate(
   cluster: WatchedCluster,
   days: number,
   daysLeft: number,

@@ -49,7 +49,7 @@ export function promtool(
 }
 
 /** Evaluates the rules over all recordings together. Returns promtool's failures, or an empty string on success. */
-export async function unmet(
+export async function checkExpectations(
   recordings: readonly Recording[],
   expectations: readonly Expectation[],
 ): Promise<string> {

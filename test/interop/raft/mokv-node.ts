@@ -16,7 +16,7 @@ import { Raft } from '../../../src/node/raft/raft.ts';
 import { defaultRaftSettings } from '../../../src/node/raft/settings.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import { startTicking } from '../../../src/node/replica/ticker.ts';
-import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
+import { ChangeFeed, createLocalNode } from '../../../src/node/start/local-node.ts';
 import { loadStore, replicaDisk } from '../../../src/node/start/replica-disk.ts';
 import { openStorage } from '../../../src/node/storage/open-storage.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
@@ -112,7 +112,7 @@ async function startNode(options: Options) {
       chunks: storage.readSnapshot(meta),
     }),
     receiveSnapshot: (meta, _, chunks) => receiveSnapshot(storage, meta, chunks),
-    willRefuse: (request) => replica.willRefuse(request),
+    willReject: (request) => replica.willReject(request),
     onMessage: (message) => replica.receive(message),
     onDisconnected: (peer) => replica.peerDisconnected(peer),
     onFailed: (to, rpcId) => replica.rpcFailed(to, rpcId),
@@ -153,11 +153,11 @@ async function startNode(options: Options) {
   await listen(options.address, transport);
   return {
     replica,
-    port: localNodeOf(id, replica, new ChangeFeed(), {
+    port: createLocalNode(id, replica, new ChangeFeed(), {
       quota: fixedQuota(() => replica.summary),
       clientAddressOf: (server) => server.address,
       spools: noSpools,
-      isOutvoted: () => false,
+      isDiverged: () => false,
     }),
     membership: new MemberChanges(replica, (peer, term) => transport.probe(peer, term)),
   };

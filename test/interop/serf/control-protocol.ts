@@ -7,13 +7,13 @@ export type ControlRequest = { readonly id: number } & ControlCommand;
 export type ControlCommand =
   /** Returns MemberState[]. */
   | { readonly command: 'members' }
-  /** Returns every `Happening` since startup. */
+  /** Returns every `RecordedEvent` since startup. */
   | { readonly command: 'happenings' }
   | { readonly command: 'set-tags'; readonly tags: Tags }
   | { readonly command: 'user-event'; readonly name: string; readonly payload: string }
   /** Returns QueryResult once the query has finished. */
   | { readonly command: 'query'; readonly name: string; readonly payload: string }
-  /** Returns `KeyAnswers`. */
+  /** Returns `KeyResponses`. */
   | { readonly command: 'keys'; readonly operation: KeyOperation; readonly key: string }
   | { readonly command: 'force-leave'; readonly name: string; readonly prune: boolean }
   /** Returns once the member has left. The process keeps running but is no longer usable. */
@@ -31,7 +31,7 @@ export interface MemberState {
 }
 
 /** A gossip event recorded for test assertions. */
-export type Happening =
+export type RecordedEvent =
   | { readonly type: 'userEvent'; readonly name: string; readonly payload: string }
   | { readonly type: 'joinFailed'; readonly reason: string }
   | { readonly type: 'nameLost' };
@@ -42,6 +42,6 @@ export interface QueryResult {
 }
 
 /** Keyed by member name. */
-export type KeyAnswers = Readonly<
+export type KeyResponses = Readonly<
   Record<string, { readonly result: boolean; readonly keys: readonly string[] }>
 >;

@@ -3,11 +3,11 @@ import { ControlledProcess } from '../controlled-process.ts';
 import type {
   ControlCommand,
   ControlRequest,
-  Happening,
-  KeyAnswers,
   KeyOperation,
+  KeyResponses,
   MemberState,
   QueryResult,
+  RecordedEvent,
   Tags,
 } from './control-protocol.ts';
 
@@ -47,8 +47,8 @@ export class GossipProcess extends ControlledProcess<ControlRequest> {
     return (await this.#ask({ command: 'members' })) as MemberState[];
   }
 
-  async happenings(): Promise<readonly Happening[]> {
-    return (await this.#ask({ command: 'happenings' })) as Happening[];
+  async recordedEvents(): Promise<readonly RecordedEvent[]> {
+    return (await this.#ask({ command: 'happenings' })) as RecordedEvent[];
   }
 
   setTags(tags: Tags): Promise<unknown> {
@@ -63,8 +63,8 @@ export class GossipProcess extends ControlledProcess<ControlRequest> {
     return (await this.#ask({ command: 'query', name, payload })) as QueryResult;
   }
 
-  async keys(operation: KeyOperation, key = ''): Promise<KeyAnswers> {
-    return (await this.#ask({ command: 'keys', operation, key })) as KeyAnswers;
+  async keys(operation: KeyOperation, key = ''): Promise<KeyResponses> {
+    return (await this.#ask({ command: 'keys', operation, key })) as KeyResponses;
   }
 
   forceLeave(name: string, prune = false): Promise<unknown> {

@@ -4,17 +4,17 @@ import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import type { GossipEvent } from '../../../src/node/gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../../../src/node/gossip/gossip-node.ts';
-import { endpointText } from '../../../src/node/gossip/transport/ip-address.ts';
+import { formatEndpoint } from '../../../src/node/gossip/transport/ip-address.ts';
 import type { Logger } from '../../../src/node/runtime/logger.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { type HostPort, parseHostPort } from '../../../src/shared/net/host-port.ts';
 import type {
   ControlCommand,
   ControlRequest,
-  Happening,
-  KeyAnswers,
+  KeyResponses,
   MemberState,
   QueryResult,
+  RecordedEvent,
 } from './control-protocol.ts';
 
 async function main(): Promise<void> {
@@ -31,7 +31,7 @@ async function main(): Promise<void> {
 }
 
 class Member {
-  readonly #happenings: Happening[] = [];
+  readonly #happenings: RecordedEvent[] = [];
   readonly #listeners = new Set<(event: GossipEvent) => void>();
   #node: GossipNode | undefined;
 
@@ -122,7 +122,7 @@ class Member {
 function membersOf(node: GossipNode): MemberState[] {
   return node.members().map(({ name, address, port, status, tags }) => ({
     ...{ name, status },
-    address: endpointText({ address, port }),
+    address: formatEndpoint({ address, port }),
     tags: Object.fromEntries(tags),
   }));
 }
@@ -131,7 +131,7 @@ async function keys(
   node: GossipNode,
   operation: 'install' | 'use' | 'remove' | 'list',
   key: string,
-): Promise<KeyAnswers> {
+): Promise<KeyResponses> {
   const answers = await node.queryKeys(operation, Buffer.from(key, 'base64'));
   return Object.fromEntries(
     [...answers].map(([name, { result, keys }]) => [name, { result, keys }] as const),

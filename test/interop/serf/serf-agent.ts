@@ -22,7 +22,7 @@ export class SerfAgent extends ProgramProcess {
   readonly eventFile: string;
   readonly #program: string;
   readonly #rpc: readonly string[];
-  readonly #earlierTroubles: string[] = [];
+  readonly #earlierWarnings: string[] = [];
 
   constructor(options: AgentOptions) {
     const { program, name, address, rpcAddress, tags, keyFile, snapshotFile } = options;
@@ -48,7 +48,7 @@ export class SerfAgent extends ProgramProcess {
 
   /** Starts the agent and waits until it accepts commands. The agent exits if it cannot join. */
   async start(...seeds: readonly { readonly address: string }[]): Promise<void> {
-    this.#earlierTroubles.push(...troublesIn(this.log));
+    this.#earlierWarnings.push(...warningsIn(this.log));
     const child = this.spawn(seeds.flatMap(({ address }) => ['-join', address]));
     child.stdout?.on('data', (chunk: Buffer) => this.keep(chunk));
     await until(`the agent ${this.id} to run`, async () => {
@@ -89,8 +89,8 @@ export class SerfAgent extends ProgramProcess {
   }
 
   /** All warnings and errors logged across restarts, without timestamps. */
-  get troubles(): readonly string[] {
-    return [...this.#earlierTroubles, ...troublesIn(this.log)];
+  get warnings(): readonly string[] {
+    return [...this.#earlierWarnings, ...warningsIn(this.log)];
   }
 }
 
@@ -108,8 +108,8 @@ function eventHandler({ eventFile }: AgentOptions): string {
 }
 
 /** Ignore agent.ipc messages, which concern CLI commands rather than gossip. */
-const trouble = /\[(?:WARN|ERR)\] (?!agent\.ipc:).*/;
+const warningPattern = /\[(?:WARN|ERR)\] (?!agent\.ipc:).*/;
 
-function troublesIn(log: string): readonly string[] {
-  return log.split('\n').flatMap((line) => trouble.exec(line)?.[0] ?? []);
+function warningsIn(log: string): readonly string[] {
+  return log.split('\n').flatMap((line) => warningPattern.exec(line)?.[0] ?? []);
 }

@@ -23,9 +23,9 @@ export type PoolMember = SerfAgent | GossipProcess;
  * Logged when only the TCP fallback probe succeeds. A few are expected on a busy machine, whereas broken UDP would log
  * one for every probe. Serf 0.9 and 0.10 word it differently.
  */
-const heldUp =
+const udpProbeTimeout =
   /\[WARN\] memberlist: Was able to connect to \S+ (but other|over TCP but UDP) probes failed/;
-const heldUpMax = 2;
+const udpProbeTimeoutsMax = 2;
 
 /** A gossip pool of Serf agents and mokv members. Members must be started explicitly. */
 export class SerfPool {
@@ -109,15 +109,17 @@ export class SerfPool {
   }
 
   /** Returns the agents' warnings, except those that would also occur in an all-Serf pool. */
-  troubles(...expected: readonly RegExp[]): readonly string[] {
+  warnings(...expected: readonly RegExp[]): readonly string[] {
     const agents = this.#members.filter((member) => member instanceof SerfAgent);
-    const lines = agents.flatMap(({ id, troubles }) =>
-      troubles
+    const lines = agents.flatMap(({ id, warnings }) =>
+      warnings
         .filter((line) => !expected.some((pattern) => pattern.test(line)))
         .map((line) => `${id}: ${line}`),
     );
-    const late = lines.filter((line) => heldUp.test(line));
-    return late.length > heldUpMax ? lines : lines.filter((line) => !heldUp.test(line));
+    const late = lines.filter((line) => udpProbeTimeout.test(line));
+    return late.length > udpProbeTimeoutsMax
+      ? lines
+      : lines.filter((line) => !udpProbeTimeout.test(line));
   }
 
   logs(): string {

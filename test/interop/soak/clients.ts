@@ -62,7 +62,7 @@ export async function pythonPackages(what: string): Promise<string | undefined> 
   if (!hasProgram('python3', what, '--version')) return undefined;
   const pins = source('python/requirements.txt');
   const { stdout: version } = await run('python3', ['--version']);
-  return fetched(what, version + (await readFile(pins)), (directory) =>
+  return cachedInstall(what, version + (await readFile(pins)), (directory) =>
     run('python3', ['-m', 'pip', 'install', '--quiet', '--target', directory, '-r', pins]),
   );
 }
@@ -78,7 +78,7 @@ export async function jetcdProgram(what: string, file: string): Promise<Program 
   const pom = source('java/pom.xml');
   const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
   const env = { ...process.env, MAVEN_OPTS: [process.env.MAVEN_OPTS, ...lightJava].join(' ') };
-  const jars = await fetched(what, await readFile(pom, 'utf8'), (directory) =>
+  const jars = await cachedInstall(what, await readFile(pom, 'utf8'), (directory) =>
     run('mvn', ['-B', '-q', '-f', pom, goal, `-DoutputDirectory=${directory}`], { env }),
   );
   if (!jars) return undefined;
@@ -88,7 +88,7 @@ export async function jetcdProgram(what: string, file: string): Promise<Program 
 }
 
 /** Returns a cache directory for the pinned packages, calling `fill` to populate it on first use. */
-export async function fetched(
+export async function cachedInstall(
   what: string,
   pins: string,
   fill: (directory: string) => Promise<unknown>,

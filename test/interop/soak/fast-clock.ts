@@ -8,7 +8,11 @@ const longMs = 600_000;
 const speed = 150;
 
 /** `at` is the index of the delay argument. */
-function hasten<Name extends string>(owner: Record<Name, object>, name: Name, at: number): void {
+function accelerate<Name extends string>(
+  owner: Record<Name, object>,
+  name: Name,
+  at: number,
+): void {
   owner[name] = new Proxy(owner[name], {
     apply(timer: () => unknown, self, args) {
       return Reflect.apply(
@@ -21,8 +25,8 @@ function hasten<Name extends string>(owner: Record<Name, object>, name: Name, at
 }
 
 for (const name of ['setTimeout', 'setInterval'] as const) {
-  hasten(globalThis, name, 1);
-  hasten(timers, name, 1);
-  hasten(promises, name, 0);
+  accelerate(globalThis, name, 1);
+  accelerate(timers, name, 1);
+  accelerate(promises, name, 0);
 }
 syncBuiltinESMExports();

@@ -55,8 +55,8 @@ await reportNodes(mokv);
 const reports = setInterval(() => void reportNodes(mokv), reportMs);
 const ofEtcd = clients.filter(({ name }) => name !== 'mokv');
 const [onMokv, onEtcd] = await Promise.all([
-  noticedOn('mokv', mokv, clients),
-  noticedOn('etcd', etcd, ofEtcd),
+  collectProblems('mokv', mokv, clients),
+  collectProblems('etcd', etcd, ofEtcd),
 ]);
 clearInterval(reports);
 await reportNodes(mokv);
@@ -71,7 +71,7 @@ if (differences.length > 0) process.exitCode = 1;
 else if (skipped.length > 0) process.exitCode = 2;
 
 /** Runs the soak and returns the problems seen, with numbers stripped so that clusters can be compared. */
-async function noticedOn(store: string, cluster: Cluster, clients: readonly Client[]) {
+async function collectProblems(store: string, cluster: Cluster, clients: readonly Client[]) {
   const notices = new Set<string>();
   await soak(cluster, clients, plan, {
     noticed(client, part, text) {

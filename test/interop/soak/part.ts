@@ -70,12 +70,12 @@ export class Part {
   }
 
   answerTo(request: Request, seconds = this.plan.timeoutSeconds): Promise<number> {
-    return this.#hear(request, 'answer', seconds, () => request.answer);
+    return this.#waitFor(request, 'answer', seconds, () => request.answer);
   }
 
   /** Asserts that the watch's next event has this revision. */
   async expectEvent(watch: Request, revision: number, seconds = this.plan.timeoutSeconds) {
-    const next = await this.#hear(watch, 'event', seconds, () => watch.events.shift());
+    const next = await this.#waitFor(watch, 'event', seconds, () => watch.events.shift());
     if (next === revision) return;
     const fault = next > revision ? 'a gap' : 'unexpected event';
     throw new Error(`${watch.command}: ${fault}: revision ${next} came instead of ${revision}`);
@@ -87,7 +87,7 @@ export class Part {
     throw new Error(`${request.command}: unexpected events at revisions ${request.events}`);
   }
 
-  async #hear(request: Request, what: string, seconds: number, take: () => number | undefined) {
+  async #waitFor(request: Request, what: string, seconds: number, take: () => number | undefined) {
     const hang = `${request.command}: no ${what} in ${seconds} s`;
     const timer = setTimeout(() => this.#failed.abort(hang), seconds * 1000);
     try {

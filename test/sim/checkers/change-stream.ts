@@ -1,6 +1,6 @@
 import { type api, mokv } from '../../../src/api/gen/messages.js';
 import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
-import { authorOf } from '../../../src/node/kv/stamp.ts';
+import { decodeAuthor } from '../../../src/node/kv/stamp.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import type { StateHistory } from './state-history.ts';
@@ -10,7 +10,7 @@ const { Kind } = mokv.v1.WatchResponse;
 const { Type } = mokv.v1.WatchEvent;
 
 /** A watch's filter and options. */
-export interface Wanted {
+export interface WatchFilter {
   /** Whether the key is in the watched range and readable by the user. */
   has(key: string): boolean;
   readonly keysOnly: boolean;
@@ -24,7 +24,7 @@ export interface Wanted {
 export class ChangeStream {
   readonly #name: string;
   readonly #log: StateHistory;
-  readonly #wanted: Wanted;
+  readonly #wanted: WatchFilter;
   /** All changes up to this revision have been sent. */
   #revision: number;
   /** The remaining expected events from `#readRevision`, in reverse order. */
@@ -33,7 +33,7 @@ export class ChangeStream {
   readonly #initial: mokv.v1.IWatchEvent[] = [];
 
   /** The watch begins after `revision`. */
-  constructor(name: string, log: StateHistory, wanted: Wanted, revision: number) {
+  constructor(name: string, log: StateHistory, wanted: WatchFilter, revision: number) {
     this.#name = name;
     this.#log = log;
     this.#wanted = wanted;
@@ -105,7 +105,7 @@ export class ChangeStream {
         this.#isSame(previous, this.#wanted.previous ? due?.previous : undefined) &&
         expired === due?.expired &&
         JSON.stringify({ ...item?.author }) ===
-          JSON.stringify(due?.stamp ? authorOf(due.stamp) : {}),
+          JSON.stringify(due?.stamp ? decodeAuthor(due.stamp) : {}),
       () => `${got()}, but the event differs from the log`,
     );
   }

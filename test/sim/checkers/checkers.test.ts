@@ -10,11 +10,11 @@ import type { AppendEntries, RaftMessage } from '../../../src/node/raft/messages
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { Commits } from './commits.ts';
 import { CommittedLog } from './committed-log.ts';
+import { DurabilityChecker } from './durability.ts';
 import { Elections } from './elections.ts';
 import { LogMatching } from './log-matching.ts';
 import { LogView } from './log-view.ts';
 import { ProcessView } from './process-view.ts';
-import { Promises } from './promises.ts';
 
 function entry(
   index: number,
@@ -103,24 +103,24 @@ describe('Promises (I8)', () => {
   it('detects a vote sent before the term and vote are durable', () => {
     const message: RaftMessage = { ...envelope, type: 'requestVoteResponse', granted: true };
     const disk = new LogView();
-    const promises = new Promises('n1');
-    expect(() => promises.leaves(message, disk)).toThrow(/I8: n1 sent .* with term 0 on disk/);
+    const promises = new DurabilityChecker('n1');
+    expect(() => promises.checkSent(message, disk)).toThrow(/I8: n1 sent .* with term 0 on disk/);
     disk.apply({ hardState: { ...nobody, term: 2 }, entries: [] });
-    expect(() => promises.leaves(message, disk)).toThrow(
+    expect(() => promises.checkSent(message, disk)).toThrow(
       /I8: n1 sent .* before persisting its vote/,
     );
     disk.apply({ hardState: { term: 2, votedFor: 'n2', votedForAddress: '' }, entries: [] });
-    expect(() => promises.leaves(message, disk)).not.toThrow();
+    expect(() => promises.checkSent(message, disk)).not.toThrow();
   });
 
   it('detects a candidate that advertises entries that are not durable', () => {
     const log = { lastLogIndex: 2, lastLogTerm: 1, leadershipTransfer: false };
     const message: RaftMessage = { ...envelope, ...log, type: 'requestVote' };
-    const promises = new Promises('n1');
-    expect(() => promises.leaves(message, logOf(1))).toThrow(
+    const promises = new DurabilityChecker('n1');
+    expect(() => promises.checkSent(message, logOf(1))).toThrow(
       /before persisting its last log entry/,
     );
-    expect(() => promises.leaves(message, logOf(1, 1))).not.toThrow();
+    expect(() => promises.checkSent(message, logOf(1, 1))).not.toThrow();
   });
 
   it('detects an acknowledged entry that is not durable', () => {
@@ -142,12 +142,12 @@ describe('Promises (I8)', () => {
     };
     const disk = logOf(1);
     disk.apply({ hardState: { ...nobody, term: 2 }, entries: [] });
-    const promises = new Promises('n1');
+    const promises = new DurabilityChecker('n1');
     promises.received(request);
-    expect(() => promises.leaves(answer, disk)).toThrow(/before persisting entry 2 of term 2/);
+    expect(() => promises.checkSent(answer, disk)).toThrow(/before persisting entry 2 of term 2/);
     promises.received(request);
     disk.apply({ entries: [entry(2, 2)] });
-    expect(() => promises.leaves(answer, disk)).not.toThrow();
+    expect(() => promises.checkSent(answer, disk)).not.toThrow();
   });
 });
 

@@ -109,7 +109,7 @@ export class CommittedLog {
       'I18',
       () => `${node}'s store at index ${view.appliedIndex} differs from the replayed log`,
     );
-    checkPast(() => this.#past.checkTrue(view));
+    checkPast(() => this.#past.checkRetainedVersions(view));
   }
 
   compareSnapshot(node: string, meta: SnapshotMeta, view: StoreView): void {
@@ -136,7 +136,7 @@ export class CommittedLog {
     this.#backupIndex = index + backupEntries;
     checkPast(() => {
       this.#past.checkComplete(this.#store.view());
-      this.#past.checkTrue(checkBackup(view));
+      this.#past.checkRetainedVersions(checkBackup(view));
     });
   }
 
@@ -174,7 +174,7 @@ export class CommittedLog {
       for (const event of events) {
         const { key, item, previous } = event;
         content += digestOf(key, item) - digestOf(key, previous);
-        if (event.expired) checkEnd(event, timeMs);
+        if (event.expired) checkExpiry(event, timeMs);
         if (key.startsWith(unrecordedPrefix)) continue;
         const flag = item === undefined || previous === undefined;
         this.mutations.push({ key, value: item && stringOf(item.value), revision, flag });
@@ -201,7 +201,7 @@ function checkTimestamp({ timeMs, aheadMs = 0 }: BatchTimes, store: Store): void
 }
 
 /** Checks that a key did not expire early by the state machine's clock. Leased keys have no expiry of their own. */
-function checkEnd({ key, previous }: KeyEvent, timeMs: number): void {
+function checkExpiry({ key, previous }: KeyEvent, timeMs: number): void {
   const isOver = previous !== undefined && previous.expiresAtMs <= timeMs;
   check(isOver, 'I5', () => `${key} expired ${(previous?.expiresAtMs ?? 0) - timeMs} ms too early`);
 }

@@ -7,19 +7,19 @@ import type { ProcessView } from './process-view.ts';
 import { check } from './violation.ts';
 
 const limits = {
-  looksPerTimeout: 4,
+  pollsPerTimeout: 4,
   /** Allowed lag in election timeouts: one for a deposed leader to notice, three for lag, and one for margin. */
   lagTimeouts: 5,
   /** The interval at which a node checks its watches. */
-  watchLookMs: 500,
+  watchCheckMs: 500,
   /** A slow disk extends the bound by this many writes, capped at `writesTimeoutsMax` election timeouts. */
   writes: 3,
   writesTimeoutsMax: 15,
   /** The lowest clock rate that a fault can set. */
   clockRateMin: 0.5,
-  /** Election timeouts until a healed cluster is considered stable. `wellTimeouts` is the same for a node. */
+  /** Election timeouts until a healed cluster is considered stable. `healthyTimeouts` is the same for a node. */
   calmTimeouts: 10,
-  wellTimeouts: 5,
+  healthyTimeouts: 5,
 } as const;
 
 /** The observer's view of the cluster. */
@@ -33,7 +33,7 @@ interface Cluster {
 interface Seen {
   /** When the node last received an outdated commit index, which it has no way to detect. */
   misledAtMs: number;
-  wellSinceMs: number;
+  healthySinceMs: number;
 }
 
 /**
@@ -51,7 +51,7 @@ export class Lags {
   readonly #paces: { readonly atMs: number; readonly writeMs: number }[] = [];
   #leader: RunningProcess | undefined;
   #calmFromMs = 0;
-  #doFaultsLast = false;
+  #hasPersistentFaults = false;
 
   constructor(cluster: Cluster, world: () => World) {
     this.#cluster = cluster;
@@ -59,25 +59,25 @@ export class Lags {
   }
 
   start(): void {
-    this.#world().scheduler.after(this.#timeouts(1 / limits.looksPerTimeout), () => {
-      this.#look();
+    this.#world().scheduler.after(this.#timeouts(1 / limits.pollsPerTimeout), () => {
+      this.#poll();
       this.start();
     });
   }
 
-  faultStruck(doesLast: boolean): void {
+  faultStruck(isPersistent: boolean): void {
     this.#calmFromMs = Number.POSITIVE_INFINITY;
-    this.#doFaultsLast = doesLast;
+    this.#hasPersistentFaults = isPersistent;
   }
 
   healed(): void {
     this.#calmFromMs = this.#now + this.#timeouts(limits.calmTimeouts);
-    this.#doFaultsLast = false;
+    this.#hasPersistentFaults = false;
   }
 
   /** Records when a delayed message misleads a node. Only transient faults deliver such messages. */
   stepped(process: RunningProcess, message: RaftMessage): void {
-    if (this.#doFaultsLast) return;
+    if (this.#hasPersistentFaults) return;
     const isConfirmed = !isRequest(message) && this.#cluster.viewOf(process).leaderTerm > 0;
     const told = message.type === 'appendEntries' ? message.commitBound : undefined;
     const index = isConfirmed ? process.raft.commitIndex : told;
@@ -85,7 +85,12 @@ export class Lags {
   }
 
   /** Checks I29 for a client that has been missing `revision` since `sinceMs`. `what` describes the symptom. */
-  lacks(process: RunningProcess, revision: number, sinceMs: number, what: () => string): void {
+  checkMissingRevision(
+    process: RunningProcess,
+    revision: number,
+    sinceMs: number,
+    what: () => string,
+  ): void {
     const committedMs = this.#revisionTimes[revision];
     if (committedMs === undefined) return;
     const { misledAtMs } = this.#seenOf(process);
@@ -93,7 +98,7 @@ export class Lags {
     const overMs =
       this.#now -
       startMs -
-      this.#onSlowClock(this.#timeouts(limits.lagTimeouts) + limits.watchLookMs);
+      this.#onSlowClock(this.#timeouts(limits.lagTimeouts) + limits.watchCheckMs);
     check(
       overMs <= 0 || overMs <= this.#diskMsFrom(startMs),
       'I29',
@@ -102,25 +107,26 @@ export class Lags {
   }
 
   /** Checks I30 when the process closes or rejects a watch, or reports that it is behind. */
-  disturbs(process: RunningProcess, what: () => string): void {
-    const wellFromMs = this.#seenOf(process).wellSinceMs + this.#timeouts(limits.wellTimeouts);
+  checkWatchDisruption(process: RunningProcess, what: () => string): void {
+    const healthyFromMs =
+      this.#seenOf(process).healthySinceMs + this.#timeouts(limits.healthyTimeouts);
     check(
-      this.#now < Math.max(this.#calmFromMs, wellFromMs) || !this.#isWell(process),
+      this.#now < Math.max(this.#calmFromMs, healthyFromMs) || !this.#isHealthy(process),
       'I30',
       () => `${what()}, although the cluster is stable and the node is up to date`,
     );
   }
 
-  #look(): void {
+  #poll(): void {
     const now = this.#now;
     const { lastIndex, history } = this.#cluster.committedLog;
     while (this.#indexTimes.length <= lastIndex) this.#indexTimes.push(now);
     while (this.#revisionTimes.length <= history.revision) this.#revisionTimes.push(now);
     const processes = this.#world().machines.flatMap(({ process }) => process ?? []);
     for (const process of processes) {
-      if (!this.#isWell(process)) this.#seenOf(process).wellSinceMs = now;
+      if (!this.#isHealthy(process)) this.#seenOf(process).healthySinceMs = now;
     }
-    const disks = (this.#doFaultsLast && this.#fastestMajority(processes)) || processes;
+    const disks = (this.#hasPersistentFaults && this.#fastestMajority(processes)) || processes;
     this.#paces.push({ atMs: now, writeMs: Math.max(0, ...disks.map(({ disk }) => disk.writeMs)) });
     this.#leader = this.#cluster.leaderOf();
   }
@@ -157,7 +163,7 @@ export class Lags {
   }
 
   /** Whether the node is a member less than an election timeout behind, with no leader change since the last poll. */
-  #isWell(process: RunningProcess): boolean {
+  #isHealthy(process: RunningProcess): boolean {
     const { machine, replica } = process;
     const leader = this.#cluster.leaderOf();
     if (leader === undefined || leader !== this.#leader) return false;
@@ -175,13 +181,14 @@ export class Lags {
   }
 
   #seenOf(process: RunningProcess): Seen {
-    const seen = this.#seen.get(process) ?? { misledAtMs: 0, wellSinceMs: this.#now };
+    const seen = this.#seen.get(process) ?? { misledAtMs: 0, healthySinceMs: this.#now };
     this.#seen.set(process, seen);
     return seen;
   }
 
   #onSlowClock(ms: number): number {
-    const mayBeSlow = !this.#doFaultsLast && this.#world().profile.intensity.has('clockRate');
+    const mayBeSlow =
+      !this.#hasPersistentFaults && this.#world().profile.intensity.has('clockRate');
     return mayBeSlow ? ms / limits.clockRateMin : ms;
   }
 

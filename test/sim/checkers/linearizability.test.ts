@@ -10,7 +10,7 @@ import { zoneProblem } from './zones.ts';
 type Row = readonly [string, string, number, number?];
 
 /** Item fields for a key with no TTL or lease. */
-const unending = { expiresAtMs: 0, leaseId: 0 };
+const noExpiry = { expiresAtMs: 0, leaseId: 0 };
 
 function historyOf(rows: readonly Row[]): readonly Operation[] {
   return rows.map(([call, answer, invoked, returned = Number.POSITIVE_INFINITY], id) => ({
@@ -42,7 +42,7 @@ function answerOf(call: string, text: string): Answer {
     createRevision: 1,
     modRevision: 1,
     version: 1,
-    ...unending,
+    ...noExpiry,
   };
   return { type: 'get', item };
 }
@@ -186,7 +186,7 @@ describe('conditional sets', () => {
     createRevision: 1,
     modRevision: 1,
     version: 1,
-    ...unending,
+    ...noExpiry,
   };
   const failed: Answer = { type: 'conditionFailed', revision: 1, current };
   const written: Answer = { type: 'set', revision: 2, created: false };
@@ -243,7 +243,7 @@ function randomHistory(dice: Dice, types: readonly PlainType[]): Operation[] {
           createRevision: 1,
           modRevision: 1,
           version: 1,
-          ...unending,
+          ...noExpiry,
         };
     const answers: Record<PlainType, Answer> = {
       set: { type: 'set', revision: 0, created: dice.chance(0.5) },

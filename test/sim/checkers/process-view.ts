@@ -1,14 +1,14 @@
 import type { Entry } from '../../../src/node/raft/entry.ts';
 import type { RoleName } from '../../../src/node/raft/output.ts';
 import type { HardState } from '../../../src/node/raft/persistence.ts';
+import { DurabilityChecker } from './durability.ts';
 import type { LogView } from './log-view.ts';
-import { Promises } from './promises.ts';
 import { check } from './violation.ts';
 
 /** Tracks a process since startup. I5: entries are applied once, in order. I6: term and commit index never regress. */
 export class ProcessView {
   readonly node: string;
-  readonly promises: Promises;
+  readonly promises: DurabilityChecker;
   /** Everything that was passed to the disk, durable or not. */
   readonly issued: LogView;
   /** The term in which this process is leader, or 0 if it is not the leader. */
@@ -30,7 +30,7 @@ export class ProcessView {
   constructor(node: string, issued: LogView) {
     this.node = node;
     this.issued = issued;
-    this.promises = new Promises(node);
+    this.promises = new DurabilityChecker(node);
   }
 
   get appliedIndex(): number {

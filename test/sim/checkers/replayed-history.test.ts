@@ -17,7 +17,7 @@ const get: Call = { type: 'get', key: 'k' };
 const absent: Answer = { type: 'get', item: undefined };
 
 /** Item fields for a key with no TTL or lease. */
-const unending = { expiresAtMs: 0, leaseId: 0 };
+const noExpiry = { expiresAtMs: 0, leaseId: 0 };
 
 function found(value: string, modRevision: number): Answer & { type: 'get' } {
   const item = {
@@ -25,7 +25,7 @@ function found(value: string, modRevision: number): Answer & { type: 'get' } {
     createRevision: 1,
     modRevision,
     version: 1,
-    ...unending,
+    ...noExpiry,
   };
   return { type: 'get', item };
 }

@@ -101,7 +101,7 @@ class ReplayedLog {
       const isSame = mutation?.revision === answer.revision && mutation.flag === answer.created;
       check(isSame, 'I5', () => `response differs from the log: ${describeOperation(operation)}`);
     }
-    if (place !== undefined) requireBehind(operation, place, floor);
+    if (place !== undefined) requireAfter(operation, place, floor);
     return place;
   }
 
@@ -147,7 +147,7 @@ class ReplayedLog {
     const place = this.#deletes.get(answer.revision);
     const isDelete = place !== undefined && this.#mutations[place - 1]?.key === call.key;
     check(isDelete, 'I13', () => `acknowledged but lost: ${describeOperation(operation)}`);
-    if (place !== undefined) requireBehind(operation, place, floor);
+    if (place !== undefined) requireAfter(operation, place, floor);
     return place;
   }
 
@@ -177,10 +177,10 @@ class ReplayedLog {
   #earliestAbsence(operation: Operation, key: string, floor: number): number {
     const places = this.#placesOfKey.get(key) ?? [];
     let position = lastAtOrBefore(places, floor);
-    if (this.#isAbsentBehind(places[position])) return floor;
+    if (this.#isAbsentAfter(places[position])) return floor;
     for (position += 1; position < places.length; position += 1) {
       const place = places[position];
-      if (place !== undefined && this.#isAbsentBehind(place)) return place;
+      if (place !== undefined && this.#isAbsentAfter(place)) return place;
     }
     check(
       false,
@@ -192,7 +192,7 @@ class ReplayedLog {
   }
 
   /** Whether the key is absent after the mutation at `place`. Undefined means that it has not been written yet. */
-  #isAbsentBehind(place: number | undefined): boolean {
+  #isAbsentAfter(place: number | undefined): boolean {
     return place === undefined || this.#mutations[place - 1]?.value === undefined;
   }
 
@@ -203,7 +203,7 @@ class ReplayedLog {
   }
 }
 
-function requireBehind(operation: Operation, place: number, floor: number): void {
+function requireAfter(operation: Operation, place: number, floor: number): void {
   check(
     place > floor,
     'I14',

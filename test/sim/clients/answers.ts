@@ -1,13 +1,13 @@
 import type { api } from '../../../src/api/gen/messages.js';
-import { consistencyOf } from '../../../src/node/server/mokv/command-of-request.ts';
-import { getResponseOf } from '../../../src/node/server/mokv/response-of-outcome.ts';
+import { toConsistency } from '../../../src/node/server/mokv/requests.ts';
+import { toGetResponse } from '../../../src/node/server/mokv/responses.ts';
 import { type ErrorCode, MokvError } from '../../../src/shared/errors.ts';
 import {
   type ByteString,
   byteStringOf,
   byteStringOfText,
 } from '../../../src/shared/keys/byte-string.ts';
-import { carefreeReader } from '../../support/server/call-memory.ts';
+import { unlimitedReader } from '../../support/server/call-memory.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Answer, ReadItem } from '../history.ts';
 import type { Marks } from '../marks.ts';
@@ -30,10 +30,10 @@ export function get(
   done: (error: Error | undefined, found?: api.IGetResponse) => void,
 ): void {
   process.call(
-    () => process.reads.get(keyOf(request.key ?? ''), consistencyOf(request), carefreeReader),
+    () => process.reads.get(keyOf(request.key ?? ''), toConsistency(request), unlimitedReader),
     (error, found) => {
       const isAbsent = error instanceof MokvError && error.code === 'NOT_FOUND';
-      done(isAbsent ? undefined : error, found && getResponseOf(request, found, process.node));
+      done(isAbsent ? undefined : error, found && toGetResponse(request, found, process.node));
     },
   );
 }

@@ -26,7 +26,7 @@ const limits = {
 } as const;
 
 /** Yields batches of commands, and receives the outcome of each batch's last command, if known. */
-type Story = Generator<readonly Command[], void, CommandOutcome | undefined>;
+type Script = Generator<readonly Command[], void, CommandOutcome | undefined>;
 
 /**
  * Fills the store until its tree has three levels, revokes or expires a large lease, then deletes most keys. Between
@@ -42,20 +42,20 @@ export class BulkClient {
   constructor(options: ClientOptions) {
     this.#options = options;
     this.#treeMarks = new TreeMarks(options.world.marks);
-    this.#after(options.dice.between(0, 2000), () => this.#goOn(this.#story(), undefined));
+    this.#after(options.dice.between(0, 2000), () => this.#advance(this.#script(), undefined));
   }
 
   stop(): void {
     this.#isStopped = true;
   }
 
-  *#story(): Story {
+  *#script(): Script {
     const { dice } = this.#options;
     // Any odd stride visits every key. A stride of 1 exercises splits at the end of a tree node.
     const stride = dice.chance(0.3) ? 1 : 2 * dice.integer(1, limits.keys / 2) + 1;
     const numbers = Array.from({ length: limits.keys }, (_, at) => (at * stride) % limits.keys);
-    const lasting = numbers.filter((number) => number % 5 < 2);
-    for (const part of partsOf(lasting, 1024)) yield this.#sets(part);
+    const unleased = numbers.filter((number) => number % 5 < 2);
+    for (const part of partsOf(unleased, 1024)) yield this.#sets(part);
     const granted = yield [{ type: 'grantLease', ttlMs: limits.ttlMs, owner: keyOf('bulk') }];
     if (granted?.type === 'lease') {
       // Interleave leased keys with the others, so that dropping the lease removes only part of each leaf.
@@ -87,10 +87,10 @@ export class BulkClient {
     );
   }
 
-  #goOn(story: Story, outcome: CommandOutcome | undefined): void {
-    const step = story.next(outcome);
-    if (step.done) this.#after(limits.restMs, () => this.#goOn(this.#story(), undefined));
-    else this.#send(step.value, limits.attemptsMax, (next) => this.#goOn(story, next));
+  #advance(script: Script, outcome: CommandOutcome | undefined): void {
+    const step = script.next(outcome);
+    if (step.done) this.#after(limits.restMs, () => this.#advance(this.#script(), undefined));
+    else this.#send(step.value, limits.attemptsMax, (next) => this.#advance(script, next));
   }
 
   /** Sends the commands with retries. Applying them twice is harmless. */
@@ -108,7 +108,7 @@ export class BulkClient {
       this.#list();
       this.#after(dice.exponential(limits.thinkMeanMs), () => {
         if (process?.isAlive && process.replica.hasStore)
-          this.#treeMarks.look(process.replica.store);
+          this.#treeMarks.sample(process.replica.store);
         if (outcome !== undefined || attempts === 1) then(outcome);
         else this.#send(commands, attempts - 1, then);
       });
@@ -124,7 +124,7 @@ export class BulkClient {
             this.#acknowledgedRevision = Math.max(this.#acknowledgedRevision, outcome.revision);
           }
           if (command !== commands.at(-1)) return;
-          if (process.replica.hasStore) this.#treeMarks.look(process.replica.store);
+          if (process.replica.hasStore) this.#treeMarks.sample(process.replica.store);
           settle(outcome);
         });
       }

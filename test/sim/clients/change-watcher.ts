@@ -68,7 +68,7 @@ export class ChangeWatcher {
   start(): void {
     const { world, dice, servers } = this.#options;
     world.scheduler.after(dice.exponential(limits.noticeMs), () => {
-      if (this.#watch?.process.isAlive && !dice.chance(limits.leaveChance)) this.#watch.look();
+      if (this.#watch?.process.isAlive && !dice.chance(limits.leaveChance)) this.#watch.poll();
       else {
         this.#watch?.cancel();
         const { process } = dice.pick(servers());

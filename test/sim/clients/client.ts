@@ -1,6 +1,6 @@
 import type { CommandOutcome } from '../../../src/node/kv/commands/command.ts';
+import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import { Violation } from '../checkers/violation.ts';
-import type { Watch } from '../checkers/watch.ts';
 import type { Dice } from '../dice.ts';
 import type { Answer, Call, History, Operation } from '../history.ts';
 import type { RunningProcess, SimMachine, World } from '../world.ts';
@@ -11,7 +11,7 @@ export interface ClientOptions {
   readonly dice: Dice;
   readonly history: History;
   readonly world: World;
-  readonly watch: Watch;
+  readonly watch: ClusterObserver;
   /** The servers that a client may use. */
   servers(): readonly SimMachine[];
   onAnswer(operation: Operation, answer: Answer): void;

@@ -13,7 +13,7 @@ const limits = {
 
 /** Keys that only retrying clients use, for conditional sets and for sets that expire. */
 const comparedKeys = ['c0', 'c1'] as const;
-const endingKeys = ['t0', 't1', 't2'] as const;
+const expiringKeys = ['t0', 't1', 't2'] as const;
 
 const nothing: Expected = { revision: 0, value: undefined };
 
@@ -43,8 +43,13 @@ export class RetriedWrites {
     if (dice.chance(0.4)) return this.#compareAndSet(dice.pick(comparedKeys), value);
     const bytes = Buffer.from(value, 'latin1');
     if (this.#profile.sessions.expiring && dice.chance(0.4)) {
-      const key = dice.pick(endingKeys);
-      const command = { type: 'set', key: keyOf(key), value: bytes, ...this.#nextEnd() } as const;
+      const key = dice.pick(expiringKeys);
+      const command = {
+        type: 'set',
+        key: keyOf(key),
+        value: bytes,
+        ...this.#nextExpiry(),
+      } as const;
       return { command, call: { type: 'set', key, value, ends: true } };
     }
     const number = dice.integer(0, this.#profile.workload.keys - 1);
@@ -85,7 +90,7 @@ export class RetriedWrites {
     return { command, call: { type: 'compareAndSet', key, value, expected } };
   }
 
-  #nextEnd(): { readonly leaseId: number } | { readonly ttlMs: number } {
+  #nextExpiry(): { readonly leaseId: number } | { readonly ttlMs: number } {
     const leaseId = this.#dice.chance(0.3) ? this.#leaseId : undefined;
     if (leaseId !== undefined) return { leaseId };
     return { ttlMs: Math.round(this.#dice.magnitude(20, limits.ttlMsMax)) };

@@ -5,7 +5,7 @@ import { keysService } from '../../../src/api/services.ts';
 import { compilePolicy } from '../../../src/node/server/access/policy.ts';
 import { ResponseStream } from '../../../src/node/server/grpc/response-stream.ts';
 import { WatchCall } from '../../../src/node/server/mokv/watch-rpc.ts';
-import { ReadRight } from '../../../src/node/server/store/key-rights.ts';
+import { ReadPermission } from '../../../src/node/server/store/key-permissions.ts';
 import { namedRange } from '../../../src/node/server/store/key-uses.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
@@ -63,7 +63,7 @@ export class ServedWatch {
   /** The node's revision and snapshot index when the watch was created. */
   #created: { readonly revision: number; readonly snapshotIndex: number } | undefined;
   /** The node's revision at an earlier poll. */
-  #had: { readonly revision: number; readonly atMs: number } | undefined;
+  #lastPoll: { readonly revision: number; readonly atMs: number } | undefined;
   #roomSinceMs: number;
   #isOver = false;
   #wasBehind = false;
@@ -79,7 +79,7 @@ export class ServedWatch {
     this.#roomSinceMs = world.scheduler.now;
     if (request.fromRevision > 0) this.#changes = this.#changesAfter(request.fromRevision - 1);
     this.#connection = new Connection(caller.unreadMax, (bytes, read) => this.#sent(bytes, read));
-    const right = new ReadRight({ policy }, user, namedRange(request.range), 'leaveOut');
+    const right = new ReadPermission({ policy }, user, namedRange(request.range), 'omit');
     this.#call = new WatchCall(process, right, request, this.#connection.stream);
     process.run(() => {
       process.call(
@@ -94,13 +94,13 @@ export class ServedWatch {
   }
 
   /** I29: unless its reader applies backpressure, a watch either receives every change or is closed. */
-  look(): void {
+  poll(): void {
     const { process } = this;
     if (this.#isOver || process.isPaused || !this.#connection.stream.isReady) return;
     if (this.#created) this.#notePassed();
     const due = this.#changes?.dueRevision;
     if (due === undefined) return;
-    this.#options.watch.lags.lacks(
+    this.#options.watch.lags.checkMissingRevision(
       process,
       due,
       this.#roomSinceMs,
@@ -112,12 +112,12 @@ export class ServedWatch {
   #notePassed(): void {
     const { now } = this.#options.world.scheduler;
     const { node, awakeSinceMs } = this.process;
-    const had = this.#had;
-    if (had !== undefined && now - had.atMs < limits.turnsMs) return;
-    if (had !== undefined && had.atMs > Math.max(this.#roomSinceMs, awakeSinceMs)) {
-      this.#changes?.passed(had.revision);
+    const lastPoll = this.#lastPoll;
+    if (lastPoll !== undefined && now - lastPoll.atMs < limits.turnsMs) return;
+    if (lastPoll !== undefined && lastPoll.atMs > Math.max(this.#roomSinceMs, awakeSinceMs)) {
+      this.#changes?.passed(lastPoll.revision);
     }
-    this.#had = { revision: node.revision, atMs: now };
+    this.#lastPoll = { revision: node.revision, atMs: now };
   }
 
   #changesAfter(revision: number): ChangeStream {
@@ -142,7 +142,7 @@ export class ServedWatch {
     ]);
     if (kind === Kind.CREATED) this.#begin(response);
     this.#changes?.sent(response);
-    if (kind === Kind.CREATED || kind === Kind.PROGRESS) this.#checkCurrency(response);
+    if (kind === Kind.CREATED || kind === Kind.PROGRESS) this.#checkFreshness(response);
     if (kind === Kind.CHANGES) this.#markChanges(response);
     if (kind === Kind.INITIAL && events.length > 0) world.marks.hit('watchedInitialKeys');
     if (written.has(bytes)) world.marks.hit('watchesSharedResponse');
@@ -173,13 +173,13 @@ export class ServedWatch {
   }
 
   /** Clients treat CREATED or PROGRESS without `behind` as proof that the node is up to date, so verify that. */
-  #checkCurrency({ kind, behind }: mokv.v1.WatchResponse): void {
+  #checkFreshness({ kind, behind }: mokv.v1.WatchResponse): void {
     const { process } = this;
     const { lags } = this.#options.watch;
     const what = (): string =>
       `${this.#name} received ${Kind[kind]}${behind ? ' with behind=true' : ''}`;
-    if (!behind) lags.lacks(process, process.node.revision + 1, 0, what);
-    else if (!this.#wasBehind) lags.disturbs(process, what);
+    if (!behind) lags.checkMissingRevision(process, process.node.revision + 1, 0, what);
+    else if (!this.#wasBehind) lags.checkWatchDisruption(process, what);
     this.#wasBehind ||= behind;
   }
 
@@ -221,7 +221,10 @@ export class ServedWatch {
       this.#changes?.compacted(watch.committedLog.forgottenRevision(appliedIndex, snapshotIndex));
       world.marks.hit(this.#created ? 'watchEndedAsCompacted' : 'watchRefusedAsCompacted');
     } else if (!this.#wasBehind) {
-      watch.lags.disturbs(process, () => `${this.#name} failed with "${error.message}"`);
+      watch.lags.checkWatchDisruption(
+        process,
+        () => `${this.#name} failed with "${error.message}"`,
+      );
     }
     if (error.metadata.reason === 'behind')
       world.marks.hit(this.#created ? 'watchEndedAsBehind' : 'watchRefusedAsBehind');

@@ -23,7 +23,7 @@ export class TreeMarks {
     this.#marks = marks;
   }
 
-  look(store: Store): void {
+  sample(store: Store): void {
     const before = this.#shapes.get(store);
     const now = shapeOf(store);
     this.#shapes.set(store, now);

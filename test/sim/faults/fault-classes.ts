@@ -216,7 +216,7 @@ export type FaultClassName = keyof typeof faultClasses;
 export const faultClassNames = Object.keys(faultClasses) as readonly FaultClassName[];
 
 /** Generates a fault for a liveness trial. It persists until the cluster is healed. */
-export function lastingFault(dice: Dice): Fault {
+export function persistentFault(dice: Dice): Fault {
   const forMs = Number.MAX_SAFE_INTEGER;
   if (dice.chance(0.15)) return { type: 'crash', victim: leaderOrFollower(dice), downMs: forMs };
   if (dice.chance(0.25)) return { ...cut(dice.pick(shapes), dice), forMs };

@@ -104,7 +104,7 @@ export type Fault =
       readonly forMs: number;
     }
   | ({ readonly type: 'diskError'; readonly victim: Victim } & DiskFailure)
-  | ({ readonly type: 'rot'; readonly victim: Victim } & Damage)
+  | ({ readonly type: 'rot'; readonly victim: Victim } & Corruption)
   /** The node replaces its log files while running. */
   | { readonly type: 'renewLog'; readonly victim: Victim }
   | { readonly type: 'loseDisk'; readonly victim: Victim }
@@ -148,7 +148,7 @@ export interface DiskFailure {
   readonly of: 'log' | 'snapshot';
 }
 
-export interface Damage {
+export interface Corruption {
   readonly what: 'segment' | 'database' | 'snapshot' | 'highWaterMark';
   /** Whether to flip a bit, truncate the file or delete it. */
   readonly how: 'flip' | 'cut' | 'remove';

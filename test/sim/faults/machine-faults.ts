@@ -1,5 +1,5 @@
-import type { Watch } from '../checkers/watch.ts';
-import { damageFile } from '../machine/data-directory.ts';
+import type { ClusterObserver } from '../checkers/cluster-observer.ts';
+import { corruptFile } from '../machine/data-directory.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { World } from '../world.ts';
 import type { Fault } from './fault.ts';
@@ -15,14 +15,14 @@ export type MachineFault = Exclude<
 export interface MachineFaultContext {
   readonly machine: Machine;
   readonly world: World;
-  readonly watch: Watch;
+  readonly watch: ClusterObserver;
   readonly operator: Operator;
   readonly outsiders: Outsiders;
   /** Whether the cluster has been healed, in which case repeating faults must stop. */
   isOver(): boolean;
 }
 
-export function strikeMachine(fault: MachineFault, context: MachineFaultContext): void {
+export function injectMachineFault(fault: MachineFault, context: MachineFaultContext): void {
   const { machine, world } = context;
   const { now } = world.scheduler;
   switch (fault.type) {
@@ -71,7 +71,7 @@ export function strikeMachine(fault: MachineFault, context: MachineFaultContext)
       if (context.operator.mayDamage(machine)) context.outsiders.foundAgain(machine, fault.forMs);
       break;
     default:
-      strikeDisk(fault, context);
+      injectDiskFault(fault, context);
   }
 }
 
@@ -82,7 +82,7 @@ type DiskFault = Extract<
   }
 >;
 
-function strikeDisk(fault: DiskFault, context: MachineFaultContext): void {
+function injectDiskFault(fault: DiskFault, context: MachineFaultContext): void {
   const { machine, world } = context;
   const { faults } = machine;
   const { now } = world.scheduler;
@@ -118,8 +118,8 @@ function rot(fault: Fault & { type: 'rot' }, { machine, operator }: MachineFault
   machine.openStopped(
     async () => {},
     () => {
-      machine.isRotten = true;
-      damageFile(machine.root, fault);
+      machine.isCorrupted = true;
+      corruptFile(machine.root, fault);
       machine.start();
     },
   );

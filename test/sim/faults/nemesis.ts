@@ -1,19 +1,19 @@
-import type { Watch } from '../checkers/watch.ts';
+import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import type { Client } from '../clients/client.ts';
 import type { Machine } from '../machine/machine.ts';
 import { packetBytesMax, type Way } from '../network/links.ts';
 import type { Network } from '../network/network.ts';
-import { blockedWays } from '../network/partitions.ts';
+import { blockedLinks } from '../network/partitions.ts';
 import type { World } from '../world.ts';
 import { type Fault, goodNetwork, type PartitionShape, type Victim } from './fault.ts';
-import { type MachineFault, strikeMachine } from './machine-faults.ts';
+import { injectMachineFault, type MachineFault } from './machine-faults.ts';
 import type { Operator } from './operator.ts';
 import type { Outsiders } from './outsiders.ts';
 
 export interface NemesisOptions {
   readonly world: World;
   readonly network: Network;
-  readonly watch: Watch;
+  readonly watch: ClusterObserver;
   readonly operator: Operator;
   readonly clients: readonly Client[];
   readonly machines: readonly Machine[];
@@ -35,7 +35,7 @@ export class Nemesis {
     this.#options.outsiders.stop();
   }
 
-  strike(fault: Fault): void {
+  inject(fault: Fault): void {
     const { network, operator, clients } = this.#options;
     switch (fault.type) {
       case 'partition':
@@ -70,7 +70,7 @@ export class Nemesis {
         clients[Math.floor(fault.place * clients.length)]?.burst(fault.writes);
         break;
       default:
-        this.#strikeVictim(fault);
+        this.#injectOnVictim(fault);
     }
   }
 
@@ -99,7 +99,7 @@ export class Nemesis {
     const { network, machines, watch } = this.#options;
     const leader = watch.leaderOf()?.machine.number;
     const numbers = machines.map(({ number }) => number);
-    return network.links.block(blockedWays(shape, { machines: numbers, leader, place }));
+    return network.links.block(blockedLinks(shape, { machines: numbers, leader, place }));
   }
 
   #flap(fault: Fault & { type: 'flapping' }, leftMs: number): void {
@@ -118,7 +118,7 @@ export class Nemesis {
         if (this.#isOver) return;
         const place = position / numbers.length;
         const options = { machines: numbers, leader: number, place };
-        const open = network.links.block(blockedWays('isolateLeader', options));
+        const open = network.links.block(blockedLinks('isolateLeader', options));
         this.#later(step * (numbers.length + ((number * 3) % numbers.length)), open);
       });
     });
@@ -199,13 +199,13 @@ export class Nemesis {
     });
   }
 
-  #strikeVictim(fault: MachineFault): void {
+  #injectOnVictim(fault: MachineFault): void {
     const isOver = (): boolean => this.#isOver;
     this.#on(fault.victim, (victim) => {
       const hit = [victim, ...this.#up().filter((machine) => machine !== victim)];
       const counts = { one: 1, some: Math.ceil(hit.length / 2), all: hit.length };
       for (const machine of hit.slice(0, 'spread' in fault ? counts[fault.spread] : 1)) {
-        strikeMachine(fault, { ...this.#options, machine, isOver });
+        injectMachineFault(fault, { ...this.#options, machine, isOver });
       }
     });
   }

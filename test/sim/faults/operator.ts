@@ -1,7 +1,7 @@
-import { movesTogether } from '../../../src/node/membership/reconcile-steps.ts';
+import { batchableMoves } from '../../../src/node/membership/reconcile-steps.ts';
 import type { Configuration, Server } from '../../../src/node/raft/membership/configuration.ts';
 import type { ServerChange } from '../../../src/node/raft/membership/membership.ts';
-import type { Watch } from '../checkers/watch.ts';
+import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import type { Dice } from '../dice.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { RunningProcess, World } from '../world.ts';
@@ -11,7 +11,7 @@ const limits = {
   pollMsMin: 50,
   pollMsMax: 400,
   /** A change is abandoned if it is not accepted within this time. */
-  patienceMs: 30_000,
+  changeTimeoutMs: 30_000,
   machinesMax: 24,
   /** The average time that a removed server continues to run. */
   switchOffMs: 4000,
@@ -30,7 +30,7 @@ interface Step {
 
 export interface OperatorOptions {
   readonly world: World;
-  readonly watch: Watch;
+  readonly watch: ClusterObserver;
   readonly dice: Dice;
   readonly machines: readonly Machine[];
   newMachine(): Machine;
@@ -154,7 +154,7 @@ export class Operator {
       if (suffrage !== 'voter' || machine?.isUp !== true || !machine.isBlank) continue;
       if (this.#isBusyWith(id) || !dice.chance(limits.readdChance)) continue;
       const type = dice.chance(0.5) ? 'demoteVoter' : 'removeServer';
-      const first = stepTo({ type, id }, world.scheduler.now + limits.patienceMs);
+      const first = stepTo({ type, id }, world.scheduler.now + limits.changeTimeoutMs);
       this.#tasks.push([first, ...this.#stepsToAdd(id, address)]);
       world.marks.hit('wipedServerReadded');
     }
@@ -174,7 +174,7 @@ export class Operator {
         world.knownAddresses.lastSeen(leader.machine.number, id) === machine?.address;
       if (machine?.isUp && isSeen && machine.address !== address) moves.set(id, machine.address);
     }
-    const addresses = movesTogether(moves, configuration);
+    const addresses = batchableMoves(moves, configuration);
     if (addresses.size === 0) return;
     leader.run(() => {
       const answer = leader.replica.changeConfiguration({ type: 'moveServers', addresses });
@@ -233,7 +233,7 @@ export class Operator {
   }
 
   #stepsToAdd(id: string, address: string): Step[] {
-    const givenUpAt = this.#options.world.scheduler.now + limits.patienceMs;
+    const givenUpAt = this.#options.world.scheduler.now + limits.changeTimeoutMs;
     const addition = stepTo({ type: 'addNonvoter', id, address }, givenUpAt);
     const promotion = stepTo({ type: 'addVoter', id, address }, givenUpAt);
     return [addition, { ...promotion, waitsForCatchUp: true }];
@@ -260,14 +260,14 @@ export class Operator {
   }
 
   #ask(change: ServerChange): void {
-    const givenUpAt = this.#options.world.scheduler.now + limits.patienceMs;
+    const givenUpAt = this.#options.world.scheduler.now + limits.changeTimeoutMs;
     this.#tasks.push([stepTo(change, givenUpAt)]);
   }
 
   /** Returns whether the step is finished. */
   #try({ change, waitsForCatchUp, givenUpAt }: Step): boolean {
     const { world } = this.#options;
-    if (world.scheduler.now > givenUpAt || this.#isInForce(change)) return true;
+    if (world.scheduler.now > givenUpAt || this.#isCommitted(change)) return true;
     const process = this.#leader();
     if (process === undefined) return false;
     const status = process.replica.status();
@@ -311,7 +311,7 @@ export class Operator {
     return healthy * 2 > voters.size;
   }
 
-  #isInForce(change: ServerChange): boolean {
+  #isCommitted(change: ServerChange): boolean {
     const server = this.#configuration().servers.find(({ id }) => id === change.id);
     switch (change.type) {
       case 'addNonvoter':

@@ -1,6 +1,6 @@
 import { encodeSnapshot } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
-import { wholeOf } from '../../../src/node/offline/offline-data.ts';
+import { replayLog } from '../../../src/node/offline/offline-data.ts';
 import { planRecovery, recoverable } from '../../../src/node/offline/recover-data.ts';
 import { entryTypes } from '../../../src/node/raft/entry.ts';
 import { serverOf } from '../../../src/node/raft/membership/configuration.ts';
@@ -40,7 +40,7 @@ export class Outsiders {
 
   /** Wipes the member, which is configured to bootstrap and so starts a new cluster before any peer reaches it. */
   foundAgain(member: Machine, forMs: number): void {
-    if (!member.makeRoom()) return;
+    if (!member.vacate()) return;
     const { id, address } = member;
     const { marks, scheduler } = this.#worldOf();
     const outsider = this.#start(
@@ -63,7 +63,7 @@ export class Outsiders {
 
   /** Starts a node on a copy of the member's disk while the member is still running. */
   copy(member: Machine, forMs: number): void {
-    this.#startBeside(member, 'copy', forMs);
+    this.#startClone(member, 'copy', forMs);
     this.#worldOf().marks.hit('diskCopied');
   }
 
@@ -71,11 +71,11 @@ export class Outsiders {
   recover(member: Machine, forMs: number): void {
     const { dice, marks, watch } = this.#worldOf();
     if (watch.diskOf(member).lastIndex === 0) return;
-    const outsider = this.#startBeside(member, 'recovered', forMs);
+    const outsider = this.#startClone(member, 'recovered', forMs);
     outsider.openStopped(
       async ({ storage, durable }) => {
         const store = await loadStore(storage, durable.snapshot);
-        const contents = { ...wholeOf(member.id, durable, store), servers: [] };
+        const contents = { ...replayLog(member.id, durable, store), servers: [] };
         const { snapshot, state } = planRecovery(
           recoverable(contents),
           outsider.address,
@@ -90,7 +90,7 @@ export class Outsiders {
   }
 
   /** Starts a clone under the member's name, so that some peers mistake it for the member. */
-  #startBeside({ id, root }: Machine, kind: 'copy' | 'recovered', forMs: number): Machine {
+  #startClone({ id, root }: Machine, kind: 'copy' | 'recovered', forMs: number): Machine {
     const { knownAddresses, scheduler } = this.#worldOf();
     const address = `10.1.0.${this.#count + 1}:8400`;
     knownAddresses.seen(id, address, true);
@@ -110,7 +110,7 @@ export class Outsiders {
     place: MachinePlace,
     { claimed, ended }: { claimed?: () => void; ended?: () => void },
   ): Machine {
-    const watch = new Bystander(kind, (event) => {
+    const watch = new OutsiderObserver(kind, (event) => {
       if (event.type === 'foreignCluster' && event.isClaimed) claimed?.();
     });
     const number = limits.firstNumber + this.#count;
@@ -140,7 +140,7 @@ export type Outsider = 'secondCluster' | 'copy' | 'recovered';
  * - A node on a copy of a member's disk never votes or campaigns, and acknowledges only already committed entries.
  * - A node recovered from such a copy accepts no requests at all.
  */
-class Bystander implements Observer {
+class OutsiderObserver implements Observer {
   readonly #kind: Outsider;
   readonly #onEvent: (event: RaftEvent) => void;
   /** IDs of requests for which a success response would count toward a commit or leadership quorum. */

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { type MarkName, markNames } from '../marks.ts';
-import { runApart } from '../run-apart.ts';
+import { runInSubprocess } from '../run-in-subprocess.ts';
 import { seedsFrom } from '../run-seeds.ts';
 
 const expectedMarks: MarkName[] = [
@@ -23,7 +23,10 @@ const expectedMarks: MarkName[] = [
 describe('the simulator', () => {
   it('finds no violations in additional seeds and reaches rare events', async () => {
     // Seed 39 covers the rare case of a watch that survives a snapshot install.
-    const { problems, seedsWithoutWrites, marks } = await runApart([...seedsFrom(6, 16), 39]);
+    const { problems, seedsWithoutWrites, marks } = await runInSubprocess([
+      ...seedsFrom(6, 16),
+      39,
+    ]);
     expect(problems).toEqual([]);
     expect(seedsWithoutWrites).toEqual([]);
     expect(marks.counts.size).toBeGreaterThanOrEqual(40);

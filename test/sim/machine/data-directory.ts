@@ -1,7 +1,7 @@
 import { nodeFileIn } from '../../../src/node/storage/node-file.ts';
 import { segmentNumberOf } from '../../../src/node/storage/segments.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
-import type { Damage } from '../faults/fault.ts';
+import type { Corruption } from '../faults/fault.ts';
 import { Directory, File } from '../system/files.ts';
 import { isDatabaseFile } from '../system/level.ts';
 
@@ -29,7 +29,7 @@ export function segmentNumbersOf(root: Directory): readonly number[] {
 }
 
 /** Corrupts a file of the given kind, if one exists. */
-export function damageFile(root: Directory, { what, how, isNewest, place }: Damage): void {
+export function corruptFile(root: Directory, { what, how, isNewest, place }: Corruption): void {
   const [path, isOfKind] = kinds[what];
   const directory = root.find(path);
   if (!(directory instanceof Directory)) return;
@@ -38,17 +38,17 @@ export function damageFile(root: Directory, { what, how, isNewest, place }: Dama
   const name = names[Math.floor(position)];
   const file = name === undefined ? undefined : directory.entries.get(name);
   if (name === undefined || !(file instanceof File)) return;
-  directory.replace(name, how === 'remove' ? undefined : damaged(file, how, position % 1));
+  directory.replace(name, how === 'remove' ? undefined : corrupted(file, how, position % 1));
 }
 
-const kinds: Readonly<Record<Damage['what'], readonly [string, (name: string) => boolean]>> = {
+const kinds: Readonly<Record<Corruption['what'], readonly [string, (name: string) => boolean]>> = {
   segment: [logDir, (name) => segmentNumberOf(name) !== undefined],
   database: [logDir, isDatabaseFile],
   snapshot: [snapshotsDir, () => true],
   highWaterMark: [dataDir, (name) => name === 'high-water'],
 };
 
-function damaged({ bytes }: File, how: 'flip' | 'cut', place: number): File {
+function corrupted({ bytes }: File, how: 'flip' | 'cut', place: number): File {
   const bit = Math.floor(place * bytes.length * 8);
   if (how === 'cut') return File.of(bytes.subarray(0, bit >> 3));
   return File.of(

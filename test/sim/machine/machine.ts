@@ -42,7 +42,7 @@ export class Machine implements SimMachine {
   /** The simulated OS of the running or starting process. */
   #system: ProcessSystem | undefined;
   #condition: Condition = 'down';
-  isRotten = false;
+  isCorrupted = false;
   #armed: { readonly point: CrashPoint; readonly downMs: number } | undefined;
   #late = { untilMs: 0, byMs: 0 };
   /** Incremented to cancel pending starts, so that only the latest one runs. */
@@ -182,16 +182,16 @@ export class Machine implements SimMachine {
 
   /** Restarts the node with the same identity and an empty disk. */
   wipe(): void {
-    if (this.makeRoom()) this.startEmpty();
+    if (this.vacate()) this.startEmpty();
   }
 
   /** Wipes the disk and stays down while another node runs in its place. Returns whether the node was running. */
-  makeRoom(): boolean {
+  vacate(): boolean {
     if (!this.#stopProcess()) return false;
     this.#condition = 'displaced';
     this.#cancelStart();
     this.root = new Directory();
-    this.isRotten = false;
+    this.isCorrupted = false;
     this.#world.watch.wiped(this);
     return true;
   }
@@ -238,7 +238,7 @@ export class Machine implements SimMachine {
     this.clock.setRate(1);
     Object.assign(this.faults, { slowUntil: 0, stalledUntil: 0, failure: undefined });
     this.#process?.resume();
-    this.#system?.hurry();
+    this.#system?.finishSlowSyncs();
     this.#clusterVersion = clusterVersions.current;
     if (this.#condition === 'down') this.start();
     else if (this.isUp && this.#process?.clusterVersion !== this.#clusterVersion) this.crash(0);

@@ -69,7 +69,7 @@ export class ProcessSystem implements System {
 
   isFull(path: string): boolean {
     const { process } = this;
-    if (process === undefined || !this.#strikes(path, 'noSpace')) return false;
+    if (process === undefined || !this.#takeFailure(path, 'noSpace')) return false;
     if (this.#world.watch.leads(process)) this.#world.marks.hit('leaderHasNoSpace');
     return true;
   }
@@ -87,8 +87,8 @@ export class ProcessSystem implements System {
       this.#wait(durationMs, () => {
         const part = partOf(sync.path);
         if (part !== 'other' && this.#machine.reached(crashPoints[part])) return;
-        const isDropped = this.#strikes(sync.path, 'readWriteError');
-        const hasFailed = isDropped || this.#strikes(sync.path, 'syncError');
+        const isDropped = this.#takeFailure(sync.path, 'readWriteError');
+        const hasFailed = isDropped || this.#takeFailure(sync.path, 'syncError');
         sync.end(isDropped ? 'dropped' : 'written');
         const answer = hasFailed ? () => reject(systemError('EIO', sync.path)) : resolve;
         process.run(() => this.enter(answer));
@@ -97,7 +97,7 @@ export class ProcessSystem implements System {
   }
 
   /** Completes pending slow syncs shortly after the disk recovers. */
-  hurry(): void {
+  finishSlowSyncs(): void {
     for (const finish of this.#waiting) this.#world.scheduler.after(1, finish);
   }
 
@@ -130,7 +130,7 @@ export class ProcessSystem implements System {
   }
 
   /** Returns whether this error is armed for the file, and disarms it if so. */
-  #strikes(path: string, error: DiskFailure['error']): boolean {
+  #takeFailure(path: string, error: DiskFailure['error']): boolean {
     const { faults } = this.#machine;
     if (faults.failure?.error !== error || faults.failure.of !== partOf(path)) return false;
     faults.failure = undefined;

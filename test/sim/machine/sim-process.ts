@@ -16,7 +16,7 @@ import type { LocalNode } from '../../../src/node/server/local-node.ts';
 import { StoreReads } from '../../../src/node/server/store/store-reads.ts';
 import type { Watch, WatchEncoder } from '../../../src/node/server/watch/watch.ts';
 import { WatchHub } from '../../../src/node/server/watch/watch-hub.ts';
-import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
+import { ChangeFeed, createLocalNode } from '../../../src/node/start/local-node.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
@@ -24,11 +24,11 @@ import { poolWithLimits } from '../../support/server/memory-pool.ts';
 import { fixedQuota } from '../../support/server/quota.ts';
 import { noSpools } from '../../support/server/spools.ts';
 import { check } from '../checkers/violation.ts';
-import type { Found, RunningProcess, SimMachine, World } from '../world.ts';
+import type { RecoveredState, RunningProcess, SimMachine, World } from '../world.ts';
 import { ProcessDisk } from './process-disk.ts';
 import type { ProcessSystem } from './process-system.ts';
 
-export interface Opened extends Found {
+export interface Opened extends RecoveredState {
   readonly system: ProcessSystem;
   readonly storage: Storage;
 }
@@ -93,11 +93,11 @@ export class SimProcess implements RunningProcess {
         logEntriesMax: profile.snapshotEntriesMax,
       },
     });
-    const node = localNodeOf(machine.id, this.replica, this.changes, {
+    const node = createLocalNode(machine.id, this.replica, this.changes, {
       quota: fixedQuota(() => this.replica.summary),
       clientAddressOf: ({ address }) => address,
       spools: noSpools,
-      isOutvoted: () => false,
+      isDiverged: () => false,
     });
     node.readBarrier = () => this.#readBarrier();
     // The replica loop runs outside the simulated system's context, but the watch engine must run inside it.
@@ -115,7 +115,7 @@ export class SimProcess implements RunningProcess {
       (ms) => this.#delay(ms),
     );
     this.#scheduleTick();
-    this.#askForPlace();
+    this.#probeOldAddress();
   }
 
   get hasCaughtUp(): boolean {
@@ -235,7 +235,7 @@ export class SimProcess implements RunningProcess {
    * Probes a relocated member's old address, as src/node/membership does. A disk copy always finds its original here,
    * since it is up to operators to stop a copy from replacing an unreachable original.
    */
-  #askForPlace(): void {
+  #probeOldAddress(): void {
     const { scheduler, profile, machineAt, machines, marks } = this.#world;
     if (!machines.includes(this.machine)) return;
     scheduler.after(profile.settings.electionTimeoutMs / 2, () => {
@@ -247,7 +247,7 @@ export class SimProcess implements RunningProcess {
         this.replica.addressProbed(addressToProbe, 'nobody');
         if (this.replica.status().addressToProbe === undefined) marks.hit('serverTookItsPlace');
       });
-      this.#askForPlace();
+      this.#probeOldAddress();
     });
   }
 

@@ -1,5 +1,5 @@
+import { historyMutants } from './history-mutants.ts';
 import { type Mutant, one } from './mutant.ts';
-import { pastMutants } from './past-mutants.ts';
 import { watchMutants } from './watch-mutants.ts';
 
 const raft = 'src/node/raft';
@@ -21,8 +21,8 @@ export const mutants: readonly Mutant[] = [
       "new Persistence({ ...hardState, votedFor: '', votedForAddress: '' }, log)",
   }),
   one('a wiped voter votes', `${raft}/membership/blank.ts`, {
-    'return !isBlank(state) && displacedFrom(state) === undefined;':
-      'return displacedFrom(state) === undefined;',
+    'return !isBlank(state) && relocatedFrom(state) === undefined;':
+      'return relocatedFrom(state) === undefined;',
   }),
   one('a wiped voter mistakes a full batch for the end of the log', `${raft}/membership/blank.ts`, {
     'if (entries.length < entriesMax) {': 'if (entries.length <= entriesMax) {',
@@ -47,7 +47,7 @@ export const mutants: readonly Mutant[] = [
     'id: newClusterId(random)': 'id: data.cluster?.id ?? newClusterId(random)',
   }),
   one('a relocated node waits forever for a leader', `${raft}/membership/relocation.ts`, {
-    'isOnlyVoter(state.membership.configuration, state.id) || isForgotten':
+    'isOnlyVoter(state.membership.configuration, state.id) || hasTimedOut':
       'isOnlyVoter(state.membership.configuration, state.id)',
   }),
   one('a node accepts messages from another cluster', `${raft}/membership/cluster.ts`, {
@@ -57,8 +57,8 @@ export const mutants: readonly Mutant[] = [
     'the cluster version is raised before all members support it',
     `${raft}/membership/cluster.ts`,
     {
-      'if (!peers.every((peer) => peer !== undefined && canFollow(peer))) return;':
-        'if (peers.length > 0 && !peers.some((peer) => peer && canFollow(peer))) return;',
+      'if (!peers.every((peer) => peer !== undefined && supportsNext(peer))) return;':
+        'if (peers.length > 0 && !peers.some((peer) => peer && supportsNext(peer))) return;',
     },
   ),
   one('the disk format version is never raised', 'src/node/storage/storage.ts', {
@@ -68,7 +68,7 @@ export const mutants: readonly Mutant[] = [
     'Math.max(after, this.#persistence.hardStateSequence)': 'after',
   }),
   one('appends are acknowledged before they are on disk', `${raft}/append.ts`, {
-    'persistence.sequenceOf(provedIndex)': '0',
+    'persistence.sequenceOf(matchedIndex)': '0',
   }),
   one(
     'a duplicate append is acknowledged before the original is on disk',
@@ -78,13 +78,13 @@ export const mutants: readonly Mutant[] = [
     },
   ),
   one('an in-flight write marks its replacement entries as durable', `${raft}/persistence.ts`, {
-    'if (this.#underWay !== undefined) this.#underWay.index = Math.min(this.#underWay.index, index);':
+    'if (this.#inFlight !== undefined) this.#inFlight.index = Math.min(this.#inFlight.index, index);':
       '',
     "invariant(this.#durableIndex <= this.log.lastIndex, 'the durable index is within the log');":
       '',
   }),
   one('acknowledgments from an older term are still sent', `${raft}/output.ts`, {
-    'this.send(withdrawn(message, term));': 'this.send(withdrawn(message, term) && message);',
+    'this.send(toRejection(message, term));': 'this.send(toRejection(message, term) && message);',
   }),
   one('entries from older terms are committed by counting replicas', `${raft}/commit.ts`, {
     'if (index <= state.commitIndex || index < leadership.startIndex) return;':
@@ -102,7 +102,7 @@ export const mutants: readonly Mutant[] = [
     patches: [
       {
         file: `${raft}/append.ts`,
-        find: 'Math.min(request.leaderCommit, provedIndex)',
+        find: 'Math.min(request.leaderCommit, matchedIndex)',
         replace: 'Math.min(request.leaderCommit, log.lastIndex)',
       },
       {
@@ -206,9 +206,9 @@ export const mutants: readonly Mutant[] = [
       },
       {
         file: `${raft}/vote.ts`,
-        find: 'if (isNonMember(state, request) || disturbs || request.term < persistence.term) {',
+        find: 'if (isNonMember(state, request) || isDisruptive || request.term < persistence.term) {',
         replace:
-          'if ((disturbs && isNonMember(state, request) && disturbs !== disturbs) || request.term < persistence.term) {',
+          'if ((isDisruptive && isNonMember(state, request) && isDisruptive !== isDisruptive) || request.term < persistence.term) {',
       },
     ],
   },
@@ -275,12 +275,16 @@ export const mutants: readonly Mutant[] = [
   one("another leader's entry resolves a proposal", `${replica}/proposals.ts`, {
     'if (pending.term === term)': 'if (pending.term === term || term > 0)',
   }),
-  one('a hung disk does not depose the leader', `${raft}/give-way.ts`, {
+  one('a hung disk does not depose the leader', `${raft}/yield-leadership.ts`, {
     'if (hasWorseDisk(state, leadership)) {': 'if (state.now < 0) {',
   }),
-  one('a slow disk deposes the leader although the others are as slow', `${raft}/give-way.ts`, {
-    '(peer) => peerMs(peer) <= betterMs': '() => true',
-  }),
+  one(
+    'a slow disk deposes the leader although the others are as slow',
+    `${raft}/yield-leadership.ts`,
+    {
+      '(peer) => peerMs(peer) <= betterMs': '() => true',
+    },
+  ),
   one('a campaign is abandoned while a slow disk writes the vote', `${raft}/election.ts`, {
     'if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;': '',
   }),
@@ -288,15 +292,15 @@ export const mutants: readonly Mutant[] = [
     'if (index <= state.commitIndex || index < leadership.startIndex) return;':
       'if (index <= state.commitIndex || index < leadership.startIndex) return;\n  for (const peer of leadership.peers.values()) if (peer.writingMs > 200 && peer.writingMs < 900) return;',
   }),
-  one('a leader whose large messages are dropped never steps down', `${raft}/give-way.ts`, {
+  one('a leader whose large messages are dropped never steps down', `${raft}/yield-leadership.ts`, {
     '} else if (hasWorseLinks(state, leadership)) {': '} else if (state.now < 0) {',
   }),
   one('a retried request is applied twice', `${kv}/store.ts`, {
-    'if (answer !== undefined) return answer;':
-      "if (answer?.type === 'requestForgotten') return answer;",
+    'if (cached !== undefined) return cached;':
+      "if (cached?.type === 'requestForgotten') return cached;",
   }),
   one('a request below firstOpen is applied', `${kv}/client-sessions.ts`, {
-    'if (known === undefined && sequence >= held.firstOpen) return undefined;':
+    'if (known === undefined && sequence >= session.firstOpen) return undefined;':
       'if (known === undefined) return undefined;',
   }),
   one('a snapshot omits client sessions', `${kv}/snapshot/snapshot-writer.ts`, {
@@ -330,7 +334,7 @@ export const mutants: readonly Mutant[] = [
     'return [keyOf(itemAt(right, 0)), right];': 'return [keyOf(itemAt(right, 1)), right];',
   }),
   one('a branch split uses the wrong separator key', `${kv}/tree/tree-node.ts`, {
-    'return [separators[at - 1], branchOf': 'return [separators[at], branchOf',
+    'return [separators[at - 1], createBranch': 'return [separators[at], createBranch',
   }),
   one('a branch merge uses the wrong separator key', `${kv}/tree/tree-node.ts`, {
     '[...left.separators, separator, ...right.separators]':
@@ -345,5 +349,5 @@ export const mutants: readonly Mutant[] = [
       'of terms.values()) { this.#index(term); this.#expiries.delete(term.expiresAtMs, term.id); }',
   }),
   ...watchMutants,
-  ...pastMutants,
+  ...historyMutants,
 ];

@@ -110,7 +110,7 @@ async function search(copy: string, range: SeedRange): Promise<RunResult | undef
   const worker = pathToFileURL(join(copy, 'test/sim/seed-worker.ts'));
   let found: RunResult | undefined;
   await runInWorkers(worker, range, (result) => {
-    if (result.violation === undefined) return 'goOn';
+    if (result.violation === undefined) return 'continue';
     found ??= result;
     return 'enough';
   });

@@ -35,32 +35,33 @@ export const watchMutants: readonly Mutant[] = [
     'for (const watch of this.members) watch.offerLarge(large);': '',
   }),
   one('a watch reports a partial revision as complete', `${watch}/event-batch.ts`, {
-    'this.#isPartial = goesOn;': '',
+    'this.#isPartial = isSameRevision;': '',
   }),
   one('a watch reports progress while changes are pending', `${watch}/watch.ts`, {
     '!(this.isDue || this.#isClosed) &&': '!this.#isClosed &&',
   }),
   one('a watch reports progress without a leader', `${watch}/watch-hub.ts`, {
-    'this.#node.currency.isCurrent && !this.#node.isOutvoted': '!this.#node.isOutvoted',
+    'this.#node.freshness.isCurrent && !this.#node.isDiverged': '!this.#node.isDiverged',
   }),
   one('a watch does not wait for a node that has just started', watchRpc, {
-    'await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);': '',
+    'await poll(Number.POSITIVE_INFINITY, isKnown, limits.pollMs);': '',
   }),
   one('a watch gets COMPACTED for the oldest available revision', watchRpc, {
     '\n    if (first <= node.history.compactedRevision)':
       '\n    if (first <= node.history.compactedRevision + 1)',
   }),
   one('an open watch is never notified that its node is stale', `${watch}/watch-hub.ts`, {
-    'watch.look(behind);': 'watch.look(undefined);',
+    'watch.poll(behind);': 'watch.poll(undefined);',
   }),
   one('a watch is notified of staleness only when there is no leader', status, {
-    'isOutOfTouch: !isCurrent(': 'isOutOfTouch: knownLeader(state) === undefined && !isCurrent(',
+    'isStale: !isWithinLagLimit(':
+      'isStale: knownLeader(state) === undefined && !isWithinLagLimit(',
   }),
   one('a watch does not resume after backpressure clears', `${watch}/watch.ts`, {
     '() => this.#scheduleAgain(),': '() => {},',
   }),
   one('a watch is notified of staleness on any follower lag', status, {
-    'isOutOfTouch: !isCurrent(state, lagMs ?? now - state.startedAt),':
-      'isOutOfTouch: (lagMs ?? now - state.startedAt) > state.settings.heartbeatIntervalMs,',
+    'isStale: !isWithinLagLimit(state, lagMs ?? now - state.startedAt),':
+      'isStale: (lagMs ?? now - state.startedAt) > state.settings.heartbeatIntervalMs,',
   }),
 ];

@@ -2,7 +2,7 @@ import type { Dice } from '../dice.ts';
 
 const limits = { lagMsMin: 1, lagMsMax: 10_000 } as const;
 
-interface Sighting {
+interface Announcement {
   readonly address: string;
   /** Returns the time at which the given machine learns this address. */
   readonly knownFrom: (observer: number) => number;
@@ -12,7 +12,7 @@ interface Sighting {
 export class KnownAddresses {
   readonly #dice: Dice;
   readonly #now: () => number;
-  readonly #sightings = new Map<string, Sighting[]>();
+  readonly #announcements = new Map<string, Announcement[]>();
   #isOver = false;
 
   constructor(dice: Dice, now: () => number) {
@@ -32,20 +32,20 @@ export class KnownAddresses {
       const share = ((seed + observer * 7919) % 101) / 101;
       return isCopy && share < 0.5 ? Number.POSITIVE_INFINITY : since + share * lagMs;
     };
-    this.#sightings.set(id, [...(this.#sightings.get(id) ?? []), { address, knownFrom }]);
+    this.#announcements.set(id, [...(this.#announcements.get(id) ?? []), { address, knownFrom }]);
   }
 
   forget(id: string, address: string): void {
-    const others = (this.#sightings.get(id) ?? []).filter((one) => one.address !== address);
-    this.#sightings.set(id, others);
+    const others = (this.#announcements.get(id) ?? []).filter((one) => one.address !== address);
+    this.#announcements.set(id, others);
   }
 
   /** Returns the latest address that `observer` has learned for `id`, or undefined if it knows of no move. */
   lastSeen(observer: number, id: string): string | undefined {
     const now = this.#now();
-    const isKnown = ({ knownFrom }: Sighting): boolean =>
+    const isKnown = ({ knownFrom }: Announcement): boolean =>
       this.#isOver || knownFrom(observer) <= now;
-    return this.#sightings.get(id)?.findLast(isKnown)?.address;
+    return this.#announcements.get(id)?.findLast(isKnown)?.address;
   }
 
   /** All machines learn all addresses. */

@@ -121,7 +121,7 @@ export class Network implements SimNetwork {
     if (known !== undefined) return known;
     peers ??= new Map<string, Peer>();
     this.#peers.set(process, peers);
-    const look = this.#lookFrom(process);
+    const look = this.#createResolver(process);
     const log = new Outbound(process, this.#world, look);
     const peer: Peer = {
       look,
@@ -134,7 +134,7 @@ export class Network implements SimNetwork {
   }
 
   /** Resolves peers like src/node/transport/raft-transport.ts. Comparing IDs stands in for the certificate check. */
-  #lookFrom({ machine }: RunningProcess): Peer['look'] {
+  #createResolver({ machine }: RunningProcess): Peer['look'] {
     const peerAddress = new PeerAddress();
     return ({ to, toAddress }) => {
       const { knownAddresses, machineAt } = this.#world;

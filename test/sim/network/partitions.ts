@@ -11,7 +11,7 @@ export interface PartitionOptions {
 }
 
 /** Returns the [from, to] links that a partition of this shape blocks. */
-export function blockedWays(shape: PartitionShape, options: PartitionOptions): readonly Way[] {
+export function blockedLinks(shape: PartitionShape, options: PartitionOptions): readonly Way[] {
   const { machines, leader, place } = options;
   const turned = rotated(machines, place);
   const half = Math.max(1, Math.floor(turned.length / 2 + ((place * 97) % 1.01)));

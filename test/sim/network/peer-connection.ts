@@ -201,7 +201,7 @@ class Inbound implements Connection {
   /** Closes the dialer's end. The acceptor sees the close after all earlier bytes, and only if the link is up. */
   dialerGone(): void {
     this.#hasDialer = false;
-    this.#stream.tellAcceptor(() => this.#disconnected());
+    this.#stream.notifyAcceptor(() => this.#disconnected());
   }
 
   #disconnected(): void {
@@ -244,7 +244,7 @@ class Inbound implements Connection {
         if (this.#hasDialer) this.#transmit(ready);
       }
     });
-    process.receive(withKnownRoom(decoded.message, this.#world));
+    process.receive(withBatchLimit(decoded.message, this.#world));
   }
 }
 
@@ -252,7 +252,7 @@ class Inbound implements Connection {
  * If requests never hit the byte limit, leaders batch by entry count alone, like hashicorp/raft. In that case, passes
  * the batch limit to the receiver, as src/node/transport/go-leader.ts does.
  */
-function withKnownRoom(request: RaftRequest, { profile }: World): RaftRequest {
+function withBatchLimit(request: RaftRequest, { profile }: World): RaftRequest {
   const { settings, workload } = profile;
   const onlyCounts = settings.appendBytesMax >= 1024 * 1024 && workload.valueBytesMax < 100;
   if (request.type !== 'appendEntries' || !onlyCounts) return request;
@@ -279,6 +279,6 @@ function deliver(bytes: Buffer, target: SimMachine, world: World): void {
   world.marks.hit('duplicateRequestDelivered');
   process.run(() => {
     const decoded = decodeRequest(bytes, { rpcId: process.nextInboundId(), id, address });
-    if (decoded.type === 'accepted') process.receive(withKnownRoom(decoded.message, world));
+    if (decoded.type === 'accepted') process.receive(withBatchLimit(decoded.message, world));
   });
 }

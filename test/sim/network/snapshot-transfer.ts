@@ -97,7 +97,7 @@ export class SnapshotTransfer {
       receiver.receive(decoded.message);
     };
     receiver.run(() => {
-      if (receiver.replica.willRefuse(decoded.message)) hasArrived();
+      if (receiver.replica.willReject(decoded.message)) hasArrived();
       else {
         receiver.disk.receiveSnapshot(decoded.message.snapshot, payload, (error) => {
           if (error === undefined) hasArrived();

@@ -57,7 +57,7 @@ export class Stream {
   }
 
   /** Delivers the dialer's close to the acceptor, after all earlier bytes. */
-  tellAcceptor(arrive: () => void): void {
+  notifyAcceptor(arrive: () => void): void {
     if (!this.#isSilent) this.#schedule(this.#forward, arrive);
   }
 

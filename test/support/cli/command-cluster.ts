@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
-import { patientClockForFile } from '../patient-clock.ts';
 import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
 import type { FakeStore } from '../server/fake-store.ts';
+import { stallProofClockForFile } from '../stall-proof-clock.ts';
 import { type CommandResult, type CommandRun, runCommand } from './command-run.ts';
 
 export interface CommandCluster {
@@ -23,7 +23,7 @@ export interface CommandCluster {
 export function commandsForEachTest(): CommandCluster {
   let home: string;
   let cluster: FakeCluster;
-  patientClockForFile();
+  stallProofClockForFile();
   beforeAll(async () => {
     home = await makeIdentities();
   });

@@ -4,8 +4,8 @@ import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { type Credentials, readCredentials } from '../../../src/client/connection/credentials.ts';
 import { type ClientOptions, KvClient } from '../../../src/client/kv-client.ts';
 import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
-import { patientClockForFile } from '../patient-clock.ts';
 import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
+import { stallProofClockForFile } from '../stall-proof-clock.ts';
 
 export interface ClientCluster {
   readonly cluster: FakeCluster;
@@ -24,7 +24,7 @@ export function clusterForEachTest(count: number): ClientCluster {
   let credentials: Credentials;
   let cluster: FakeCluster;
   const clients: KvClient[] = [];
-  patientClockForFile();
+  stallProofClockForFile();
   beforeAll(async () => {
     home = await makeIdentities();
     const file = (name: string): string => join(home, '.mokv', name);

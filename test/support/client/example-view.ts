@@ -4,7 +4,7 @@ import type { ClusterView } from '../../../src/client/health/cluster-view.ts';
 export const now = Date.UTC(2026, 0, 1);
 export const dayMs = 86_400_000;
 
-export interface Picture {
+export interface ClusterFixture {
   readonly status: mokv.v1.IStatusResponse;
   readonly pool: mokv.v1.IMembersResponse | undefined;
   readonly nodes: Record<string, mokv.v1.IStatusResponse>;
@@ -38,7 +38,7 @@ export const node = (number: number, more: mokv.v1.IStatusResponse = {}) => ({
   ...more,
 });
 
-export const ruled = (number: number, more: mokv.v1.IAccessRules = {}) =>
+export const nodeWithRules = (number: number, more: mokv.v1.IAccessRules = {}) =>
   node(number, { accessRules: { digest: 'a', refusal: '', hasAdmin: true, ...more } });
 
 export const status: mokv.v1.IStatusResponse = {
@@ -55,12 +55,12 @@ export const status: mokv.v1.IStatusResponse = {
 export const pool = { nodeId: 'n1', encrypted: true, members: [member(1), member(2), member(3)] };
 export const nodes = { n1: status, n2: node(2), n3: node(3) };
 
-export function viewOf(change: Partial<Picture>): ClusterView {
-  const picture: Picture = { status, pool, nodes, ...change };
-  const seen = Object.entries(picture.nodes);
+export function viewOf(change: Partial<ClusterFixture>): ClusterView {
+  const fixture: ClusterFixture = { status, pool, nodes, ...change };
+  const seen = Object.entries(fixture.nodes);
   return {
-    status: mokv.v1.StatusResponse.create(picture.status),
-    pool: picture.pool && mokv.v1.MembersResponse.create(picture.pool),
+    status: mokv.v1.StatusResponse.create(fixture.status),
+    pool: fixture.pool && mokv.v1.MembersResponse.create(fixture.pool),
     nodes: new Map(seen.map(([id, one]) => [id, mokv.v1.StatusResponse.create(one)])),
     now,
   };

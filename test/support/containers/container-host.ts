@@ -17,7 +17,7 @@ export class ContainerHost {
     this.#podman = podman;
     this.directory = directory;
     const env = { HOME: directory, MOKV_TIMEOUT: '60s', PATH: `${programs}:${process.env.PATH}` };
-    this.shell = pageShell(standIn(podman), directory, env);
+    this.shell = pageShell(podmanWrapper(podman), directory, env);
   }
 
   static async start(podman: Podman): Promise<ContainerHost> {
@@ -52,7 +52,7 @@ export class ContainerHost {
  * - Commands in a container inherit the shell's long MOKV_TIMEOUT, because the machine may be busy.
  * - `unshare` runs its command directly: podman rejects it for root, which does not need it.
  */
-function standIn({ command, network, gateway }: Podman): string {
+function podmanWrapper({ command, network, gateway }: Podman): string {
   // Use a separate subnet from `Podman`. The host needs the gateway to have a route into it.
   const prefix = gateway.replace(/^10\.213\.(\d+)\.1$/, '10.214.$1');
   const closed = `--internal --disable-dns --subnet=${prefix}.0/24 --gateway=${prefix}.1`;

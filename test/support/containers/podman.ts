@@ -177,7 +177,7 @@ export interface Container {
 }
 
 /** Whether a GET request to `url` succeeds. */
-export async function answers(url: string, timeoutMs = 2000): Promise<boolean> {
+export async function respondsOk(url: string, timeoutMs = 2000): Promise<boolean> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });
     await response.text();

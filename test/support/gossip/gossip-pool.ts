@@ -6,7 +6,7 @@ import { Gossip } from '../../../src/node/gossip/core/gossip.ts';
 import type { Endpoint, PushPull } from '../../../src/node/gossip/core/messages.ts';
 import type {
   Exchange,
-  ExchangeAnswer,
+  ExchangeResponse,
   GossipEvent,
   GossipOutput,
   MemberStatus,
@@ -236,7 +236,7 @@ export class GossipPool {
           if (reply === undefined) fail('closed without an answer');
           else if (this.#isReachable(target.name, from.name)) {
             this.after(this.#latency(), () =>
-              finish(() => from.gossip.exchangeAnswered(id, reply, this.now)),
+              finish(() => from.gossip.exchangeCompleted(id, reply, this.now)),
             );
           }
         });
@@ -244,8 +244,8 @@ export class GossipPool {
     });
   }
 
-  #serve(target: PoolNode, exchange: Exchange): ExchangeAnswer | undefined {
-    let reply: ExchangeAnswer | undefined;
+  #serve(target: PoolNode, exchange: Exchange): ExchangeResponse | undefined {
+    let reply: ExchangeResponse | undefined;
     this.input(target, () => {
       if (exchange.type === 'tcpPing') reply = target.gossip.serveTcpPing(exchange.request);
       else

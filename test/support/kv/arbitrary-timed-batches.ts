@@ -42,7 +42,7 @@ const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
 );
 
 /** A transaction over very few keys, so that its operations see each other's effects. */
-const closeTransaction = fc
+const overlappingTransaction = fc
   .array(operation, { maxLength: 8 })
   .map((success): Command[] => [{ type: 'txn', compares: [], success, failure: [] }]);
 
@@ -51,7 +51,7 @@ const condition = fc.oneof(
   fc.record({ revision: fc.integer({ min: 1, max: 9 }) }),
   fc.record({ value }),
 );
-const closeWrite: fc.Arbitrary<Command> = fc.oneof(
+const overlappingWrite: fc.Arbitrary<Command> = fc.oneof(
   fc.record(
     {
       type: fc.constant('set' as const),
@@ -83,8 +83,8 @@ const commands = fc
   .array(
     fc.oneof(
       { weight: 12, arbitrary: arbitraryAnyCommand.map((command) => [command]) },
-      { weight: 8, arbitrary: closeWrite.map((command) => [command]) },
-      { weight: 3, arbitrary: closeTransaction },
+      { weight: 8, arbitrary: overlappingWrite.map((command) => [command]) },
+      { weight: 3, arbitrary: overlappingTransaction },
       { weight: 2, arbitrary: leaseWithKeys },
       { weight: 1, arbitrary: restore },
     ),

@@ -4,11 +4,11 @@ import type { Command, LoggedCommand, LoggedOf } from '../../../src/node/kv/comm
 import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
 import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
-import { contains, type KeyRange, rangeOfName } from '../../../src/node/kv/key-range.ts';
-import { keptViewAt } from '../../../src/node/kv/retention/kept-past.ts';
-import { isGap } from '../../../src/node/kv/retention/kept-record.ts';
+import { contains, type KeyRange, resolveRangeSpec } from '../../../src/node/kv/key-range.ts';
+import { retainedViewAt } from '../../../src/node/kv/retention/retained-past.ts';
+import { isGap } from '../../../src/node/kv/retention/retained-record.ts';
 import { encodeKeys } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
-import { authorOf } from '../../../src/node/kv/stamp.ts';
+import { decodeAuthor } from '../../../src/node/kv/stamp.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 import { emptyState, type StoreView } from '../../../src/node/kv/store-state.ts';
@@ -18,10 +18,10 @@ import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts
 import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { changesByCommand } from './command-changes.ts';
 
-type Asked = Exclude<LoggedCommand, { type: 'rejected' }>;
+type AcceptedCommand = Exclude<LoggedCommand, { type: 'rejected' }>;
 type Moment = Pick<Store, 'timeMs' | 'wallMs' | 'clusterVersion'>;
 
-const allKeys = rangeOfName({});
+const allKeys = resolveRangeSpec({});
 
 /**
  * Reference model for retention. Records every change in plain lists to determine which versions a store must retain.
@@ -31,7 +31,7 @@ export class PastModel {
   readonly #changes = new Map<ByteString, { revision: number; item: Item | undefined }[]>();
   readonly #rules = new Map<ByteString, LoggedOf<'setRetention'>>();
   /** For each key, the revisions that must be retained and the time at which they may age out. */
-  readonly #owed = new Map<ByteString, { revisions: number[]; untilMs: number }>();
+  readonly #required = new Map<ByteString, { revisions: number[]; untilMs: number }>();
 
   /** Records an applied entry and checks its author metadata and counters. User names and notes must be ASCII. */
   applied(commands: readonly LoggedCommand[], entry: AppliedEntry, at: Moment) {
@@ -53,7 +53,7 @@ export class PastModel {
   }
 
   /** Checks each retained version's contents and end revision against the model. Also works on older views. */
-  checkTrue({ retention }: StoreView) {
+  checkRetainedVersions({ retention }: StoreView) {
     for (const version of retention.kept.in(allKeys)) {
       const { key, item, endRevision, end } = version;
       if (!isGap(version)) assert.deepEqual(item, this.#itemAt(key, endRevision - 1));
@@ -66,7 +66,7 @@ export class PastModel {
   checkComplete({ retention }: StoreView) {
     const kept = Map.groupBy(retention.kept.in(allKeys), ({ key }) => key);
     for (const key of kept.keys()) assert(this.#ruleOf(key), `${key} has no rule`);
-    for (const [key, { revisions }] of this.#owed) {
+    for (const [key, { revisions }] of this.#required) {
       const found = (kept.get(key) ?? []).map((one) => isGap(one) || one.item.modRevision);
       assert(
         revisions.every((one) => found.includes(one)),
@@ -77,20 +77,20 @@ export class PastModel {
 
   /** Checks that a historical read is either correct or rejected. Returns whether it was served. */
   checkRead(present: StoreView, range: KeyRange, revision: number): boolean {
-    const view = resultOf(keptViewAt(present, range, revision));
+    const view = resultOf(retainedViewAt(present, range, revision));
     if ('forgotten' in view) return false;
     const found = [...view.entries(range.start, range.end)].filter(([, item]) => !item.leaseId);
     assert.deepEqual(found, this.at(range, revision));
     return true;
   }
 
-  #changed(command: Asked, { revision, events }: RevisionChange, at: Moment) {
+  #changed(command: AcceptedCommand, { revision, events }: RevisionChange, at: Moment) {
     const { user = '', note, changeset } = command;
     const hasAuthors = at.clusterVersion >= clusterVersions.authors && events.length > 0;
     const author = hasAuthors
       ? { user, timeMs: at.wallMs, ...(note && { note }), ...(changeset && { changeset }) }
       : undefined;
-    assert.deepEqual(events.stamp && authorOf(events.stamp), author);
+    assert.deepEqual(events.stamp && decodeAuthor(events.stamp), author);
     for (const event of events) {
       const { key, item } = event;
       if (item) assert.equal(item.stamp, events.stamp);
@@ -101,31 +101,31 @@ export class PastModel {
       const changes = this.#changes.get(key) ?? [];
       changes.push({ revision, item });
       this.#changes.set(key, changes);
-      this.#owe(event, at.timeMs);
+      this.#updateRequired(event, at.timeMs);
     }
   }
 
-  #owe({ key, item, previous }: KeyEvent, timeMs: number) {
+  #updateRequired({ key, item, previous }: KeyEvent, timeMs: number) {
     const rule = this.#ruleOf(key);
     const [was, is] = [previous?.leaseId === 0, item?.leaseId === 0];
     if (!rule || !(was || is)) return;
-    const revisions = this.#owed.get(key)?.revisions ?? [];
+    const revisions = this.#required.get(key)?.revisions ?? [];
     if (previous && was) revisions.push(previous.modRevision);
     while (revisions.length + Number(is) > rule.versions) revisions.shift();
-    this.#owed.set(key, {
+    this.#required.set(key, {
       revisions,
       untilMs: is ? Number.POSITIVE_INFINITY : timeMs + rule.deletedMs,
     });
   }
 
-  #forget(command: Asked, timeMs: number) {
+  #forget(command: AcceptedCommand, timeMs: number) {
     if (command.type === 'setRetention') {
       if (command.versions > 0) this.#rules.set(command.prefix, command);
       else this.#rules.delete(command.prefix);
     } else if (command.type !== 'purge' && command.type !== 'expire') return;
-    for (const [key, { untilMs }] of this.#owed) {
+    for (const [key, { untilMs }] of this.#required) {
       const isPurged = command.type === 'purge' && contains(command, key);
-      if (isPurged || untilMs <= timeMs || !this.#ruleOf(key)) this.#owed.delete(key);
+      if (isPurged || untilMs <= timeMs || !this.#ruleOf(key)) this.#required.delete(key);
     }
   }
 
@@ -168,11 +168,11 @@ export function restoreOf(view: StoreView): readonly [stage: Command, finish: Co
 export function checkBackup(view: StoreView): StoreView {
   const store = newStore();
   store.apply({ index: 1, data: encodeBatch(1, restoreOf(view)) });
-  const lasting = ({ entries, retention }: StoreView) => [
+  const preserved = ({ entries, retention }: StoreView) => [
     Array.from(entries(), ([key, { value, stamp }]) => [key, value, stamp]),
     retention.rules.map(({ prefix, versions, deletedMs }) => [prefix, versions, deletedMs]),
     [...retention.kept.in(allKeys)],
   ];
-  assert.deepEqual(lasting(store.view()), lasting(view));
+  assert.deepEqual(preserved(store.view()), preserved(view));
   return store.view();
 }

@@ -93,7 +93,7 @@ export class StoreModel {
   }
 
   nextExpiryMs(): number | undefined {
-    return this.#endings()[0]?.timeMs;
+    return this.#expirations()[0]?.timeMs;
   }
 
   get #next(): number {
@@ -283,7 +283,7 @@ export class StoreModel {
   }
 
   /** Returns all pending expirations, earliest first. On ties, keys (in byte order) come before leases. */
-  #endings(): { timeMs: number; keys: ByteString[]; leaseId: number }[] {
+  #expirations(): { timeMs: number; keys: ByteString[]; leaseId: number }[] {
     const ofKeys = this.entries()
       .filter(([, { expiresAtMs }]) => expiresAtMs > 0)
       .map(([key, { expiresAtMs }]) => ({ timeMs: expiresAtMs, keys: [key], leaseId: 0 }));
@@ -296,7 +296,7 @@ export class StoreModel {
   #expire(keysMax: number): CommandOutcome {
     let deleted = 0;
     for (let ended = 0; ended < keysMax; ended += 1) {
-      const [first] = this.#endings();
+      const [first] = this.#expirations();
       if (first === undefined || first.timeMs > this.timeMs) break;
       if (ended > 0 && deleted + first.keys.length > keysMax) break;
       for (const key of first.keys) this.#remove(key);

@@ -3,9 +3,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Command, SetWrite } from '../../../src/node/kv/commands/command.ts';
 import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
-import type { Signature } from '../../../src/node/kv/stamp.ts';
+import type { AuthorFields } from '../../../src/node/kv/stamp.ts';
 import { Store } from '../../../src/node/kv/store.ts';
-import { budgetOf } from '../../../src/node/memory/budget.ts';
+import { computeBudget } from '../../../src/node/memory/budget.ts';
 import { keepHeapSteady } from '../../../src/node/memory/steady-heap.ts';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
@@ -33,7 +33,7 @@ function keyAt(at: number, bytes = 20) {
   );
 }
 
-function set(at: number, bytes: number, more?: Partial<SetWrite & Signature>): Command[] {
+function set(at: number, bytes: number, more?: Partial<SetWrite & AuthorFields>): Command[] {
   return [{ type: 'set', key: keyAt(at), value: values.subarray(0, bytes), user, ...more }];
 }
 
@@ -96,7 +96,10 @@ export const shapes: Readonly<Record<string, Shape>> = {
 };
 
 /** Runs `measure` in a separate process with a clean heap. */
-export async function measureApart(name: string, mebibytes: number): ReturnType<typeof measure> {
+export async function measureInSubprocess(
+  name: string,
+  mebibytes: number,
+): ReturnType<typeof measure> {
   const program = `
     import { measure, shapes } from '${import.meta.url}';
     console.log(JSON.stringify(await measure(shapes['${name}'], ${mebibytes * mebibyte})));
@@ -110,8 +113,8 @@ export async function measureApart(name: string, mebibytes: number): ReturnType<
  * 512 MiB would accumulate.
  */
 export async function measure({ fill, change }: Shape, footprintBytes: number) {
-  keepHeapSteady(budgetOf({ bytes: 512 * mebibyte, heapBytes: 4096 * mebibyte }));
-  const { rss } = collected();
+  keepHeapSteady(computeBudget({ bytes: 512 * mebibyte, heapBytes: 4096 * mebibyte }));
+  const { rss } = memoryAfterGc();
   let store = raiseVersion(new Store());
   let batch: Command[] = [];
   const apply = async () => {
@@ -135,16 +138,16 @@ export async function measure({ fill, change }: Shape, footprintBytes: number) {
   await apply();
   await apply();
   const { footprint, keys } = store;
-  const full = collected();
+  const full = memoryAfterGc();
   const previous = new WeakRef(store);
   store = new Store();
   // V8's background compiler may still reference the store. `deref` keeps it alive until the next event loop tick.
   await until('the full store to be collected', async () => {
     await apply();
-    collected();
+    memoryAfterGc();
     return previous.deref() === undefined || undefined;
   });
-  const empty = collected();
+  const empty = memoryAfterGc();
   return {
     count: keys || filled,
     footprint,
@@ -158,7 +161,7 @@ export async function measure({ fill, change }: Shape, footprintBytes: number) {
  * Returns memory usage after several GC cycles: compiled code can retain objects for one cycle, and buffers are freed
  * only after a cycle.
  */
-function collected(): NodeJS.MemoryUsage {
+function memoryAfterGc(): NodeJS.MemoryUsage {
   for (let count = 0; count < 4; count += 1) globalThis.gc?.();
   return process.memoryUsage();
 }

@@ -16,22 +16,24 @@ interface Step {
 const separator = '\x1e';
 
 /** Runs the samples and returns any mismatches with the docs. `bash` executes a script. */
-export async function follow(
+export async function runSamples(
   samples: readonly Sample[],
   bash: (script: string) => Promise<CommandResult>,
 ): Promise<string[]> {
   const steps = samples.flatMap(stepsOf);
   const { stdout } = await bash(scriptOf(steps));
   const parts = stdout.split(new RegExp(`${separator}(\\d+)\n`));
-  const flaws: string[] = [];
+  const mismatches: string[] = [];
   for (const [index, step] of steps.entries()) {
     const [output = '', code] = parts.slice(2 * index);
-    const flaw = (what: string): string => `${step.place}: ${what}\n$ ${step.command}\n${output}`;
-    if (code === undefined) return [...flaws, flaw('it failed')];
-    if (code !== '0' && step.mayFail !== true) flaws.push(flaw(`exit code ${code}`));
-    else if (!looksAsShown(output, step)) flaws.push(flaw('the page shows another output'));
+    const formatMismatch = (what: string): string =>
+      `${step.place}: ${what}\n$ ${step.command}\n${output}`;
+    if (code === undefined) return [...mismatches, formatMismatch('it failed')];
+    if (code !== '0' && step.mayFail !== true) mismatches.push(formatMismatch(`exit code ${code}`));
+    else if (!matchesDocs(output, step))
+      mismatches.push(formatMismatch('the page shows another output'));
   }
-  return flaws;
+  return mismatches;
 }
 
 /** Steps without documented output abort the script on their first failure. `$?` is preserved between steps. */
@@ -50,7 +52,7 @@ function stepsOf(sample: Sample): Step[] {
   if (language === 'sh') return [{ place, command: code.replace(/^(.*)# q quits$/m, inTerminal) }];
   if (language === 'console') return transcriptSteps(sample);
   if (language === 'ts') return [programStep(sample)];
-  if (marks.repl !== undefined) return [shellStep(sample)];
+  if (marks.repl !== undefined) return [replStep(sample)];
   throw new Error(`${place}: nothing runs this sample`);
 }
 
@@ -95,7 +97,7 @@ cat "$log"; kill $!`;
 }
 
 /** Builds a step that feeds `mokv repl` the input shown after each prompt. */
-function shellStep({ place, code }: Sample): Step {
+function replStep({ place, code }: Sample): Step {
   const prompted = /^n1\*(?: \S+)?> (.*\n)/gm;
   const typed = [...code.matchAll(prompted)].map(([, line]) => line).join('');
   const shown = code.replaceAll(prompted, '');
@@ -120,7 +122,7 @@ export function programOf({ code }: Sample): string {
 }
 
 /** Compares output with the docs. `…` matches any text, and runs of spaces and tabs are collapsed. */
-function looksAsShown(output: string, { shown, varies }: Step): boolean {
+function matchesDocs(output: string, { shown, varies }: Step): boolean {
   if (shown === undefined) return true;
   const plain = (text: string): string => {
     const lines = text

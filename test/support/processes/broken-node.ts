@@ -10,7 +10,7 @@ import {
 import type { NodeProcess } from './mokv-process.ts';
 
 /** Starts a node that must fail to start, and returns its exit code and its last hint. */
-export async function refusal(
+export async function startExpectingFailure(
   node: NodeProcess,
 ): Promise<{ readonly code: number | null; readonly hint: string }> {
   const child = node.spawn();
@@ -20,7 +20,7 @@ export async function refusal(
 }
 
 /** Flips one bit in the middle of the entries in the newest segment of a log. */
-export async function damageNewestLog(dir: string): Promise<void> {
+export async function corruptNewestLog(dir: string): Promise<void> {
   const names = (await readdir(dir)).filter((name) => name.endsWith('.entries')).sort();
   const path = join(dir, names.at(-1) ?? '');
   const bytes = await readFile(path);
@@ -38,7 +38,7 @@ export async function newestIn(directory: string, ending: string): Promise<strin
 }
 
 /** Corrupts a value in a snapshot and recomputes the checksum, simulating a bit flip in the node's memory. */
-export async function damageValue(path: string): Promise<void> {
+export async function corruptValue(path: string): Promise<void> {
   const file = await readFile(path);
   file.write('the rigit value', file.indexOf('the right value'));
   const payload = file.subarray(headerLength(file), -trailerBytes);

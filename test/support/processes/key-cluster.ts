@@ -177,7 +177,7 @@ export class KeyCluster {
 }
 
 /** Whether all nodes have the same state. */
-export function isOneState(states: readonly NodeState[]): boolean {
+export function statesMatch(states: readonly NodeState[]): boolean {
   return (
     new Set(states.map(({ appliedHash, contentsHash }) => appliedHash + contentsHash)).size === 1
   );

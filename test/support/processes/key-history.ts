@@ -19,7 +19,7 @@ export type Outcome =
   | { readonly type: 'refused' | 'unknown' };
 
 /** A read result, with the store revision and the key's revision (0 if the key did not exist). */
-export interface Sighting {
+export interface ObservedRead {
   readonly key: string;
   readonly revision: number;
   readonly modRevision: number;
@@ -40,18 +40,18 @@ export class KeyHistory {
   readonly wrong: string[] = [];
   readonly #changes = new Map<string, Change[]>();
   readonly #attempts: Attempt[] = [];
-  readonly #sightings: Sighting[] = [];
+  readonly #reads: ObservedRead[] = [];
   #lastRevision = 0;
   /** The highest revision in any response. */
   #acknowledgedRevision = 0;
 
-  /** The lowest revision that a call may return. Read it before the call and pass it to `answered` after it. */
+  /** The lowest revision that a call may return. Read it before the call and pass it to `recordResponse` after it. */
   get floor(): number {
     return this.#acknowledgedRevision;
   }
 
   /** Checks that a response's revision is no older than any revision acknowledged before the call. */
-  answered(what: string, floor: number, revision: number): void {
+  recordResponse(what: string, floor: number, revision: number): void {
     if (revision < floor)
       this.wrong.push(`${what}: at ${revision}, ${floor} was acknowledged before`);
     this.#acknowledgedRevision = Math.max(this.#acknowledgedRevision, revision);
@@ -61,8 +61,8 @@ export class KeyHistory {
     this.#attempts.push(attempt);
   }
 
-  saw(sighting: Sighting): void {
-    this.#sightings.push(sighting);
+  recordRead(read: ObservedRead): void {
+    this.#reads.push(read);
   }
 
   /** Records the watch events for the next revision that changed keys. */
@@ -96,7 +96,7 @@ export class KeyHistory {
       this.#checkAttempt(attempt);
     }
     for (const [key, changes] of this.#changes) this.#checkChanges(key, changes, written);
-    for (const sighting of this.#sightings) this.#checkSighting(sighting);
+    for (const read of this.#reads) this.#checkRead(read);
     return this.wrong;
   }
 
@@ -129,7 +129,7 @@ export class KeyHistory {
   }
 
   /** Checks that a read returned the key's latest change as of the response's revision. */
-  #checkSighting({ key, revision, modRevision, value }: Sighting): void {
+  #checkRead({ key, revision, modRevision, value }: ObservedRead): void {
     const changes = this.#changes.get(key) ?? [];
     const last = changes.findLast((change) => change.revision <= revision);
     const isThere = last?.value !== undefined;

@@ -4,7 +4,7 @@ import type { KvClient } from '../../../src/client/kv-client.ts';
 import { MokvError, messageOf } from '../../../src/shared/errors.ts';
 import type { Random } from '../../../src/shared/random.ts';
 import { until } from '../poll.ts';
-import { isOneState, type KeyCluster } from './key-cluster.ts';
+import { type KeyCluster, statesMatch } from './key-cluster.ts';
 import { KeyHistory, type Outcome } from './key-history.ts';
 
 const settings = {
@@ -119,7 +119,7 @@ export class KeyLoad {
       }),
     );
     const states = await this.#cluster.states();
-    if (!isOneState(states)) wrong.push(`the nodes differ: ${JSON.stringify(states)}`);
+    if (!statesMatch(states)) wrong.push(`the nodes differ: ${JSON.stringify(states)}`);
     this.#history.check();
     return {
       outcomes: this.#outcomes,
@@ -137,12 +137,12 @@ export class KeyLoad {
     const items = new Map(
       entries.flatMap((entry) => (entry.type === 'item' ? [[entry.key, entry]] : [])),
     );
-    this.#history.answered('the last range', floor, revision);
+    this.#history.recordResponse('the last range', floor, revision);
     for (let register = 0; register < settings.registers; register += 1) {
       const key = `r/${register}`;
       const item = items.get(key);
       const value = item && Buffer.from(item.value).toString();
-      this.#history.saw({ key, revision, modRevision: item?.modRevision ?? 0, value });
+      this.#history.recordRead({ key, revision, modRevision: item?.modRevision ?? 0, value });
     }
     const [lease] = await client.leases({ leaseId: this.#leaseId });
     const held = [...items.values()].filter(({ leaseId }) => leaseId === this.#leaseId);
@@ -193,8 +193,8 @@ export class KeyLoad {
       const { revision, item } = read;
       const value = item && Buffer.from(item.value).toString();
       const modRevision = item?.modRevision ?? 0;
-      this.#history.answered(`read ${key}`, floor, revision);
-      this.#history.saw({ key, revision, modRevision, value });
+      this.#history.recordResponse(`read ${key}`, floor, revision);
+      this.#history.recordRead({ key, revision, modRevision, value });
       this.#reads += 1;
       return { modRevision, value: value ?? absent.value };
     } catch (error) {
@@ -256,7 +256,7 @@ export class KeyLoad {
           ? ({ type: 'applied', revision } as const)
           : ({ type: 'refused' } as const);
         this.#history.attempted({ ...attempt, outcome });
-        this.#history.answered(`${key} = ${next}`, succeeded ? floor + 1 : 0, revision);
+        this.#history.recordResponse(`${key} = ${next}`, succeeded ? floor + 1 : 0, revision);
         if (succeeded) this.#countsOf(key).acknowledged += 1;
         this.#outcomes.txn = (this.#outcomes.txn ?? 0) + 1;
         return;
@@ -275,7 +275,7 @@ export class KeyLoad {
     if (outcome === undefined) return { type: 'refused' };
     this.#history.attempted({ ...what, outcome });
     if (outcome.type === 'applied') {
-      this.#history.answered(`${what.key} = ${what.value}`, floor + 1, outcome.revision);
+      this.#history.recordResponse(`${what.key} = ${what.value}`, floor + 1, outcome.revision);
     }
     return outcome;
   }

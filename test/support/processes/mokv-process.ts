@@ -7,7 +7,7 @@ import { freePorts } from '../free-port.ts';
 import { until } from '../poll.ts';
 
 /** The mokv.js that this checkout builds. */
-export const presentProgram = fileURLToPath(new URL('../../../dist/mokv.js', import.meta.url));
+export const currentProgram = fileURLToPath(new URL('../../../dist/mokv.js', import.meta.url));
 
 /** A shared compile cache. Each test has a fresh home directory, so the default cache would always be cold. */
 export const compileCache = fileURLToPath(
@@ -33,7 +33,7 @@ export interface CommandOptions {
 /** Runs the built binary as a user would, with a clean environment. */
 export async function mokv(
   args: readonly string[],
-  { env = {}, stdin = '', cwd, program = presentProgram, prefix = [] }: CommandOptions = {},
+  { env = {}, stdin = '', cwd, program = currentProgram, prefix = [] }: CommandOptions = {},
 ): Promise<CommandResult> {
   const [command = '', ...words] = [...prefix, process.execPath, program, ...args];
   const child = spawn(command, words, { env: baseEnv(env), cwd });
@@ -58,7 +58,7 @@ export class CommandProcess {
   constructor(
     args: readonly string[],
     env: Readonly<Record<string, string>>,
-    { program = presentProgram, prefix = [] }: Pick<CommandOptions, 'program' | 'prefix'> = {},
+    { program = currentProgram, prefix = [] }: Pick<CommandOptions, 'program' | 'prefix'> = {},
   ) {
     const [command = '', ...words] = [...prefix, process.execPath, program, ...args];
     this.child = spawn(command, words, { env: baseEnv(env) });
@@ -105,7 +105,7 @@ export class NodeProcess {
   readonly home: string;
   readonly ports: NodePorts;
   /** Path to the mokv.js to run on the next start. */
-  program = presentProgram;
+  program = currentProgram;
   /** A wrapper command; see `CommandOptions.prefix`. */
   prefix: readonly string[] = [];
   readonly #flags: readonly string[];
@@ -151,8 +151,8 @@ export class NodeProcess {
   /** Waits until the log contains `text`. Log output lags slightly behind the node's actions. */
   async logged(text: string | RegExp): Promise<void> {
     await until(`the log of ${this.endpoint} to say ${text}`, () => {
-      const says = text instanceof RegExp ? text.test(this.#log) : this.#log.includes(text);
-      return says || undefined;
+      const isLogged = text instanceof RegExp ? text.test(this.#log) : this.#log.includes(text);
+      return isLogged || undefined;
     });
   }
 

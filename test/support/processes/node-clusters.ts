@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { clusterService } from '../../../src/api/services.ts';
 import { issueIdentity } from '../../../src/pki/authority.ts';
 import { readAuthority, writeKeyedCertificate } from '../../../src/pki/certificate-files.ts';
-import { makeIdentitySet } from '../../../src/pki/identity-set.ts';
+import { createIdentitySet } from '../../../src/pki/identity-set.ts';
 import { builtInProfiles } from '../../../src/pki/profiles.ts';
 import { until } from '../poll.ts';
 import { RawClient } from '../raw-client.ts';
-import { mokv, NodeProcess, presentProgram } from './mokv-process.ts';
+import { currentProgram, mokv, NodeProcess } from './mokv-process.ts';
 
 /**
  * Starts a cluster of three `mokv serve` processes that share a home directory and CA. n1 bootstraps the cluster, then
@@ -14,7 +14,7 @@ import { mokv, NodeProcess, presentProgram } from './mokv-process.ts';
  */
 export async function startThreeNodes(
   home: string,
-  program = presentProgram,
+  program = currentProgram,
   flags: readonly string[] = [],
 ): Promise<readonly NodeProcess[]> {
   const [first, second, third] = await createThreeNodes(home, program);
@@ -33,12 +33,12 @@ type ThreeNodes = readonly [NodeProcess, NodeProcess, NodeProcess];
 /** Creates the nodes and their certificates, but does not start them. n1 will bootstrap the cluster. */
 export async function createThreeNodes(
   home: string,
-  program = presentProgram,
+  program = currentProgram,
 ): Promise<ThreeNodes> {
   await initCertificates(home, program);
   const first = await createNode(home, 'n1', program);
-  const second = await createFurtherNode(home, 'n2', program);
-  return [first, second, await createFurtherNode(home, 'n3', program)];
+  const second = await createAdditionalNode(home, 'n2', program);
+  return [first, second, await createAdditionalNode(home, 'n3', program)];
 }
 
 /** Starts the nodes: the first one bootstraps the cluster, and the others are added. */
@@ -58,10 +58,10 @@ export async function formCluster(home: string, [first, ...others]: ThreeNodes):
 }
 
 /** Creates an additional node with its own certificate, without starting it or adding it to the cluster. */
-export async function createFurtherNode(
+export async function createAdditionalNode(
   home: string,
   name: string,
-  program = presentProgram,
+  program = currentProgram,
 ): Promise<NodeProcess> {
   await issuePeerCertificate(home, name, program);
   return createNode(home, name, program);
@@ -78,7 +78,7 @@ export async function createGossipCluster(
   home: string,
   flags: readonly string[] = [],
 ): Promise<readonly [NodeProcess, NodeProcess, NodeProcess]> {
-  await initCertificates(home, presentProgram);
+  await initCertificates(home, currentProgram);
   const own = ['--node-name', 'n1', ...dataDir(home, 'n1')];
   const founder = await NodeProcess.create(home, [...own, ...flags]);
   return [
@@ -95,7 +95,7 @@ export async function createJoiner(
   seeds: readonly NodeProcess[],
   flags: readonly string[] = [],
 ): Promise<NodeProcess> {
-  await issuePeerCertificate(home, name, presentProgram);
+  await issuePeerCertificate(home, name, currentProgram);
   return NodeProcess.create(home, [...joinerFlags(home, name, seeds), ...flags]);
 }
 
@@ -160,10 +160,10 @@ async function createNode(home: string, name: string, program: string): Promise<
 
 /** For the current build, certificates are issued in-process, since running the CLI costs a second per cluster. */
 async function initCertificates(home: string, program: string): Promise<void> {
-  if (program !== presentProgram)
+  if (program !== currentProgram)
     return mustRun(home, ['cert', 'init', '--node-name', 'n1'], program);
   const directory = join(home, '.mokv');
-  await makeIdentitySet({
+  await createIdentitySet({
     directory,
     nodeId: 'n1',
     hosts: [],
@@ -173,7 +173,7 @@ async function initCertificates(home: string, program: string): Promise<void> {
 }
 
 async function issuePeerCertificate(home: string, nodeId: string, program: string): Promise<void> {
-  if (program !== presentProgram) return mustRun(home, ['cert', 'peer', nodeId], program);
+  if (program !== currentProgram) return mustRun(home, ['cert', 'peer', nodeId], program);
   const directory = join(home, '.mokv');
   const issued = await issueIdentity(
     await readAuthority(directory),

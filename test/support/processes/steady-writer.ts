@@ -24,7 +24,7 @@ export class SteadyWriter {
   }
 
   /** Waits until `count` more writes are acknowledged. */
-  async goOn(count: number): Promise<void> {
+  async waitForWrites(count: number): Promise<void> {
     const target = this.acknowledged.length + count;
     await until(
       `more writes of ${this.#name}`,
@@ -57,7 +57,10 @@ export class SteadyWriter {
 }
 
 /** Writes a key without the client library, moving on to the next server after each error. */
-export async function writePlainly(clients: readonly RawClient[], key: string): Promise<void> {
+export async function writeWithRawClients(
+  clients: readonly RawClient[],
+  key: string,
+): Promise<void> {
   for (;;) {
     for (const client of clients) {
       try {

@@ -4,11 +4,11 @@ import type { PeerStatus, RaftStatus } from '../../../src/node/raft/status.ts';
 export const clusterId = '0123456789abcdef';
 
 /** Status fields for a healthy node that is up to date and has no pending work. */
-export const nodeInOrder = {
+export const healthyNodeFields = {
   ...{
     lagMs: 0,
     isCurrent: true,
-    isOutOfTouch: false,
+    isStale: false,
     paceMs: 0,
     uncommittedMs: 0,
     isTransferring: false,
@@ -18,7 +18,12 @@ export const nodeInOrder = {
 } as const;
 
 /** Status fields for a healthy, up-to-date peer. */
-export const peerInOrder = { lagMs: 10, isCurrent: true, writingMs: 0, unreachedMs: 0 } as const;
+export const healthyPeerFields = {
+  lagMs: 10,
+  isCurrent: true,
+  writingMs: 0,
+  unreachedMs: 0,
+} as const;
 
 /** Builds a leader's Raft status. All voters are healthy unless overridden in `peers`. */
 export function leaderStatus(
@@ -29,14 +34,21 @@ export function leaderStatus(
   const indexes = { commitIndex: 9, lastIndex: 9, durableIndex: 9, snapshotIndex: 0 };
   return {
     ...{ role: 'leader', term: 2, leader: { id: leader, address: `${leader}:1` }, ...indexes },
-    ...{ leaderContactMs: 0, isBlank: false, isRemoved: false, logBytes: 0, ...nodeInOrder },
+    ...{ leaderContactMs: 0, isBlank: false, isRemoved: false, logBytes: 0, ...healthyNodeFields },
     cluster: { id: clusterId, version: 2 },
     configuration: { servers: voters.map((id) => ({ id, address: `${id}:1`, suffrage: 'voter' })) },
     configurationIndex: 1,
     peers: voters
       .filter((id) => id !== leader)
       .map((id) => ({
-        ...{ id, state: 'pipeline', matchIndex: 9, nextIndex: 10, inflight: 0, ...peerInOrder },
+        ...{
+          id,
+          state: 'pipeline',
+          matchIndex: 9,
+          nextIndex: 10,
+          inflight: 0,
+          ...healthyPeerFields,
+        },
         ...{ lastContactMs: 10, acceptsHeartbeats: true, ...peers[id] },
       })),
   };

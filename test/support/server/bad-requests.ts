@@ -1,6 +1,6 @@
 import { deflateSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { frameOf } from '../../../src/api/message-frame.ts';
+import { encodeMessageFrame } from '../../../src/api/message-frame.ts';
 import { encodeHeaderBlock } from '../../../src/node/http2/hpack-encoder.ts';
 import { flag, frameType } from '../../../src/node/http2/protocol.ts';
 import { data, frame, greeting, number } from '../transport/http2-frames.ts';
@@ -100,7 +100,7 @@ const requests = fc.array(
 );
 
 export function badHttp1(token: string): fc.Arbitrary<Buffer[]> {
-  return damaged(
+  return corrupted(
     requests.map((all) =>
       all.flatMap(({ line, headers, body, variant }) => {
         const lines = [
@@ -136,7 +136,9 @@ export function badHttp2(token: string): fc.Arbitrary<Buffer[]> {
         'grpc-encoding': variant === 0 ? 'gzip' : 'deflate',
       };
       const compress = [gzipSync, deflateSync][variant];
-      const message = compress ? frameOf(compress(body)).fill(1, 0, 1) : frameOf(body);
+      const message = compress
+        ? encodeMessageFrame(compress(body)).fill(1, 0, 1)
+        : encodeMessageFrame(body);
       return [
         frame(
           frameType.headers,
@@ -149,11 +151,11 @@ export function badHttp2(token: string): fc.Arbitrary<Buffer[]> {
       ];
     }),
   );
-  return damaged(frames).map((pieces) => [greeting, ...pieces]);
+  return corrupted(frames).map((pieces) => [greeting, ...pieces]);
 }
 
 /** Corrupts a few of the pieces by changing a byte or truncating them. */
-function damaged(whole: fc.Arbitrary<Buffer[]>): fc.Arbitrary<Buffer[]> {
+function corrupted(whole: fc.Arbitrary<Buffer[]>): fc.Arbitrary<Buffer[]> {
   const faults = fc.array(fc.tuple(fc.nat(), fc.nat(), fc.option(fc.nat(255))), { maxLength: 3 });
   return fc.tuple(whole, faults).map(([pieces, all]) =>
     pieces.map((piece, index) => {

@@ -7,4 +7,4 @@ export function callMemory(): CallMemory {
 }
 
 /** A store reader that never waits for memory. */
-export const carefreeReader = { peer: 'peer', memory: { roomFor: () => undefined } };
+export const unlimitedReader = { peer: 'peer', memory: { reserveForResponse: () => undefined } };

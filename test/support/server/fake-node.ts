@@ -6,7 +6,7 @@ import type {
   RequestKey,
 } from '../../../src/node/kv/commands/command.ts';
 import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
-import { unknownIn } from '../../../src/node/kv/commands/command-versions.ts';
+import { findUnsupportedFeature } from '../../../src/node/kv/commands/command-versions.ts';
 import type { History } from '../../../src/node/kv/history/history.ts';
 import type { Lease } from '../../../src/node/kv/leases.ts';
 import { Store } from '../../../src/node/kv/store.ts';
@@ -16,12 +16,12 @@ import { PinnedViews } from '../../../src/node/memory/pinned-views.ts';
 import type { MemoryPool } from '../../../src/node/memory/pool.ts';
 import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
-import type { OwnCurrency, RaftStatus } from '../../../src/node/raft/status.ts';
+import type { LocalFreshness, RaftStatus } from '../../../src/node/raft/status.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { raiseVersion } from '../kv/store-model.ts';
-import { nodeInOrder } from '../raft/leader-status.ts';
+import { healthyNodeFields } from '../raft/leader-status.ts';
 import { memoryPool, poolWithPinnedLimit } from './memory-pool.ts';
 import { fixedQuota } from './quota.ts';
 import { noSpools } from './spools.ts';
@@ -42,11 +42,11 @@ export class FakeNode implements LocalNode {
   readonly commands: Command[] = [];
   /** The number of read barriers requested by linearizable reads. */
   barriers = 0;
-  isHeldUp = false;
+  isTooSlowForReads = false;
   /** Replication lag. Above three seconds, the node counts as behind. */
   lagMs = 0;
   hasLeader = true;
-  isOutvoted = false;
+  isDiverged = false;
   hasStore = true;
   leaderContactMs: number | undefined = 0;
   /** The leader's clock, Unix milliseconds. */
@@ -88,7 +88,7 @@ export class FakeNode implements LocalNode {
 
   apply(command: Command): CommandOutcome {
     // Like a real single-node cluster, raise the cluster version when a command requires it.
-    if (unknownIn(this.clusterVersion, command)) raiseVersion(this.#store);
+    if (findUnsupportedFeature(this.clusterVersion, command)) raiseVersion(this.#store);
     const [outcome] = this.applyBatch([command]);
     if (outcome === undefined) throw new Error('a command without an outcome');
     return outcome;
@@ -114,9 +114,9 @@ export class FakeNode implements LocalNode {
     for (const listener of this.listeners) listener.restored();
   }
 
-  get currency(): OwnCurrency {
+  get freshness(): LocalFreshness {
     const { lagMs, hasLeader } = this;
-    return { lagMs, isCurrent: hasLeader && lagMs <= 3000, isOutOfTouch: lagMs > 3000 };
+    return { lagMs, isCurrent: hasLeader && lagMs <= 3000, isStale: lagMs > 3000 };
   }
 
   get leader(): Leader | undefined {
@@ -240,8 +240,8 @@ export class FakeNode implements LocalNode {
     const server = { id: this.id, address: '127.0.0.1:8400' };
     return {
       role: this.hasLeader ? 'leader' : 'candidate',
-      ...nodeInOrder,
-      ...this.currency,
+      ...healthyNodeFields,
+      ...this.freshness,
       isBlank: false,
       isRemoved: false,
       term: this.term,

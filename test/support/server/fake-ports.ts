@@ -13,7 +13,7 @@ import type {
   PoolMember,
 } from '../../../src/node/server/administration/gossip-service.ts';
 import type { LogInspection } from '../../../src/node/server/administration/observation-service.ts';
-import type { AuditedAct, AuditRecorder } from '../../../src/node/server/audit.ts';
+import type { AuditedAction, AuditRecorder } from '../../../src/node/server/audit.ts';
 import { KeyScope } from '../../../src/node/server/audit.ts';
 import type { StopVerdict } from '../../../src/shared/cluster/member-state.ts';
 
@@ -53,14 +53,14 @@ export class FakeAdministration implements NodeAdministration {
 export class FakeAudit implements AuditRecorder {
   readonly writes: KeyScope | undefined;
   readonly reads: KeyScope | undefined;
-  readonly acts: AuditedAct[] = [];
+  readonly acts: AuditedAction[] = [];
 
   constructor(writes: readonly string[] = [], reads: readonly string[] = []) {
     this.writes = KeyScope.of(writes);
     this.reads = KeyScope.of(reads);
   }
 
-  record(act: AuditedAct): void {
+  record(act: AuditedAction): void {
     this.acts.push(act);
   }
 

@@ -3,10 +3,10 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
+import { toCallStatus } from '../../../src/api/error-status.ts';
 import { mokv } from '../../../src/api/gen/messages.js';
 import { keysService, kvService } from '../../../src/api/services.ts';
-import { statusOf } from '../../../src/api/status-of-error.ts';
-import { Crowd } from '../../../src/node/pacer/crowd.ts';
+import { ConnectionScheduler } from '../../../src/node/pacer/connection-scheduler.ts';
 import type { RaftStatus } from '../../../src/node/raft/status.ts';
 import {
   allowAll,
@@ -33,7 +33,7 @@ import type { LocalNode } from '../../../src/node/server/local-node.ts';
 import { keysRpcs } from '../../../src/node/server/mokv/keys-service.ts';
 import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
 import { StoreService } from '../../../src/node/server/store/store-service.ts';
-import { makeIdentitySet } from '../../../src/pki/identity-set.ts';
+import { createIdentitySet } from '../../../src/pki/identity-set.ts';
 import { builtInProfiles } from '../../../src/pki/profiles.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../captured-log.ts';
@@ -42,7 +42,7 @@ import { CannedServices } from './canned-services.ts';
 import { FakeAudit } from './fake-ports.ts';
 import { FakeStore } from './fake-store.ts';
 import { emulateMoekv, stripItem } from './moekv-emulation.ts';
-import { withOwn } from './with-own.ts';
+import { withOverrides } from './with-overrides.ts';
 
 /**
  * How the server treats a call: fail it, never respond (`silence`), or respond normally (`answer`).
@@ -75,7 +75,7 @@ export async function makeIdentities(): Promise<string> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-test-'));
   const directory = join(home, '.mokv');
   const set = { directory, nodeId: 'n1', hosts: [], profiles: builtInProfiles, now: new Date() };
-  await makeIdentitySet(set);
+  await createIdentitySet(set);
   return home;
 }
 
@@ -182,7 +182,7 @@ export class FakeServer extends CannedServices {
     const options: PlainGrpcServerOptions = {
       rpcs: rpcs.map((rpc) => this.#withFate(rpc)),
       gateway: lazyGateway(log),
-      gate: {
+      interceptor: {
         startedMs: 0,
         memory: callMemory(),
         ...{ node, authorization, audit, authentication: anonymousAuthentication },
@@ -200,7 +200,7 @@ export class FakeServer extends CannedServices {
     };
     this.#server = server;
     this.#listener = await listenRpc({
-      crowd: new Crowd(),
+      scheduler: new ConnectionScheduler(),
       ...{ host: '127.0.0.1', port: this.#port, log },
       limits: { connectionsMax: 1024, connectionsPerAddressMax: 256 },
       ...(credentials ? { tls: accept } : { http: accept }),
@@ -229,12 +229,12 @@ export class FakeServer extends CannedServices {
         this.#mustLead();
         return store.propose(command);
       });
-    const currency = (): LocalNode['currency'] =>
-      this.isBehind ? { lagMs: 9000, isCurrent: false, isOutOfTouch: true } : store.currency;
-    return withOwn<LocalNode>(store, {
+    const freshness = (): LocalNode['freshness'] =>
+      this.isBehind ? { lagMs: 9000, isCurrent: false, isStale: true } : store.freshness;
+    return withOverrides<LocalNode>(store, {
       id: this.id,
-      get currency() {
-        return currency();
+      get freshness() {
+        return freshness();
       },
       propose,
       submit: (command, done) =>
@@ -292,7 +292,7 @@ export class FakeServer extends CannedServices {
       register: (server, gate) => {
         const register: CallServer['register'] = (path, codec, handler) =>
           server.register(path, this.#codec(path, codec), this.#handler(path, handler));
-        rpc.register(withOwn(server, { register }), gate);
+        rpc.register(withOverrides(server, { register }), gate);
       },
     };
   }
@@ -345,7 +345,7 @@ export class FakeServer extends CannedServices {
     const begin = (call: Pick<UnaryCall, 'sendStatus'>): Fate => {
       if (!admit(call)) return 'silence';
       const fate = this.fate(method);
-      if (fate instanceof MokvError) call.sendStatus(statusOf(fate));
+      if (fate instanceof MokvError) call.sendStatus(toCallStatus(fate));
       return fate;
     };
     switch (handler.type) {
@@ -357,7 +357,7 @@ export class FakeServer extends CannedServices {
             const fate = begin(call);
             if (fate === 'answer') await handle(call, message);
             if (fate === 'die') {
-              await handle(withOwn(call, { sendOnly: () => this.stop() }), message);
+              await handle(withOverrides(call, { sendOnly: () => this.stop() }), message);
             }
           },
         };
@@ -369,7 +369,7 @@ export class FakeServer extends CannedServices {
             const fate = begin(call.transport);
             if (fate === 'stayOpen') {
               call.once('cancelled', () => this.calls.push(`${method} cancelled`));
-              return handler.handle(withOwn(call, { end: () => undefined }), request);
+              return handler.handle(withOverrides(call, { end: () => undefined }), request);
             }
             // `die` allows two messages because a watch's first message has no items.
             const messagesMax = fate === 'die' ? 2 : this.streamMessagesMax;
@@ -411,8 +411,8 @@ function cutOff<Request, Response>(
     const isLast = messages === messagesMax;
     call.write(message, () => {
       sent();
-      if (isLast) call.breakOff('the server ends');
+      if (isLast) call.terminate('the server ends');
     });
   };
-  return withOwn<StreamingCall<Request, Response>>(call, { write });
+  return withOverrides<StreamingCall<Request, Response>>(call, { write });
 }

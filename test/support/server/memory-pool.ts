@@ -1,10 +1,10 @@
 import { defaultStateLimits } from '../../../src/node/kv/state-limits.ts';
-import { budgetOf, type Floors, type MemoryBudget } from '../../../src/node/memory/budget.ts';
+import { computeBudget, type Floors, type MemoryBudget } from '../../../src/node/memory/budget.ts';
 import { type Consumer, MemoryPool } from '../../../src/node/memory/pool.ts';
 
 /** Creates a large memory pool. `sizes` overrides parts of its budget. */
 export function memoryPool(sizes: Partial<MemoryBudget> = {}): MemoryPool {
-  const budget = budgetOf({ bytes: 2 ** 35, heapBytes: 2 ** 35 });
+  const budget = computeBudget({ bytes: 2 ** 35, heapBytes: 2 ** 35 });
   return new MemoryPool({ ...budget, ...sizes }, defaultStateLimits);
 }
 

@@ -3,7 +3,7 @@ import { kvService } from '../../../src/api/services.ts';
 import type { UnaryCall } from '../../../src/node/server/grpc/call-context.ts';
 import type { Handler } from '../../../src/node/server/grpc/call-server.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
-import { withOwn } from './with-own.ts';
+import { withOverrides } from './with-overrides.ts';
 
 type HandleUnary = Extract<Handler<unknown, unknown>, { type: 'unary' }>['handle'];
 
@@ -13,7 +13,7 @@ export function emulateMoekv(path: string, handle: HandleUnary): HandleUnary {
     if (path === kvService.get.path) {
       const sendOnly: UnaryCall['sendOnly'] = (parts) =>
         call.sendOnly([stripItem(Buffer.concat(parts), true)]);
-      return handle(withOwn(call, { sendOnly }), message);
+      return handle(withOverrides(call, { sendOnly }), message);
     }
     const isWrite = path === kvService.set.path || path === kvService.delete.path;
     if (!isWrite || message instanceof MokvError) return handle(call, message);
@@ -22,7 +22,10 @@ export function emulateMoekv(path: string, handle: HandleUnary): HandleUnary {
         ? api.SetRequest.decode(message)
         : api.DeleteRequest.decode(message);
     const sendOnly = () => call.sendOnly([kvService.set.responseSerialize({ ok: true })]);
-    return handle(withOwn(call, { sendOnly }), kvService.set.requestSerialize({ key, value }));
+    return handle(
+      withOverrides(call, { sendOnly }),
+      kvService.set.requestSerialize({ key, value }),
+    );
   };
 }
 

@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Spools } from '../../../src/node/backup/spool.ts';
-import { Reserve } from '../../../src/node/storage/reserve.ts';
+import { DiskReserve } from '../../../src/node/storage/reserve.ts';
 
 /** A stub for tests in which backups never need to spool to disk. */
 export const noSpools: Pick<Spools, 'open'> = { open: () => undefined };
 
 /** Creates spools in a temporary directory. */
-export function temporarySpools(reserve: Pick<Reserve, 'check'> = new Reserve()) {
+export function temporarySpools(reserve: Pick<DiskReserve, 'check'> = new DiskReserve()) {
   const directory = mkdtempSync(join(tmpdir(), 'mokv-spools-'));
   const remove = (): void => rmSync(directory, { recursive: true });
   return { spools: new Spools(directory, reserve), directory, [Symbol.dispose]: remove };

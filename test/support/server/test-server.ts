@@ -10,7 +10,7 @@ import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
 import { readUsage } from '../../../src/node/observability/resource-usage.ts';
-import { Crowd } from '../../../src/node/pacer/crowd.ts';
+import { ConnectionScheduler } from '../../../src/node/pacer/connection-scheduler.ts';
 import { Authentication } from '../../../src/node/server/access/authentication.ts';
 import {
   type Authorization,
@@ -29,7 +29,7 @@ import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
 import { lazyGateway } from '../../../src/node/server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../../../src/node/server/gateway/probes.ts';
 import { accessLog } from '../../../src/node/server/grpc/access-log.ts';
-import type { CallRecord, Gate } from '../../../src/node/server/grpc/call-context.ts';
+import type { CallRecord, Interceptor } from '../../../src/node/server/grpc/call-context.ts';
 import { ForwardedCalls } from '../../../src/node/server/grpc/forwarded-calls.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
 import { healthRpcs } from '../../../src/node/server/grpc/health.ts';
@@ -104,7 +104,7 @@ export class TestServer {
   #authorization: Authorization | undefined;
   /** A lazy proxy for services that are constructed before the authorization is opened. */
   readonly #access = lateAuthorization(() => this.authorization);
-  #gate: Gate | undefined;
+  #gate: Interceptor | undefined;
   #ownCalls: ForwardedCalls | undefined;
   #server: GrpcServer | undefined;
   #listener: RpcListener | undefined;
@@ -225,7 +225,7 @@ export class TestServer {
     return started(this.#authorization);
   }
 
-  get gate(): Gate {
+  get gate(): Interceptor {
     return started(this.#gate);
   }
 
@@ -300,7 +300,7 @@ export class TestServer {
     // Discard the warning about a policy with no admin, which is irrelevant to these tests.
     log.lines.length = 0;
     const writeLine = accessLog(log);
-    const gate: Gate = {
+    const interceptor: Interceptor = {
       startedMs: this.startedMs,
       memory: this.memory,
       node: this.node,
@@ -313,18 +313,18 @@ export class TestServer {
         writeLine(call);
       },
     };
-    this.#gate = gate;
-    this.#ownCalls = new ForwardedCalls(this.rpcs, gate);
+    this.#gate = interceptor;
+    this.#ownCalls = new ForwardedCalls(this.rpcs, interceptor);
     this.#server = startGrpcServer({
       credentials: await this.authority.server(),
       rpcs: this.rpcs,
       probes: this.probes,
       gateway: lazyGateway(log),
-      gate,
+      interceptor,
       log,
     });
     this.#listener = await listenRpc({
-      crowd: new Crowd(),
+      scheduler: new ConnectionScheduler(),
       host,
       port: 0,
       log,
@@ -343,8 +343,8 @@ function lateAuthorization(opened: () => Authorization): Authorization {
     get policy() {
       return opened().policy;
     },
-    get inForce() {
-      return opened().inForce;
+    get activeRules() {
+      return opened().activeRules;
     },
     reload: () => opened().reload(),
     files: () => opened().files(),

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { entryTypes, noBytes, type SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import type { RaftRequest, RaftResponse } from '../../../src/node/raft/messages.ts';
-import { answerTo, type TestTransport } from './test-transport.ts';
+import { responseEnvelope, type TestTransport } from './test-transport.ts';
 
 interface Receiver {
   readonly id: string;
@@ -50,7 +50,7 @@ export function heartbeat(node: TestTransport, other: Receiver, rpcId: number): 
 
 export function appended(request: RaftRequest): RaftResponse {
   return {
-    ...answerTo(request),
+    ...responseEnvelope(request),
     type: 'appendEntriesResponse',
     lastLogIndex: request.type === 'appendEntries' ? request.prevLogIndex : 0,
     success: true,
@@ -59,8 +59,8 @@ export function appended(request: RaftRequest): RaftResponse {
 }
 
 /** Builds a success response to `request`. */
-export function answerOf(request: RaftRequest): RaftResponse {
-  const base = answerTo(request);
+export function successResponse(request: RaftRequest): RaftResponse {
+  const base = responseEnvelope(request);
   switch (request.type) {
     case 'appendEntries':
       return appended(request);

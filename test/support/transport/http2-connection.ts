@@ -23,7 +23,7 @@ export class TestConnection {
     this.#reads = reads;
     this.core = new ServerConnection({
       opened: (stream, { method, path }) => this.#opened(stream, `${method} ${path}`),
-      unaskedBytesMax: () => 2 ** 24,
+      unrequestedBytesMax: () => 2 ** 24,
       settingsReceived: () => this.events.push('settled'),
       hasOutput: () => undefined,
     });

@@ -97,7 +97,7 @@ type Hooks = { readonly port?: number } & Partial<
     RaftTransportOptions,
     | 'openSnapshot'
     | 'receiveSnapshot'
-    | 'willRefuse'
+    | 'willReject'
     | 'settings'
     | 'onMessage'
     | 'onDisconnected'
@@ -152,7 +152,7 @@ export class TestTransport {
       lastSeen: () => undefined,
       openSnapshot: () => Promise.reject(new Error('no snapshot here')),
       receiveSnapshot: () => Promise.reject(new Error('no room for a snapshot')),
-      willRefuse: () => false,
+      willReject: () => false,
       onMessage: () => {},
       onFailed: () => {},
       acceptCalls: ({ socket }) => socket.destroy(),
@@ -212,7 +212,7 @@ function isResponse(message: RaftMessage): message is RaftResponse {
 }
 
 /** The envelope of the response to a request. */
-export function answerTo(request: RaftRequest) {
+export function responseEnvelope(request: RaftRequest) {
   return {
     rpcId: request.rpcId,
     from: request.to,

@@ -279,7 +279,7 @@ export const exampleDetails: readonly Update[] = [
         },
       ],
       total: 3,
-      forgottenUntil: undefined,
+      compactedUntil: undefined,
     },
   },
   {

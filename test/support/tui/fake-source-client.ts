@@ -59,7 +59,7 @@ export class FakeSourceClient implements SourceClient {
   /** Failures to inject, keyed by method name with an optional argument, such as `statusAt n2`. */
   readonly failures = new Map<string, Failure>();
   readonly load = new Map<string, FakeFeed<mokv.v1.StatsBucket>>();
-  readonly happened = new Map<string, FakeFeed<mokv.v1.ClusterEvent>>();
+  readonly eventFeeds = new Map<string, FakeFeed<mokv.v1.ClusterEvent>>();
   readonly watched = new FakeFeed<WatchMessage>();
   /** The connection listeners of every watch started so far. */
   readonly contacts: ContactListeners[] = [];
@@ -82,7 +82,7 @@ export class FakeSourceClient implements SourceClient {
     const ids = ['n1', 'n2', 'n3'];
     for (const id of ids) {
       this.load.set(id, new FakeFeed());
-      this.happened.set(id, new FakeFeed());
+      this.eventFeeds.set(id, new FakeFeed());
       this.statuses.set(id, { nodeId: id, ...clusterStatus, role: 'follower' });
     }
     this.statuses.set('n1', { ...this.statuses.get('n1'), role: 'leader', peers: examplePeers });
@@ -121,7 +121,7 @@ export class FakeSourceClient implements SourceClient {
       return mokv.v1.StatusResponse.create(this.statuses.get(id));
     },
     events: (_request, { at, signal } = {}) =>
-      this.#stream('events', idOf(at), this.happened.get(idOf(at)), signal),
+      this.#stream('events', idOf(at), this.eventFeeds.get(idOf(at)), signal),
     stats: ({ seconds } = {}, { at, signal } = {}) =>
       this.#stream('stats', `${idOf(at)} ${seconds}`, this.load.get(idOf(at)), signal),
     raftLog: async (count, { at, ...call } = {}) => {

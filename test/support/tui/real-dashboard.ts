@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import headless from '@xterm/headless';
 import { connect } from '../../../src/client/connect.ts';
 import type { KvClient } from '../../../src/client/kv-client.ts';
-import { type NodeProcess, presentProgram } from '../processes/mokv-process.ts';
+import { currentProgram, type NodeProcess } from '../processes/mokv-process.ts';
 import { createGossipCluster, untilReady, untilVoters } from '../processes/node-clusters.ts';
 
 const limits = { waitMs: 60_000 } as const;
@@ -59,7 +59,7 @@ export class RealDashboard implements AsyncDisposable {
     const command = `stty cols ${columns} rows ${rows}; echo $$ > "$PID_FILE"; exec "$NODE" "$MOKV" top`;
     const env = {
       ...{ PATH: process.env.PATH, HOME: home, LANG: 'C.UTF-8', TERM: 'xterm-256color' },
-      ...{ PID_FILE: this.#pidFile, NODE: process.execPath, MOKV: presentProgram },
+      ...{ PID_FILE: this.#pidFile, NODE: process.execPath, MOKV: currentProgram },
     };
     this.#child = spawn('script', ['-qfc', command, '/dev/null'], { env });
     this.#child.stdout.on('data', (chunk: Buffer) => this.screen.write(chunk));

@@ -7,11 +7,11 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
-import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
+import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 let home: string;
 let first: FakeServer;

@@ -1,7 +1,7 @@
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { withoutSecrets } from '../../../shared/text/secret-text.ts';
+import { redactSecrets } from '../../../shared/text/secret-text.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../../command-context.ts';
@@ -124,32 +124,32 @@ async function printWhoAmI(run: Run): Promise<void> {
  * Throws CONDITION_FAILED if the user is denied. PERMISSION_DENIED is reserved for a caller who can't run the check.
  */
 async function testAccess(run: Run, user: string, action: string, object = ''): Promise<void> {
-  const question = { user, action, object };
+  const query = { user, action, object };
   const { allowed, rules } = await withClient(run, ({ access }, call) =>
-    access.explain(question, call),
+    access.explain(query, call),
   );
   if (allowed || isJson(run.options.output)) {
     await printResult(run, { text: 'allowed', record: { allowed, rules } });
   }
   if (allowed) return;
-  throw new MokvError('CONDITION_FAILED', sentence(question, 'may not'), {
+  throw new MokvError('CONDITION_FAILED', formatVerdict(query, 'may not'), {
     hint: "run 'mokv acl explain' with the same arguments to see why",
   });
 }
 
 async function explainAccess(run: Run, user: string, action: string, object = ''): Promise<void> {
-  const question = { user, action, object };
-  const answer = await withClient(run, ({ access }, call) => access.explain(question, call));
-  const { allowed, roles, rules, nearest, grant, grantCommand } = answer;
-  const origins = rules.map((_, index) => answer.origins[index] ?? 'file');
+  const query = { user, action, object };
+  const response = await withClient(run, ({ access }, call) => access.explain(query, call));
+  const { allowed, roles, rules, nearest, grant, grantCommand } = response;
+  const origins = rules.map((_, index) => response.origins[index] ?? 'file');
   // When piped, rules from the policy file are printed verbatim, without their origin.
   const rule = rules.map((line, index) =>
     run.stdout.isTTY || origins[index] !== 'file' ? `${line}  (${origins[index]})` : line,
   );
-  const through = roles.length === 0 ? '' : `, with the roles ${roles.join(', ')}`;
+  const rolesSuffix = roles.length === 0 ? '' : `, with the roles ${roles.join(', ')}`;
   await printResult(run, {
     lines: [
-      `${sentence(question, allowed ? 'may' : 'may not')}${through}`,
+      `${formatVerdict(query, allowed ? 'may' : 'may not')}${rolesSuffix}`,
       ...fieldLines({ rule, nearest: nearest || [], grant: allowed ? [] : grantCommand || grant }),
     ],
     record: {
@@ -179,6 +179,6 @@ async function listWhoCan(run: Run, action: string, object = ''): Promise<void> 
   });
 }
 
-function sentence({ user, action, object }: AccessQuery, may: string): string {
-  return `${withoutSecrets(user)} ${may} ${action} ${object === '' ? 'the cluster' : quoted(object)}`;
+function formatVerdict({ user, action, object }: AccessQuery, may: string): string {
+  return `${redactSecrets(user)} ${may} ${action} ${object === '' ? 'the cluster' : quoted(object)}`;
 }

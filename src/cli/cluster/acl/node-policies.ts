@@ -8,14 +8,14 @@ import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { writeLines } from '../../output/output.ts';
 import {
-  answersOf,
   callEach,
-  everyNode,
   failuresOf,
+  listNodes,
   type NodeOutcome,
   type NodeReport,
   type NodeTarget,
-  outcomeOf,
+  settleNodeCall,
+  successesOf,
   throwFailure,
 } from '../call-nodes.ts';
 
@@ -36,35 +36,35 @@ export async function readPolicies(
   { cluster, access }: KvClient,
   call: CallLimits,
 ): Promise<NodePolicy[]> {
-  const outcomes = await callEach(await everyNode(cluster, call), async ({ id, at }) => ({
+  const outcomes = await callEach(await listNodes(cluster, call), async ({ id, at }) => ({
     id,
     at,
     has: await access.getPolicy({ ...call, at }),
   }));
   const failures = failuresOf(outcomes);
-  const silent = failures.filter(
+  const unreachable = failures.filter(
     ({ failure: { code } }) => code === 'UNAVAILABLE' || code === 'DEADLINE_EXCEEDED',
   );
-  if (silent[0] !== undefined && !run.options.skipSilent) {
-    const { id, failure } = silent[0];
+  if (unreachable[0] !== undefined && !run.options.skipSilent) {
+    const { id, failure } = unreachable[0];
     throw new MokvError(failure.code, `${id}: ${failure.message}; nothing was changed`, {
       hint: 'start the node first, or skip it with --skip-silent',
       cause: failure,
     });
   }
-  throwFailure(failures.filter((one) => !silent.includes(one)));
-  const notes = silent.map(({ id, failure }) => `skipping ${id}: ${failure.message}`);
+  throwFailure(failures.filter((one) => !unreachable.includes(one)));
+  const notes = unreachable.map(({ id, failure }) => `skipping ${id}: ${failure.message}`);
   await writeLines(run.stderr, notes);
-  return answersOf(outcomes).map(({ answer }) => answer);
+  return successesOf(outcomes).map(({ answer }) => answer);
 }
 
 /** Updates the nodes sequentially, because nodes on the same machine may share a policy file. */
-export async function writeInTurn<Change extends PolicyChange>(
+export async function writeSequentially<Change extends PolicyChange>(
   changes: readonly Change[],
   writeOne: (change: Change) => Promise<NodeReport>,
 ): Promise<NodeOutcome<NodeReport>[]> {
   const outcomes = [];
-  for (const change of changes) outcomes.push(await outcomeOf(change.id, writeOne(change)));
+  for (const change of changes) outcomes.push(await settleNodeCall(change.id, writeOne(change)));
   return outcomes;
 }
 
@@ -72,7 +72,7 @@ export async function writeInTurn<Change extends PolicyChange>(
  * Writes a node's policy, failing if it has changed since it was read. If another node has just written the same policy
  * to a shared file, writes it again so that this node reloads it immediately.
  */
-export async function setAt(
+export async function setNodePolicy(
   access: AccessClient,
   { at, has, wanted }: PolicyChange,
   call: CallLimits,
@@ -92,7 +92,7 @@ export async function setAt(
  * Returns a diff line if the node rejected its ACL files. This counts as a difference even if the active rules match,
  * because the node would fail to restart with those files.
  */
-export function refusalLines({ refusal }: NodePolicy['has']): string[] {
+export function loadErrorLines({ refusal }: NodePolicy['has']): string[] {
   return refusal === '' ? [] : [`! ${refusal}`];
 }
 

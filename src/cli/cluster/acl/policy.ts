@@ -9,23 +9,23 @@ import {
   type GroupDeclaration,
   type Run,
 } from '../../command-context.ts';
-import { lineDifferences } from '../../keys/files/line-differences.ts';
+import { diffLines } from '../../keys/files/line-differences.ts';
 import { isJson, printData, write, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import {
-  answersOf,
-  askEveryNode,
-  askNode,
   callEach,
+  callEveryNode,
+  callNode,
   printOutcomes,
+  successesOf,
   throwFailure,
 } from '../call-nodes.ts';
 import {
   differenceLines,
+  loadErrorLines,
   readPolicies,
-  refusalLines,
-  setAt,
-  writeInTurn,
+  setNodePolicy,
+  writeSequentially,
 } from './node-policies.ts';
 import { syncFlags, syncPolicy } from './sync-policy.ts';
 
@@ -131,7 +131,7 @@ export const policyCommand: GroupDeclaration = {
 };
 
 async function printPolicy(run: Run<typeof getFlags>): Promise<void> {
-  const found = await askNode(run, run.options.node, ({ access }, call) => access.getPolicy(call));
+  const found = await callNode(run, run.options.node, ({ access }, call) => access.getPolicy(call));
   const { policy, model, digest, file, refusal } = found;
   const json = `${jsonText({ policy, model, digest, file })}\n`;
   await write(run.stdout, isJson(run.options.output) ? json : policy);
@@ -141,8 +141,8 @@ async function printPolicy(run: Run<typeof getFlags>): Promise<void> {
 }
 
 async function validatePolicy(run: Run, file: string): Promise<void> {
-  const policy = await policyIn(run, file);
-  const outcomes = await askEveryNode(run, async ({ access }, call) => {
+  const policy = await readPolicyFile(run, file);
+  const outcomes = await callEveryNode(run, async ({ access }, call) => {
     const { digest, warnings } = await access.setPolicy({ policy, validateOnly: true }, call);
     return { text: ['valid', ...warnings].join('; '), record: { digest, warnings } };
   });
@@ -154,7 +154,7 @@ async function validatePolicy(run: Run, file: string): Promise<void> {
  * if its policy was modified in the meantime.
  */
 async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void> {
-  const policy = await policyIn(run, file);
+  const policy = await readPolicyFile(run, file);
   const outcomes = await withClient(run, async (client, call) => {
     const nodes = await readPolicies(run, client, call);
     const { access } = client;
@@ -163,8 +163,8 @@ async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void>
     );
     throwFailure(checks);
     const changes = nodes.map((node) => ({ ...node, wanted: { policy } }));
-    return writeInTurn(changes, async (change) => {
-      const record = await setAt(access, change, call);
+    return writeSequentially(changes, async (change) => {
+      const record = await setNodePolicy(access, change, call);
       const state = record.changed ? 'set' : 'unchanged';
       return { text: [state, ...record.warnings].join('; '), record };
     });
@@ -174,11 +174,11 @@ async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void>
 
 /** Throws UNAVAILABLE if a node is unreachable, and CONDITION_FAILED if a policy differs from the file. */
 async function diffPolicy(run: Run, file: string): Promise<void> {
-  const wanted = await policyIn(run, file);
-  const outcomes = await askEveryNode(run, ({ access }, call) => access.getPolicy(call));
-  const differences = answersOf(outcomes).map(({ id, answer }) => ({
+  const wanted = await readPolicyFile(run, file);
+  const outcomes = await callEveryNode(run, ({ access }, call) => access.getPolicy(call));
+  const differences = successesOf(outcomes).map(({ id, answer }) => ({
     id,
-    lines: [...refusalLines(answer), ...lineDifferences(answer.policy, wanted)],
+    lines: [...loadErrorLines(answer), ...diffLines(answer.policy, wanted)],
   }));
   const nodes = differences.map(({ id, lines }) => ({ id, differs: lines.length > 0, lines }));
   await printData(run, { lines: differenceLines(differences), record: { nodes } });
@@ -190,7 +190,7 @@ async function diffPolicy(run: Run, file: string): Promise<void> {
   });
 }
 
-async function policyIn(context: CommandContext, file: string): Promise<string> {
+async function readPolicyFile(context: CommandContext, file: string): Promise<string> {
   const policy = await readDocument(context, file, { isVerbatim: false });
   const sizeBytes = Buffer.byteLength(policy);
   if (sizeBytes <= limits.policyBytesMax) return policy;

@@ -1,22 +1,28 @@
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
-import { agreementOf } from '../../../client/health/agreement.ts';
+import { computeAgreement } from '../../../client/health/agreement.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
+import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { CommandContext, Run } from '../../command-context.ts';
-import { lineDifferences } from '../../keys/files/line-differences.ts';
+import { diffLines } from '../../keys/files/line-differences.ts';
 import { isJson, writeLines } from '../../output/output.ts';
-import { answersOf, callEach, memberNamed, printOutcomes, throwFailure } from '../call-nodes.ts';
+import {
+  callEach,
+  printOutcomes,
+  requireMember,
+  successesOf,
+  throwFailure,
+} from '../call-nodes.ts';
 import {
   differenceLines,
+  loadErrorLines,
   type NodePolicy,
   type PolicyChange,
   readPolicies,
-  refusalLines,
-  setAt,
-  writeInTurn,
+  setNodePolicy,
+  writeSequentially,
 } from './node-policies.ts';
 
 export const syncFlags = [
@@ -36,25 +42,25 @@ export const syncFlags = [
 export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
   const { options } = run;
   const { from, dryRun = false } = options;
-  const isGuess = from === undefined && !dryRun;
-  if (isGuess) requireAnswer(run, "using the majority's policy");
-  const { source, steps } = await withClient(run, (client, call) => planOf(run, client, call));
+  const usesMajority = from === undefined && !dryRun;
+  if (usesMajority) requireConfirmable(run, "using the majority's policy");
+  const { source, steps } = await withClient(run, (client, call) => planSync(run, client, call));
   const preview = differenceLines(steps);
   if (dryRun && !isJson(options.output)) {
     if (!options.quiet) await writeLines(run.stdout, preview);
     return;
   }
   const differing = steps.filter(differs);
-  if (isGuess && !options.yes && differing.length > 0) {
+  if (usesMajority && !options.yes && differing.length > 0) {
     await writeLines(run.stderr, preview);
     const names = differing.map(({ id }) => id).join(', ');
     await confirm(run, `Copy the policy from ${source} to ${names}?`);
   }
   // Start a new deadline, because the user may have spent a long time at the prompt.
   const outcomes = await withClient(run, ({ access }, call) =>
-    writeInTurn(steps, async (step) => {
+    writeSequentially(steps, async (step) => {
       const changed = differs(step) && !dryRun;
-      if (changed) await setAt(access, step, call);
+      if (changed) await setNodePolicy(access, step, call);
       return {
         text: changed ? `set as on ${source}` : 'unchanged',
         record: { from: source, changed, lines: step.lines, dry_run: dryRun || undefined },
@@ -71,14 +77,14 @@ interface Step extends PolicyChange {
 }
 
 /** Plans the change for each node. Rejects if any node fails to validate its new policy. */
-async function planOf(
+async function planSync(
   run: Run<typeof syncFlags>,
   client: KvClient,
   call: CallLimits,
 ): Promise<{ readonly source: string; readonly steps: readonly Step[] }> {
   const nodes = await readPolicies(run, client, call);
-  const source = await sourceOf(run, nodes, run.options.from);
-  const steps = nodes.map((node) => stepOf(node, source));
+  const source = await chooseSource(run, nodes, run.options.from);
+  const steps = nodes.map((node) => planStep(node, source));
   const outcomes = await callEach(steps, (step) => {
     // Passing a digest makes the node also check that its policy file is writable.
     const expectedDigest = differs(step) ? step.has.digest : '';
@@ -86,7 +92,7 @@ async function planOf(
     return client.access.setPolicy(request, { ...call, at: step.at });
   });
   throwFailure(outcomes);
-  const old = answersOf(outcomes).find(
+  const old = successesOf(outcomes).find(
     ({ answer }, index) => steps[index]?.wanted.model !== undefined && !answer.modelTaken,
   );
   if (old !== undefined) {
@@ -101,18 +107,18 @@ async function planOf(
   return { source: source.id, steps };
 }
 
-async function sourceOf(
+async function chooseSource(
   { stderr }: CommandContext,
   nodes: readonly NodePolicy[],
   from: string | undefined,
 ): Promise<NodePolicy> {
-  if (from !== undefined) return memberNamed(from, nodes);
-  const rules = nodes.map(({ id, has }) => [id, meaningOf(has)] as const);
-  const { groups, majority } = agreementOf(new Map(rules));
+  if (from !== undefined) return requireMember(from, nodes);
+  const rules = nodes.map(({ id, has }) => [id, normalizePolicy(has)] as const);
+  const { groups, majority } = computeAgreement(new Map(rules));
   const source = nodes.find(({ id }) => id === groups[0]?.ids[0]);
   if (source !== undefined && majority !== undefined) return source;
   if (source !== undefined) {
-    const steps = nodes.map((node) => stepOf(node, source));
+    const steps = nodes.map((node) => planStep(node, source));
     await writeLines(stderr, differenceLines(steps));
   }
   const ids = groups.map((group) => group.ids.join(', ')).join(' and ');
@@ -121,10 +127,10 @@ async function sourceOf(
   });
 }
 
-function stepOf(node: NodePolicy, source: NodePolicy): Step {
+function planStep(node: NodePolicy, source: NodePolicy): Step {
   const [has, wanted] = [node.has, source.has];
-  const isOtherModel = rulesIn(has.model) !== rulesIn(wanted.model);
-  const isOtherPolicy = rulesIn(has.policy) !== rulesIn(wanted.policy);
+  const isOtherModel = normalizeRules(has.model) !== normalizeRules(wanted.model);
+  const isOtherPolicy = normalizeRules(has.policy) !== normalizeRules(wanted.policy);
   return {
     ...node,
     wanted: {
@@ -132,19 +138,19 @@ function stepOf(node: NodePolicy, source: NodePolicy): Step {
       model: isOtherModel || has.refusal ? wanted.model : undefined,
     },
     lines: [
-      ...refusalLines(has),
-      ...(isOtherPolicy ? lineDifferences(has.policy, wanted.policy) : []),
-      ...(isOtherModel ? lineDifferences(has.model, wanted.model) : []),
+      ...loadErrorLines(has),
+      ...(isOtherPolicy ? diffLines(has.policy, wanted.policy) : []),
+      ...(isOtherModel ? diffLines(has.model, wanted.model) : []),
     ],
   };
 }
 
-function meaningOf({ policy, model }: NodePolicy['has']): string {
-  return `${rulesIn(model)}\n\n${rulesIn(policy)}`;
+function normalizePolicy({ policy, model }: NodePolicy['has']): string {
+  return `${normalizeRules(model)}\n\n${normalizeRules(policy)}`;
 }
 
 /** Normalizes a file's rules: sorts them and removes comments, whitespace and duplicates. */
-function rulesIn(text: string): string {
+function normalizeRules(text: string): string {
   const lines = text.split('\n').map((line) => line.replace(/^\s*[#;].*/, '').trim());
   // Leave lines with quotes alone, because a space after a comma may be part of a key.
   const bare = lines.map((line) => (line.includes('"') ? line : line.replace(/\s*,\s*/g, ',')));

@@ -58,7 +58,7 @@ function changeCommand(operation: Operation, sentence: string): Declaration {
   });
 }
 
-type Answers = readonly mokv.v1.IKeyAnswer[];
+type KeyResponses = readonly mokv.v1.IKeyAnswer[];
 
 interface Member {
   readonly name: string;
@@ -68,7 +68,7 @@ interface Member {
 
 interface Outcome {
   readonly operation: Operation | 'list';
-  readonly answers: Answers;
+  readonly responses: KeyResponses;
   /** Members that weren't queried because they are not alive in the gossip pool. Null if unknown. */
   readonly skipped: readonly Member[] | null;
 }
@@ -76,17 +76,17 @@ interface Outcome {
 /** Lists each key with the number of members that have it installed and that use it as their primary key. */
 async function listKeys(run: Run): Promise<void> {
   const outcome = await callMembers(run, 'list', new Uint8Array());
-  const { answers } = outcome;
-  const lines = keyUses(answers).map(({ key, members, primary }) => {
+  const { responses } = outcome;
+  const lines = keyUses(responses).map(({ key, members, primary }) => {
     const uses = primary === 0 ? '' : `\tprimary on ${primary}`;
-    return `${escapeLine(key)}\ton ${members} of ${count(answers.length, 'member')}${uses}`;
+    return `${escapeLine(key)}\ton ${members} of ${count(responses.length, 'member')}${uses}`;
   });
   await report(run, outcome, lines.join('\n'));
 }
 
 async function changeKey(run: Run, operation: Operation, key: Uint8Array): Promise<void> {
   const outcome = await callMembers(run, operation, key);
-  const lines = outcome.answers.map(({ name, ok, message }) =>
+  const lines = outcome.responses.map(({ name, ok, message }) =>
     escapeLine(`${name}: ${ok ? 'OK' : message || 'failed'}`),
   );
   await report(run, outcome, lines.join('\n'));
@@ -96,23 +96,23 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
   return withClient(run, async (client, call) => {
     const { gossip } = client;
     if (operation === 'use' || operation === 'remove')
-      refuseSplit(operation, key, await gossip.keys('list', new Uint8Array(), call));
-    const answers = await gossip.keys(operation, key, call);
+      rejectPartialChange(operation, key, await gossip.keys('list', new Uint8Array(), call));
+    const responses = await gossip.keys(operation, key, call);
     // The operation has already completed, so a failed membership lookup must not fail the command.
     const membership = await orFailure(readMembers(client, call));
     if (membership instanceof MokvError) {
       await printWarning(run, `cannot check for skipped members: ${membership.message}`);
-      return { operation, answers, skipped: null };
+      return { operation, responses, skipped: null };
     }
-    const { members, outsiders } = membership;
+    const { members, nonMembers } = membership;
     // Warn about removed nodes that are still in the gossip pool. They have the old key, so they can decrypt the
     // message that distributes the new key.
-    if (operation === 'install' && outsiders.length > 0) {
-      const warning = `the key was also sent to ${outsiders.join(', ')} (in the gossip pool, but not in the cluster)`;
+    if (operation === 'install' && nonMembers.length > 0) {
+      const warning = `the key was also sent to ${nonMembers.join(', ')} (in the gossip pool, but not in the cluster)`;
       await writeLines(run.stderr, [`warning: ${warning}`]);
     }
-    const skipped = members.filter(({ name }) => !answers.some((one) => one.name === name));
-    return { operation, answers, skipped };
+    const skipped = members.filter(({ name }) => !responses.some((one) => one.name === name));
+    return { operation, responses, skipped };
   });
 }
 
@@ -120,9 +120,13 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
  * Rejects a change that only some members can apply, because it would split the gossip pool. This happens when a member
  * missed the previous rotation step, e.g. because its key file is read-only.
  */
-function refuseSplit(operation: 'use' | 'remove', key: Uint8Array, answers: Answers): void {
+function rejectPartialChange(
+  operation: 'use' | 'remove',
+  key: Uint8Array,
+  responses: KeyResponses,
+): void {
   const text = Buffer.from(key).toString('base64');
-  const known = answers.filter(({ ok }) => ok);
+  const known = responses.filter(({ ok }) => ok);
   const unready = known.filter(({ keys, primaryKey }) =>
     operation === 'use' ? !keys?.includes(text) : primaryKey === text,
   );
@@ -142,14 +146,14 @@ function refuseSplit(operation: 'use' | 'remove', key: Uint8Array, answers: Answ
 async function readMembers(
   { cluster, gossip }: KvClient,
   call: CallLimits,
-): Promise<{ members: Member[]; outsiders: string[] }> {
+): Promise<{ members: Member[]; nonMembers: string[] }> {
   const [{ servers }, pool] = await Promise.all([cluster.status(call), gossip.members(call)]);
   const statuses = new Map(pool.members.map(({ name, status }) => [name ?? '', status]));
   const inPool = [...statuses.keys()].filter((name) => statuses.get(name) !== 'left');
   const names = servers.length > 0 ? servers.map(({ id }) => id ?? '') : inPool;
   return {
     members: names.toSorted().map((name) => ({ name, status: statuses.get(name) ?? 'absent' })),
-    outsiders: inPool.filter((name) => statuses.get(name) === 'alive' && !names.includes(name)),
+    nonMembers: inPool.filter((name) => statuses.get(name) === 'alive' && !names.includes(name)),
   };
 }
 
@@ -160,11 +164,11 @@ const consequences = {
   remove: 'it keeps its keys, and cannot gossip if it still encrypts with this one',
 } as const;
 
-async function warnOfSkipped(run: Run, { operation, answers, skipped }: Outcome): Promise<void> {
+async function warnOfSkipped(run: Run, { operation, responses, skipped }: Outcome): Promise<void> {
   if (skipped === null) return;
   // Suggest a node to copy the key file from only if a majority responded. A minority may have missed a rotation, and
   // copying its key file would restore a retired key.
-  const trusted = answers.length > skipped.length ? answers.find(({ ok }) => ok) : undefined;
+  const trusted = responses.length > skipped.length ? responses.find(({ ok }) => ok) : undefined;
   for (const { name, status } of skipped) {
     const why = status === 'absent' ? 'not in the gossip pool' : `gossip status: ${status}`;
     await printWarning(
@@ -180,30 +184,30 @@ async function warnOfSkipped(run: Run, { operation, answers, skipped }: Outcome)
 
 /** Prints all responses, then throws UNHEALTHY if a member failed. Skipped members only produce a warning. */
 async function report(run: Run, outcome: Outcome, text: string): Promise<void> {
-  const { answers, skipped } = outcome;
-  const members = answers.map(({ name, ok, message, keys, primaryKey }) => ({
+  const { responses, skipped } = outcome;
+  const members = responses.map(({ name, ok, message, keys, primaryKey }) => ({
     name,
     ok,
     message,
     keys,
     primary_key: primaryKey || null,
   }));
-  await printResult(run, { text, record: { keys: keyUses(answers), members, skipped } });
+  await printResult(run, { text, record: { keys: keyUses(responses), members, skipped } });
   await warnOfSkipped(run, outcome);
-  const failed = answers.filter(({ ok }) => !ok).map(({ name }) => name);
+  const failed = responses.filter(({ ok }) => !ok).map(({ name }) => name);
   if (failed.length === 0) return;
-  const all = count(answers.length, 'member');
+  const all = count(responses.length, 'member');
   throw new MokvError('UNHEALTHY', `${failed.length} of ${all} failed: ${failed.join(', ')}`, {
     hint: 'fix the reported errors and rerun the command; members that succeeded are not affected',
   });
 }
 
-function keyUses(answers: Answers) {
-  const keys = new Set(answers.flatMap((answer) => answer.keys ?? []));
+function keyUses(responses: KeyResponses) {
+  const keys = new Set(responses.flatMap((answer) => answer.keys ?? []));
   return Array.from(keys, (key) => ({
     key,
-    members: answers.filter((answer) => answer.keys?.includes(key)).length,
-    primary: answers.filter((answer) => answer.primaryKey === key).length,
+    members: responses.filter((answer) => answer.keys?.includes(key)).length,
+    primary: responses.filter((answer) => answer.primaryKey === key).length,
   }));
 }
 

@@ -75,8 +75,8 @@ async function followEvents(run: Run<typeof eventsFlags>): Promise<void> {
         await printData(run, { text: eventText(event), record: eventRecord(event) });
       }
     } catch (error) {
-      const isOver = hasCode(error, 'DEADLINE_EXCEEDED');
-      if (!isOver || Date.now() < deadline - limits.earlyMs) throw error;
+      const isTimeout = hasCode(error, 'DEADLINE_EXCEEDED');
+      if (!isTimeout || Date.now() < deadline - limits.earlyMs) throw error;
     }
   });
 }
@@ -91,11 +91,11 @@ async function sendEvent(run: Run, name: string, given?: string): Promise<void> 
 async function queryPool(run: Run, query: string, given?: string): Promise<void> {
   const payload = await readPayload(run, given);
   await withClient(run, async ({ gossip }, call) => {
-    for await (const answer of gossip.query(query, payload, call)) {
-      const { name, type } = answer;
-      const isAnswer = type === 'response';
-      const record = { name, type, ...(isAnswer ? payloadRecord(answer.payload) : {}) };
-      const cells = [name, type, ...(isAnswer ? [payloadText(answer.payload)] : [])];
+    for await (const response of gossip.query(query, payload, call)) {
+      const { name, type } = response;
+      const isResponse = type === 'response';
+      const record = { name, type, ...(isResponse ? payloadRecord(response.payload) : {}) };
+      const cells = [name, type, ...(isResponse ? [payloadText(response.payload)] : [])];
       await printData(run, { text: cells.map(escapeLine).join('\t'), record });
     }
   });

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { fourServersForEachTest } from '../../../../test/support/cli/four-servers.ts';
-import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
+import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 const cluster = fourServersForEachTest();
 const { run: mokv } = cluster;

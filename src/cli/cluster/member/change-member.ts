@@ -4,14 +4,14 @@ import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
+import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, printResult, writeRaw } from '../../output/output.ts';
 import { clearLine, showsProgress } from '../../output/progress.ts';
-import { previewWith, previewWithout, printPreview } from './preview-change.ts';
+import { previewAddition, previewRemoval, printPreview } from './preview-change.ts';
 
 const limits = { pollMs: 500, statusMs: 2000 } as const;
 
@@ -29,7 +29,7 @@ export async function addMember(
 ): Promise<void> {
   const { nonVoter = false, dryRun } = run.options;
   const record = { id, addr, voter: !nonVoter };
-  if (dryRun) return previewWith(run, record);
+  if (dryRun) return previewAddition(run, record);
   await withClient(run, ({ cluster }, call) =>
     addWithProgress(run, cluster, { id, addr, nonVoter }, call),
   );
@@ -44,31 +44,31 @@ async function addWithProgress(
   call: CallLimits,
 ): Promise<void> {
   const added = new AbortController();
-  const shown = showCatchingUp(run, cluster, member.id, added.signal);
-  let told: string | undefined;
-  const tell = ({ message, hint }: MokvError): void => {
-    if (message === told) return;
-    told = message;
+  const progress = showCatchingUp(run, cluster, member.id, added.signal);
+  let lastMessage: string | undefined;
+  const reportWaiting = ({ message, hint }: MokvError): void => {
+    if (message === lastMessage) return;
+    lastMessage = message;
     const seconds = Math.round((call.deadline - Date.now()) / 1000);
     void printNote(run, `${message}; waiting ${seconds} s for it to start`, hint);
   };
   try {
-    await cluster.addMember(member, call, tell);
+    await cluster.addMember(member, call, reportWaiting);
   } finally {
     added.abort();
-    await shown;
+    await progress;
   }
 }
 
 export async function promoteMember(run: Run<typeof dryRunFlag>, id: string): Promise<void> {
-  if (run.options.dryRun) return previewWith(run, { id, voter: true });
+  if (run.options.dryRun) return previewAddition(run, { id, voter: true });
   await withClient(run, (client, call) => client.cluster.promoteMember(id, call));
   await printResult(run, { text: 'OK', record: { id, voter: true } });
 }
 
 export async function demoteMember(run: Run<typeof dryRunFlag>, id: string): Promise<void> {
   if (run.options.dryRun) {
-    const preview = await previewWithout(run, id, 'demoting');
+    const preview = await previewRemoval(run, id, 'demoting');
     return printPreview(run, preview, { id, voter: false });
   }
   await withClient(run, (client, call) => client.cluster.demoteMember(id, call));
@@ -77,9 +77,9 @@ export async function demoteMember(run: Run<typeof dryRunFlag>, id: string): Pro
 
 export async function removeMember(run: Run<typeof removeFlags>, id: string): Promise<void> {
   const { options } = run;
-  if (!options.dryRun) requireAnswer(run, 'removing a member');
+  if (!options.dryRun) requireConfirmable(run, 'removing a member');
   if (!options.yes || options.dryRun) {
-    const preview = await previewWithout(run, id, 'removing');
+    const preview = await previewRemoval(run, id, 'removing');
     if (options.dryRun) return printPreview(run, preview, { id });
     await confirm(run, `${preview.text}. Remove 1 member?`);
   }
@@ -97,11 +97,11 @@ export async function replaceMember(
 ): Promise<void> {
   const { options } = run;
   if (old === id) throw new MokvError('USAGE', `${quoted(old)} cannot replace itself`);
-  if (!options.dryRun) requireAnswer(run, 'removing a member');
-  const addr = givenAddr ?? (await announcedAddress(run, id));
+  if (!options.dryRun) requireConfirmable(run, 'removing a member');
+  const addr = givenAddr ?? (await advertisedAddress(run, id));
   const record = { old, new: id, addr };
   if (options.dryRun || !options.yes) {
-    const preview = await previewWithout(run, old, 'removing');
+    const preview = await previewRemoval(run, old, 'removing');
     if (options.dryRun) return printPreview(run, preview, record);
     await confirm(run, `Add ${id} at ${addr}, then remove ${old}?`);
   }
@@ -112,10 +112,10 @@ export async function replaceMember(
   await printResult(run, { text: 'OK', record });
 }
 
-async function announcedAddress(run: Run, id: string): Promise<string> {
+async function advertisedAddress(run: Run, id: string): Promise<string> {
   const { members } = await withClient(run, ({ cluster }, call) => cluster.members(call));
-  const announced = members.find((member) => member.id === id)?.addr;
-  if (announced != null) return announced;
+  const advertised = members.find((member) => member.id === id)?.addr;
+  if (advertised != null) return advertised;
   throw new MokvError('NOT_FOUND', `node ${quoted(id)} not found in the gossip pool`, {
     hint: `specify its address: mokv member replace OLD ${id} HOST:PORT`,
   });

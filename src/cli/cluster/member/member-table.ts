@@ -1,7 +1,7 @@
 import type { Assessment } from '../../../client/health/assess.ts';
 import type { ReportedMember } from '../../../client/health/members.ts';
 import { toleranceText } from '../../../client/health/quorum.ts';
-import { formatContact, formatDays, formatRtt } from '../../../shared/text/quantity.ts';
+import { formatDays, formatRtt, formatShortDuration } from '../../../shared/text/quantity.ts';
 
 export const memberColumns = [
   'NODE',
@@ -43,20 +43,20 @@ function nameText({ id, raft }: ReportedMember): string {
 }
 
 function contactText({ id, contact_ms }: ReportedMember, { peers }: Assessment['status']): string {
-  if (contact_ms !== null) return formatContact(contact_ms);
+  if (contact_ms !== null) return formatShortDuration(contact_ms);
   return peers.some((peer) => peer.id === id) ? 'never' : '-';
 }
 
 /** Returns the summary line printed below the table. */
 export function membersFooter(assessment: Assessment): string {
   const { status, members } = assessment;
-  const silent = members.flatMap(({ id, state }) =>
+  const unreachable = members.flatMap(({ id, state }) =>
     state === 'unreachable' || state === 'partitioned' ? id : [],
   );
   return [
     toleranceText(assessment),
     ...(status.leaderId === '' ? ['there is no leader'] : []),
-    ...(silent.length === 0 ? [] : [`unreachable: ${silent.join(', ')}`]),
+    ...(unreachable.length === 0 ? [] : [`unreachable: ${unreachable.join(', ')}`]),
     ...(members.some(({ problem }) => problem !== null) ? ['next: mokv doctor'] : []),
   ].join('; ');
 }

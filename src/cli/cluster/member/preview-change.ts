@@ -9,10 +9,10 @@ import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
-import { memberNamed } from '../call-nodes.ts';
+import { requireMember } from '../call-nodes.ts';
 
 /** Prints the quorum that would result from adding or promoting this server. Changes nothing. */
-export async function previewWith(
+export async function previewAddition(
   run: Run,
   record: { readonly id: string; readonly addr?: string; readonly voter: boolean },
 ): Promise<void> {
@@ -21,7 +21,7 @@ export async function previewWith(
   const { servers } = status;
   // Without an address (promote), the server must already be a member.
   const known =
-    addr === undefined ? memberNamed(id, servers) : servers.find((one) => one.id === id);
+    addr === undefined ? requireMember(id, servers) : servers.find((one) => one.id === id);
   const voters = countVoters(servers) + (voter && !known?.voter ? 1 : 0);
   const even = voters % 2 === 0 ? `; ${voters - 1} would tolerate as many failures` : '';
   await printResult(run, {
@@ -31,10 +31,10 @@ export async function previewWith(
 }
 
 /** Previews removing or demoting a server, using the leader's count of the other healthy voters. */
-export function previewWithout(run: Run, id: string, verb: Leaving): Promise<ChangePreview> {
+export function previewRemoval(run: Run, id: string, verb: RemovalVerb): Promise<ChangePreview> {
   return withClient(run, async ({ cluster }, call) => {
     const status = await cluster.leaderStatus(call);
-    const server = memberNamed(id, status.servers);
+    const server = requireMember(id, status.servers);
     const { healthy } = await cluster.okToStop([id], call);
     const others = status.servers.flatMap((one) =>
       one.id && one.voter && one !== server
@@ -42,7 +42,7 @@ export function previewWithout(run: Run, id: string, verb: Leaving): Promise<Cha
         : [],
     );
     const quorum = quorumRecord(others.length);
-    const text = removalText(status, server, verb);
+    const text = describeRemoval(status, server, verb);
     if (quorum.voters === 0) return { text, ok: false, quorum, healthy };
     const ok = quorumOf(others).failureTolerance >= 0;
     const wait =
@@ -80,13 +80,13 @@ interface ChangePreview {
   readonly healthy: number;
 }
 
-type Leaving = 'removing' | 'demoting';
+type RemovalVerb = 'removing' | 'demoting';
 
 /** Describes the effect of a removal or demotion, e.g. "removing n3 leaves 2 voters, which can lose 0". */
-export function removalText(
+export function describeRemoval(
   status: mokv.v1.StatusResponse,
   server: mokv.v1.IRaftServer,
-  verb: Leaving = 'removing',
+  verb: RemovalVerb = 'removing',
 ): string {
   const { id } = server;
   const raft = roleOf(status, server);

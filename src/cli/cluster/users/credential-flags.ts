@@ -16,10 +16,10 @@ const fileFlags = [
 ];
 
 /** Creates the --ttl flag, which parses to milliseconds. 0 means no expiry. */
-function ttlFlag(byDefault: string) {
+function ttlFlag(defaultText: string) {
   return flag(
     '--ttl <duration>',
-    `validity period, or "never" (defaults to ${byDefault})`,
+    `validity period, or "never" (defaults to ${defaultText})`,
     (text) => (text === 'never' ? 0 : parseTtl(text)),
   );
 }

@@ -11,23 +11,23 @@ import { builtInProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { replaceFiles } from '../../../shared/files/replace-files.ts';
 import { isLoopback, parseEndpoint } from '../../../shared/net/host-port.ts';
-import { refuseSecret } from '../../../shared/text/secret-text.ts';
+import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { parseTtl } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure, reworded } from '../../errors.ts';
+import { orFailure, wrapError } from '../../errors.ts';
 import { isJson, printResult, write } from '../../output/output.ts';
 import type { FileOptions } from './credential-flags.ts';
 import { planFile } from './plan-file.ts';
 import { expiryText, printWarnings } from './subject-output.ts';
 
 export function tokenRequest(user: string, { ttl = parseTtl('30d'), note = '' }: FileOptions) {
-  refuseSecret(note, '--note');
+  rejectSecret(note, '--note');
   return { user, ttlMs: ttl, note };
 }
 
-export function refuseWithoutFile(
+export function rejectAccessFileFlags(
   options: FileOptions,
   more: readonly (keyof FileOptions)[] = [],
 ): void {
@@ -49,7 +49,7 @@ interface Issued {
   readonly warnings: readonly string[];
 }
 
-interface Issue {
+interface IssueRequest {
   readonly client: KvClient;
   readonly call: CallLimits;
   readonly change: SubjectChange;
@@ -65,23 +65,24 @@ export async function issueFile(
   out: string,
   change: SubjectChange,
 ): Promise<Issued> {
-  await checkOut(run, out);
+  await checkOutputPath(run, out);
   return withClient(run, async (client, call) => {
-    const { place, authority } = await planFile(run, client, call);
+    const { connection, authority } = await planFile(run, client, call);
     const issue = { client, call, change, options: run.options };
-    const issued = await writing(run, out, async (put) => {
-      const made = await (authority ? issueCertificate(issue, authority) : issueToken(issue));
-      await put(formatAccess({ user: change.name, ...place, ...made.secrets }));
-      return made;
+    const issued = await withOutputFile(run, out, async (put) => {
+      const credential = await (authority ? issueCertificate(issue, authority) : issueToken(issue));
+      await put(formatAccess({ user: change.name, ...connection, ...credential.secrets }));
+      return credential;
     });
     const isLocal =
-      !run.options.address && place.endpoints.every((one) => isLoopback(parseEndpoint(one).host));
-    const local = `${place.endpoints[0]} is only reachable from this machine; use --address to issue a file for remote use`;
+      !run.options.address &&
+      connection.endpoints.every((one) => isLoopback(parseEndpoint(one).host));
+    const local = `${connection.endpoints[0]} is only reachable from this machine; use --address to issue a file for remote use`;
     return isLocal ? { ...issued, warnings: [...issued.warnings, local] } : issued;
   });
 }
 
-async function checkOut({ options }: Run, out: string): Promise<void> {
+async function checkOutputPath({ options }: Run, out: string): Promise<void> {
   if (out === '-') {
     if (isJson(options.output))
       throw new MokvError('USAGE', 'cannot use --out - with JSON output: both write to stdout');
@@ -95,7 +96,7 @@ async function checkOut({ options }: Run, out: string): Promise<void> {
 }
 
 /** Opens the output file before running `work`, to avoid issuing a credential that can't be saved. */
-function writing(
+function withOutputFile(
   { stdout }: Run,
   path: string,
   work: (put: (text: string) => Promise<void>) => Promise<Issued>,
@@ -112,7 +113,7 @@ function writing(
 }
 
 async function issueCertificate(
-  { client, call, change, options }: Issue,
+  { client, call, change, options }: IssueRequest,
   authority: Authority,
 ): Promise<Issued> {
   if (options.ttl === 0) {
@@ -120,8 +121,8 @@ async function issueCertificate(
       hint: 'set --ttl to a duration, or add --credential token',
     });
   }
-  const { client: usual } = builtInProfiles;
-  const profile = { ...usual, validityMs: options.ttl ?? usual.validityMs };
+  const { client: defaultProfile } = builtInProfiles;
+  const profile = { ...defaultProfile, validityMs: options.ttl ?? defaultProfile.validityMs };
   const identity = { type: 'client', user: change.name } as const;
   const { certificatePem: cert, keyPem: key } = await issueIdentity(authority, identity, {
     profile,
@@ -138,19 +139,24 @@ async function issueCertificate(
   };
 }
 
-async function issueToken({ client: { access }, call, change, options }: Issue): Promise<Issued> {
+async function issueToken({
+  client: { access },
+  call,
+  change,
+  options,
+}: IssueRequest): Promise<Issued> {
   const { name } = change;
   const added = change.add ? await access.changeSubject(change, call) : undefined;
   const before =
     added?.subject ?? (await access.listSubjects(call)).subjects.find((one) => one.name === name);
-  const answer = await orFailure(access.createToken(tokenRequest(name, options), call));
-  if (answer instanceof MokvError) {
-    const message = `${name} was added, but the access file could not be issued: ${answer.message}`;
+  const result = await orFailure(access.createToken(tokenRequest(name, options), call));
+  if (result instanceof MokvError) {
+    const message = `${name} was added, but the access file could not be issued: ${result.message}`;
     throw added
-      ? reworded(answer, { message, hint: `mokv user issue ${name} --out FILE` })
-      : answer;
+      ? wrapError(result, { message, hint: `mokv user issue ${name} --out FILE` })
+      : result;
   }
-  const { token, secret, warnings } = answer;
+  const { token, secret, warnings } = result;
   return {
     subject: { ...before, tokens: [...(before?.tokens ?? []), token ?? {}] },
     token,

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { Access } from '../../../client/contexts/access-file.ts';
-import { publicAuthorities } from '../../../client/contexts/connection-environment.ts';
+import { systemCa } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import type { Sourced } from '../../../client/contexts/resolve-security.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
@@ -9,14 +9,14 @@ import type { Authority } from '../../../pki/authority.ts';
 import { readAuthority } from '../../../pki/certificate-files.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
-import { certificatesIn, type PemCertificate } from '../../../shared/formats/pem.ts';
+import { type PemCertificate, parseCertificates } from '../../../shared/formats/pem.ts';
 import { isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import type { FileOptions } from './credential-flags.ts';
 
 interface FilePlan {
-  readonly place: Omit<Access, 'user' | 'cert' | 'key' | 'token'>;
+  readonly connection: Omit<Access, 'user' | 'cert' | 'key' | 'token'>;
   /** The CA that signs the certificate. If undefined, a token is issued instead. */
   readonly authority: Authority | undefined;
 }
@@ -45,14 +45,14 @@ export async function planFile(
     client.getServers(call),
     client.access.whoAmI(call),
   ]);
-  const trusted = publicCa ? undefined : await trustedBy(security.cacert);
+  const trusted = publicCa ? undefined : await readTrustedCertificates(security.cacert);
   const wantsToken = credential === 'token' || publicCa;
-  const authority = wantsToken ? undefined : await authorityAtHand(run, security.cacert, trusted);
-  if (authority === undefined && !takesTokens) throw noCredential(nodeId, wantsToken);
-  const place = {
+  const authority = wantsToken ? undefined : await findLocalCa(run, security.cacert, trusted);
+  if (authority === undefined && !takesTokens) throw noCredentialError(nodeId, wantsToken);
+  const connection = {
     endpoints:
       address ??
-      reachable(
+      chooseEndpoints(
         endpoints.value,
         servers.map((one) => one.address),
       ),
@@ -62,10 +62,10 @@ export async function planFile(
     // Copy only the certificates, because the CA file may also contain the private key.
     ca: trusted?.map(({ pem }) => pem).join(''),
   };
-  return { place, authority };
+  return { connection, authority };
 }
 
-function noCredential(node: string, wantsToken = false): MokvError {
+function noCredentialError(node: string, wantsToken = false): MokvError {
   const turnOn = "set 'client-auth: [certificate, token]' on the nodes";
   const [also, hint] = wantsToken
     ? ['', turnOn]
@@ -76,22 +76,24 @@ function noCredential(node: string, wantsToken = false): MokvError {
   return new MokvError('CONDITION_FAILED', `${node} does not accept tokens${also}`, { hint });
 }
 
-async function trustedBy({
+async function readTrustedCertificates({
   value,
   content,
 }: Sourced<string>): Promise<readonly PemCertificate[] | undefined> {
-  if (value === publicAuthorities) return undefined;
-  return certificatesIn(content ? { name: value, content: content() } : await readPemFile(value));
+  if (value === systemCa) return undefined;
+  return parseCertificates(
+    content ? { name: value, content: content() } : await readPemFile(value),
+  );
 }
 
 /** Finds the CA on disk. Only accepts a CA that this client trusts, because ~/.mokv may belong to another cluster. */
-async function authorityAtHand(
+async function findLocalCa(
   { environment: { home }, options: { dir, credential } }: Run<FileOptions>,
   cacert: Sourced<string>,
   trusted: readonly PemCertificate[] = [],
 ): Promise<Authority | undefined> {
-  const usual = [dirname(cacert.value), ...(home ? [join(home, '.mokv')] : [])];
-  for (const directory of dir === undefined ? usual : [dir]) {
+  const defaultDirs = [dirname(cacert.value), ...(home ? [join(home, '.mokv')] : [])];
+  for (const directory of dir === undefined ? defaultDirs : [dir]) {
     const reading = readAuthority(directory);
     const found = await (dir === undefined ? orFailure(reading) : reading);
     if (found instanceof MokvError) continue;
@@ -99,7 +101,7 @@ async function authorityAtHand(
       return found;
   }
   if (dir === undefined && credential === undefined) return undefined;
-  throw new MokvError('CONFIG', `CA key for this cluster not found in ${dir ?? usual[0]}`, {
+  throw new MokvError('CONFIG', `CA key for this cluster not found in ${dir ?? defaultDirs[0]}`, {
     hint: 'use --dir to specify the directory containing ca-key.pem, or pass --credential token',
   });
 }
@@ -108,7 +110,7 @@ async function authorityAtHand(
  * Merges the caller's endpoints, which may include a load balancer, with the advertised ones. Drops loopback addresses,
  * such as a local port forward, unless there are no others.
  */
-function reachable(own: readonly string[], advertised: readonly string[]): string[] {
+function chooseEndpoints(own: readonly string[], advertised: readonly string[]): string[] {
   const all = [...new Set([...own, ...advertised])].filter(parseHostPort);
   const remote = all.filter((one) => !isLoopback(parseHostPort(one)?.host ?? ''));
   return remote.length > 0 ? remote : all;

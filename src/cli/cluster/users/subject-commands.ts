@@ -1,22 +1,22 @@
 import type { SubjectChange } from '../../../client/administration/access-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { refuseSecret } from '../../../shared/text/secret-text.ts';
+import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import {
   type ConfirmOptions,
   confirm,
   confirmFlags,
-  requireAnswer,
+  requireConfirmable,
 } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { listFormats, printData, printListing, printResult } from '../../output/output.ts';
 import {
+  formatPermissions,
   type Kind,
   printWarnings,
   readSubjects,
-  rightsOf,
   type SubjectRecord,
   subjectLines,
   subjectRecord,
@@ -32,7 +32,7 @@ export function permissionFlags(kind: Kind) {
     ...(kind === 'role' ? [] : [flag('--role <role>', 'all permissions of this role', repeatable)]),
   ];
 }
-type RightOptions = OptionsOf<ReturnType<typeof permissionFlags>>;
+type PermissionOptions = OptionsOf<ReturnType<typeof permissionFlags>>;
 
 /** The subcommands that `mokv user` and `mokv role` share. */
 export function subjectCommands(kind: Kind, example: string) {
@@ -50,7 +50,7 @@ export function subjectCommands(kind: Kind, example: string) {
       sentence: `Add a ${kind} with the given permissions.`,
       examples: [`mokv ${kind} add ${example} --read config/prod/ --write jobs/`],
       action: (run, name: string) =>
-        changeSubject(run, { name, isRole, add: true, ...grantOf(run.options) }),
+        changeSubject(run, { name, isRole, add: true, ...buildGrant(run.options) }),
     }),
     list: defineCommand({
       sentence: `List the ${kind}s stored in the cluster (not those in the policy file).`,
@@ -82,19 +82,25 @@ export function subjectCommands(kind: Kind, example: string) {
       sentence: `Grant permissions to a ${kind}.`,
       examples: [`mokv ${kind} grant ${example} --read jobs/ --read motd`],
       action: (run, name: string) =>
-        changeSubject(run, { name, isRole, ...grantOf(withSomeRight(run.options)) }),
+        changeSubject(run, { name, isRole, ...buildGrant(requirePermissionFlag(run.options)) }),
     }),
     revoke: defineCommand({
       ...change,
       sentence: `Revoke permissions from a ${kind}; specify them exactly as granted.`,
       examples: [`mokv ${kind} revoke ${example} --write jobs/`],
-      action: (run, name: string) => revokeRights(run, kind, name),
+      action: (run, name: string) => revokePermissions(run, kind, name),
     }),
   };
 }
 
-export function grantOf({ read = [], write = [], admin, observe, role = [] }: RightOptions) {
-  refuseSecret([...read, ...write].join(' '), 'a rule');
+export function buildGrant({
+  read = [],
+  write = [],
+  admin,
+  observe,
+  role = [],
+}: PermissionOptions) {
+  rejectSecret([...read, ...write].join(' '), 'a rule');
   const onKeys = (action: string) => (keys: string) => ({
     action,
     object: keys.endsWith('/') ? `${keys}*` : keys,
@@ -108,7 +114,7 @@ export function grantOf({ read = [], write = [], admin, observe, role = [] }: Ri
   };
 }
 
-function withSomeRight(options: RightOptions): RightOptions {
+function requirePermissionFlag(options: PermissionOptions): PermissionOptions {
   const { read, write, admin, observe, role } = options;
   if (read || write || admin || observe || role) return options;
   throw new MokvError('USAGE', 'no permissions specified', {
@@ -116,8 +122,12 @@ function withSomeRight(options: RightOptions): RightOptions {
   });
 }
 
-async function revokeRights(run: Run<RightOptions>, kind: Kind, name: string): Promise<void> {
-  const { grant, grantRoles } = grantOf(withSomeRight(run.options));
+async function revokePermissions(
+  run: Run<PermissionOptions>,
+  kind: Kind,
+  name: string,
+): Promise<void> {
+  const { grant, grantRoles } = buildGrant(requirePermissionFlag(run.options));
   const [subject] = await readSubjects(run, kind, name);
   // The CLI expands `a/` to `a/*`, but the API can create a rule for the literal key `a/`. Fall back to that rule if
   // there is none for `a/*`.
@@ -135,14 +145,14 @@ export async function changeSubject(run: Run, change: SubjectChange): Promise<vo
   );
   const record = subjectRecord(subject);
   await printResult(run, {
-    lines: [change.password === undefined ? rightsLine(record) : 'OK'],
+    lines: [change.password === undefined ? formatPermissionsLine(record) : 'OK'],
     record,
   });
   await printWarnings(run, warnings);
 }
 
-export function rightsLine(subject: SubjectRecord): string {
-  return `OK ${subject.name}: ${rightsOf(subject).join(', ') || 'no rights'}`;
+export function formatPermissionsLine(subject: SubjectRecord): string {
+  return `OK ${subject.name}: ${formatPermissions(subject).join(', ') || 'no rights'}`;
 }
 
 async function listSubjects(run: Run, kind: Kind): Promise<void> {
@@ -153,7 +163,7 @@ async function listSubjects(run: Run, kind: Kind): Promise<void> {
     cells: (one) => [
       one.name,
       ...(isUser ? [credentialsText(one)] : []),
-      rightsOf(one).join(', ') || '-',
+      formatPermissions(one).join(', ') || '-',
     ],
     record: (one) => one,
     document: (records) => ({ [`${kind}s`]: records }),
@@ -181,7 +191,7 @@ async function showSubject(run: Run, kind: Kind, name: string): Promise<void> {
 /** Prompts only on a terminal, so that a script that revokes access doesn't fail for a missing -y. */
 async function removeSubject(run: Run<ConfirmOptions>, kind: Kind, name: string): Promise<void> {
   if (run.stdin.isTTY && !run.options.yes) {
-    requireAnswer(run, `removing a ${kind}`);
+    requireConfirmable(run, `removing a ${kind}`);
     await readSubjects(run, kind, name);
     await confirm(
       run,
@@ -192,22 +202,25 @@ async function removeSubject(run: Run<ConfirmOptions>, kind: Kind, name: string)
     access.removeSubject({ name, isRole: kind === 'role' }, call),
   );
   const record = subjectRecord(subject);
-  await printResult(run, { lines: [`OK removed ${name}`, ...remainsOf(record)], record });
+  await printResult(run, {
+    lines: [`OK removed ${name}`, ...describeRemainingAccess(record)],
+    record,
+  });
   await printWarnings(run, warnings);
 }
 
-function remainsOf({ name, file_rules, certificates }: SubjectRecord): string[] {
+function describeRemainingAccess({ name, file_rules, certificates }: SubjectRecord): string[] {
   const serials = certificates.filter(isValid).map(({ serial }) => serial);
   const rules = [
     "These rules remain in the policy file; update it with 'mokv acl policy set':",
     ...file_rules.map((line) => `  ${line}`),
   ];
-  const rights =
+  const permissions =
     file_rules.length > 0
       ? 'with these permissions'
       : `with no permissions unless ${name} is added again`;
   const revocation = [
-    `Still valid, ${rights}: ${count(serials.length, 'certificate')}. To revoke:`,
+    `Still valid, ${permissions}: ${count(serials.length, 'certificate')}. To revoke:`,
     `  mokv cert revoke ${serials.join(' ')}`,
   ];
   return [...(file_rules.length > 0 ? rules : []), ...(serials.length > 0 ? revocation : [])];

@@ -74,7 +74,7 @@ export function tokenSchema({ z }: SchemaParts) {
   });
 }
 
-export function rightsOf({ rules, roles }: SubjectRecord): string[] {
+export function formatPermissions({ rules, roles }: SubjectRecord): string[] {
   return [
     ...rules.map(({ action, object }) =>
       /^(read|write)$/.test(action) ? `${action} ${object}` : action,
@@ -84,10 +84,10 @@ export function rightsOf({ rules, roles }: SubjectRecord): string[] {
 }
 
 export function subjectLines(kind: Kind, subject: SubjectRecord): string[] {
-  const rights = rightsOf(subject);
+  const permissions = formatPermissions(subject);
   return fieldLines({
     [kind]: subject.name,
-    right: rights.length > 0 ? rights : 'none',
+    right: permissions.length > 0 ? permissions : 'none',
     'policy file': subject.file_rules,
     password: subject.password ? 'set' : [],
     token: subject.tokens.map(({ id, expires_ms, note }) =>

@@ -15,7 +15,7 @@ import {
   printResult,
 } from '../../output/output.ts';
 import { tokenFlags } from './credential-flags.ts';
-import { issueFile, printIssued, refuseWithoutFile, tokenRequest } from './issue-file.ts';
+import { issueFile, printIssued, rejectAccessFileFlags, tokenRequest } from './issue-file.ts';
 import {
   expiryText,
   printWarnings,
@@ -88,7 +88,7 @@ async function createToken(run: Run<typeof tokenFlags>, user: string): Promise<v
     );
     return printIssued(run, issued, { lines: [], record: tokenRecord(issued.token) });
   }
-  refuseWithoutFile(options);
+  rejectAccessFileFlags(options);
   const { token, secret, warnings } = await withClient(run, ({ access }, call) =>
     access.createToken(tokenRequest(user, options), call),
   );

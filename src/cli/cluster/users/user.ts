@@ -5,13 +5,13 @@ import { defineCommand, type GroupDeclaration, type Run } from '../../command-co
 import { printNote } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { issueFlags } from './credential-flags.ts';
-import { issueFile, printIssued, refuseWithoutFile } from './issue-file.ts';
+import { issueFile, printIssued, rejectAccessFileFlags } from './issue-file.ts';
 import { readPassword } from './read-password.ts';
 import {
+  buildGrant,
   changeSubject,
-  grantOf,
+  formatPermissionsLine,
   permissionFlags,
-  rightsLine,
   subjectCommands,
 } from './subject-commands.ts';
 import { readSubjects, subjectRecord, subjectSchema } from './subject-output.ts';
@@ -76,9 +76,9 @@ async function addUser(run: Run<typeof addFlags>, name: string): Promise<void> {
       },
     );
   }
-  const change = { name, add: true, ...grantOf(run.options) };
+  const change = { name, add: true, ...buildGrant(run.options) };
   if (run.options.out !== undefined) return changeWithFile(run, change);
-  refuseWithoutFile(run.options, ['credential', 'ttl', 'dir']);
+  rejectAccessFileFlags(run.options, ['credential', 'ttl', 'dir']);
   await changeSubject(run, change);
   if (run.stderr.isTTY)
     await printNote(
@@ -95,7 +95,7 @@ async function changeWithFile(run: Run<typeof issueFlags>, change: SubjectChange
     });
   const issued = await issueFile(run, out, change);
   const record = subjectRecord(issued.subject);
-  await printIssued(run, issued, { lines: [rightsLine(record)], record });
+  await printIssued(run, issued, { lines: [formatPermissionsLine(record)], record });
 }
 
 async function setPassword(run: Run<typeof passwdFlags>, name: string): Promise<void> {

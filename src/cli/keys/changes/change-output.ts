@@ -16,22 +16,22 @@ export interface KeyChange extends StoredKey {
   readonly previous?: Item | undefined;
 }
 
-export function changesOf(message: WatchMessage): readonly KeyChange[] {
+export function extractChanges(message: WatchMessage): readonly KeyChange[] {
   if (message.type === 'initial')
-    return message.items.map((item) => ({ ...setOf(item), initial: true }));
+    return message.items.map((item) => ({ ...toSetChange(item), initial: true }));
   if (message.type !== 'changes') return [];
   return message.events.map((event) =>
-    event.type === 'set' ? { ...setOf(event.item), previous: event.previous } : event,
+    event.type === 'set' ? { ...toSetChange(event.item), previous: event.previous } : event,
   );
 }
 
-function setOf(item: Item): KeyChange {
+function toSetChange(item: Item): KeyChange {
   const { key, rawKey, modRevision, author } = item;
   return { type: 'set', key, rawKey, revision: modRevision, item, author };
 }
 
 /** Builds the output record: revision, type, key, and the value or "expired". */
-export function recordOfChange(change: KeyChange): KeyRecord {
+export function toChangeRecord(change: KeyChange): KeyRecord {
   const { type, key, rawKey, revision, item, initial, expired, author, previous } = change;
   const after = expired ? 'expired' : item?.value;
   const fields = () =>

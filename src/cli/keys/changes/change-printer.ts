@@ -6,8 +6,8 @@ import { writeStyledLines } from '../../output/styled-output.ts';
 import { renderValue } from '../../output/value-output.ts';
 import type { PlannedChange } from '../files/plan.ts';
 import { printPlan } from '../files/plan-output.ts';
-import { isForPerson, type RecordOptions, RecordPrinter } from '../record-printer.ts';
-import { type KeyChange, recordOfChange } from './change-output.ts';
+import { isHumanOutput, type RecordOptions, RecordPrinter } from '../record-printer.ts';
+import { type KeyChange, toChangeRecord } from './change-output.ts';
 
 export interface ChangeOptions extends RecordOptions {
   readonly diff?: boolean | undefined;
@@ -26,22 +26,22 @@ export class ChangePrinter extends RecordPrinter {
   async addChange(change: KeyChange): Promise<void> {
     const run = this.#run;
     const { options } = run;
-    const record = recordOfChange(change);
+    const record = toChangeRecord(change);
     const isDiff = options.diff && !isJson(options.output);
-    if (!isDiff && !isForPerson(run)) return this.add(record);
+    if (!isDiff && !isHumanOutput(run)) return this.add(record);
     await this.#printAuthor(change);
-    const planned = isDiff && asPlanned(change);
+    const planned = isDiff && toPlannedChange(change);
     if (planned) {
       this.count += 1;
       await this.flush();
-      const aloud = withOptions(run, { ...options, quiet: false });
-      return printPlan(aloud, { changes: [planned], unchanged: 0 }, true);
+      const nonQuietRun = withOptions(run, { ...options, quiet: false });
+      return printPlan(nonQuietRun, { changes: [planned], unchanged: 0 }, true);
     }
     const { type, item } = change;
     // Indent a value's continuation lines so they can't be mistaken for an author heading.
     const after = item
       ? `${renderValue(item.value, options, { isTTY: true })}`.replaceAll('\n', '\n\t')
-      : lastWordsOf(change);
+      : describeExpiry(change);
     return this.add({ ...record, before: `  ${type}  `, after });
   }
 
@@ -55,13 +55,13 @@ export class ChangePrinter extends RecordPrinter {
   }
 }
 
-function lastWordsOf({ expired, author }: KeyChange): string | undefined {
+function describeExpiry({ expired, author }: KeyChange): string | undefined {
   if (!expired) return undefined;
   return author?.user ? 'its lease was revoked' : 'expired';
 }
 
 /** Converts a change for display as a diff. Returns undefined if the previous value has been compacted. */
-function asPlanned({ key, item, previous: before }: KeyChange): PlannedChange | undefined {
+function toPlannedChange({ key, item, previous: before }: KeyChange): PlannedChange | undefined {
   if (item === undefined) return before && { action: 'delete', key, before };
   if (before) return { action: 'update', key, before, after: item.value };
   return item.version === 1 ? { action: 'create', key, after: item.value } : undefined;

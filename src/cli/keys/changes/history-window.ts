@@ -6,10 +6,10 @@ import type {
 } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { Past } from '../../arguments/past-options.ts';
+import type { RevisionOrTime } from '../../arguments/as-of-options.ts';
 import { orFailure } from '../../errors.ts';
 import { peek } from '../read-keys.ts';
-import { changesOf, type KeyChange } from './change-output.ts';
+import { extractChanges, type KeyChange } from './change-output.ts';
 
 const limits = {
   /** Number of revisions read in the first step of the backward scan for `history --limit`. */
@@ -24,7 +24,7 @@ const limits = {
 interface HistoryQuery {
   readonly range: KeyRange;
   readonly isSelected: (key: string) => boolean;
-  readonly since: Past | undefined;
+  readonly since: RevisionOrTime | undefined;
   readonly limit: number | undefined;
 }
 
@@ -43,7 +43,7 @@ export async function findWindow(
   { range, isSelected, since, limit }: HistoryQuery,
   call: CallOptions,
 ): Promise<HistoryWindow> {
-  const { from, timeMs } = await startOf(client, range, since, call);
+  const { from, timeMs } = await resolveStart(client, range, since, call);
   const includes = ({ key, author }: KeyChange): boolean =>
     isSelected(key) && (author?.timeMs ?? timeMs) >= timeMs;
   const whole = { from, until: Number.POSITIVE_INFINITY, includes, skip: 0 };
@@ -66,7 +66,7 @@ export async function* readWindow(
       continue;
     }
     if (message.revision > until) return;
-    yield* changesOf(message)
+    yield* extractChanges(message)
       .filter(includes)
       .slice(message.revision === from ? skip : 0);
   }
@@ -76,10 +76,10 @@ export async function* readWindow(
  * Resolves --since to a revision. If that time has been compacted, returns a nonzero `timeMs` so the caller can filter
  * changes by timestamp.
  */
-async function startOf(
+async function resolveStart(
   client: KvClient,
   range: KeyRange,
-  since: Past | undefined,
+  since: RevisionOrTime | undefined,
   call: CallOptions,
 ): Promise<{ readonly from: number; readonly timeMs: number }> {
   if (typeof since !== 'object') return { from: since ?? 1, timeMs: 0 };

@@ -4,25 +4,25 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { parsePeriodStart } from '../../arguments/as-of-options.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
-import { onlyKey } from '../../arguments/key-argument.ts';
-import { parsePastStart } from '../../arguments/past-options.ts';
+import { singleKeyRange } from '../../arguments/key-argument.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, printWarning } from '../../output/output.ts';
-import { contactNotes } from '../contact-notes.ts';
+import { connectionNotes } from '../connection-notes.ts';
 import { folderHint } from '../folder-hint.ts';
 import {
-  keyTest,
+  createKeyFilter,
+  describeSelection,
+  formatKeySamples,
+  parseKeySelection,
   patternHint,
-  samplesText,
   selectionFlags,
-  selectionInsteadOf,
-  selectionText,
   watchedRange,
 } from '../key-selection.ts';
-import { keyToPaste, type Place } from '../key-to-paste.ts';
+import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
 import { ChangePrinter } from './change-printer.ts';
@@ -33,7 +33,7 @@ const flags = [
   flag(
     '--since <when>',
     "start at a revision or time, e.g. 10m, 14:30 or '2026-01-31 14:30'",
-    parsePastStart,
+    parsePeriodStart,
   ),
   flag('--limit <n>', 'print only the latest n changes', parseWholeNumber),
   flag('--diff', 'show each change as a diff').conflicts(['raw', 'base64', 'hex', 'null']),
@@ -63,17 +63,17 @@ changes to the store, plus any versions retained by 'mokv retention' rules.`,
 });
 
 async function history(run: Run<typeof flags>, key: string | undefined): Promise<void> {
-  const selection = selectionInsteadOf(key === undefined ? [] : [key], run.options);
-  const range = selection ? watchedRange(selection) : onlyKey(key ?? '');
-  const isSelected = selection ? keyTest(selection) : () => true;
+  const selection = parseKeySelection(key === undefined ? [] : [key], run.options);
+  const range = selection ? watchedRange(selection) : singleKeyRange(key ?? '');
+  const isSelected = selection ? createKeyFilter(selection) : () => true;
   const printer = new ChangePrinter(run);
   const { since, limit } = run.options;
-  const cuts: Cut[] = [];
-  const ofFolder = await withClient(run, async (client, call) => {
+  const truncations: TruncationWarning[] = [];
+  const folderSuggestion = await withClient(run, async (client, call) => {
     const window = await findWindow(client, { range, isSelected, since, limit }, call);
     const options = {
       ...call,
-      ...contactNotes(run),
+      ...connectionNotes(run),
       ...noteIfRestricted(run, range),
       previous: run.options.diff,
     };
@@ -81,64 +81,68 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
       if (message.type !== 'start') await printer.addChange(message);
       else {
         const start = { ...message, cutKeys: message.cutKeys.filter(isSelected) };
-        cuts.push(...(await cutsOf(run, start, range.prefix ?? key ?? '', { client, call })));
+        truncations.push(
+          ...(await findTruncations(run, start, range.prefix ?? key ?? '', { client, call })),
+        );
       }
     }
     const keys = selection || printer.count > 0 ? [] : [key ?? ''];
     return folderHint(run, client, call, { keys, command: 'history --prefix' });
   }).finally(() => printer.flush());
   if (printer.count === 0) {
-    const subject = selection ? `keys ${selectionText(selection)}` : quoted(key ?? '');
-    const ofLast =
-      cuts.length > 0 ? "'mokv get KEY --meta' shows who last changed a key" : undefined;
+    const subject = selection ? `keys ${describeSelection(selection)}` : quoted(key ?? '');
+    const lastAuthorHint =
+      truncations.length > 0 ? "'mokv get KEY --meta' shows who last changed a key" : undefined;
     const hint =
-      ofFolder ?? patternHint(run, 'history', selection?.range.prefix ?? key ?? '') ?? ofLast;
+      folderSuggestion ??
+      patternHint(run, 'history', selection?.range.prefix ?? key ?? '') ??
+      lastAuthorHint;
     const period = since === undefined ? '' : ' in that period';
     await printNote(run, `no changes found for ${subject}${period}`, hint);
   }
-  for (const { note, hint } of cuts) await printWarning(run, note, hint);
-  printer.leftOut.end();
+  for (const { note, hint } of truncations) await printWarning(run, note, hint);
+  printer.skipped.end();
 }
 
-interface Cut {
+interface TruncationWarning {
   readonly note: string;
   readonly hint: string | undefined;
 }
 
 /** Returns warnings about truncated history for a key or prefix, with hints on how to retain more. */
-async function cutsOf(
-  place: Place,
+async function findTruncations(
+  place: FolderContext,
   { completeFrom, cutKeys }: Extract<HistoryMessage, { type: 'start' }>,
   name: string,
   { client, call }: { readonly client: KvClient; readonly call: CallOptions },
-): Promise<Cut[]> {
+): Promise<TruncationWarning[]> {
   const [cutKey] = cutKeys;
   if (completeFrom === 1 && cutKey === undefined) return [];
   const note = `changes before revision ${completeFrom} have been compacted`;
   const rules = await orFailure(client.retention.list(call), ['UNIMPLEMENTED']);
   if (rules instanceof MokvError) return [{ note, hint: undefined }];
   const ruleOf = (key: string) => rules.findLast(({ prefix }) => key.startsWith(prefix));
-  const cuts: Cut[] = [];
+  const truncations: TruncationWarning[] = [];
   if (completeFrom > 1) {
-    const keepsSome = ruleOf(name) ?? rules.find(({ prefix }) => prefix.startsWith(name));
+    const overlappingRule = ruleOf(name) ?? rules.find(({ prefix }) => prefix.startsWith(name));
     const folder = name.replace(/(?<=\/)[^/]*$/, '') || 'PREFIX';
-    cuts.push({
-      note: keepsSome ? `changes before revision ${completeFrom} may be missing` : note,
-      hint: ruleOf(name) ? undefined : keepMoreHint(place, { prefix: folder, versions: 0 }),
+    truncations.push({
+      note: overlappingRule ? `changes before revision ${completeFrom} may be missing` : note,
+      hint: ruleOf(name) ? undefined : retentionHint(place, { prefix: folder, versions: 0 }),
     });
   }
   if (cutKey !== undefined) {
     const rule = ruleOf(cutKey);
-    cuts.push({
-      note: `the oldest versions of ${samplesText(cutKeys)} were not retained`,
-      hint: rule && keepMoreHint(place, rule),
+    truncations.push({
+      note: `the oldest versions of ${formatKeySamples(cutKeys)} were not retained`,
+      hint: rule && retentionHint(place, rule),
     });
   }
-  return cuts;
+  return truncations;
 }
 
-function keepMoreHint(
-  place: Place,
+function retentionHint(
+  place: FolderContext,
   { prefix, versions }: Pick<RetentionRule, 'prefix' | 'versions'>,
 ): string | undefined {
   const more = Math.min(Math.max(2 * versions, 50), limits.versionsMax);

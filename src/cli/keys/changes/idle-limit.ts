@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { reworded } from '../../errors.ts';
+import { wrapError } from '../../errors.ts';
 
 /**
  * Implements `watch --idle`. A quiet stream doesn't prove that nothing changed, because the node may be partitioned or
@@ -57,13 +57,13 @@ export class IdleLimit {
       this.reached(this.#reached);
     } catch (error) {
       if (signal.aborted) return;
-      this.failure = error instanceof MokvError ? cannotTell(error) : error;
+      this.failure = error instanceof MokvError ? idleCheckError(error) : error;
       this.#controller.abort();
     }
   }
 }
 
-function cannotTell(cause: MokvError): MokvError {
+function idleCheckError(cause: MokvError): MokvError {
   const message = `cannot check for changes: ${cause.message}`;
-  return reworded(cause, { message });
+  return wrapError(cause, { message });
 }

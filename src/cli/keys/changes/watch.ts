@@ -9,23 +9,23 @@ import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote, write } from '../../output/output.ts';
 import { Launcher } from '../../programs/launcher.ts';
-import { contactNotes } from '../contact-notes.ts';
+import { connectionNotes } from '../connection-notes.ts';
 import {
-  isAttended,
-  keyTest,
-  patternAsPrefix,
+  createKeyFilter,
+  describeSelection,
+  isInteractiveRun,
+  parsePrefixSelection,
+  patternAsPrefixError,
   patternHint,
   prefixArgument,
   type Selection,
   selectionFlags,
-  selectionOf,
-  selectionText,
   watchedRange,
 } from '../key-selection.ts';
-import { whyNoArgument } from '../left-out-keys.ts';
 import { hasKey, peek } from '../read-keys.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
-import { changesOf, type KeyChange } from './change-output.ts';
+import { unsafeArgumentReason } from '../skipped-keys.ts';
+import { extractChanges, type KeyChange } from './change-output.ts';
 import { ChangePrinter } from './change-printer.ts';
 import { IdleLimit } from './idle-limit.ts';
 
@@ -72,7 +72,7 @@ const limits = {
 /** Prints each change or runs a command for it, until stopped by --count, --idle or a signal. */
 async function watchKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { options } = run;
-  const selection = selectionOf(argument, options);
+  const selection = parsePrefixSelection(argument, options);
   const range = watchedRange(selection);
   const printer = new ChangePrinter(run);
   await using launcher = options.exec === undefined ? undefined : await Launcher.open(run);
@@ -95,19 +95,20 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
       idle.stop();
     }
   });
-  printer.leftOut.end();
+  printer.skipped.end();
 }
 
 /**
  * Warns if a prefix that matches no keys looks like a glob pattern, whether or not the pattern matches any keys yet.
  */
 async function checkPrefix(run: Run<typeof flags>, argument = ''): Promise<void> {
-  if (argument.includes('*') && isAttended(run)) throw patternAsPrefix(run, 'watch', argument);
+  if (argument.includes('*') && isInteractiveRun(run))
+    throw patternAsPrefixError(run, 'watch', argument);
   const hint = patternHint(run, 'watch', argument);
   if (hint) await printNote(run, `treating ${quoted(argument)} as a literal prefix`, hint);
 }
 
-interface Following {
+interface WatchState {
   readonly selection: Selection;
   readonly idle: IdleLimit;
   readonly printer: ChangePrinter;
@@ -118,7 +119,7 @@ interface Following {
 async function follow(
   run: Run<typeof flags>,
   client: KvClient,
-  { selection, idle, printer, launcher }: Following,
+  { selection, idle, printer, launcher }: WatchState,
 ): Promise<void> {
   const { options } = run;
   const messages = client.watch(watchedRange(selection), {
@@ -126,29 +127,31 @@ async function follow(
     initial: options.initial,
     progressIntervalMs: options.idle === undefined ? undefined : limits.idleProgressMs,
     signal: AbortSignal.any([run.signal, idle.signal]),
-    ...contactNotes(run),
+    ...connectionNotes(run),
   });
-  const isSelected = keyTest(selection);
+  const isSelected = createKeyFilter(selection);
   const { range, matching } = selection;
   const subject =
-    matching.match === undefined ? quoted(range.prefix ?? '') : `keys ${selectionText(selection)}`;
+    matching.match === undefined
+      ? quoted(range.prefix ?? '')
+      : `keys ${describeSelection(selection)}`;
   let remaining = options.count ?? Number.POSITIVE_INFINITY;
   for await (const message of messages) {
     if (message.type === 'created' && !options.quiet) {
       await write(run.stderr, `watching ${subject} from revision ${message.revision}\n`);
     }
-    for (const change of changesOf(message).filter((one) => isSelected(one.key))) {
+    for (const change of extractChanges(message).filter((one) => isSelected(one.key))) {
       idle.stop();
       await handleChange(run, change, printer, launcher);
       remaining -= 1;
       if (remaining === 0) return;
       idle.restart();
     }
-    if (!hasItemsToCome(message, options)) idle.reached(message.revision);
+    if (!hasPendingInitialItems(message, options)) idle.reached(message.revision);
   }
 }
 
-function hasItemsToCome(
+function hasPendingInitialItems(
   { type }: WatchMessage,
   { initial = false }: OptionsOf<typeof flags>,
 ): boolean {
@@ -166,12 +169,12 @@ async function handleChange(
     await printer.addChange(change);
     return printer.flush();
   }
-  const why = whyNoArgument(change);
+  const why = unsafeArgumentReason(change);
   const hint = 'the key cannot be passed in an environment variable; use -o json to print all keys';
-  if (why) return printer.leftOut.add(change.key, why, hint);
+  if (why) return printer.skipped.add(change.key, why, hint);
   const code = await launcher.start({
     words: ['sh', '-c', options.exec],
-    variables: variablesOf(change),
+    variables: buildExecEnv(change),
     input: change.item?.value ?? new Uint8Array(0),
     interruption: signal,
   }).exited;
@@ -182,7 +185,7 @@ async function handleChange(
  * Builds the environment for the --exec command. Undefined entries unset variables that may have been inherited from an
  * outer `watch --exec`.
  */
-function variablesOf(change: KeyChange): Record<string, string | undefined> {
+function buildExecEnv(change: KeyChange): Record<string, string | undefined> {
   const value = change.item?.value;
   return {
     MOKV_WATCH_TYPE: change.type,

@@ -8,12 +8,18 @@ import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure, reworded } from '../../errors.ts';
+import { orFailure, wrapError } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
-import { samplesText } from '../key-selection.ts';
-import { type Plan, type PlannedChange, partsOf, plannedRevision, transactionOf } from './plan.ts';
+import { formatKeySamples } from '../key-selection.ts';
+import {
+  buildTransaction,
+  type Plan,
+  type PlannedChange,
+  plannedRevision,
+  splitPlan,
+} from './plan.ts';
 import { printOutcome, printPlan } from './plan-output.ts';
 import { readItems } from './read-items.ts';
 
@@ -35,11 +41,11 @@ interface Step {
   readonly retryHint?: string | undefined;
 }
 
-interface CutStep extends Step {
+interface SplitStep extends Step {
   readonly parts: readonly Changes[];
 }
 
-interface Manner extends Pick<Step, 'question' | 'retryHint'> {
+interface ApplyPlanOptions extends Pick<Step, 'question' | 'retryHint'> {
   /** Prints an explanation after the plan, so a long plan can't scroll it out of view before the prompt. */
   readonly explain?: () => Promise<void>;
   /** Extra fields for the JSON output. */
@@ -50,12 +56,12 @@ interface Manner extends Pick<Step, 'question' | 'retryHint'> {
 
 /**
  * Prints a plan, prompts for confirmation if `question` is set, applies the plan and prints the result. Throws
- * CONDITION_FAILED if a key was modified concurrently. Callers that pass `question` must call `requireAnswer` first.
+ * CONDITION_FAILED if a key was modified concurrently. Callers that pass `question` must call `requireConfirmable` first.
  */
 export async function applyPlan(
   run: Run<ApplyOptions>,
   plan: Plan,
-  { question, retryHint, explain, details, afterwards }: Manner,
+  { question, retryHint, explain, details, afterwards }: ApplyPlanOptions,
 ): Promise<void> {
   const whole = { ...plan, changes: [...plan.changes, ...(afterwards?.changes ?? [])] };
   await printPlan(run, whole);
@@ -64,43 +70,46 @@ export async function applyPlan(
     { run, changes: plan.changes, question, retryHint },
     ...(afterwards ? [afterwards] : []),
   ];
-  const cut = await planRevisions(
+  const splitSteps = await planRevisions(
     run,
     steps.filter(({ changes }) => changes.length > 0),
   );
-  const rev = run.options.dryRun ? undefined : await carryOut(cut, whole.changes.length);
+  const rev = run.options.dryRun ? undefined : await executeSteps(splitSteps, whole.changes.length);
   await printOutcome(
     run,
     whole,
-    { rev, revisions: cut.flatMap(({ parts }) => parts).length },
+    { rev, revisions: splitSteps.flatMap(({ parts }) => parts).length },
     details,
   );
 }
 
 /** Splits the changes into transactions that fit the cluster's limits, and warns if more than one is needed. */
-async function planRevisions(run: Run, steps: readonly Step[]): Promise<CutStep[]> {
-  const cut: CutStep[] = [];
+async function planRevisions(run: Run, steps: readonly Step[]): Promise<SplitStep[]> {
+  const splitSteps: SplitStep[] = [];
   let why = 'a transaction cannot span two contexts';
   for (const step of steps) {
-    const keysMax = await keysMaxOf(step.run, step.changes);
-    const parts = partsOf(step.changes, keysMax);
-    cut.push({ ...step, parts });
+    const keysMax = await probeKeysMax(step.run, step.changes);
+    const parts = splitPlan(step.changes, keysMax);
+    splitSteps.push({ ...step, parts });
     if (parts.length === 1) continue;
     const until = keysMax < limits.txnListMax ? ' until all nodes are upgraded' : '';
     why = `a revision is limited to ${formatBytes(limits.txnBytesMax)} and ${count(keysMax, 'key')}${until}`;
   }
-  const { length } = cut.flatMap(({ parts }) => parts);
+  const { length } = splitSteps.flatMap(({ parts }) => parts);
   if (length > 1)
     await printWarning(
       run,
       `this change needs ${length} revisions, so readers may see intermediate states`,
       why,
     );
-  return cut;
+  return splitSteps;
 }
 
 /** Collects all confirmations before the first write. Returns the last revision of the first step, if any. */
-async function carryOut(steps: readonly CutStep[], total: number): Promise<number | undefined> {
+async function executeSteps(
+  steps: readonly SplitStep[],
+  total: number,
+): Promise<number | undefined> {
   for (const { run, question } of steps) if (question !== undefined) await confirm(run, question);
   const revisions: number[] = [];
   let done = 0;
@@ -115,15 +124,15 @@ async function carryOut(steps: readonly CutStep[], total: number): Promise<numbe
  * Returns the cluster's limit on keys per transaction. Older clusters have a lower limit, which is detected by sending
  * a compare-only transaction that just exceeds it. Unlike a status request, this needs only permissions on the keys.
  */
-async function keysMaxOf(run: Run, changes: Changes): Promise<number> {
+async function probeKeysMax(run: Run, changes: Changes): Promise<number> {
   if (changes.length <= limits.shortTxnListMax) return limits.txnListMax;
-  const { compares } = transactionOf(changes.slice(0, limits.shortTxnListMax + 1));
-  const answer = await withTransferClient(run, (client, call) =>
+  const { compares } = buildTransaction(changes.slice(0, limits.shortTxnListMax + 1));
+  const response = await withTransferClient(run, (client, call) =>
     orFailure(client.txn({ compares }, call)),
   );
-  if (!(answer instanceof MokvError)) return limits.txnListMax;
-  if (['INVALID_ARGUMENT', 'UNIMPLEMENTED'].includes(answer.code)) return limits.shortTxnListMax;
-  throw answer;
+  if (!(response instanceof MokvError)) return limits.txnListMax;
+  if (['INVALID_ARGUMENT', 'UNIMPLEMENTED'].includes(response.code)) return limits.shortTxnListMax;
+  throw response;
 }
 
 /** Writes each part as a transaction and returns the last revision. */
@@ -133,7 +142,7 @@ async function writeParts(
     changes,
     parts,
     retryHint = 'rerun the command to continue from the current state',
-  }: CutStep,
+  }: SplitStep,
   doneBefore: number,
   total: number,
 ): Promise<number> {
@@ -143,11 +152,11 @@ async function writeParts(
     let done = doneBefore;
     let last = 0;
     for (const part of parts) {
-      const result = await orFailure(client.txn(transactionOf(part), write));
+      const result = await orFailure(client.txn(buildTransaction(part), write));
       if (result instanceof MokvError)
-        throw part.length === total ? result : interrupted(result, done, total, retryHint);
+        throw part.length === total ? result : withProgress(result, done, total, retryHint);
       if (!result.succeeded) {
-        const which = await changedKeys(client, part, call);
+        const which = await describeChangedKeys(client, part, call);
         throw new MokvError(
           'CONDITION_FAILED',
           `${which} modified concurrently; ${progressText(done, total)}`,
@@ -163,12 +172,12 @@ async function writeParts(
 }
 
 /** Adds overall progress to an error, since earlier transactions of the plan may already have been applied. */
-function interrupted(error: MokvError, done: number, total: number, retryHint: string): MokvError {
+function withProgress(error: MokvError, done: number, total: number, retryHint: string): MokvError {
   const isUncertain = ['OUTCOME_UNKNOWN', 'CANCELLED'].includes(error.code);
   if (done === 0 && !isUncertain) return error;
   const progress = `${done} of ${total} changes were ${isUncertain ? 'confirmed' : 'applied'}`;
   const hint = isUncertain || !error.hint ? retryHint : `${error.hint}; then ${retryHint}`;
-  return reworded(error, { message: `${error.message}; ${progress}`, hint });
+  return wrapError(error, { message: `${error.message}; ${progress}`, hint });
 }
 
 function progressText(done: number, total: number): string {
@@ -176,7 +185,11 @@ function progressText(done: number, total: number): string {
 }
 
 /** Rereads the keys to find the conflict, because a transaction doesn't report which comparison failed. */
-async function changedKeys(client: KvClient, part: Changes, call: CallOptions): Promise<string> {
+async function describeChangedKeys(
+  client: KvClient,
+  part: Changes,
+  call: CallOptions,
+): Promise<string> {
   const now = await orFailure(
     readItems(
       client,
@@ -188,5 +201,5 @@ async function changedKeys(client: KvClient, part: Changes, call: CallOptions): 
   const keys = part
     .filter((change) => (now.get(change.key)?.modRevision ?? 0) !== plannedRevision(change))
     .map(({ key }) => key);
-  return `${samplesText(keys) || 'a key'} ${keys.length > 1 ? 'were' : 'was'}`;
+  return `${formatKeySamples(keys) || 'a key'} ${keys.length > 1 ? 'were' : 'was'}`;
 }

@@ -1,11 +1,11 @@
 import { count } from '../../../shared/text/quantity.ts';
-import { requireAnswer } from '../../arguments/confirm.ts';
+import { requireConfirmable } from '../../arguments/confirm.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
-import { samplesText } from '../key-selection.ts';
+import { formatKeySamples } from '../key-selection.ts';
 import { applyFlags, applyPlan } from './apply-plan.ts';
-import { checkPrune, makePlan, planFlags, planHelp } from './file-plan.ts';
+import { buildPlan, checkPrune, planFlags, planHelp } from './file-plan.ts';
 import type { Plan } from './plan.ts';
 import { outcomeSchema } from './plan-output.ts';
 
@@ -32,17 +32,17 @@ export const command = defineCommand({
 async function apply(run: Run<typeof flags>, path: string): Promise<void> {
   const { options } = run;
   checkPrune(options);
-  if (options.prune && !options.dryRun) requireAnswer(run, '--prune');
-  const plan = await makePlan(run, path);
-  if (plan.objection) throw plan.objection;
+  if (options.prune && !options.dryRun) requireConfirmable(run, '--prune');
+  const plan = await buildPlan(run, path);
+  if (plan.blockingError) throw plan.blockingError;
   for (const note of plan.roundTripNotes ?? []) await printWarning(run, note);
   // --replace-lists only deletes from lists defined in the file, so scripts don't need --yes for it.
-  const asks = options.prune || (run.stdin.isTTY && options.input);
-  await applyPlan(run, plan, { question: asks ? questionOf(plan) : undefined });
+  const shouldPrompt = options.prune || (run.stdin.isTTY && options.input);
+  await applyPlan(run, plan, { question: shouldPrompt ? buildPrompt(plan) : undefined });
 }
 
-function questionOf({ changes }: Plan): string | undefined {
+function buildPrompt({ changes }: Plan): string | undefined {
   const keys = changes.filter(({ action }) => action === 'delete').map(({ key }) => key);
   if (keys.length === 0) return undefined;
-  return `Delete ${count(keys.length, 'key')} that are not in the file (${samplesText(keys)})?`;
+  return `Delete ${count(keys.length, 'key')} that are not in the file (${formatKeySamples(keys)})?`;
 }

@@ -1,20 +1,24 @@
 import { stat } from 'node:fs/promises';
 import { MokvError } from '../../../shared/errors.ts';
 import { failedTo } from '../../../shared/files/file-error.ts';
-import { type JsonRecord, jsonRecordsIn, readJsonRecords } from '../../arguments/json-records.ts';
+import {
+  type JsonRecord,
+  readJsonRecords,
+  splitJsonRecords,
+} from '../../arguments/json-records.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { hasCode, reworded } from '../../errors.ts';
-import { emptyKeysIn } from './empty-keys.ts';
+import { hasCode, wrapError } from '../../errors.ts';
+import { parseEmptyKeys } from './empty-keys.ts';
 import { readEnv } from './env-file.ts';
 import { FileContent } from './file-content.ts';
 import {
+  detectFileFormat,
   detectFormat,
   documentFormats,
   exportFormats,
   type FileFormat,
   type FileOptions,
-  formatOfFile,
 } from './file-format.ts';
 import { readDirectory } from './read-directory.ts';
 
@@ -30,7 +34,7 @@ export async function readDesired(
     await readDirectory(context, path, content);
     return content;
   }
-  const format = options.format ?? (await formatOfFile(path));
+  const format = options.format ?? (await detectFileFormat(path));
   if (format !== undefined) checkFlags(format, options);
   if (format === 'toml') {
     const { readToml } = await import('./read-toml.ts');
@@ -54,16 +58,17 @@ async function readText(
 ): Promise<void> {
   const format = options.format ?? detectFormat(path, text, content.notes);
   checkFlags(format, options);
-  if (isExport(format)) return readExport(jsonRecordsIn(text), options, content);
+  if (isExport(format)) return readExport(splitJsonRecords(text), options, content);
   const read =
     format === 'env' || format === 'compose' ? readEnv : (await import('./read-yaml.ts')).readYaml;
-  for (const name of emptyKeysIn(text)) if (name !== '' || options.prefix) content.setBlank(name);
+  for (const name of parseEmptyKeys(text))
+    if (name !== '' || options.prefix) content.setBlank(name);
   try {
     read(text, options, content);
   } catch (error) {
     if (!hasCode(error, 'USAGE') || error.hint !== undefined || options.format) throw error;
     const others = [...documentFormats, ...exportFormats].filter((other) => other !== format);
-    throw reworded(error, {
+    throw wrapError(error, {
       hint: `if the input is not ${format}, use --format ${others.join('|')}`,
     });
   }
@@ -104,7 +109,7 @@ async function readExport(
     if (ttlMs !== undefined) content.noteKey(key, 'TTL ignored; use import to preserve TTLs');
     content.set(key, value);
   }
-  reader.refuseBinaryKeys();
+  reader.rejectBinaryKeys();
   content.notes.push(...reader.notes());
   content.isPartial = reader.isPartial;
 }

@@ -4,10 +4,10 @@ import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printResult, printWarning } from '../../output/output.ts';
-import { type FilePlan, makePlan, planFlags, planHelp } from './file-plan.ts';
+import { buildPlan, type FilePlan, planFlags, planHelp } from './file-plan.ts';
 import type { PlannedChange } from './plan.ts';
-import { countsOf, printPlan, summaryOf } from './plan-output.ts';
-import { compareTrees, refuseTreeFlags, treeFlags, treeOf } from './two-trees.ts';
+import { countChanges, formatSummary, printPlan } from './plan-output.ts';
+import { compareTrees, rejectTreeFlags, resolveTree, treeFlags } from './two-trees.ts';
 
 const flags = [
   ...planFlags('also show keys under --prefix that are not in the file'),
@@ -56,23 +56,24 @@ async function diff(
   first: string,
   second: string | undefined,
 ): Promise<void> {
-  const plan = await planOf(run, first, second);
+  const plan = await buildDiffPlan(run, first, second);
   await printPlan(run, plan, true);
-  const record = { changes: plan.changes.map(recordOf), ...countsOf(plan) };
-  await printResult(run, { text: summaryOf(plan, 'planned'), record });
-  if (plan.objection) await printWarning(run, plan.objection.message, plan.objection.hint);
+  const record = { changes: plan.changes.map(toRecord), ...countChanges(plan) };
+  await printResult(run, { text: formatSummary(plan, 'planned'), record });
+  if (plan.blockingError)
+    await printWarning(run, plan.blockingError.message, plan.blockingError.hint);
   if (plan.changes.length > 0) throw new ReportedExit(4);
 }
 
-function planOf(
+function buildDiffPlan(
   run: Run<typeof flags>,
   first: string,
   second: string | undefined,
 ): Promise<FilePlan> {
   const { recursive, prefix, fromContext, toContext } = run.options;
   if (!recursive) {
-    refuseTreeFlags(run.options, { 'a second argument': second });
-    return makePlan(run, first);
+    rejectTreeFlags(run.options, { 'a second argument': second });
+    return buildPlan(run, first);
   }
   if (second === undefined || prefix !== undefined) {
     throw new MokvError(
@@ -93,10 +94,10 @@ function planOf(
       },
     );
   }
-  return compareTrees(treeOf(run, first, fromContext), treeOf(run, second, toContext));
+  return compareTrees(resolveTree(run, first, fromContext), resolveTree(run, second, toContext));
 }
 
-function recordOf(change: PlannedChange): object {
+function toRecord(change: PlannedChange): object {
   const { action, key } = change;
   const before = action === 'create' ? {} : { before: valueFields(change.before.value) };
   const after = action === 'delete' ? {} : { after: valueFields(change.after) };

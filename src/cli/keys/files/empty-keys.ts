@@ -1,5 +1,5 @@
 import type { Item } from '../../../client/kv-api.ts';
-import { jsonOrNothing } from '../../../shared/formats/json.ts';
+import { tryParseJson } from '../../../shared/formats/json.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 
 // YAML and .env can't represent an empty key that only marks a folder. Exports list these keys in leading comments,
@@ -22,9 +22,9 @@ export function emptyKeyComments(items: readonly Leaf[], prefix: string): string
 }
 
 /** Reads only the comments before the first value, because a later line may be part of a multiline value. */
-export function* emptyKeysIn(text: string): Generator<string, void, void> {
+export function* parseEmptyKeys(text: string): Generator<string, void, void> {
   for (const [, json] of text.matchAll(/\s*(?:# empty key: (.*)|#.*|---)/gy)) {
-    const name = json === undefined ? undefined : jsonOrNothing(json);
+    const name = json === undefined ? undefined : tryParseJson(json);
     if (typeof name === 'string' && name.isWellFormed()) yield name;
   }
 }

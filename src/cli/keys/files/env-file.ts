@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { placeIn } from '../../../shared/formats/text.ts';
+import { positionAt } from '../../../shared/formats/text.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { malformed } from '../../errors.ts';
+import { malformedInputError } from '../../errors.ts';
 import { emptyKeyComments, isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { envAssignment, type FileOptions } from './file-format.ts';
@@ -16,7 +16,7 @@ import { byVariableName, describeRenamed, variableName, verbatimName } from './v
 const keyComment = '# key: ';
 
 /** Formats keys as a .env file that a shell can also source. */
-export function envOf(
+export function formatEnv(
   items: readonly Pick<Item, 'key' | 'value'>[],
   prefix: string,
   {
@@ -41,13 +41,13 @@ export function envOf(
       );
     }
     const relative = key.slice(prefix.length);
-    return `${relative === name ? '' : `${keyComment}${relative}\n`}${name}=${wordOf(text)}\n`;
+    return `${relative === name ? '' : `${keyComment}${relative}\n`}${name}=${quoteEnvValue(text)}\n`;
   });
   return emptyKeyComments(folders, prefix) + lines.join('');
 }
 
 /** Values containing an apostrophe are double-quoted, because few .env parsers support the shell's `'\''` idiom. */
-function wordOf(text: string): string {
+function quoteEnvValue(text: string): string {
   if (/^[\w.,/@%+:-]+(?<!:)$/.test(text)) return text;
   return text.includes("'") ? `"${text.replaceAll(/["\\$`]/g, '\\$&')}"` : `'${text}'`;
 }
@@ -133,7 +133,7 @@ class EnvReader {
         key: [variableName(key), verbatimName(key)].includes(name) ? key : undefined,
       };
     } catch (error) {
-      throw malformed(`line ${placeIn(this.#text, start).line}`, error);
+      throw malformedInputError(`line ${positionAt(this.#text, start).line}`, error);
     }
   }
 

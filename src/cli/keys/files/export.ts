@@ -3,36 +3,36 @@ import { MokvError } from '../../../shared/errors.ts';
 import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
+import { asOfFlags, readAsOf } from '../../arguments/as-of-options.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
-import { pastFlags, readAsOf } from '../../arguments/past-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { BufferedOutput, printNote, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { renderValue } from '../../output/value-output.ts';
 import {
-  keyTest,
-  noneSelected,
+  createKeyFilter,
+  emptySelectionError,
+  parsePrefixSelection,
   prefixArgument,
-  refusePattern,
+  rejectPattern,
   selectionFlags,
-  selectionOf,
   watchedRange,
 } from '../key-selection.ts';
-import { type Place, pathHere } from '../key-to-paste.ts';
-import { LeftOutKeys } from '../left-out-keys.ts';
-import { namesNoKeys } from '../read/list-entries.ts';
+import { type FolderContext, relativeKeyPath } from '../key-to-paste.ts';
+import { keysUnavailableError } from '../read/list-entries.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
-import { envOf } from './env-file.ts';
+import { SkippedKeys } from '../skipped-keys.ts';
+import { formatEnv } from './env-file.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
-import { endsInName, expiring, warnOfKeys, withoutLeased } from './read-tree.ts';
+import { endsInName, filterExpiring, warnAboutKeys, withoutLeased } from './read-tree.ts';
 import { keepNamesHint } from './variable-names.ts';
-import { yamlOf } from './yaml-tree.ts';
+import { formatYaml } from './yaml-tree.ts';
 
 const flags = [
   ...selectionFlags('key prefix (alternative to the argument)'),
-  ...pastFlags,
+  ...asOfFlags,
   flag(
     '--keys-from <file>',
     "read key names from a Go mökv server's data directory, or a file with one key per line",
@@ -64,17 +64,18 @@ Leased keys (locks, elections) are exported with their lease_id and skipped by i
 });
 
 async function exportKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
-  const selection = selectionOf(argument, run.options);
+  const selection = parsePrefixSelection(argument, run.options);
   const { keysFrom, output: format } = run.options;
   const past = run.options.rev ?? run.options.at;
   const { prefix = '' } = selection.range;
   const isTree = format === 'yaml' || format === 'env';
-  if (isTree && run.options.prefix === undefined && endsInName(prefix)) throw noFolder(run, prefix);
+  if (isTree && run.options.prefix === undefined && endsInName(prefix))
+    throw missingSlashError(run, prefix);
   const tree: Item[] = [];
   const names = keysFrom === undefined ? undefined : await readKeyNames(run, keysFrom);
   const output = new BufferedOutput(run.stdout);
   const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
-  const leftOut = new LeftOutKeys(run);
+  const skipped = new SkippedKeys(run);
   const restriction = warnIfRestricted(run, selection.range, 'the export may be incomplete');
   let isEmpty = true;
   try {
@@ -83,32 +84,32 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
       // retention rules can only be read by prefix.
       const range = past ? watchedRange(selection) : selection.range;
       const read = await readAsOf(client, range, past, call);
-      await refusePattern(run, client, call, { command: 'export', argument });
+      await rejectPattern(run, client, call, { command: 'export', argument });
       const items =
         names === undefined
           ? client.rangeAll(range, { ...read, ...selection.matching, ...restriction })
-          : readNamedKeys(client, names, call, keyTest(selection));
+          : readNamedKeys(client, names, call, createKeyFilter(selection));
       for await (const item of items) {
         if (!('key' in item)) continue;
         if (isTree) tree.push(item);
-        else await output.add(await exportedLine(item, leftOut));
+        else await output.add(await formatExportLine(item, skipped));
         progress.add(1);
         isEmpty = false;
       }
       if (!isTree) return;
       progress.end();
-      await output.add(await treeDocument(run, tree, prefix));
+      await output.add(await formatTreeDocument(run, tree, prefix));
     });
   } catch (error) {
-    throw !names && hasCode(error, 'UNIMPLEMENTED') ? namesNoKeys(error) : error;
+    throw !names && hasCode(error, 'UNIMPLEMENTED') ? keysUnavailableError(error) : error;
   } finally {
     progress.end();
     await output.flush();
   }
-  leftOut.end();
+  skipped.end();
   if (!isEmpty) return;
   // Warn even with JSON output, because an empty export could be mistaken for a valid backup.
-  const { message, hint } = noneSelected(run, 'export', selection);
+  const { message, hint } = emptySelectionError(run, 'export', selection);
   await printWarning(run, `${message}; the export is empty`, hint);
 }
 
@@ -116,8 +117,8 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
  * Creates the error for a prefix without a trailing `/`. Appending the slash automatically would be misleading, because
  * `apply --prefix` doesn't append one.
  */
-function noFolder(place: Place, prefix: string): MokvError {
-  const path = pathHere(place, prefix);
+function missingSlashError(place: FolderContext, prefix: string): MokvError {
+  const path = relativeKeyPath(place, prefix);
   return new MokvError('USAGE', `prefix ${quoted(prefix)} does not end with /`, {
     hint: `use ${shellWord(`${path}/`)} for the folder, or --prefix ${shellWord(path)} for the literal prefix`,
   });
@@ -126,23 +127,25 @@ function noFolder(place: Place, prefix: string): MokvError {
 /**
  * Builds the whole document before printing, because `apply --prune` on partial output would delete the missing keys.
  */
-async function treeDocument(
+async function formatTreeDocument(
   run: Run<typeof flags>,
   all: readonly Item[],
   prefix: string,
 ): Promise<string | Uint8Array> {
   const items = await withoutLeased(run, all);
-  const unnamed = items.find(({ key }) => key.includes('\uFFFD'));
-  if (unnamed !== undefined) {
-    throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(unnamed.key)} is not UTF-8`, {
+  const nonUtf8Item = items.find(({ key }) => key.includes('\uFFFD'));
+  if (nonUtf8Item !== undefined) {
+    throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(nonUtf8Item.key)} is not UTF-8`, {
       hint: 'use --match to exclude the key',
     });
   }
   const { output, keepNames } = run.options;
   const onRenamed = (notice: string): void => void printNote(run, notice, keepNamesHint);
   const text =
-    output === 'yaml' ? yamlOf(items, prefix) : envOf(items, prefix, { keepNames, onRenamed });
-  await warnOfKeys(run, expiring(items), 'exported without TTL');
+    output === 'yaml'
+      ? formatYaml(items, prefix)
+      : formatEnv(items, prefix, { keepNames, onRenamed });
+  await warnAboutKeys(run, filterExpiring(items), 'exported without TTL');
   return renderValue(Buffer.from(text), run.options, run.stdout);
 }
 
@@ -150,16 +153,16 @@ async function treeDocument(
  * Formats one export line. It includes the remaining TTL, because the expiry time may have passed by the time of the
  * import. Pass `now` for items read from disk, which have no server-computed TTL.
  */
-export async function exportedLine(
+export async function formatExportLine(
   item: Item,
-  leftOut: LeftOutKeys,
+  skipped: SkippedKeys,
   now?: number,
 ): Promise<string> {
   const { key, value, expiresAtMs } = item;
   if (item.rawKey) {
     const hint =
       "snapshots include all keys: run 'mokv snapshot save FILE', or 'mokv data save FILE' on a stopped node";
-    await leftOut.add(key, 'is not UTF-8', hint);
+    await skipped.add(key, 'is not UTF-8', hint);
     return '';
   }
   const left = now === undefined ? item.remainingMs : expiresAtMs && expiresAtMs - now;

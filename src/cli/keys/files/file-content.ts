@@ -2,8 +2,8 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
-import { KeyTally, keysText } from '../key-selection.ts';
-import { isExportedTyped, yamlPathOf } from './yaml-tree.ts';
+import { formatKeyCount, KeyTally } from '../key-selection.ts';
+import { isExportedTyped, toYamlPath } from './yaml-tree.ts';
 
 /** Ways in which `export -o yaml` output can differ from the applied file. */
 const losses = {
@@ -104,7 +104,7 @@ export class FileContent {
     // Warn if a name contains slashes that an export would turn into extra nesting. Top-level paths such as `db/host`
     // are exempt because nesting is intended, but domain-style names such as `example.com/tier` are not.
     const topLevels = /^[^/.]*\./.test(name) ? 1 : String(path[0]).split('/').length;
-    if (yamlPathOf(name).length > topLevels + path.length - 1) this.noteLoss(name, 'nested');
+    if (toYamlPath(name).length > topLevels + path.length - 1) this.noteLoss(name, 'nested');
     return name;
   }
 
@@ -145,7 +145,9 @@ export class FileContent {
   roundTripNotes(keys: readonly string[]): string[] {
     return [...this.#losses].flatMap(([loss, affected]) => {
       const some = keys.filter((key) => affected.has(key));
-      return some.length === 0 ? [] : `export -o yaml will print ${keysText(some)} ${losses[loss]}`;
+      return some.length === 0
+        ? []
+        : `export -o yaml will print ${formatKeyCount(some)} ${losses[loss]}`;
     });
   }
 }

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
-import { encodingOf } from '../../../shared/formats/text.ts';
+import { detectEncoding } from '../../../shared/formats/text.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 
@@ -61,7 +61,7 @@ export function selectDocuments<Document>(
 }
 
 /** Returns the format if the file name determines it. 'export' covers mokv, Consul and etcd exports. */
-export async function formatOfFile(
+export async function detectFileFormat(
   path: string,
 ): Promise<'export' | 'toml' | 'properties' | undefined> {
   if (/\.(ndjson|jsonl)$/i.test(path)) return 'export';
@@ -98,7 +98,7 @@ async function readHead(path: string): Promise<string> {
   try {
     if (!(await stat(path)).isFile()) return '';
     const bytes = await buffer(createReadStream(path, { end: headBytes - 1 }));
-    return new TextDecoder(encodingOf(bytes)).decode(bytes);
+    return new TextDecoder(detectEncoding(bytes)).decode(bytes);
   } catch {
     return '';
   }
@@ -114,7 +114,7 @@ export function detectFormat(
 ): 'export' | 'env' | 'yaml' {
   // Check for exports first. An export of one key is also valid JSON, and reading it as a config file would create keys
   // named `key`, `value` and `rev`.
-  if (startOfExport.test(text) || isAnswerOfEtcd(text)) return 'export';
+  if (exportStartPattern.test(text) || isEtcdResponse(text)) return 'export';
   if (/\.(ya?ml|json|ini|toml|properties)$/i.test(path)) return 'yaml';
   const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];
   if (/\.env(\.|$)/i.test(basename(path))) return /^[^:{"']*=/.test(first) ? 'env' : 'yaml';
@@ -128,10 +128,10 @@ export function detectFormat(
 }
 
 /** Matches the start of an export: an array of keys, an etcd response, or a mokv, Consul or etcd key record. */
-const startOfExport =
+const exportStartPattern =
   /^\s*(\[\s*\{|\{\s*("header":\s*\{\s*"(cluster_id|member_id|revision|raft_term)"|"key":\s*"[^\n]*",\s*("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
 
 /** Detects an etcd response even if a script has sorted its fields or removed its header. */
-function isAnswerOfEtcd(text: string): boolean {
+function isEtcdResponse(text: string): boolean {
   return /^\s*\{\s*"(count|header|kvs)"/.test(text) && /"kvs":\s*\[/.test(text);
 }

@@ -14,10 +14,10 @@ import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { fileFlags } from './file-format.ts';
 import { findFormerLists } from './former-lists.ts';
-import { listsAround } from './list-items.ts';
+import { enclosingLists } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { readAllItems, readItems } from './read-items.ts';
-import { endsInName, warnOfKeys } from './read-tree.ts';
+import { endsInName, warnAboutKeys } from './read-tree.ts';
 import { siblingError, siblingsFlag } from './sibling-trees.ts';
 import { checkLeftovers, readLists, replaceListsFlag } from './stored-lists.ts';
 import { byVariableName, variableName } from './variable-names.ts';
@@ -34,10 +34,10 @@ YAML, JSON, TOML: maps and lists become folders; nulls are skipped. This sets db
 The plan marks keys with + (create), ~ (update) or - (delete). Plans up to ${limits.txnListMax} keys and 2 MiB
 are atomic. Larger plans span several revisions; if interrupted, rerun the command.`;
 
-export function planFlags(pruneMeaning: string) {
+export function planFlags(pruneDescription: string) {
   return [
     flag('--prefix <prefix>', 'prefix to prepend to every key'),
-    flag('--prune', pruneMeaning),
+    flag('--prune', pruneDescription),
     siblingsFlag,
     replaceListsFlag,
     ...fileFlags,
@@ -47,13 +47,13 @@ type PlanOptions = OptionsOf<ReturnType<typeof planFlags>>;
 
 export interface FilePlan extends Plan {
   /** If set, `apply` rejects the plan with this error. `diff` still shows the plan. */
-  readonly objection?: MokvError | undefined;
+  readonly blockingError?: MokvError | undefined;
   /** Warnings about how an export of the changed keys will differ from the file. */
   readonly roundTripNotes?: readonly string[];
 }
 
 /** Compares the cluster with a file or directory, and plans the changes that `mokv apply` makes. */
-export async function makePlan(run: Run<PlanOptions>, path: string): Promise<FilePlan> {
+export async function buildPlan(run: Run<PlanOptions>, path: string): Promise<FilePlan> {
   checkPrune(run.options);
   const { prefix = '' } = run.options;
   const file = await readDesired(run, path, run.options);
@@ -90,8 +90,8 @@ async function readStored(
   const scalars = await readItems(client, others, call);
   // Look for stored lists that the file replaces with a scalar. Without --replace-lists, check only new scalar keys, so
   // the warning about leftover list items isn't repeated on every apply.
-  const suspects = others.filter((key) => replaceLists || !scalars.has(key));
-  const former = new Set(await findFormerLists(client, file.values, suspects, call));
+  const candidates = others.filter((key) => replaceLists || !scalars.has(key));
+  const former = new Set(await findFormerLists(client, file.values, candidates, call));
   for (const list of former) file.lists.add(list);
   return new Map([...inLists, ...scalars, ...(await readLists(run, client, former, call))]);
 }
@@ -106,7 +106,7 @@ async function planFile(
   await checkUpdates(run, file, written);
   const deletes = prune || replaceLists;
   const deleted = deletes ? await planDeletions(run, file, stored) : [];
-  const reach = {
+  const scope = {
     prefix,
     affected: deleted.map(({ key }) => key),
     intended: [...file.values.keys(), ...file.lists],
@@ -115,8 +115,8 @@ async function planFile(
   return {
     changes: [...written, ...deleted],
     unchanged: file.values.size - written.length,
-    objection: deletes
-      ? (siblingError(run, run.options, 'delete', reach) ?? partialFileError(file, deleted))
+    blockingError: deletes
+      ? (siblingError(run, run.options, 'delete', scope) ?? partialFileError(file, deleted))
       : await checkLeftovers(run, file, stored),
     roundTripNotes: file.roundTripNotes(written.map(({ key }) => key)),
   };
@@ -133,9 +133,9 @@ async function planDeletions(
 ): Promise<PlannedChange[]> {
   const isKept = (key: string): boolean =>
     foldersOf(`${key}/`).some((folder) => skipped.has(folder.slice(0, -1))) &&
-    listsAround(key, lists).length === 0;
+    enclosingLists(key, lists).length === 0;
   const kept = [...stored.values()].filter(({ key }) => !values.has(key) && isKept(key));
-  await warnOfKeys(run, kept, 'not pruned: present in the file but skipped');
+  await warnAboutKeys(run, kept, 'not pruned: present in the file but skipped');
   return planPruning({ has: (key) => values.has(key) || isKept(key) }, stored);
 }
 
@@ -165,7 +165,7 @@ async function resolveVariables(
 ): Promise<void> {
   const { values, variables } = file;
   if (variables.size === 0) return;
-  const meant: { readonly key: string }[] = [];
+  const matches: { readonly key: string }[] = [];
   for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, keysOnly: true })) {
     // Skip keys that the file sets by their exact name. If it has both http_proxy and HTTP_PROXY, the latter must not
     // be mapped to the key http_proxy.
@@ -174,9 +174,9 @@ async function resolveVariables(
       (values.has(entry.key) && !isVariable(entry.key.slice(prefix.length)))
     )
       continue;
-    if (variables.has(variableName(entry.key.slice(prefix.length)) ?? '')) meant.push(entry);
+    if (variables.has(variableName(entry.key.slice(prefix.length)) ?? '')) matches.push(entry);
   }
-  for (const [name, { key }] of byVariableName(meant, prefix)) file.rename(name, key);
+  for (const [name, { key }] of byVariableName(matches, prefix)) file.rename(name, key);
 }
 
 function isVariable(name: string): boolean {
@@ -203,12 +203,12 @@ async function checkUpdates(
       },
     );
   }
-  await warnOfKeys(
+  await warnAboutKeys(
     run,
     updated.filter(({ key }) => blank.has(key)),
     'will be cleared: no value in the file',
   );
-  await warnOfKeys(
+  await warnAboutKeys(
     run,
     updated.filter(({ leaseId, expiresAtMs }) => leaseId !== 0 || expiresAtMs !== undefined),
     'will no longer expire: an update removes the TTL or lease',

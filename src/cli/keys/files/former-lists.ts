@@ -2,8 +2,8 @@ import type { CallOptions, RangeOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../errors.ts';
-import { sharedStart } from './line-differences.ts';
-import { inferLists, listsAround } from './list-items.ts';
+import { commonPrefixLength } from './line-differences.ts';
+import { enclosingLists, inferLists } from './list-items.ts';
 import type { Values } from './plan.ts';
 
 const limits = {
@@ -22,11 +22,12 @@ export async function findFormerLists(
 ): Promise<string[]> {
   const candidates = new Set(keys.flatMap((key) => [`${key}/`, `${key}[`]));
   for (const key of desired.keys())
-    for (const list of listsAround(key, candidates)) candidates.delete(list);
+    for (const list of enclosingLists(key, candidates)) candidates.delete(list);
   const found = new Set<string>();
   for (const prefix of keys.length <= limits.requestsMax ? keys : [commonPrefix(keys)]) {
     const firstItems = await readKeys(client, prefix, { ...call, match: '*[/\\[]0*' });
-    for (const list of firstItems.flatMap((key) => listsAround(key, candidates))) found.add(list);
+    for (const list of firstItems.flatMap((key) => enclosingLists(key, candidates)))
+      found.add(list);
   }
   const lists: string[] = [];
   for (const list of found)
@@ -37,7 +38,7 @@ export async function findFormerLists(
 function commonPrefix(keys: readonly string[]): string {
   const sorted = keys.toSorted();
   const [first = '', last = ''] = [sorted[0], sorted.at(-1)];
-  return first.slice(0, sharedStart(first, last)).replace(/\p{Surrogate}$/u, '');
+  return first.slice(0, commonPrefixLength(first, last)).replace(/\p{Surrogate}$/u, '');
 }
 
 /** Lists the keys under a prefix. Returns none if permission is denied or the server doesn't support range reads. */

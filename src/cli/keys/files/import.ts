@@ -7,7 +7,7 @@ import { readJsonRecords } from '../../arguments/json-records.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { hasCode, reworded } from '../../errors.ts';
+import { hasCode, wrapError } from '../../errors.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
@@ -77,7 +77,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   }).finally(() => progress.end());
   await print(run, result, reader.leased.count);
   for (const note of reader.notes()) await printWarning(run, note);
-  reader.refuseBinaryKeys();
+  reader.rejectBinaryKeys();
 }
 
 function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): unknown {
@@ -85,7 +85,7 @@ function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): un
   const { prefix } = run.options;
   const flags = prefix ? ` --prefix ${keyToPaste(run, prefix, 'PREFIX')}` : '';
   const hint = `import only reads exports; for a config file, run: mokv apply ${shellWord(file)}${flags}`;
-  return reworded(error, { hint });
+  return wrapError(error, { hint });
 }
 
 /**
@@ -94,7 +94,7 @@ function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): un
  */
 function withPartialWrite(error: unknown, sent: number): unknown {
   if (!hasCode(error, 'USAGE')) return error;
-  return reworded(error, {
+  return wrapError(error, {
     message: `${error.message}; the ${count(sent, 'key')} before it may have been written`,
   });
 }

@@ -23,7 +23,7 @@ type Tokens = Iterator<RegExpExecArray>;
 /** Expands variables in .env values. It never reads the environment, so results are the same on every machine. */
 export class Interpolator {
   readonly #options: FileOptions;
-  readonly #given: ReadonlyMap<string, string>;
+  readonly #overrides: ReadonlyMap<string, string>;
   readonly #values = new Map<string, string>();
   /** Warnings for the value being expanded. */
   readonly #pending = new Set<string>();
@@ -32,12 +32,12 @@ export class Interpolator {
 
   constructor(options: FileOptions) {
     this.#options = options;
-    this.#given = new Map(options.var?.map(parseVariable));
+    this.#overrides = new Map(options.var?.map(parseVariable));
   }
 
   /** `--var` overrides the file, as the environment does in Compose. */
   lookUp(name: string): string | undefined {
-    return this.#given.get(name) ?? this.#values.get(name);
+    return this.#overrides.get(name) ?? this.#values.get(name);
   }
 
   define(name: string, value: string): void {
@@ -65,7 +65,7 @@ export class Interpolator {
    */
   #expandTokens(tokens: Tokens, depth: number, isUsed: boolean): string {
     if (depth > limits.depthMax)
-      throw invalid(`variables are nested more than ${limits.depthMax} levels deep`);
+      throw syntaxError(`variables are nested more than ${limits.depthMax} levels deep`);
     let result = '';
     let braces = 0;
     for (let next = tokens.next(); !next.done; next = tokens.next()) {
@@ -73,9 +73,9 @@ export class Interpolator {
       braces += Number(token === '{') - Number(token === '}');
       if (depth > 0 && braces < 0) return result;
       result += this.#expandToken(token, tokens, depth, isUsed);
-      if (result.length > sizes.valueBytesMax) throw tooLarge();
+      if (result.length > sizes.valueBytesMax) throw tooLargeError();
     }
-    if (depth > 0) throw invalid('missing closing brace in variable reference');
+    if (depth > 0) throw syntaxError('missing closing brace in variable reference');
     return result;
   }
 
@@ -103,7 +103,7 @@ export class Interpolator {
   /** Handles `$$`, `$(`, or a `${` that doesn't start a valid reference. */
   #expandDollar(token: string): string {
     if (token === '$(' && this.#options.format === 'compose') return token;
-    if (token !== '$$') throw invalid(`unsupported substitution after ${token}`);
+    if (token !== '$$') throw syntaxError(`unsupported substitution after ${token}`);
     if (this.#options.format !== 'compose') {
       this.#pending.add(
         this.#isDollarEscaped
@@ -129,7 +129,7 @@ export class Interpolator {
     if (value === undefined)
       this.#pending.add('with an unset variable expanded to an empty string; set it with --var');
     this.#expandedChars += value?.length ?? 0;
-    if (this.#expandedChars > limits.expandedCharsMax) throw tooLarge();
+    if (this.#expandedChars > limits.expandedCharsMax) throw tooLargeError();
     return value ?? '';
   }
 }
@@ -142,11 +142,11 @@ function parseVariable(text: string): [name: string, value: string] {
   });
 }
 
-function invalid(message: string): MokvError {
+function syntaxError(message: string): MokvError {
   return new MokvError('USAGE', message, { hint: '--no-interpolate keeps the text as written' });
 }
 
-function tooLarge(): MokvError {
+function tooLargeError(): MokvError {
   return new MokvError('USAGE', 'the expanded value is too large', {
     hint: `the limit is ${sizes.valueBytesMax} bytes per value and ${limits.expandedCharsMax} characters for all expansions`,
   });

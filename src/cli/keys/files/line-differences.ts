@@ -2,11 +2,11 @@
  * Returns the differing lines of two texts, prefixed with `-` or `+`. Trims the common prefix and suffix, then finds
  * the longest common subsequence (LCS) of the rest.
  */
-export function lineDifferences(before: string, after: string): string[] {
-  const a = linesOf(before);
-  const b = linesOf(after);
-  const head = sharedStart(a, b);
-  const tail = sharedStart(a.slice(head).reverse(), b.slice(head).reverse());
+export function diffLines(before: string, after: string): string[] {
+  const a = splitLines(before);
+  const b = splitLines(after);
+  const head = commonPrefixLength(a, b);
+  const tail = commonPrefixLength(a.slice(head).reverse(), b.slice(head).reverse());
   return changedLines(a.slice(head, a.length - tail), b.slice(head, b.length - tail));
 }
 
@@ -54,7 +54,7 @@ function commonLengths(a: readonly string[], b: readonly string[]): Uint32Array 
   return lengths;
 }
 
-function linesOf(text: string): string[] {
+function splitLines(text: string): string[] {
   const lines = text.split('\n');
   if (lines.at(-1) === '') lines.pop();
   return lines;
@@ -69,7 +69,7 @@ function added(line: string): string {
 }
 
 /** Returns the length of the common prefix of `a` and `b`. */
-export function sharedStart<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
+export function commonPrefixLength<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
   let length = 0;
   while (length < a.length && a[length] === b[length]) length += 1;
   return length;

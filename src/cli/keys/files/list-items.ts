@@ -12,7 +12,7 @@ type Items = Map<string, Fields>;
  * Returns the lists that contain the key, outermost first. A list is identified by the prefix before its index:
  * `hosts/` or `hosts[`.
  */
-export function listsAround(key: string, lists: ReadonlySet<string>): string[] {
+export function enclosingLists(key: string, lists: ReadonlySet<string>): string[] {
   return Array.from(key.matchAll(/[/[]/g), ({ index }) => key.slice(0, index + 1)).filter((start) =>
     lists.has(start),
   );
@@ -54,12 +54,12 @@ export function findInheritedKeys(
 
 function inheritedInList(stored: Items, desired: Items): string[] {
   const identities = Map.groupBy(stored.values(), identityOf);
-  const contents = new Set([...stored.values()].map(contentOf));
+  const contents = new Set([...stored.values()].map(serializeFields));
   const isSameItem = (before: Fields, after: Fields): boolean => {
     const changed = [...after].filter(([name, value]) => !isEqual(before.get(name), value));
     if (changed.length === 0) return true;
     // The item moved here from another index.
-    if (contents.has(contentOf(after))) return false;
+    if (contents.has(serializeFields(after))) return false;
     const identity = identityOf(before);
     if (identity !== '' && identity === identityOf(after) && identities.get(identity)?.length === 1)
       return true;
@@ -76,7 +76,7 @@ function inheritedInList(stored: Items, desired: Items): string[] {
 function groupItems(lists: ReadonlySet<string>, values: Values): Map<string, Items> {
   const grouped = new Map<string, Items>();
   for (const [key, value] of values) {
-    for (const list of listsAround(key, lists)) {
+    for (const list of enclosingLists(key, lists)) {
       const [index] = /^\d+(\]|(?=\/|$))/.exec(key.slice(list.length)) ?? [];
       if (index === undefined) continue;
       const item = list + index;
@@ -93,10 +93,10 @@ function identityOf(fields: Fields): string {
   const name = identityFields
     .flatMap((field) => [`/${field}`, `.${field}`])
     .find((one) => fields.has(one));
-  return contentOf([...fields].filter(([other]) => other === name));
+  return serializeFields([...fields].filter(([other]) => other === name));
 }
 
-function contentOf(fields: Iterable<readonly [string, Uint8Array]>): string {
+function serializeFields(fields: Iterable<readonly [string, Uint8Array]>): string {
   return Array.from(fields, ([name, value]) => `${name}=${Buffer.from(value).toString('base64')}`)
     .sort()
     .join('\0');

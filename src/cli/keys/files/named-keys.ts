@@ -9,7 +9,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { limits as storeLimits } from '../../../shared/keys/size-limits.ts';
 import { bytes, decodePrefix } from '../../../shared/msgpack/codec.ts';
-import { keysOfGoBatch } from '../../../shared/msgpack/go-batch.ts';
+import { parseGoBatchKeys } from '../../../shared/msgpack/go-batch.ts';
 import { type InputContext, readLines } from '../../arguments/read-input.ts';
 import { findEach } from '../read-keys.ts';
 
@@ -30,7 +30,7 @@ export async function readKeyNames(context: InputContext, path: string): Promise
     const { bytes: log } = await readSmallFile(join(path, 'raft', 'log'), {
       bytesMax: limits.logBytesMax,
     });
-    for (const key of keysInLog(log)) names.add(key);
+    for (const key of scanLogKeys(log)) names.add(key);
   } else {
     for await (const { text } of readLines(context, path)) names.add(text.replace(/\r$/, ''));
   }
@@ -89,17 +89,17 @@ const dataField = Buffer.from('\xa4Data', 'latin1');
  * deleted entries whose pages haven't been reused. False positives are harmless, because the server won't have those
  * keys.
  */
-function* keysInLog(log: Buffer): Generator<string> {
+function* scanLogKeys(log: Buffer): Generator<string> {
   for (let at = log.indexOf(dataField); at >= 0; at = log.indexOf(dataField, at + 1)) {
-    yield* keysOfCommand(log.subarray(at + dataField.length));
+    yield* decodeCommandKeys(log.subarray(at + dataField.length));
   }
 }
 
-function keysOfCommand(rest: Buffer): string[] {
+function decodeCommandKeys(rest: Buffer): string[] {
   try {
     const { value: data } = decodePrefix(bytes, rest);
     if (data === null) return [];
-    const batch = keysOfGoBatch(data);
+    const batch = parseGoBatchKeys(data);
     if (batch !== undefined) return batch.filter((key) => isUtf8(key)).map(String);
     const key = data[0] === 0 ? api.SetRequest.decode(data.subarray(1)).key : '';
     return key.isWellFormed() ? [key] : [];

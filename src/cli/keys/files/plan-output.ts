@@ -3,10 +3,10 @@ import { formatBytes } from '../../../shared/text/quantity.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
 import type { LocalRun } from '../../command-context.ts';
-import { colorLevel, paintFor } from '../../output/color.ts';
+import { colorLevel, loadChalk } from '../../output/color.ts';
 import { isJson, printResult, writeRaw } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
-import { lineDifferences, sharedStart } from './line-differences.ts';
+import { commonPrefixLength, diffLines } from './line-differences.ts';
 import type { Plan, PlannedChange } from './plan.ts';
 
 const signs = { create: '+', update: '~', delete: '-' } as const;
@@ -26,13 +26,13 @@ export async function printPlan(
   showsValues: boolean = stdout.isTTY === true,
 ): Promise<void> {
   if (options.quiet || isJson(options.output)) return;
-  const paint = await paintFor(colorLevel(options, environment, stdout));
+  const paint = await loadChalk(colorLevel(options, environment, stdout));
   const painted = (line: string): string => {
     const color = colors[line.trimStart().charAt(0)];
     return `${color === undefined ? line : paint[color](line)}\n`;
   };
   for (const change of changes) {
-    const text = `${signs[change.action]} ${escapeLine(change.key)}${showsValues ? valuesText(change) : ''}`;
+    const text = `${signs[change.action]} ${escapeLine(change.key)}${showsValues ? formatValues(change) : ''}`;
     await writeRaw(stdout, text.split('\n').map(painted).join(''));
   }
 }
@@ -47,10 +47,10 @@ export function printOutcome(
   const { dryRun } = run.options;
   const changes = plan.changes.map(({ action, key }) => ({ action, key }));
   return printResult(run, {
-    text: `${summaryOf(plan, dryRun ? 'planned' : 'done')}${rev ? `, rev ${rev}` : ''}`,
+    text: `${formatSummary(plan, dryRun ? 'planned' : 'done')}${rev ? `, rev ${rev}` : ''}`,
     record: {
       changes,
-      ...countsOf(plan),
+      ...countChanges(plan),
       rev,
       ...(revisions > 1 && { revisions }),
       dry_run: dryRun,
@@ -74,26 +74,32 @@ export function outcomeSchema({ z, keySchema, revisionSchema }: SchemaParts) {
   });
 }
 
-export function countsOf({ changes, unchanged }: Plan) {
-  const of = (kind: keyof typeof signs) => changes.filter(({ action }) => action === kind).length;
-  return { created: of('create'), updated: of('update'), deleted: of('delete'), unchanged };
+export function countChanges({ changes, unchanged }: Plan) {
+  const countAction = (kind: keyof typeof signs) =>
+    changes.filter(({ action }) => action === kind).length;
+  return {
+    created: countAction('create'),
+    updated: countAction('update'),
+    deleted: countAction('delete'),
+    unchanged,
+  };
 }
 
-export function summaryOf(plan: Plan, state: 'planned' | 'done'): string {
-  const { created, updated, deleted, unchanged } = countsOf(plan);
+export function formatSummary(plan: Plan, state: 'planned' | 'done'): string {
+  const { created, updated, deleted, unchanged } = countChanges(plan);
   return state === 'done'
     ? `${created} created, ${updated} updated, ${deleted} deleted, ${unchanged} unchanged`
     : `${created} to create, ${updated} to update, ${deleted} to delete, ${unchanged} unchanged`;
 }
 
-function valuesText(change: PlannedChange): string {
+function formatValues(change: PlannedChange): string {
   switch (change.action) {
     case 'create':
-      return `\t${shown(change.after)}`;
+      return `\t${previewValue(change.after)}`;
     case 'update':
-      return updateText(Buffer.from(change.before.value), Buffer.from(change.after));
+      return formatUpdate(Buffer.from(change.before.value), Buffer.from(change.after));
     case 'delete':
-      return `\t${shown(change.before.value)}`;
+      return `\t${previewValue(change.before.value)}`;
   }
 }
 
@@ -103,15 +109,15 @@ const limits = {
 } as const;
 
 /** Shows both values if they are short, and a line diff otherwise. */
-function updateText(before: Buffer, after: Buffer): string {
+function formatUpdate(before: Buffer, after: Buffer): string {
   if (before.equals(after)) return '\t(the same value)';
-  const both = `\t${shown(before)} -> ${shown(after)}`;
+  const both = `\t${previewValue(before)} -> ${previewValue(after)}`;
   if (!isUtf8(before) || !isUtf8(after)) {
-    return `${both}, from offset ${sharedStart(before, after)} on`;
+    return `${both}, from offset ${commonPrefixLength(before, after)} on`;
   }
   const [old, next] = [before.toString(), after.toString()];
   if (quoted(old) === jsonText(old) && quoted(next) === jsonText(next)) return both;
-  const lines = narrowed(lineDifferences(old, next));
+  const lines = trimContext(diffLines(old, next));
   if (old.endsWith('\n') !== next.endsWith('\n')) {
     lines.push(`(the last line end is ${next.endsWith('\n') ? 'added' : 'removed'})`);
   }
@@ -119,11 +125,11 @@ function updateText(before: Buffer, after: Buffer): string {
 }
 
 /** Trims the common prefix and suffix from a single-line change, so diffs of minified JSON stay readable. */
-function narrowed(lines: string[]): string[] {
+function trimContext(lines: string[]): string[] {
   const [[minus, ...old] = '', [plus, ...next] = ''] = lines;
   if (lines.length !== 2 || minus !== '-' || plus !== '+') return lines;
-  const head = sharedStart(old, next);
-  const tail = sharedStart(old.slice(head).reverse(), next.slice(head).reverse());
+  const head = commonPrefixLength(old, next);
+  const tail = commonPrefixLength(old.slice(head).reverse(), next.slice(head).reverse());
   const start = Math.max(head - limits.contextChars, 0);
   const cut = Math.max(tail - limits.contextChars, 0);
   const part = (line: string[]): string =>
@@ -132,6 +138,6 @@ function narrowed(lines: string[]): string[] {
 }
 
 /** Returns a quoted preview of a text value, or the size of a binary value. */
-function shown(value: Uint8Array): string {
+function previewValue(value: Uint8Array): string {
   return isUtf8(value) ? quoted(Buffer.from(value).toString()) : `(${formatBytes(value.length)})`;
 }

@@ -1,9 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Item, Operation } from '../../../client/kv-api.ts';
-import { type PlannedChange, partsOf, planChanges, planPruning, transactionOf } from './plan.ts';
+import {
+  buildTransaction,
+  type PlannedChange,
+  planChanges,
+  planPruning,
+  splitPlan,
+} from './plan.ts';
 
-const transactionsOf = (plan: PlannedChange[]) => partsOf(plan, 128).map(transactionOf);
+const transactionsOf = (plan: PlannedChange[]) => splitPlan(plan, 128).map(buildTransaction);
 
 function item(key: string, value: string, leaseId = 0): Item {
   const revisions = { createRevision: 1, modRevision: 5, version: 2 };

@@ -11,16 +11,16 @@ export interface Plan {
 
 /** A change to one key. It applies only if the key still matches `before` or, for a create, is still absent. */
 export type PlannedChange =
-  | ({ readonly action: 'create'; readonly key: string } & Written)
-  | ({ readonly action: 'update'; readonly key: string; readonly before: Item } & Written)
+  | ({ readonly action: 'create'; readonly key: string } & PlannedWrite)
+  | ({ readonly action: 'update'; readonly key: string; readonly before: Item } & PlannedWrite)
   | { readonly action: 'delete'; readonly key: string; readonly before: Item };
 
-interface Written {
+interface PlannedWrite {
   readonly after: Uint8Array;
   /** If omitted, the key does not expire. */
   readonly expiry?: Pick<SetOptions, 'ttlMs' | 'leaseId' | 'keepTtl'>;
   /** Absolute expiry time on the local clock, so time spent at the confirmation prompt doesn't extend the TTL. */
-  readonly endsAtMs?: number | undefined;
+  readonly localExpiresAtMs?: number | undefined;
 }
 
 export type Values = ReadonlyMap<string, Uint8Array>;
@@ -34,7 +34,7 @@ export function planChanges(desired: Values, current: ReadonlyMap<string, Item>)
     else if (Buffer.compare(before.value, after) !== 0)
       changes.push({ action: 'update', key, before, after });
   }
-  return sorted(changes);
+  return sortByKey(changes);
 }
 
 /** Plans the deletion of keys not in `desired`. Leased keys are left to expire with their leases. */
@@ -47,7 +47,7 @@ export function planPruning(
     const { key, leaseId } = before;
     if (!desired.has(key) && leaseId === 0) changes.push({ action: 'delete', key, before });
   }
-  return sorted(changes);
+  return sortByKey(changes);
 }
 
 /** Returns the key's mod revision at planning time, or 0 if the key didn't exist. */
@@ -56,10 +56,10 @@ export function plannedRevision(change: PlannedChange): number {
 }
 
 /** Builds a transaction that fails if any of its keys changed after planning. */
-export function transactionOf(part: readonly PlannedChange[]): Transaction {
+export function buildTransaction(part: readonly PlannedChange[]): Transaction {
   return {
     compares: part.map((change) => isAtRevision(change.key, plannedRevision(change))),
-    success: part.map(operationOf),
+    success: part.map(toOperation),
     failure: [],
   };
 }
@@ -68,7 +68,7 @@ export function transactionOf(part: readonly PlannedChange[]): Transaction {
  * Splits the changes into parts that each fit in one transaction. With multiple parts, deletions go last, so an
  * interrupted rename leaves a complete set of keys at either the source or the destination.
  */
-export function partsOf(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
+export function splitPlan(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
   const parts = split(plan, keysMax);
   if (parts.length <= 1) return parts;
   const rank = ({ action }: PlannedChange): number => Number(action === 'delete');
@@ -101,15 +101,16 @@ function bytesOf(change: PlannedChange): number {
   return 2 * Buffer.byteLength(change.key) + value;
 }
 
-function operationOf(change: PlannedChange): Operation {
+function toOperation(change: PlannedChange): Operation {
   const { action, key } = change;
   if (action === 'delete') return { type: 'delete', key };
-  const { after: value, expiry, endsAtMs } = change;
-  const ttl = endsAtMs === undefined ? {} : { ttlMs: Math.max(endsAtMs - Date.now(), 1) };
+  const { after: value, expiry, localExpiresAtMs } = change;
+  const ttl =
+    localExpiresAtMs === undefined ? {} : { ttlMs: Math.max(localExpiresAtMs - Date.now(), 1) };
   return { type: 'set', key, value, ...expiry, ...ttl };
 }
 
-function sorted(changes: PlannedChange[]): PlannedChange[] {
+function sortByKey(changes: PlannedChange[]): PlannedChange[] {
   return changes
     .map((change) => ({ change, bytes: byteStringOfText(change.key) }))
     .sort((a, b) => (a.bytes < b.bytes ? -1 : 1))

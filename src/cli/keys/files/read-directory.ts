@@ -1,6 +1,6 @@
 import { opendir, realpath, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import { failedTo, fileErrorOf } from '../../../shared/files/file-error.ts';
+import { failedTo, toFileError } from '../../../shared/files/file-error.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
@@ -21,7 +21,7 @@ export async function readDirectory(
     for await (const { name, isFile } of walk(directory, '')) {
       path = join(directory, name);
       checkText(`the name of ${quoted(path)}`, name);
-      if (isFile || (await leadsToFileIn(directory, path))) content.checkCount(names.push(name));
+      if (isFile || (await resolvesToFileIn(directory, path))) content.checkCount(names.push(name));
       else {
         content.skip(name);
         await write(
@@ -36,7 +36,7 @@ export async function readDirectory(
     }
     for (const name of names) content.set(name, (await readSmallFile(join(directory, name))).bytes);
   } catch (error) {
-    throw fileErrorOf(error, 'read', path);
+    throw toFileError(error, 'read', path);
   }
 }
 
@@ -58,7 +58,7 @@ async function* walk(
  * Allows only symlinks that resolve inside the directory, as in a mounted ConfigMap. Other links could publish any file
  * on the machine.
  */
-async function leadsToFileIn(directory: string, link: string): Promise<boolean> {
+async function resolvesToFileIn(directory: string, link: string): Promise<boolean> {
   const target = await realpath(link).catch(() => undefined);
   if (!target?.startsWith(`${await realpath(directory)}${sep}`)) return false;
   return (await stat(target)).isFile();

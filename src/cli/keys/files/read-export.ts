@@ -6,7 +6,7 @@ import { parseJsonRecord } from '../../../shared/formats/json.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { JsonRecord } from '../../arguments/json-records.ts';
 import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
-import { malformed } from '../../errors.ts';
+import { malformedInputError } from '../../errors.ts';
 import { KeyTally } from '../key-selection.ts';
 import type { ExportFormat } from './file-format.ts';
 
@@ -53,11 +53,12 @@ export class ExportReader {
   ): AsyncGenerator<ImportedItem, void, void> {
     const sample = new Sample();
     for await (const record of records) {
-      const entry = atLine(record, () => this.#entryOf(record));
+      const entry = atLine(record, () => this.#parseEntry(record));
       if (entry === undefined) continue;
-      for (const item of this.#itemsOf(sample.add(entry, record.text.length), sample)) yield item;
+      for (const item of this.#decodeItems(sample.add(entry, record.text.length), sample))
+        yield item;
     }
-    yield* this.#itemsOf(sample.end(), sample);
+    yield* this.#decodeItems(sample.end(), sample);
   }
 
   /** Returns warnings about the keys read so far. */
@@ -76,7 +77,7 @@ export class ExportReader {
   }
 
   /** Throws INVALID_ARGUMENT if any non-UTF-8 keys were skipped. */
-  refuseBinaryKeys(): void {
+  rejectBinaryKeys(): void {
     const note = this.#binary.note('skipped: non-UTF-8 keys cannot be imported');
     if (note)
       throw new MokvError('INVALID_ARGUMENT', note, {
@@ -84,7 +85,7 @@ export class ExportReader {
       });
   }
 
-  #entryOf({ number, text, isInArray }: JsonRecord): Entry | undefined {
+  #parseEntry({ number, text, isInArray }: JsonRecord): Entry | undefined {
     if (text.startsWith('mokv snapshot ')) {
       throw new MokvError('USAGE', 'this is a snapshot, not an export', {
         hint: "use 'mokv snapshot restore' instead",
@@ -92,7 +93,7 @@ export class ExportReader {
     }
     const fields = parseJsonRecord(text);
     if (!('key' in fields) && ('header' in fields || 'kvs' in fields)) {
-      this.isPartial ||= answerOfEtcd.parse(fields).more === true;
+      this.isPartial ||= etcdResponseSchema.parse(fields).more === true;
       return undefined;
     }
     if (!isInArray && isMap(fields)) {
@@ -101,7 +102,7 @@ export class ExportReader {
       });
     }
     const isLine = !isInArray && !text.includes('\n');
-    const format = formatOf(fields, this.#format);
+    const format = selectSchema(fields, this.#format);
     for (const name of Object.keys(fields)) {
       if (!Object.hasOwn(format.in.shape, name) && fields[name] !== null)
         this.#noteField(name, fields);
@@ -110,7 +111,7 @@ export class ExportReader {
       ? 'flags' in fields
       : isInArray && Object.keys(fields).join() === 'key,value';
     const isAmbiguous = this.#format === undefined && mayBeConsul;
-    const isReshaped = isAmbiguous && isLine && !consulOrders.includes(namesOf(fields).join());
+    const isReshaped = isAmbiguous && isLine && !consulOrders.includes(fieldNames(fields).join());
     return { number, isAmbiguous, isReshaped, ...format.parse(fields) };
   }
 
@@ -133,12 +134,12 @@ export class ExportReader {
     if (value && !isBase64 && looksEncoded(value)) this.#undecoded.add(key);
   }
 
-  #itemsOf(entries: readonly Entry[], { isDecoded }: Sample): ImportedItem[] {
-    const items = entries.map((entry) => atLine(entry, () => this.#itemOf(entry, isDecoded)));
+  #decodeItems(entries: readonly Entry[], { isDecoded }: Sample): ImportedItem[] {
+    const items = entries.map((entry) => atLine(entry, () => this.#decodeItem(entry, isDecoded)));
     return items.filter((item) => item !== undefined);
   }
 
-  #itemOf(entry: Entry, isDecoded: boolean): ImportedItem | undefined {
+  #decodeItem(entry: Entry, isDecoded: boolean): ImportedItem | undefined {
     const store = isDecoded && this.#format === undefined ? undefined : entry.store;
     this.#decoded ??= store;
     const keyBytes = store === 'etcd' ? decode('key', entry.key) : undefined;
@@ -182,23 +183,23 @@ interface Entry extends Fields {
 }
 
 /** Schema for source-cluster metadata, which is accepted but ignored. */
-const history = z.unknown().optional();
+const ignoredField = z.unknown().optional();
 
 /** A record from `mokv export`. Optional fields accept null, which JSON tools often write for missing values. */
-const ofMokv = z
+const mokvSchema = z
   .object({
     key: z.string(),
     value: z.string().nullish(),
     value_b64: z.base64().nullish(),
     ttl_ms: z.int().min(1).nullish(),
     lease_id: z.string().nullish(),
-    rev: history,
-    create_rev: history,
-    version: history,
-    age_ms: history,
-    user: history,
-    time_ms: history,
-    note: history,
+    rev: ignoredField,
+    create_rev: ignoredField,
+    version: ignoredField,
+    age_ms: ignoredField,
+    user: ignoredField,
+    time_ms: ignoredField,
+    note: ignoredField,
   })
   .transform(({ key, value, value_b64, ttl_ms, lease_id }): Fields => {
     const isLeased = typeof lease_id === 'string';
@@ -210,7 +211,7 @@ const ofMokv = z
   });
 
 /** A key from `consul kv export`. */
-const ofConsul = z
+const consulSchema = z
   .object({ key: z.string(), flags: z.unknown().optional(), value: z.string().nullable() })
   .transform(
     ({ key, flags, value }): Fields => ({
@@ -222,15 +223,15 @@ const ofConsul = z
   );
 
 /** A key from Consul's `/v1/kv/?recurse`. */
-const ofConsulApi = z
+const consulApiSchema = z
   .object({
     Key: z.string(),
     Flags: z.number(),
     Value: z.string().nullable(),
     Session: z.string().nullish(),
-    LockIndex: history,
-    CreateIndex: history,
-    ModifyIndex: history,
+    LockIndex: ignoredField,
+    CreateIndex: ignoredField,
+    ModifyIndex: ignoredField,
   })
   .transform(
     ({ Key: key, Flags, Value, Session }): Fields => ({
@@ -243,14 +244,14 @@ const ofConsulApi = z
   );
 
 /** A key from `etcdctl get -w json`. etcd's gateway writes the numbers as strings. */
-const ofEtcd = z
+const etcdSchema = z
   .object({
     key: z.string(),
     value: z.string().nullish(),
     lease: z.union([z.number(), z.string()]).nullish(),
-    create_revision: history,
-    mod_revision: history,
-    version: history,
+    create_revision: ignoredField,
+    mod_revision: ignoredField,
+    version: ignoredField,
   })
   .transform(
     ({ key, value, lease }): Fields => ({
@@ -262,11 +263,11 @@ const ofEtcd = z
   );
 
 /** The etcd response envelope that remains after its keys have been extracted. */
-const answerOfEtcd = z.strictObject({
+const etcdResponseSchema = z.strictObject({
   header: z.object({}).optional(),
   kvs: z.tuple([]).nullish(),
   more: z.boolean().optional(),
-  count: history,
+  count: ignoredField,
 });
 
 /**
@@ -278,21 +279,25 @@ function isMap(fields: object): boolean {
   return names.length > 0 && !names.some((name) => /^(key|value|value_b64)$/i.test(name));
 }
 
-function formatOf(fields: Readonly<Record<string, unknown>>, format: ExportFormat | undefined) {
+function selectSchema(fields: Readonly<Record<string, unknown>>, format: ExportFormat | undefined) {
   const isConsulApi = !('key' in fields) && 'Key' in fields && 'Flags' in fields;
   if (format !== undefined)
-    return { mokv: ofMokv, etcd: ofEtcd, consul: isConsulApi ? ofConsulApi : ofConsul }[format];
-  if (['value_b64', 'ttl_ms', 'rev', 'lease_id'].some((name) => name in fields)) return ofMokv;
-  if ('create_revision' in fields || 'mod_revision' in fields) return ofEtcd;
-  if (isConsulApi) return ofConsulApi;
-  return /^(\d[\d.e+]*|null)$/.test(String(fields.flags)) ? ofConsul : ofMokv;
+    return {
+      mokv: mokvSchema,
+      etcd: etcdSchema,
+      consul: isConsulApi ? consulApiSchema : consulSchema,
+    }[format];
+  if (['value_b64', 'ttl_ms', 'rev', 'lease_id'].some((name) => name in fields)) return mokvSchema;
+  if ('create_revision' in fields || 'mod_revision' in fields) return etcdSchema;
+  if (isConsulApi) return consulApiSchema;
+  return /^(\d[\d.e+]*|null)$/.test(String(fields.flags)) ? consulSchema : mokvSchema;
 }
 
 /** The possible field orders in a Consul export that was converted from an array to NDJSON with `jq -c '.[]'`. */
 const consulOrders = ['key,flags,value', 'flags,key,value'];
 
 /** Returns the field names, excluding those specific to Consul Enterprise. */
-function namesOf(fields: object): string[] {
+function fieldNames(fields: object): string[] {
   return Object.keys(fields).filter((name) => name !== 'namespace' && name !== 'partition');
 }
 
@@ -302,24 +307,25 @@ function namesOf(fields: object): string[] {
  */
 class Sample {
   isDecoded = false;
-  #held: Entry[] | undefined = [];
+  #buffered: Entry[] | undefined = [];
   #chars = 0;
   #hasValue = false;
 
   /** Adds an entry and returns the entries that are ready to process. */
   add(entry: Entry, chars: number): readonly Entry[] {
-    if (this.#held === undefined || (this.#held.length === 0 && !entry.store)) return [entry];
-    this.#held.push(entry);
+    if (this.#buffered === undefined || (this.#buffered.length === 0 && !entry.store))
+      return [entry];
+    this.#buffered.push(entry);
     this.#chars += chars;
     this.#hasValue ||= entry.value !== undefined;
-    const isEnough = this.#hasValue && this.#held.length >= limits.sampleKeys;
+    const isEnough = this.#hasValue && this.#buffered.length >= limits.sampleKeys;
     return isEnough || this.#chars > limits.sampleChars ? this.end() : [];
   }
 
   end(): readonly Entry[] {
-    const held = this.#held ?? [];
-    this.#held = undefined;
-    if (!this.#hasValue && held.some(({ isLeased }) => !isLeased)) {
+    const buffered = this.#buffered ?? [];
+    this.#buffered = undefined;
+    if (!this.#hasValue && buffered.some(({ isLeased }) => !isLeased)) {
       throw new MokvError(
         'USAGE',
         'the export contains no values; it may come from etcdctl get --keys-only',
@@ -328,13 +334,13 @@ class Sample {
         },
       );
     }
-    const texts = held
+    const texts = buffered
       .flatMap(({ store, key, value = '' }) =>
         store === 'etcd' ? [key, value] : store ? [value] : [],
       )
       .filter((text) => text !== '');
-    this.isDecoded ||= texts.length > 0 && (isOwnFormat(held, texts) || arePlain(texts));
-    return held;
+    this.isDecoded ||= texts.length > 0 && (isOwnFormat(buffered, texts) || arePlain(texts));
+    return buffered;
   }
 }
 
@@ -388,7 +394,7 @@ function atLine<Result>({ number }: { readonly number: number }, read: () => Res
     return read();
   } catch (error) {
     const [issue] = error instanceof z.ZodError ? error.issues : [];
-    throw malformed(
+    throw malformedInputError(
       `line ${number}`,
       issue ? [...issue.path, issue.message].join(': ') : error,
       "expected the output of 'mokv export', 'consul kv export' or 'etcdctl get -w json'",

@@ -7,7 +7,7 @@ import { findEach } from '../read-keys.ts';
 
 const limits = {
   /** Maximum number of concurrent get requests. */
-  getsOpenMax: 512,
+  concurrentGetsMax: 512,
 } as const;
 
 /** Reads the given keys, omitting any that don't exist. */
@@ -17,7 +17,7 @@ export async function readItems(
   call: CallOptions,
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
-  for await (const item of findEach(client, keys, call, limits.getsOpenMax)) {
+  for await (const item of findEach(client, keys, call, limits.concurrentGetsMax)) {
     if (item !== undefined) items.set(item.key, item);
   }
   return items;

@@ -1,9 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { parseLines } from 'dot-properties';
-import { encodingOf, halfCharacterIn, placeIn } from '../../../shared/formats/text.ts';
+import {
+  describeUnpairedSurrogate,
+  detectEncoding,
+  positionAt,
+} from '../../../shared/formats/text.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
-import { malformed } from '../../errors.ts';
+import { malformedInputError } from '../../errors.ts';
 import type { FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
 
@@ -26,7 +30,7 @@ export async function readProperties(
 ): Promise<void> {
   const bytes = Buffer.concat(await readChunks(context, file, limits.charsMax));
   // Fall back to ISO-8859-1, as Java resource bundles do.
-  const isLatin1 = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
+  const isLatin1 = detectEncoding(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
   if (isLatin1) content.notes.push('the file is not valid UTF-8, so it is read as ISO-8859-1');
   const text = await decodeDocument(
     [isLatin1 ? Buffer.from(bytes.toString('latin1')) : bytes],
@@ -34,8 +38,8 @@ export async function readProperties(
   );
   const documents = parseDocuments(text.replaceAll('\r\n', '\n'), content);
   for (const [name, value] of merge(selectDocuments(documents, options))) {
-    const defect = halfCharacterIn(`${name}=${value}`);
-    if (defect !== undefined) throw malformed(quoted(name), defect);
+    const defect = describeUnpairedSurrogate(`${name}=${value}`);
+    if (defect !== undefined) throw malformedInputError(quoted(name), defect);
     if (value === '') content.setBlank(name);
     else content.set(name, value);
     for (const { index } of name.matchAll(/\[0\]/g)) content.addList(name.slice(0, index + 1));
@@ -69,8 +73,8 @@ function checkEscapes(text: string): void {
     /^[ \t\f]*[#!].*|(\\u(?![\da-fA-F]{4}))|\\[\\\n]/gm,
   )) {
     if (invalid === undefined) continue;
-    throw malformed(
-      `line ${placeIn(text, index).line}`,
+    throw malformedInputError(
+      `line ${positionAt(text, index).line}`,
       '\\u needs four hex digits',
       'write a backslash as \\\\',
     );

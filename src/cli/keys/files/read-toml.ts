@@ -1,7 +1,7 @@
 import { type AST, getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
-import { malformed } from '../../errors.ts';
+import { malformedInputError } from '../../errors.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 
@@ -35,11 +35,15 @@ export async function readToml(
   } catch (error) {
     if (error instanceof ParseError) {
       const where = `invalid TOML at line ${error.lineNumber}, column ${error.column + 1}`;
-      throw malformed(where, error, 'if the input is not TOML, select its format with --format');
+      throw malformedInputError(
+        where,
+        error,
+        'if the input is not TOML, select its format with --format',
+      );
     }
     if (!(error instanceof RangeError)) throw error;
     // Deep nesting and very long strings both overflow the parser's stack.
-    throw malformed(
+    throw malformedInputError(
       'the TOML is nested too deeply, or has a string of over 100000 characters',
       error,
       "store a large value with 'mokv set KEY @file'",

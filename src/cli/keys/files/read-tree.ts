@@ -1,7 +1,7 @@
 import type { Item } from '../../../client/kv-api.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
-import { keysText } from '../key-selection.ts';
+import { formatKeyCount } from '../key-selection.ts';
 
 /** Returns true if a prefix has no trailing separator such as `/` or `:`, so `app` would also match `apple`. */
 export function endsInName(prefix: string): boolean {
@@ -13,7 +13,7 @@ export function endsInName(prefix: string): boolean {
  * would never be released.
  */
 export async function withoutLeased(run: LocalRun, items: readonly Item[]): Promise<Item[]> {
-  await warnOfKeys(
+  await warnAboutKeys(
     run,
     items.filter(({ leaseId }) => leaseId !== 0),
     'skipped: attached to a lease',
@@ -21,17 +21,17 @@ export async function withoutLeased(run: LocalRun, items: readonly Item[]): Prom
   return items.filter(({ leaseId }) => leaseId === 0);
 }
 
-export async function warnOfKeys(
+export async function warnAboutKeys(
   run: LocalRun,
   items: readonly Item[],
   what: string,
   hint?: string,
 ): Promise<void> {
   const keys = items.map(({ key }) => key);
-  if (keys.length > 0) await printWarning(run, `${keysText(keys)} ${what}`, hint);
+  if (keys.length > 0) await printWarning(run, `${formatKeyCount(keys)} ${what}`, hint);
 }
 
-export function expiring(items: readonly Item[]): Item[] {
+export function filterExpiring(items: readonly Item[]): Item[] {
   return items.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
 }
 

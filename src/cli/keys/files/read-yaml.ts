@@ -11,7 +11,7 @@ export function readYaml(text: string, options: FileOptions, content: FileConten
   const maps = documents.filter((document) => document !== null && !isBlank(document));
   if (!maps.every(isYamlMap))
     throw new MokvError('USAGE', 'the document is not a map of keys and values');
-  for (const [name, layers] of fieldsOf(maps)) addNode(content, [name], layers, false);
+  for (const [name, layers] of groupFields(maps)) addNode(content, [name], layers, false);
 }
 
 function isBlank(node: unknown): boolean {
@@ -19,7 +19,7 @@ function isBlank(node: unknown): boolean {
 }
 
 /** Groups the values of several maps by field name, preserving map order. */
-function fieldsOf(maps: readonly object[]): Map<string, unknown[]> {
+function groupFields(maps: readonly object[]): Map<string, unknown[]> {
   const fields = new Map<string, unknown[]>();
   for (const [name, value] of maps.flatMap((map) => Object.entries(map))) {
     const layers = fields.get(name) ?? [];
@@ -52,7 +52,7 @@ function addNode(
   const maps = layers
     .slice(layers.findLastIndex((layer) => !isYamlMap(layer)) + 1)
     .filter(isYamlMap);
-  const fields = [...fieldsOf(isList ? [node] : maps)];
+  const fields = [...groupFields(isList ? [node] : maps)];
   if (fields.length === 0) content.addEmptyCollection(path);
   const looksLikeList = !isList && fields.every(([name], index) => name === `${index}`);
   for (const [name, values] of fields)

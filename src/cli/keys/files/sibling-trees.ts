@@ -1,8 +1,8 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { keysText } from '../key-selection.ts';
-import { keyToPaste, type Place } from '../key-to-paste.ts';
+import { formatKeyCount } from '../key-selection.ts';
+import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
 import { endsInName } from './read-tree.ts';
 
 export const siblingsFlag = flag(
@@ -14,11 +14,11 @@ export const siblingsFlag = flag(
  * For a prefix with no trailing separator, such as `app`, returns the prefixes that the user may have meant (`app/`,
  * `app:`, `app.`), most likely first.
  */
-export function treesOfPrefix(prefix: string): string[] {
+export function candidateTrees(prefix: string): string[] {
   return endsInName(prefix) ? ['/', ':', '.'].map((separator) => prefix + separator) : [];
 }
 
-interface Reach {
+interface PlanScope {
   readonly prefix: string;
   /** The keys that the plan deletes or reverts. */
   readonly affected: readonly string[];
@@ -32,7 +32,7 @@ interface Reach {
 }
 
 /** Returns the affected keys that belong to a sibling tree, e.g. `shop-eu/pool` for the prefix `shop`. */
-export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): string[] {
+export function siblingKeys({ prefix, affected, intended, isFirstUse }: PlanScope): string[] {
   if (!endsInName(prefix)) return [];
   // If `intended` is empty, only `/` and `:` count as separators, so the prefix `flag` covers `flag_a` and `flag-b`
   // without treating them as siblings.
@@ -40,7 +40,7 @@ export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): 
   const folderOf = (key: string): string | undefined => folder.exec(key.slice(prefix.length))?.[0];
   // A file applied with the prefix `shop` writes keys such as `shoppool` and `shopdb/host`, which aren't siblings.
   const ownFolders = new Set(intended.map(folderOf));
-  const tree = treesOfPrefix(prefix).find((one) => intended.some((key) => key.startsWith(one)));
+  const tree = candidateTrees(prefix).find((one) => intended.some((key) => key.startsWith(one)));
   if (tree === undefined) ownFolders.add(undefined);
   // Whether the prefix ends in the middle of a word in the key: true for `shop` in `shopping` and `v1` in `v10`, but
   // false for `shop` in `shopUrl`.
@@ -55,19 +55,19 @@ export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): 
 
 /** Returns a USAGE error if the plan affects a sibling tree and --include-siblings is not set. */
 export function siblingError(
-  place: Place,
+  place: FolderContext,
   { includeSiblings }: OptionsOf<typeof siblingsFlag>,
   verb: 'delete' | 'revert',
-  reach: Reach,
+  scope: PlanScope,
 ): MokvError | undefined {
-  const keys = includeSiblings ? [] : siblingKeys(reach);
+  const keys = includeSiblings ? [] : siblingKeys(scope);
   if (keys.length === 0) return undefined;
-  const { prefix, affected, intended } = reach;
+  const { prefix, affected, intended } = scope;
   const known = [...intended, ...affected];
-  const tree = treesOfPrefix(prefix).find((one) => known.some((key) => key.startsWith(one)));
+  const tree = candidateTrees(prefix).find((one) => known.some((key) => key.startsWith(one)));
   return new MokvError(
     'USAGE',
-    `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${keysText(keys)}`,
+    `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${formatKeyCount(keys)}`,
     {
       hint: `to select only the folder, use --prefix ${keyToPaste(place, tree ?? `${prefix}/`, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`,
     },

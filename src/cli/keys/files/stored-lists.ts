@@ -4,13 +4,13 @@ import { MokvError } from '../../../shared/errors.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { hasCode, orFailure } from '../../errors.ts';
-import { samplesText } from '../key-selection.ts';
+import { formatKeySamples } from '../key-selection.ts';
 import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
 import { isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
-import { findInheritedKeys, listsAround } from './list-items.ts';
+import { enclosingLists, findInheritedKeys } from './list-items.ts';
 import type { Values } from './plan.ts';
-import { warnOfKeys } from './read-tree.ts';
+import { warnAboutKeys } from './read-tree.ts';
 
 export const replaceListsFlag = flag(
   '--replace-lists',
@@ -28,7 +28,7 @@ export async function readLists(
   call: CallOptions,
 ): Promise<Map<string, Item>> {
   const { replaceLists } = run.options;
-  const outermost = [...lists].filter((list) => listsAround(list, lists).length === 1);
+  const outermost = [...lists].filter((list) => enclosingLists(list, lists).length === 1);
   const items = await formerScalars(client, outermost, call);
   for (const prefix of outermost) {
     const restriction = replaceLists
@@ -76,7 +76,7 @@ export function mixedItemsError(
   const values = new Map(listedItems(stored).map(({ key, value }) => [key, value]));
   const inherited = findInheritedKeys(lists, desired, values);
   if (inherited.length === 0) return undefined;
-  const keys = samplesText(inherited);
+  const keys = formatKeySamples(inherited);
   return new MokvError(
     'USAGE',
     `a changed list item would inherit fields of the item it replaces: ${keys}`,
@@ -100,6 +100,6 @@ export async function checkLeftovers(
   const mixed = mixedItemsError(lists, values, stored);
   if (mixed) return mixed;
   const left = listedItems(stored).filter(({ key }) => !values.has(key));
-  await warnOfKeys(run, left, 'left over from an earlier version of a list', hint);
+  await warnAboutKeys(run, left, 'left over from an earlier version of a list', hint);
   return undefined;
 }

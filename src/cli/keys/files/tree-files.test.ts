@@ -5,9 +5,9 @@ import { parse } from 'yaml';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
 import { commandContext } from '../../../../test/support/cli/command-run.ts';
 import { readDesired } from './desired-values.ts';
-import { envOf } from './env-file.ts';
+import { formatEnv } from './env-file.ts';
 import { variableName } from './variable-names.ts';
-import { yamlOf } from './yaml-tree.ts';
+import { formatYaml } from './yaml-tree.ts';
 
 async function valuesIn(stdin: string | Buffer): Promise<ReadonlyMap<string, Uint8Array>> {
   return (await readDesired(commandContext([], { stdin }), '-', { prefix: 'p/' })).values;
@@ -107,7 +107,7 @@ describe('an export round-trips', () => {
         ({ key, value }, _, all) =>
           value.length === 0 || !all.some((other) => other.key.startsWith(`${key}/`)),
       );
-      expect(await valuesIn(yamlOf(items, 'p/'))).toEqual(mapOf(items));
+      expect(await valuesIn(formatYaml(items, 'p/'))).toEqual(mapOf(items));
     });
     await fc.assert(property, { ...runs, examples: [[odd]] });
   });
@@ -117,7 +117,7 @@ describe('an export round-trips', () => {
     const entries = fc.uniqueArray(entry, { selector: ([name]) => variableName(name) });
     const property = fc.asyncProperty(entries, async (all) => {
       const items = itemsOf(Object.fromEntries(all));
-      expect(await valuesIn(envOf(items, 'p/'))).toEqual(mapOf(items));
+      expect(await valuesIn(formatEnv(items, 'p/'))).toEqual(mapOf(items));
     });
     await fc.assert(property, runs);
   });
@@ -126,12 +126,12 @@ describe('an export round-trips', () => {
   const items = itemsOf(Object.fromEntries(texts.map((one, at) => [`v/${at}`, one])));
 
   it('through a shell', () => {
-    const input = `${envOf(items, 'p/')}printf '%s\\0' ${texts.map((_, at) => `"$V_${at}"`).join(' ')}`;
+    const input = `${formatEnv(items, 'p/')}printf '%s\\0' ${texts.map((_, at) => `"$V_${at}"`).join(' ')}`;
     expect(execFileSync('sh', { input, encoding: 'utf8' }).split('\0')).toEqual([...texts, '']);
   });
 
   it.each(['1.1', '1.2'] as const)('through a typed YAML %s parser', (version) => {
-    expect(parse(yamlOf(items, 'p/'), { version }).v.map(String)).toEqual(texts);
+    expect(parse(formatYaml(items, 'p/'), { version }).v.map(String)).toEqual(texts);
   });
 });
 

@@ -18,7 +18,7 @@ export const treeFlags = [
 export type TreeOptions = OptionsOf<typeof treeFlags>;
 
 /** Throws USAGE if a flag that requires -r is set. `own` holds additional command-specific flags, keyed by name. */
-export function refuseTreeFlags(
+export function rejectTreeFlags(
   { fromContext, toContext }: TreeOptions,
   own: Readonly<Record<string, unknown>>,
 ): void {
@@ -42,7 +42,7 @@ export interface Tree<Options = unknown> {
  * Overrides that clear the connection flags when --from-context or --to-context is used. Otherwise flags such as -e
  * would take precedence over that context.
  */
-const noAddress = {
+const clearedConnectionFlags = {
   endpoints: undefined,
   addr: undefined,
   cacert: undefined,
@@ -53,15 +53,15 @@ const noAddress = {
   insecure: undefined,
 };
 
-export function treeOf<Options>(
+export function resolveTree<Options>(
   run: Run<Options>,
   given: string,
   context: string | undefined,
 ): Tree<Options> {
   const prefix = checkText('the prefix', treePrefix(given));
   if (context === undefined) return { run, prefix, name: quoted(prefix) };
-  const there = withOptions(run, { ...run.options, ...noAddress, context });
-  return { run: there, prefix, name: `${quoted(prefix)} in ${context}` };
+  const contextRun = withOptions(run, { ...run.options, ...clearedConnectionFlags, context });
+  return { run: contextRun, prefix, name: `${quoted(prefix)} in ${context}` };
 }
 
 /** Reads all keys in a tree at one revision. With `mustBeWhole`, fails unless the user can read the entire prefix. */
@@ -82,7 +82,7 @@ export function readTree(
   );
 }
 
-export function keyIn(target: Tree, source: Tree, key: string): string {
+export function toTargetKey(target: Tree, source: Tree, key: string): string {
   return target.prefix + key.slice(source.prefix.length);
 }
 
@@ -94,7 +94,7 @@ export async function compareTrees(source: Tree, target: Tree): Promise<Plan> {
   if (items.length === 0 && present.size === 0) {
     throw new MokvError('NOT_FOUND', `no keys found under ${source.name} or ${target.name}`);
   }
-  const desired = new Map(items.map(({ key, value }) => [keyIn(target, source, key), value]));
+  const desired = new Map(items.map(({ key, value }) => [toTargetKey(target, source, key), value]));
   const changes = planChanges(desired, present);
   return {
     changes: [...changes, ...planPruning(desired, present)],

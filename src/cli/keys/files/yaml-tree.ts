@@ -16,7 +16,7 @@ type Folder = Map<string, Folder | Leaf>;
  * Formats keys as nested YAML. The `yaml` package leaves terminal control characters unescaped, so this writes anything
  * that isn't clearly safe as a JSON string.
  */
-export function yamlOf(items: readonly Leaf[], prefix: string): string {
+export function formatYaml(items: readonly Leaf[], prefix: string): string {
   const root: Folder = new Map();
   const folders = new Set(items.flatMap(({ key }) => foldersOf(key)));
   const isPlaceholder = (item: Leaf): boolean =>
@@ -25,12 +25,12 @@ export function yamlOf(items: readonly Leaf[], prefix: string): string {
   const sorted = items
     .filter((item) => !isPlaceholder(item))
     .sort((a, b) => (a.key < b.key ? -1 : 1));
-  for (const item of sorted) insert(root, yamlPathOf(item.key.slice(prefix.length)), item);
-  return emptyKeyComments(items.filter(isPlaceholder), prefix) + mapText(root, '');
+  for (const item of sorted) insert(root, toYamlPath(item.key.slice(prefix.length)), item);
+  return emptyKeyComments(items.filter(isPlaceholder), prefix) + formatMap(root, '');
 }
 
 /** Splits a key at its slashes, except within a Kubernetes label or annotation such as `app.kubernetes.io/name`. */
-export function yamlPathOf(name: string): string[] {
+export function toYamlPath(name: string): string[] {
   const segments = name.split('/');
   const domain = segments.at(-2) ?? '';
   const isLabel =
@@ -69,34 +69,34 @@ function insert(root: Folder, segments: string[], item: Leaf): void {
   folder.set(name, item);
 }
 
-function mapText(folder: Folder, indent: string): string {
+function formatMap(folder: Folder, indent: string): string {
   const entries = [...folder].map(([segment, node]) => {
-    const name = stringText(segment);
+    const name = formatString(segment);
     const head = name.length > limits.nameCharsMax ? `? ${name}\n${indent}` : name;
-    return `${indent}${head}:${nodeText(node, `${indent}  `)}`;
+    return `${indent}${head}:${formatNode(node, `${indent}  `)}`;
   });
   return entries.join('');
 }
 
 /** Formats the part of a map entry after the colon. A folder with children 0, 1, 2 and so on becomes a list. */
-function nodeText(node: Folder | Leaf, indent: string): string {
-  if (!(node instanceof Map)) return ` ${valueText(Buffer.from(node.value), indent)}\n`;
+function formatNode(node: Folder | Leaf, indent: string): string {
+  if (!(node instanceof Map)) return ` ${formatValue(Buffer.from(node.value), indent)}\n`;
   const list = Array.from({ length: node.size }, (_, index) => node.get(`${index}`));
-  if (!list.every((one) => one !== undefined)) return `\n${mapText(node, indent)}`;
-  return `\n${list.map((one) => `${indent}- ${nodeText(one, `${indent}  `).trimStart()}`).join('')}`;
+  if (!list.every((one) => one !== undefined)) return `\n${formatMap(node, indent)}`;
+  return `\n${list.map((one) => `${indent}- ${formatNode(one, `${indent}  `).trimStart()}`).join('')}`;
 }
 
-function valueText(value: Buffer, indent: string): string {
+function formatValue(value: Buffer, indent: string): string {
   if (!isUtf8(value)) return `!!binary ${value.toString('base64')}`;
   const text = value.toString();
   if (isExportedTyped(text)) return text;
   const body = text.replace(/\n$/, '');
   const fitsBlock = body.includes('\n') && !/^\s|\s$|[ \t]\n|(?![\n\t ])[\p{C}\p{Z}]/u.test(body);
-  if (!fitsBlock) return stringText(text);
+  if (!fitsBlock) return formatString(text);
   return `${body === text ? '|-' : '|'}\n${body.replaceAll(/^(?=.)/gm, indent)}`;
 }
 
-function stringText(text: string): string {
+function formatString(text: string): string {
   const isPlain =
     /^[\p{L}_/][\p{L}\w./@: -]*$/u.test(text) &&
     !/: |[: ]$|^\/\/|^(y|n|yes|no|on|off|true|false|null)$/i.test(text);

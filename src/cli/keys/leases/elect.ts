@@ -11,7 +11,7 @@ import { defineCommand, type Run } from '../../command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../../exit-codes.ts';
 import { isJson, printJson, printNote, write } from '../../output/output.ts';
 import { renderValue, valueLine } from '../../output/value-output.ts';
-import { contactNotes } from '../contact-notes.ts';
+import { connectionNotes } from '../connection-notes.ts';
 import { graceFlag, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 
@@ -67,7 +67,7 @@ async function elect(
 ): Promise<void> {
   const { options } = run;
   checkKey(name);
-  const candidate = await candidateOf(run, { value, words });
+  const candidate = await parseCandidate(run, { value, words });
   if (options.observe ? value !== undefined : options.count !== undefined) {
     const note = options.observe ? 'the value has no effect with' : '--count has no effect without';
     await printNote(run, `${note} --observe`);
@@ -79,7 +79,7 @@ async function elect(
  * Separates the value from the program after `--`. For backward compatibility, a single word after `--` is the value,
  * which may start with a dash.
  */
-async function candidateOf(run: Run<typeof flags>, given: Candidate): Promise<Candidate> {
+async function parseCandidate(run: Run<typeof flags>, given: Candidate): Promise<Candidate> {
   const { value = '', words } = given;
   const dashes = run.argv.indexOf('--');
   const afterDashes = dashes === -1 ? 0 : run.argv.length - dashes - 1;
@@ -112,7 +112,7 @@ async function lead(run: Run<typeof flags>, name: string, candidate: Candidate):
     await using leadership = await campaign(
       client,
       { name, value },
-      { ttlMs: run.options.ttl, signal, ...contactNotes(run) },
+      { ttlMs: run.options.ttl, signal, ...connectionNotes(run) },
     );
     const { fencingToken } = leadership;
     // When running a program, report the election on stderr and leave stdout to the program.
@@ -141,7 +141,7 @@ async function observeLeaders(run: Run<typeof flags>, name: string): Promise<voi
   let remaining = run.options.count ?? Number.POSITIVE_INFINITY;
   await withClient(run, async (client, call) => {
     await firstInQueue(client, name, call);
-    const leaders = observe(client, name, { signal: run.signal, ...contactNotes(run) });
+    const leaders = observe(client, name, { signal: run.signal, ...connectionNotes(run) });
     for await (const leader of leaders) {
       await printLeader(run, leader);
       remaining -= 1;

@@ -41,9 +41,9 @@ export const command: GroupDeclaration = {
       sentence: 'Create a lease and print its ID.',
       examples: ['mokv lease grant 30s', 'mokv set nodes/web-1 up --lease $(mokv lease grant 1m)'],
       exitCodes: [0, 2, 5, 6, 7],
-      arguments: [argument('<duration>', 'lease TTL, from 1s to 365d', parseTerm)],
+      arguments: [argument('<duration>', 'lease TTL, from 1s to 365d', parseLeaseTtl)],
       flags: [requestIdFlag],
-      schema: termSchema,
+      schema: grantSchema,
       action: grant,
     }),
     list: defineCommand({
@@ -75,7 +75,7 @@ export const command: GroupDeclaration = {
       exitCodes: [0, 2, 3, 5, 6],
       arguments: [leaseArgument],
       flags: keepAliveFlags,
-      schema: termSchema,
+      schema: grantSchema,
       action: keepAlive,
     }),
     revoke: defineCommand({
@@ -96,11 +96,11 @@ export const command: GroupDeclaration = {
 };
 
 /** Accepts a bare number as seconds, as etcdctl does. */
-function parseTerm(text: string): number {
+function parseLeaseTtl(text: string): number {
   return parseTtl(/^\d+$/.test(text) ? `${text}s` : text);
 }
 
-function termSchema({ z }: SchemaParts) {
+function grantSchema({ z }: SchemaParts) {
   return z.object({
     lease_id: z.string(),
     granted_ttl_ms: z.number().describe('TTL after each renewal'),
@@ -109,7 +109,7 @@ function termSchema({ z }: SchemaParts) {
 
 function leaseSchema(parts: SchemaParts) {
   const { z, unixMs } = parts;
-  return termSchema(parts).extend({
+  return grantSchema(parts).extend({
     owner: z.string(),
     ttl_ms: z.number().describe('remaining TTL'),
     expires_at_ms: unixMs,
@@ -121,7 +121,7 @@ async function grant(run: Run<typeof requestIdFlag>, ttlMs: number): Promise<voi
   const { id } = await withClient(run, (client, call) =>
     client.grantLease(ttlMs, { ...call, requestId: run.options.requestId }),
   );
-  await printData(run, { text: `${id}`, record: termOf(id, ttlMs) });
+  await printData(run, { text: `${id}`, record: toGrantRecord(id, ttlMs) });
   if (run.stdout.isTTY) {
     await printNote(run, `lease ${id} expires in ${formatTtl(ttlMs)} unless it is kept alive`);
   }
@@ -139,7 +139,7 @@ async function list(run: Run): Promise<void> {
       formatTtl(remainingMs),
       `${keysCount}`,
     ],
-    record: recordOf,
+    record: toRecord,
     document: (leases) => ({ leases }),
   });
   if (items.length >= limits.listedMax) {
@@ -150,7 +150,7 @@ async function list(run: Run): Promise<void> {
 async function show(run: Run, leaseId: number): Promise<void> {
   const leases = await withClient(run, (client, call) => client.leases({ ...call, leaseId }));
   for (const one of leases) {
-    await printData(run, { text: leaseText(one), record: { ...recordOf(one), keys: one.keys } });
+    await printData(run, { text: formatLease(one), record: { ...toRecord(one), keys: one.keys } });
   }
 }
 
@@ -159,7 +159,7 @@ function keepAlive(run: Run<typeof keepAliveFlags>, id: number): Promise<void> {
   return withClient(run, async (client, call) => {
     const ttlMs = await client.keepLease(id, call);
     const text = `OK lease ${id} ${once ? `ends in ${formatTtl(ttlMs)}` : 'is kept alive'}`;
-    await printResult(run, { text, record: termOf(id, ttlMs) });
+    await printResult(run, { text, record: toGrantRecord(id, ttlMs) });
     if (once) return;
     await client.keepLeaseAlive(id, run.signal);
     throw new MokvError('CANCELLED', 'interrupted');
@@ -176,16 +176,16 @@ async function revoke(run: Run<typeof requestIdFlag>, id: number): Promise<void>
   });
 }
 
-function termOf(id: number, ttlMs: number): object {
+function toGrantRecord(id: number, ttlMs: number): object {
   return { lease_id: `${id}`, granted_ttl_ms: ttlMs };
 }
 
-function recordOf({ id, owner, ttlMs, remainingMs, expiresAtMs, keysCount }: LeaseInfo): object {
+function toRecord({ id, owner, ttlMs, remainingMs, expiresAtMs, keysCount }: LeaseInfo): object {
   const times = { ttl_ms: remainingMs, expires_at_ms: expiresAtMs };
-  return { ...termOf(id, ttlMs), owner, ...times, keys_count: keysCount };
+  return { ...toGrantRecord(id, ttlMs), owner, ...times, keys_count: keysCount };
 }
 
-function leaseText({ id, owner, ttlMs, remainingMs = 0, keysCount, keys }: LeaseInfo): string {
+function formatLease({ id, owner, ttlMs, remainingMs = 0, keysCount, keys }: LeaseInfo): string {
   return [
     `lease:    ${id}`,
     `owner:    ${escapeLine(owner)}`,

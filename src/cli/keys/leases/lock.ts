@@ -7,12 +7,12 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseDurationOrZero } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
-import { noteTakenFlags } from '../../arguments/program-words.ts';
+import { warnAboutConsumedFlags } from '../../arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote } from '../../output/output.ts';
-import { contactNotes } from '../contact-notes.ts';
-import { keyToPaste, type Place } from '../key-to-paste.ts';
+import { connectionNotes } from '../connection-notes.ts';
+import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
 import { graceFlag, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 
@@ -61,7 +61,7 @@ async function runUnderLock(run: Run<typeof flags>, name: string, words: string[
       hint: 'specify the program after --, for example: mokv lock NAME -- ./program',
     });
   }
-  await noteTakenFlags(run, words);
+  await warnAboutConsumedFlags(run, words);
   const exit = await withClient(run, async (client, call) => {
     await using held = await acquire(run, client, call, name);
     const variables = {
@@ -85,25 +85,25 @@ async function acquire(
   const { lock } = await import('../../../client/keys/lock.ts');
   const { options } = run;
   const first = await firstInQueue(client, name, call);
-  if (options.wait === 0 && first !== undefined) throw alreadyHeld(run, name, first);
+  if (options.wait === 0 && first !== undefined) throw alreadyHeldError(run, name, first);
   if (first?.leaseId === 0) await printNote(run, 'waiting for the lock', strayHint(first));
   const waitMs = options.wait === 0 ? limits.freeWaitMs : options.wait;
   const timer = new AbortController();
   const timeout = waitMs === undefined ? undefined : setTimeout(() => timer.abort(), waitMs);
   try {
     const signal = AbortSignal.any([run.signal, timer.signal]);
-    return await lock(client, name, { ttlMs: options.ttl, signal, ...contactNotes(run) });
+    return await lock(client, name, { ttlMs: options.ttl, signal, ...connectionNotes(run) });
   } catch (error) {
     if (!timer.signal.aborted || run.signal.aborted) throw error;
     // The wait also times out if the cluster is unreachable. In that case, this read throws the real error.
     const again = { deadline: Date.now() + options.timeout, signal: run.signal };
-    throw alreadyHeld(run, name, (await firstInQueue(client, name, again)) ?? first);
+    throw alreadyHeldError(run, name, (await firstInQueue(client, name, again)) ?? first);
   } finally {
     clearTimeout(timeout);
   }
 }
 
-function alreadyHeld(place: Place, name: string, holder: Item | undefined): MokvError {
+function alreadyHeldError(place: FolderContext, name: string, holder: Item | undefined): MokvError {
   const since =
     holder &&
     `to see when it was acquired: mokv get ${keyToPaste(place, holder.key, 'KEY')} --meta`;

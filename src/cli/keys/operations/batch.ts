@@ -8,14 +8,20 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { type InputLine, readLines } from '../../arguments/read-input.ts';
-import { incrementOf, noteFlag } from '../../arguments/write-options.ts';
+import { noteFlag, parseIncrement } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { malformed } from '../../errors.ts';
+import { malformedInputError } from '../../errors.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
-import { BufferedOutput, isJson, messageLines, printNote, write } from '../../output/output.ts';
+import {
+  BufferedOutput,
+  formatStderrMessage,
+  isJson,
+  printNote,
+  write,
+} from '../../output/output.ts';
 import { inChangeset } from '../changeset.ts';
 import { isMarker, setMarker } from './marker-keys.ts';
-import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
+import { formatResultLine, missingKeyNote, toResultRecord } from './operation-output.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
 export const command = defineCommand({
@@ -48,7 +54,7 @@ A malformed line stops the batch, but the lines before it are still executed.`,
 
 const limits = {
   /** Maximum concurrent operations, matching the server's per-client limit. */
-  openMax: 1024,
+  inFlightMax: 1024,
 } as const;
 
 /** Runs operations concurrently and prints their results in input order. */
@@ -63,7 +69,7 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
     const markers = new Map<string, Promise<OperationResult>>();
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {
-        const operation = operationIn(line);
+        const operation = parseLine(line);
         if (losesQuotes(line.text))
           await printNote(
             run,
@@ -79,7 +85,7 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
           markers.set(key, result);
         }
         open.push(printer.print(line.number, operation, result));
-        if (open.length >= limits.openMax) await open.shift();
+        if (open.length >= limits.inFlightMax) await open.shift();
       }
     } finally {
       await printer.end();
@@ -94,13 +100,13 @@ function losesQuotes(text: string): boolean {
 }
 
 /** Throws USAGE with the line number if the line is malformed. */
-function operationIn({ number, text }: InputLine): SingleOperation {
+function parseLine({ number, text }: InputLine): SingleOperation {
   try {
     return text.trimStart().startsWith('{')
       ? parseOperation(parseJsonRecord(text))
-      : operationOfWords(text);
+      : parseTextOperation(text);
   } catch (error) {
-    throw malformed(
+    throw malformedInputError(
       `line ${number}`,
       error,
       "see 'mokv batch --help'; the preceding lines were executed",
@@ -108,17 +114,17 @@ function operationIn({ number, text }: InputLine): SingleOperation {
   }
 }
 
-function operationOfWords(text: string): SingleOperation {
+function parseTextOperation(text: string): SingleOperation {
   const { commands, open } = splitText(text);
   const [words = [], ...others] = commands.filter((command) => command.length > 0);
   const [name, key = '', value, ...rest] = words.map((word) => word.value);
-  const isOne = others.length === 0 && rest.length === 0 && open === undefined;
-  if (isOne && name === 'set' && value !== undefined) {
+  const isSingleCommand = others.length === 0 && rest.length === 0 && open === undefined;
+  if (isSingleCommand && name === 'set' && value !== undefined) {
     return { type: 'set', key: checkKey(key), value: Buffer.from(value) };
   }
-  if (isOne && name === 'incr')
-    return { type: 'increment', key: checkKey(key), by: incrementOf(value) };
-  if (isOne && (name === 'get' || name === 'delete') && value === undefined) {
+  if (isSingleCommand && name === 'incr')
+    return { type: 'increment', key: checkKey(key), by: parseIncrement(value) };
+  if (isSingleCommand && (name === 'get' || name === 'delete') && value === undefined) {
     return { type: name, key: checkKey(key) };
   }
   throw new MokvError('USAGE', `invalid operation ${quoted(text)}`, {
@@ -167,7 +173,7 @@ class ResultPrinter {
   readonly #run: Run;
   readonly #output: BufferedOutput;
   #printed: Promise<void> = Promise.resolve();
-  #open = 0;
+  #inFlight = 0;
 
   constructor(run: Run) {
     this.#run = run;
@@ -176,7 +182,7 @@ class ResultPrinter {
   }
 
   print(line: number, operation: SingleOperation, result: Promise<OperationResult>): Promise<void> {
-    this.#open += 1;
+    this.#inFlight += 1;
     this.#printed = this.#printed.then(async () =>
       this.#printResult(line, operation, await result),
     );
@@ -196,19 +202,19 @@ class ResultPrinter {
     result: OperationResult,
   ): Promise<void> {
     const { stdout, stderr, options } = this.#run;
-    this.#open -= 1;
+    this.#inFlight -= 1;
     if (result.type === 'failure') {
       this.firstFailure ??= exitCodeOf(result.error.code, 'client');
-      await write(stderr, messageLines(`line ${number}: ${result.error.message}`));
+      await write(stderr, formatStderrMessage(`line ${number}: ${result.error.message}`));
     }
-    const note = absenceNote(operation, result);
+    const note = missingKeyNote(operation, result);
     if (note) await printNote(this.#run, `line ${number}: ${note}`);
     if (isJson(options.output)) {
-      const record = { line: number, ...recordOfResult(operation, result) };
+      const record = { line: number, ...toResultRecord(operation, result) };
       await this.#output.add(`${jsonText(record)}\n`);
     } else if (!options.quiet || result.type === 'get') {
-      await this.#output.add(lineOfResult(result, stdout));
+      await this.#output.add(formatResultLine(result, stdout));
     }
-    if (this.#open === 0) await this.#output.flush();
+    if (this.#inFlight === 0) await this.#output.flush();
   }
 }

@@ -10,7 +10,7 @@ import type {
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { onlyKey } from '../../arguments/key-argument.ts';
+import { singleKeyRange } from '../../arguments/key-argument.ts';
 import { orFailure } from '../../errors.ts';
 
 // A "marker" is a `set` operation without a value. It writes an empty value, and uses the `ifEmpty` condition to fail
@@ -143,7 +143,7 @@ async function findErasedKey(
 async function mayHaveValue(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
   const item = await orFailure(client.find(key, call), ['PERMISSION_DENIED']);
   if (!(item instanceof MokvError)) return Boolean(item?.value.length);
-  return (await client.deleteRange(onlyKey(key), { ...call, dryRun: true })).deleted > 0;
+  return (await client.deleteRange(singleKeyRange(key), { ...call, dryRun: true })).deleted > 0;
 }
 
 /**

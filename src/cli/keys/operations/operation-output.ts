@@ -2,13 +2,13 @@ import type { AnyOperation, Item, OperationResult } from '../../../client/kv-api
 import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { doneText } from '../../arguments/write-options.ts';
+import { formatWriteResult } from '../../arguments/write-options.ts';
 import type { OutputStream } from '../../command-context.ts';
 import { renderValue, valueLine } from '../../output/value-output.ts';
 
 /** Builds the JSON record for an operation and its result. */
-export function recordOfResult(operation: AnyOperation, result: OperationResult): object {
-  return { ...subjectOf(operation), ...outcomeFields(result) };
+export function toResultRecord(operation: AnyOperation, result: OperationResult): object {
+  return { ...operationFields(operation), ...outcomeFields(result) };
 }
 
 /** Returns the JSON fields for a result. */
@@ -36,15 +36,15 @@ export function outcomeFields(result: OperationResult): object {
 }
 
 /** Formats a result as a line: the value of a get or an increment, OK, or ERR with the code. */
-export function lineOfResult(result: OperationResult, stdout: OutputStream): Uint8Array {
+export function formatResultLine(result: OperationResult, stdout: OutputStream): Uint8Array {
   const shown =
-    result.type === 'get' ? renderValue(result.value, {}, stdout) : textOfResult(result);
+    result.type === 'get' ? renderValue(result.value, {}, stdout) : formatResult(result);
   return valueLine('', shown);
 }
 
-export function textOfResult(result: Exclude<OperationResult, { type: 'get' }>): string {
+export function formatResult(result: Exclude<OperationResult, { type: 'get' }>): string {
   if (result.type === 'set' && result.counter !== undefined) return `${result.counter}`;
-  if (result.type !== 'failure') return doneText(result.revision);
+  if (result.type !== 'failure') return formatWriteResult(result.revision);
   return `ERR ${result.error.code} ${escapeLine(result.error.message)}`;
 }
 
@@ -52,7 +52,7 @@ export function textOfResult(result: Exclude<OperationResult, { type: 'get' }>):
  * Returns a note if a delete found no key. Go mökv servers, which always respond with revision 0, don't report whether
  * the key existed.
  */
-export function absenceNote(
+export function missingKeyNote(
   operation: AnyOperation | undefined,
   result: OperationResult,
 ): string | undefined {
@@ -62,7 +62,7 @@ export function absenceNote(
     : `key ${quoted(operation.key)} did not exist`;
 }
 
-function subjectOf(operation: AnyOperation): object {
+function operationFields(operation: AnyOperation): object {
   if (operation.type === 'deleteRange') return { op: 'delete_range' };
   return { op: operation.type === 'increment' ? 'incr' : operation.type, key: operation.key };
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { runAgainst } from '../../../../test/support/cli/command-node.ts';
 import type { mokv } from '../../../api/gen/messages.js';
-import { outcomeOf } from '../../../client/keys/kv-messages.ts';
+import { toOutcome } from '../../../client/keys/kv-messages.ts';
 import { startNode } from '../../../node/embed.ts';
 
 type Kind = Exclude<keyof mokv.v1.IOperationResult, 'get' | 'kind' | `$${string}`>;
@@ -64,5 +64,5 @@ it('reports every kind of write, also after a snapshot and a restart', async () 
 });
 
 it('reports a lease operation as applied if an older server sends no result', () => {
-  expect(outcomeOf({ known: true })).toMatchObject({ result: { type: 'set' } });
+  expect(toOutcome({ known: true })).toMatchObject({ result: { type: 'set' } });
 });

@@ -4,10 +4,10 @@ import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { doneText, parseRequestId } from '../../arguments/write-options.ts';
+import { formatWriteResult, parseRequestId } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { isJson, printNote, printResult } from '../../output/output.ts';
-import { outcomeFields, textOfResult } from './operation-output.ts';
+import { formatResult, outcomeFields } from './operation-output.ts';
 
 export const command = defineCommand({
   sentence: 'Show the result of a recent write by its request ID.',
@@ -46,7 +46,7 @@ async function outcome(run: Run, request: RequestId): Promise<void> {
   const { result, txn, lease } = found;
   if (txn !== undefined && (txn.succeeded || isJson(run.options.output))) {
     const record = { id: name, succeeded: txn.succeeded, rev: txn.revision };
-    await printResult(run, { text: doneText(txn.revision), record });
+    await printResult(run, { text: formatWriteResult(txn.revision), record });
   }
   // Fail with the same error as the original write.
   if (result.type === 'failure') throw result.error;
@@ -55,7 +55,7 @@ async function outcome(run: Run, request: RequestId): Promise<void> {
     const record = { id: name, lease_id: `${lease.id}`, granted_ttl_ms: lease.ttlMs };
     return printResult(run, { text: `${lease.id}`, record });
   }
-  const text = result.type === 'get' ? 'OK' : textOfResult(result);
+  const text = result.type === 'get' ? 'OK' : formatResult(result);
   await printResult(run, { text, record: { id: name, ...outcomeFields(result) } });
   if (result.type === 'delete' || result.type === 'deleteRange') {
     await printNote(run, `${count(Number(result.deleted), 'key')} deleted`);

@@ -12,7 +12,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { parseTtl } from '../../arguments/flags.ts';
-import { incrementOf, parseRequestId } from '../../arguments/write-options.ts';
+import { parseIncrement, parseRequestId } from '../../arguments/write-options.ts';
 import { missingValueError } from './marker-keys.ts';
 
 /** Also accepts numeric strings, because YAML scalars are all parsed as strings. */
@@ -34,9 +34,11 @@ const key = z
 /** A bare `value:` in YAML is parsed as null. */
 const valueShape = { value: z.string().nullish(), value_b64: z.base64().nullish() };
 
-const ttl = z.string().transform((text, context) => read(parseTtl, text, context));
+const ttl = z.string().transform((text, context) => parseField(parseTtl, text, context));
 
-const requestId = z.string().transform((text, context) => read(parseRequestId, text, context));
+const requestId = z
+  .string()
+  .transform((text, context) => parseField(parseRequestId, text, context));
 
 const set = z.strictObject({
   op: z.literal('set'),
@@ -73,8 +75,8 @@ const conditionShape = {
   request_id: requestId.optional(),
 };
 
-const inTransaction = z.discriminatedUnion('op', [get, set, del, touch, incr, deleteRange]);
-const alone = z.discriminatedUnion('op', [
+const txnOperationSchema = z.discriminatedUnion('op', [get, set, del, touch, incr, deleteRange]);
+const standaloneSchema = z.discriminatedUnion('op', [
   get,
   set.extend(conditionShape),
   del.extend(conditionShape),
@@ -95,8 +97,8 @@ const compare = z.strictObject({
 const transaction = z.strictObject({
   compares: z.array(compare).default([]),
   // biome-ignore lint/suspicious/noThenProperty: the file format has this key; the document is never awaited
-  then: z.array(inTransaction).default([]),
-  else: z.array(inTransaction).default([]),
+  then: z.array(txnOperationSchema).default([]),
+  else: z.array(txnOperationSchema).default([]),
 });
 
 /** An operation outside of a transaction. */
@@ -104,35 +106,38 @@ export type SingleOperation = Exclude<AnyOperation, { readonly type: 'deleteRang
 
 /** Parses an operation such as `{"op": "set", "key": "a", "value": "1"}`. Throws USAGE if it is malformed. */
 export function parseOperation(document: unknown): SingleOperation {
-  const fields = parsed(alone, document);
-  if (fields.op === 'get' || fields.op === 'touch') return simpleOf(fields);
+  const fields = parseWithSchema(standaloneSchema, document);
+  if (fields.op === 'get' || fields.op === 'touch') return toGetOrTouch(fields);
   const conditions = conditionFields(fields);
-  if (fields.op === 'incr') return { ...incrOf(fields), requestId: fields.request_id };
+  if (fields.op === 'incr') return { ...toIncrement(fields), requestId: fields.request_id };
   if (fields.op === 'delete') return { type: 'delete', key: fields.key, ...conditions };
   const erasesNothing = fields.if_absent === true || fields.if_rev === 0 || fields.if_value === '';
-  const operation = setOf(fields, erasesNothing);
+  const operation = toSet(fields, erasesNothing);
   if (operation.ifEmpty && fields.if_value) throw missingValueError(fields.key);
   return { ...operation, ...conditions };
 }
 
 /** Parses a transaction: the lists `compares`, `then` and `else`. */
 export function parseTransaction(document: unknown): AnyTransaction {
-  const fields = parsed(transaction, document);
-  const compares = fields.compares.map(compareOf);
+  const fields = parseWithSchema(transaction, document);
+  const compares = fields.compares.map(toCompare);
   const isAbsent = (name: string) =>
-    compares.some((one) => one.key === name && demandsAbsence(one));
+    compares.some((one) => one.key === name && requiresAbsence(one));
   return {
     compares,
-    success: fields.then.map((one) => operationOf(one, isAbsent)),
-    failure: fields.else.map((one) => operationOf(one, () => false)),
+    success: fields.then.map((one) => toOperation(one, isAbsent)),
+    failure: fields.else.map((one) => toOperation(one, () => false)),
   };
 }
 
-function demandsAbsence({ relation, target }: Compare): boolean {
+function requiresAbsence({ relation, target }: Compare): boolean {
   return relation === 'equal' && 'number' in target && target.number === 0;
 }
 
-function parsed<Schema extends z.ZodType>(schema: Schema, document: unknown): z.output<Schema> {
+function parseWithSchema<Schema extends z.ZodType>(
+  schema: Schema,
+  document: unknown,
+): z.output<Schema> {
   const { success, data, error } = schema.safeParse(document);
   if (success) return data;
   const [issue] = error.issues;
@@ -140,7 +145,11 @@ function parsed<Schema extends z.ZodType>(schema: Schema, document: unknown): z.
   throw new MokvError('USAGE', `${path ? `${path}: ` : ''}${issue?.message ?? 'invalid input'}`);
 }
 
-function read<Read>(parse: (text: string) => Read, text: string, context: z.RefinementCtx): Read {
+function parseField<Read>(
+  parse: (text: string) => Read,
+  text: string,
+  context: z.RefinementCtx,
+): Read {
   try {
     return parse(text);
   } catch (error) {
@@ -150,13 +159,13 @@ function read<Read>(parse: (text: string) => Read, text: string, context: z.Refi
   }
 }
 
-function operationOf(
-  fields: z.output<typeof inTransaction>,
+function toOperation(
+  fields: z.output<typeof txnOperationSchema>,
   isAbsent: (key: string) => boolean,
 ): AnyOperation {
   switch (fields.op) {
     case 'set':
-      return setOf(fields, isAbsent(fields.key));
+      return toSet(fields, isAbsent(fields.key));
     case 'delete':
       return { type: 'delete', key: fields.key };
     case 'delete_range': {
@@ -170,28 +179,28 @@ function operationOf(
       return { type: 'deleteRange', range };
     }
     case 'incr':
-      return incrOf(fields);
+      return toIncrement(fields);
     case 'get':
     case 'touch':
-      return simpleOf(fields);
+      return toGetOrTouch(fields);
   }
 }
 
-function simpleOf(fields: z.output<typeof get> | z.output<typeof touch>): SingleOperation {
+function toGetOrTouch(fields: z.output<typeof get> | z.output<typeof touch>): SingleOperation {
   return fields.op === 'get'
     ? { type: 'get', key: fields.key }
     : { type: 'touch', key: fields.key, ttlMs: fields.ttl ?? 0 };
 }
 
-function incrOf(fields: z.output<typeof incr>): Increment {
-  return { type: 'increment', key: fields.key, by: incrementOf(fields.by?.toString()) };
+function toIncrement(fields: z.output<typeof incr>): Increment {
+  return { type: 'increment', key: fields.key, by: parseIncrement(fields.by?.toString()) };
 }
 
-function setOf(
+function toSet(
   fields: z.output<typeof set>,
   erasesNothing: boolean,
 ): Extract<AnyOperation, { readonly type: 'set' }> {
-  const value = bytesOf(fields);
+  const value = decodeValue(fields);
   return {
     type: 'set',
     key: fields.key,
@@ -221,18 +230,18 @@ const relations = {
   greater: 'greater',
 } as const;
 
-function compareOf(fields: z.output<typeof compare>): Compare {
+function toCompare(fields: z.output<typeof compare>): Compare {
   const relation = relations[fields.is];
   const { key, rev, create_rev, version, exists } = fields;
   const isBlank = fields.value === null || fields.value_b64 === null;
-  const value = bytesOf(fields) ?? (isBlank ? new Uint8Array(0) : undefined);
-  const about = (target: Compare['target']): Compare => ({ key, relation, target });
+  const value = decodeValue(fields) ?? (isBlank ? new Uint8Array(0) : undefined);
+  const compareOn = (target: Compare['target']): Compare => ({ key, relation, target });
   const [target, second] = [
-    rev !== undefined && about({ type: 'modRevision', number: rev }),
-    create_rev !== undefined && about({ type: 'createRevision', number: create_rev }),
-    version !== undefined && about({ type: 'version', number: version }),
-    value !== undefined && about({ type: 'value', value }),
-    exists !== undefined && existence(key, relation, exists),
+    rev !== undefined && compareOn({ type: 'modRevision', number: rev }),
+    create_rev !== undefined && compareOn({ type: 'createRevision', number: create_rev }),
+    version !== undefined && compareOn({ type: 'version', number: version }),
+    value !== undefined && compareOn({ type: 'value', value }),
+    exists !== undefined && toExistsCompare(key, relation, exists),
   ].filter((one) => one !== false);
   if (target !== undefined && second === undefined) return target;
   throw new MokvError(
@@ -244,7 +253,7 @@ function compareOf(fields: z.output<typeof compare>): Compare {
   );
 }
 
-function existence(name: string, relation: Compare['relation'], exists: boolean): Compare {
+function toExistsCompare(name: string, relation: Compare['relation'], exists: boolean): Compare {
   if (relation === 'less' || relation === 'greater') {
     throw new MokvError(
       'USAGE',
@@ -256,7 +265,7 @@ function existence(name: string, relation: Compare['relation'], exists: boolean)
   return { key: name, relation: mustExist ? 'greater' : 'equal', target };
 }
 
-function bytesOf({
+function decodeValue({
   value,
   value_b64,
 }: z.output<z.ZodObject<typeof valueShape>>): Uint8Array | undefined {

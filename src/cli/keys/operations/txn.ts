@@ -3,14 +3,14 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { rangeText } from '../../arguments/key-argument.ts';
+import { describeKeyRange } from '../../arguments/key-argument.ts';
 import { readDocument } from '../../arguments/read-input.ts';
-import { doneText, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
+import { formatWriteResult, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { malformed } from '../../errors.ts';
+import { malformedInputError } from '../../errors.ts';
 import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
 import { txnWithMarkers } from './marker-keys.ts';
-import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
+import { formatResultLine, missingKeyNote, toResultRecord } from './operation-output.ts';
 
 export const command = defineCommand({
   sentence: 'Run an atomic compare/then/else transaction.',
@@ -46,14 +46,14 @@ Use value_b64 for binary values.`,
 });
 
 async function txn(run: Run<typeof requestIdFlag>, file: string | undefined): Promise<void> {
-  const transaction = await transactionOf(run, file);
+  const transaction = await readTransaction(run, file);
   checkSize(transaction);
   const { requestId } = run.options;
   const result = await withClient(run, (client, call) =>
     txnWithMarkers(client, transaction, { ...call, requestId }),
   );
   await print(run, transaction, result);
-  await warnOfNoEffect(run, transaction, result);
+  await warnAboutNoOps(run, transaction, result);
   if (result.succeeded) return;
   throw new MokvError('CONDITION_FAILED', 'transaction comparison failed', {
     hint: transaction.failure.length === 0 ? undefined : 'the "else" operations were executed',
@@ -61,7 +61,7 @@ async function txn(run: Run<typeof requestIdFlag>, file: string | undefined): Pr
 }
 
 /** Warns about no-ops that exit with 0 and are easy to miss in the results. */
-async function warnOfNoEffect(
+async function warnAboutNoOps(
   run: Run,
   { compares, success, failure }: AnyTransaction,
   { succeeded, results }: TxnResult,
@@ -74,11 +74,14 @@ async function warnOfNoEffect(
       await printNote(run, `no TTL was changed: ${result.error.message}`);
     const isPattern = operation.type === 'deleteRange' && operation.range.prefix?.includes('*');
     if (isPattern && result?.type === 'deleteRange' && result.deleted === 0)
-      await printNote(run, `no keys to delete ${rangeText(operation.range)}: * is not a wildcard`);
+      await printNote(
+        run,
+        `no keys to delete ${describeKeyRange(operation.range)}: * is not a wildcard`,
+      );
   }
 }
 
-async function transactionOf(run: Run, file: string | undefined): Promise<AnyTransaction> {
+async function readTransaction(run: Run, file: string | undefined): Promise<AnyTransaction> {
   const text = await readDocument(run, file);
   const [{ parseYaml }, { parseTransaction }] = await Promise.all([
     import('../../arguments/parse-yaml.ts'),
@@ -89,7 +92,9 @@ async function transactionOf(run: Run, file: string | undefined): Promise<AnyTra
   try {
     return parseTransaction(value ?? {});
   } catch (error) {
-    throw error instanceof MokvError ? malformed('the transaction is malformed', error) : error;
+    throw error instanceof MokvError
+      ? malformedInputError('the transaction is malformed', error)
+      : error;
   }
 }
 
@@ -126,15 +131,15 @@ async function print(
   if (isJson(options.output)) {
     const records = operations.flatMap((operation, index) => {
       const result = results[index];
-      return result === undefined ? [] : [recordOfResult(operation, result)];
+      return result === undefined ? [] : [toResultRecord(operation, result)];
     });
     return printJson(run, [{ succeeded, rev: revision, results: records }]);
   }
   if (options.quiet) return;
   for (const [index, result] of results.entries()) {
-    await write(stdout, lineOfResult(result, stdout));
-    const note = absenceNote(operations[index], result);
+    await write(stdout, formatResultLine(result, stdout));
+    const note = missingKeyNote(operations[index], result);
     if (note) await printNote(run, note);
   }
-  if (succeeded && results.length === 0) await write(stdout, `${doneText(revision)}\n`);
+  if (succeeded && results.length === 0) await write(stdout, `${formatWriteResult(revision)}\n`);
 }

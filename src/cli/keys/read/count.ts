@@ -3,11 +3,11 @@ import { flag } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printData, printNote } from '../../output/output.ts';
 import {
+  emptySelectionError,
   matchFlags,
-  noneSelected,
+  parsePrefixSelection,
   prefixArgument,
-  refusePattern,
-  selectionOf,
+  rejectPattern,
 } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 
@@ -33,9 +33,9 @@ export const command = defineCommand({
 });
 
 async function countKeys(run: Run<typeof flags>, prefix: string | undefined): Promise<void> {
-  const selection = selectionOf(prefix, run.options);
+  const selection = parsePrefixSelection(prefix, run.options);
   const { count, revision } = await withReadClient(run, async (client, read) => {
-    await refusePattern(run, client, read, { command: 'count', argument: prefix });
+    await rejectPattern(run, client, read, { command: 'count', argument: prefix });
     return client.count(selection.range, {
       ...read,
       ...selection.matching,
@@ -43,6 +43,6 @@ async function countKeys(run: Run<typeof flags>, prefix: string | undefined): Pr
     });
   });
   await printData(run, { text: `${count}`, record: { count, rev: revision } });
-  const { message, hint } = noneSelected(run, 'count', selection);
+  const { message, hint } = emptySelectionError(run, 'count', selection);
   if (count === 0 && hint !== undefined) await printNote(run, message, hint);
 }

@@ -7,7 +7,7 @@ import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { expiryText, type ItemMeta } from '../../output/value-output.ts';
 import {
-  isForPerson,
+  isHumanOutput,
   type KeyRecord,
   type RecordOptions,
   RecordPrinter,
@@ -30,15 +30,15 @@ export async function printEntries(
 ): Promise<number> {
   const printer = new RecordPrinter(run);
   try {
-    for await (const entry of entries) await printer.add(recordOf(entry, run));
+    for await (const entry of entries) await printer.add(toRecord(entry, run));
   } finally {
     await printer.flush();
   }
-  printer.leftOut.end();
+  printer.skipped.end();
   return printer.count;
 }
 
-function recordOf(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
+function toRecord(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
   const { options } = run;
   if (entry.type === 'group') {
     const { prefix, keys } = entry;
@@ -56,7 +56,7 @@ function recordOf(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
   });
   if (meta !== undefined) {
     const author =
-      meta.author && isForPerson(run) ? [escapeLine(textOf(authorLine(meta.author)))] : [];
+      meta.author && isHumanOutput(run) ? [escapeLine(textOf(authorLine(meta.author)))] : [];
     const after = [meta.modRevision, meta.version, expiryText(meta), ...author].join('\t');
     return { key, rawKey, after, json, row: () => metaRow(key, meta, author) };
   }

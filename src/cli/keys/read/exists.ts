@@ -3,13 +3,13 @@ import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { isJson, printJson, printNote } from '../../output/output.ts';
-import { folderHint, mayBeFolders } from '../folder-hint.ts';
+import { folderCandidates, folderHint } from '../folder-hint.ts';
 import {
+  emptySelectionError,
   keysNotFound,
-  noneSelected,
+  parseKeySelection,
   type Selection,
   selectionFlags,
-  selectionInsteadOf,
 } from '../key-selection.ts';
 import { hasKey, readKeys } from '../read-keys.ts';
 
@@ -33,7 +33,7 @@ export const command = defineCommand({
       exists: z.boolean(),
     }),
   action: (run, keys: string[]) => {
-    const selection = selectionInsteadOf(keys, run.options);
+    const selection = parseKeySelection(keys, run.options);
     return selection ? anyExists(run, selection) : allExist(run, keys);
   },
 });
@@ -42,8 +42,8 @@ async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promis
   const { items, absent, folderSuggestion } = await withReadClient(run, async (client, read) => {
     const items = await readKeys(client, keys, read);
     const absent = keys.filter((_, index) => items[index] === undefined);
-    const asked = { keys: mayBeFolders(run, absent), command: 'exists --prefix' };
-    return { items, absent, folderSuggestion: await folderHint(run, client, read, asked) };
+    const hintRequest = { keys: folderCandidates(run, absent), command: 'exists --prefix' };
+    return { items, absent, folderSuggestion: await folderHint(run, client, read, hintRequest) };
   });
   const records = keys.map((key, index) => ({ key, exists: items[index] !== undefined }));
   if (isJson(run.options.output)) await printJson(run, records);
@@ -60,7 +60,7 @@ async function anyExists(run: Run<typeof flags>, selection: Selection): Promise<
   );
   if (isJson(run.options.output)) await printJson(run, [{ exists }]);
   if (exists) return;
-  const { message, hint } = noneSelected(run, 'exists', selection);
+  const { message, hint } = emptySelectionError(run, 'exists', selection);
   if (hint !== undefined) await printNote(run, message, hint);
   throw new ReportedExit(3);
 }

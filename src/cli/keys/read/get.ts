@@ -4,25 +4,25 @@ import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
+import { asOfFlags, readAsOf } from '../../arguments/as-of-options.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
-import { onlyKey } from '../../arguments/key-argument.ts';
-import { pastFlags, readAsOf } from '../../arguments/past-options.ts';
+import { singleKeyRange } from '../../arguments/key-argument.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { isJson, writeLines } from '../../output/output.ts';
 import { expiryText, printValue } from '../../output/value-output.ts';
 import { folderHint } from '../folder-hint.ts';
 import {
+  emptySelectionError,
   keysNotFound,
-  noneSelected,
+  parseKeySelection,
   type Selection,
   selectionFlags,
-  selectionInsteadOf,
   watchedRange,
 } from '../key-selection.ts';
 import { readKeys } from '../read-keys.ts';
-import { isForPerson, recordFlags, recordFormats } from '../record-printer.ts';
+import { isHumanOutput, recordFlags, recordFormats } from '../record-printer.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { type Entries, printEntries } from './entry-output.ts';
 import { listEntries } from './list-entries.ts';
@@ -30,7 +30,7 @@ import { listEntries } from './list-entries.ts';
 const flags = [
   ...selectionFlags('select all keys with this prefix'),
   flag('--default <value>', 'value to print instead of failing if the key does not exist'),
-  ...pastFlags,
+  ...asOfFlags,
   flag('--meta', "print the key's metadata; with -j, also include the value"),
   ...consistencyFlags,
   ...recordFlags,
@@ -56,7 +56,7 @@ If some keys do not exist, the rest are still printed and the exit code is 3.`,
   formats: recordFormats,
   schema: ({ keyValueSchema, rawKeyShape }) => keyValueSchema.extend(rawKeyShape),
   action: (run, keys: string[]) => {
-    const selection = selectionInsteadOf(keys, run.options);
+    const selection = parseKeySelection(keys, run.options);
     return selection ? getSelected(run, selection) : getNamed(run, keys);
   },
 });
@@ -81,43 +81,43 @@ async function getSelected(run: Run<typeof flags>, selection: Selection): Promis
     };
     return printWithValues(run, listEntries(client, { ...selection, range }, request));
   });
-  if (printed === 0) throw noneSelected(run, 'get', selection);
+  if (printed === 0) throw emptySelectionError(run, 'get', selection);
 }
 
 async function getNamed(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   const { stdout, options } = run;
   const { items, absent, hint } = await withReadClient(run, async (client, read) => {
-    const items = await readAsAsked(client, keys, options, read);
+    const items = await readKeysAsOf(client, keys, options, read);
     const absent = options.default === undefined ? keys.filter((_, index) => !items[index]) : [];
     const hint = await folderHint(run, client, read, { keys: absent, command: 'get --prefix' });
     return { items, absent, hint };
   });
-  const whenAbsent = options.default === undefined ? undefined : Buffer.from(options.default);
+  const defaultValue = options.default === undefined ? undefined : Buffer.from(options.default);
   const found = keys.flatMap((key, index) => {
     const item = items[index];
-    const value = item?.value ?? whenAbsent;
+    const value = item?.value ?? defaultValue;
     return value ? [{ type: 'item', key, value, ageMs: item?.ageMs, meta: item } as const] : [];
   });
-  const alone = keys.length === 1 && !isJson(options.output) ? found[0] : undefined;
-  if (alone === undefined) await printWithValues(run, found);
-  else if (options.meta && alone.meta) await writeLines(stdout, metaLines(run, alone.meta));
-  else await printValue(alone.value, options, stdout);
+  const single = keys.length === 1 && !isJson(options.output) ? found[0] : undefined;
+  if (single === undefined) await printWithValues(run, found);
+  else if (options.meta && single.meta) await writeLines(stdout, metaLines(run, single.meta));
+  else await printValue(single.value, options, stdout);
   if (absent.length > 0) throw keysNotFound(run, 'get', absent, hint);
 }
 
-async function readAsAsked(
+async function readKeysAsOf(
   client: KvClient,
   keys: readonly string[],
-  { rev, at }: OptionsOf<typeof pastFlags>,
+  { rev, at }: OptionsOf<typeof asOfFlags>,
   read: ReadOptions,
 ): Promise<(ItemRead | undefined)[]> {
-  const ofAll = await orFailure(readAsOf(client, {}, rev ?? at, read), ['COMPACTED']);
-  if (!(ofAll instanceof MokvError)) return readKeys(client, keys, ofAll);
+  const sharedRead = await orFailure(readAsOf(client, {}, rev ?? at, read), ['COMPACTED']);
+  if (!(sharedRead instanceof MokvError)) return readKeys(client, keys, sharedRead);
   // The requested time predates the store-wide history, so resolve it to a revision separately for each key, using that
   // key's retained versions.
   const items: (ItemRead | undefined)[] = [];
   for (const key of keys) {
-    items.push(await client.find(key, await readAsOf(client, onlyKey(key), at, read)));
+    items.push(await client.find(key, await readAsOf(client, singleKeyRange(key), at, read)));
   }
   return items;
 }
@@ -133,6 +133,6 @@ function metaLines(run: Run<typeof flags>, meta: ItemRead): string[] {
     `version:  ${meta.version}`,
     `expires:  ${expiryText(meta)}`,
     `size:     ${formatBytes(meta.value.length)}`,
-    ...(isForPerson(run) ? [`changed:  ${textOf(authorLine(meta.author))}`] : []),
+    ...(isHumanOutput(run) ? [`changed:  ${textOf(authorLine(meta.author))}`] : []),
   ];
 }

@@ -53,7 +53,7 @@ export async function* listEntries(
   const options = { ...read, ...matching, limit, reverse, delimiter, keysOnly, authors };
   try {
     await checkAfter(client, request);
-    for await (const entry of client.rangeAll(rangeOf(prefix, request), options)) {
+    for await (const entry of client.rangeAll(buildRange(prefix, request), options)) {
       if (entry.type === 'group') yield entry;
       else {
         const { type, key, rawKey, value } = entry;
@@ -97,14 +97,17 @@ async function checkAfter(
   }
 }
 
-function rangeOf(prefix: string, { after, from, to, delimiter, reverse }: ListRequest): KeyRange {
+function buildRange(
+  prefix: string,
+  { after, from, to, delimiter, reverse }: ListRequest,
+): KeyRange {
   const isGroup = after !== undefined && delimiter && after.endsWith(delimiter);
   const start = after === undefined ? from : `${after}${isGroup ? lastCharacter : '\0'}`;
-  const edges = reverse ? { start: from, end: earlier(after, to) } : { start, end: to };
+  const edges = reverse ? { start: from, end: minKey(after, to) } : { start, end: to };
   return { ...underPrefix(prefix), ...edges };
 }
 
-function earlier(key: string | undefined, other: string | undefined): string | undefined {
+function minKey(key: string | undefined, other: string | undefined): string | undefined {
   if (key === undefined || other === undefined) return key ?? other;
   return Buffer.from(key).compare(Buffer.from(other)) < 0 ? key : other;
 }
@@ -124,7 +127,7 @@ async function* filterAllKeys(
   const bound = after === undefined ? undefined : Buffer.from(after);
   let remaining = limit;
   for await (const item of client.list({ consistency, deadline, signal })) {
-    if (item.key === '') throw namesNoKeys();
+    if (item.key === '') throw keysUnavailableError();
     const key = Buffer.from(item.key);
     const isUnder = key.subarray(0, first.length).equals(first);
     if (!isUnder && key.compare(first) > 0) return;
@@ -135,7 +138,7 @@ async function* filterAllKeys(
   }
 }
 
-export function namesNoKeys(cause?: unknown): MokvError {
+export function keysUnavailableError(cause?: unknown): MokvError {
   return new MokvError('UNIMPLEMENTED', 'Go mökv servers can list values but not keys', {
     hint: "use 'mokv export --keys-from DIR' to read the keys from the server's data directory",
     cause,

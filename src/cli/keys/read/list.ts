@@ -2,11 +2,11 @@ import { consistencyFlags, withReadClient } from '../../arguments/consistency-op
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
 import {
-  noneSelected,
+  emptySelectionError,
+  parsePrefixSelection,
   prefixArgument,
-  refusePattern,
+  rejectPattern,
   selectionFlags,
-  selectionOf,
 } from '../key-selection.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
@@ -53,9 +53,9 @@ Use jq .key rather than jq '.[].key', or jq -s to collect the lines into an arra
 
 async function list(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { stdout, options } = run;
-  const selection = selectionOf(argument, options);
+  const selection = parsePrefixSelection(argument, options);
   const printed = await withReadClient(run, async (client, read) => {
-    await refusePattern(run, client, read, { command: 'list', argument });
+    await rejectPattern(run, client, read, { command: 'list', argument });
     const request = {
       ...options,
       ...read,
@@ -64,10 +64,10 @@ async function list(run: Run<typeof flags>, argument: string | undefined): Promi
     };
     return printEntries(run, listEntries(client, selection, request));
   });
-  const isPart = (options.after ?? options.from ?? options.to) !== undefined;
-  const { message, hint } = noneSelected(run, 'list', selection);
+  const isBounded = (options.after ?? options.from ?? options.to) !== undefined;
+  const { message, hint } = emptySelectionError(run, 'list', selection);
   // Explain empty output on a terminal, or whenever there is a hint about a likely mistake.
-  if (printed === 0 && !isPart && (hint || stdout.isTTY)) await printNote(run, message, hint);
+  if (printed === 0 && !isBounded && (hint || stdout.isTTY)) await printNote(run, message, hint);
   if (printed > 1 && options.output === 'json' && stdout.isTTY) {
     const note = 'each line is a JSON document; use jq -s to collect them into an array';
     await printWarning(run, note);

@@ -6,7 +6,7 @@ import { peek } from '../read-keys.ts';
 import type { Cluster } from './revision-log.ts';
 
 /** Reads a range into a map indexed by raw key bytes, as latin1 strings. */
-export async function itemsOf(
+export async function readRangeItems(
   client: KvClient,
   range: KeyRange,
   read: ReadOptions,

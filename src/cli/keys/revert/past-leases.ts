@@ -1,8 +1,8 @@
 import type { KeyRange } from '../../../client/kv-api.ts';
-import { samplesText } from '../key-selection.ts';
+import { formatKeySamples } from '../key-selection.ts';
 import { isInHistory } from './past-items.ts';
 import type { Warning } from './reversal.ts';
-import { type StepBack, whyLeftOut } from './revert-plan.ts';
+import { type RevertStep, skipReason } from './revert-plan.ts';
 import { type Cluster, RevisionLog } from './revision-log.ts';
 
 interface Target {
@@ -19,9 +19,9 @@ export async function accountForLeases(
   cluster: Cluster,
   range: KeyRange,
   target: Target,
-  steps: readonly StepBack[],
-): Promise<{ readonly steps: readonly StepBack[]; readonly warnings: readonly Warning[] }> {
-  const isDeleted = (step: StepBack): boolean => !step.wanted && whyLeftOut(step) === undefined;
+  steps: readonly RevertStep[],
+): Promise<{ readonly steps: readonly RevertStep[]; readonly warnings: readonly Warning[] }> {
+  const isDeleted = (step: RevertStep): boolean => !step.wanted && skipReason(step) === undefined;
   if (!steps.some(isDeleted) || (await isInHistory(cluster, range, target.revision)))
     return { steps, warnings: [] };
   const log = new RevisionLog(cluster, range, target.revision + 1);
@@ -34,7 +34,7 @@ export async function accountForLeases(
     return { steps: marked, warnings: [] };
   const keys = marked.filter(isDeleted).map(({ key }) => key);
   const message =
-    `lease history for revision ${target.revision} has been compacted, so the revert will delete ${samplesText(keys)}, ` +
+    `lease history for revision ${target.revision} has been compacted, so the revert will delete ${formatKeySamples(keys)}, ` +
     'which may have existed with a lease at that revision';
   return { steps: marked, warnings: keys.length > 0 ? [{ message }] : [] };
 }

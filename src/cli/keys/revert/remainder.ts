@@ -1,16 +1,16 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
-import { onlyKey, underPrefix } from '../../arguments/key-argument.ts';
+import { singleKeyRange, underPrefix } from '../../arguments/key-argument.ts';
 import { hasCode } from '../../errors.ts';
 import type { KeyChange } from '../changes/change-output.ts';
-import { sharedStart } from '../files/line-differences.ts';
+import { commonPrefixLength } from '../files/line-differences.ts';
 import type { Plan } from '../files/plan.ts';
 import { readItems } from '../files/read-items.ts';
-import { keysText } from '../key-selection.ts';
-import { commandFor, includes, type Reversal, type Scope, type Warning } from './reversal.ts';
-import { haveOneValue, isPermanent } from './revert-plan.ts';
-import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
+import { formatKeyCount } from '../key-selection.ts';
+import { isInScope, type Reversal, type Scope, suggestCommand, type Warning } from './reversal.ts';
+import { haveSameValue, isPermanent } from './revert-plan.ts';
+import { actionIdOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
 
 // A revert may undo only part of the original command. The "remainder" is the rest: changes to keys that the user
 // didn't select, and other revisions written by that command.
@@ -28,10 +28,10 @@ interface Revert {
  */
 export function checkRemainder(cluster: Cluster, revert: Revert): Promise<Warning[]> {
   const last = revert.reversal.undone.at(-1);
-  return last ? remainderOfUndo(cluster, revert, last) : renamesSince(cluster, revert);
+  return last ? checkUndoRemainder(cluster, revert, last) : renamesSince(cluster, revert);
 }
 
-async function remainderOfUndo(
+async function checkUndoRemainder(
   cluster: Cluster,
   { scope, reversal, plan, force }: Revert,
   last: Revision,
@@ -43,11 +43,11 @@ async function remainderOfUndo(
   const { changes, isComplete } = await readChanges(
     cluster,
     span,
-    (other) => actionOf(other) === actionOf(last),
+    (other) => actionIdOf(other) === actionIdOf(last),
   );
   const undone = new Set(reversal.undone.map((one) => one.revision));
   const isUndone = (change: KeyChange): boolean =>
-    undone.has(change.revision) && includes(scope, change.key);
+    undone.has(change.revision) && isInScope(scope, change.key);
   const rest = await stillInEffect(
     cluster,
     changes.filter((change) => !isUndone(change)),
@@ -61,17 +61,17 @@ async function remainderOfUndo(
   const replaced = new Set(
     plan.changes.filter(({ action }) => action !== 'create').map(({ key }) => key),
   );
-  const lost = lostNames(changes, rest, replaced);
+  const lost = findRenameSources(changes, rest, replaced);
   const flags = `--undo ${revision}${author?.changeset ? ' --whole' : ''}`;
-  const command = commandFor(
+  const command = suggestCommand(
     'revert',
     {
-      ...(isComplete ? { range: {} } : scopeOf(lost.length > 0 ? lost : rest)),
+      ...(isComplete ? { range: {} } : narrowestScope(lost.length > 0 ? lost : rest)),
       folder: scope.folder,
     },
     flags,
   );
-  if (force || !isTreeMove(lost, replaced)) return [restWarning(rest, isComplete, command)];
+  if (force || !isTreeMove(lost, replaced)) return [remainderWarning(rest, isComplete, command)];
   const fix = isComplete ? 'undo the whole rename' : 'first restore the old names';
   throw new MokvError(
     'CONDITION_FAILED',
@@ -82,7 +82,11 @@ async function remainderOfUndo(
   );
 }
 
-function restWarning(rest: readonly KeyChange[], isComplete: boolean, command: string): Warning {
+function remainderWarning(
+  rest: readonly KeyChange[],
+  isComplete: boolean,
+  command: string,
+): Warning {
   return {
     message: `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which will not be reverted`,
     hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}`,
@@ -105,15 +109,15 @@ async function renamesSince(
     (one) => one.author?.changeset !== undefined || one.changes.some(({ key }) => deleted.has(key)),
   );
   const warnings: Warning[] = [];
-  for (const action of Map.groupBy(changes, actionOf).values()) {
-    const outside = action.filter(({ key }) => !includes(scope, key));
-    const lost = await stillInEffect(cluster, lostNames(action, outside, deleted));
+  for (const action of Map.groupBy(changes, actionIdOf).values()) {
+    const outside = action.filter(({ key }) => !isInScope(scope, key));
+    const lost = await stillInEffect(cluster, findRenameSources(action, outside, deleted));
     const [first] = lost;
     if (first === undefined) continue;
     const flags = `--undo ${first.revision}${first.author?.changeset ? ' --whole' : ''}`;
     warnings.push({
       message: `revision ${first.revision} looks like a rename of ${changedKeysText(lost)}, and this deletes the new names without restoring the old ones`,
-      hint: `to restore them: ${commandFor('revert', { ...scopeOf(lost), folder: scope.folder }, flags)}`,
+      hint: `to restore them: ${suggestCommand('revert', { ...narrowestScope(lost), folder: scope.folder }, flags)}`,
     });
   }
   return warnings;
@@ -150,21 +154,21 @@ async function stillInEffect(
   changes: readonly KeyChange[],
 ): Promise<KeyChange[]> {
   const firsts = [...Map.groupBy(changes, ({ key }) => key).values()]
-    .flatMap((ofKey) => ofKey.slice(0, 1))
+    .flatMap((keyChanges) => keyChanges.slice(0, 1))
     .filter(({ item, previous }) => isPermanent(item) || isPermanent(previous));
   const present = await readItems(
     client,
     firsts.map(({ key }) => key),
     call,
   );
-  return firsts.filter(({ key, previous }) => !haveOneValue(present.get(key), previous));
+  return firsts.filter(({ key, previous }) => !haveSameValue(present.get(key), previous));
 }
 
 /**
  * Returns the deletions in `rest` that were the source of a rename to a key in `removed`. `action` holds all changes
  * made by one command, which counts as a rename if it wrote exactly the values it deleted.
  */
-function lostNames(
+function findRenameSources(
   action: readonly KeyChange[],
   rest: readonly KeyChange[],
   removed: ReadonlySet<string>,
@@ -196,14 +200,14 @@ function deletedKeys({ changes }: Plan): Set<string> {
 /**
  * Returns the narrowest scope that contains the changed keys, since the user may not be able to revert a wider prefix.
  */
-function scopeOf(changes: readonly KeyChange[]): Scope {
+function narrowestScope(changes: readonly KeyChange[]): Scope {
   const keys = changes.map(({ key }) => key).sort();
   const [first = '', last = ''] = [keys[0], keys.at(-1)];
-  if (first === last) return { key: first, range: onlyKey(first) };
-  const tree = /^.*[/:._-]/s.exec(first.slice(0, sharedStart(first, last)))?.[0];
+  if (first === last) return { key: first, range: singleKeyRange(first) };
+  const tree = /^.*[/:._-]/s.exec(first.slice(0, commonPrefixLength(first, last)))?.[0];
   return { range: underPrefix(tree ?? 'PREFIX') };
 }
 
 function changedKeysText(changes: readonly KeyChange[]): string {
-  return keysText(changes.map(({ key }) => key));
+  return formatKeyCount(changes.map(({ key }) => key));
 }

@@ -1,12 +1,12 @@
 import type { KeyRange } from '../../../client/kv-api.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { rangeText } from '../../arguments/key-argument.ts';
-import { keyToPaste, lineAtRoot, type Place } from '../key-to-paste.ts';
-import type { StepBack } from './revert-plan.ts';
+import { describeKeyRange } from '../../arguments/key-argument.ts';
+import { commandAtRoot, type FolderContext, keyToPaste } from '../key-to-paste.ts';
+import type { RevertStep } from './revert-plan.ts';
 import type { Revision } from './revision-log.ts';
 
 /** The keys selected by the user: one key, a prefix or all keys. A revert never writes outside its scope. */
-export interface Scope extends Place {
+export interface Scope extends FolderContext {
   readonly key?: string;
   readonly range: KeyRange;
 }
@@ -29,10 +29,10 @@ export interface Destination {
 
 /** Describes a revert: each key's current and target state, as read from the change history. */
 export interface Reversal {
-  readonly steps: readonly StepBack[];
+  readonly steps: readonly RevertStep[];
   readonly destination: Destination;
   /** Description for messages, e.g. "undo revision 12". */
-  readonly what: string;
+  readonly description: string;
   /** Flags that repeat this exact revert, such as `--undo 12`. */
   readonly flags: string;
   /** The undone revisions, oldest first; none with --to. */
@@ -40,16 +40,16 @@ export interface Reversal {
   readonly warnings: readonly Warning[];
 }
 
-export function includes({ key, range }: Scope, other: string): boolean {
+export function isInScope({ key, range }: Scope, other: string): boolean {
   return key === undefined ? other.startsWith(range.prefix ?? '') : other === key;
 }
 
-export function subjectOf({ key, range }: Scope): string {
-  return key === undefined ? `a key ${rangeText(range)}` : quoted(key);
+export function describeScope({ key, range }: Scope): string {
+  return key === undefined ? `a key ${describeKeyRange(range)}` : quoted(key);
 }
 
 /** Builds a suggested command line for a hint. */
-export function commandFor(command: 'revert' | 'history', scope: Scope, flags = ''): string {
+export function suggestCommand(command: 'revert' | 'history', scope: Scope, flags = ''): string {
   const {
     key,
     range: { prefix },
@@ -58,5 +58,5 @@ export function commandFor(command: 'revert' | 'history', scope: Scope, flags = 
     ? keyToPaste(scope, key, 'KEY')
     : prefix && `--prefix ${keyToPaste(scope, prefix, 'PREFIX')}`;
   const line = ['mokv', command, keys, flags].filter(Boolean).join(' ');
-  return keys ? line : lineAtRoot(scope, line);
+  return keys ? line : commandAtRoot(scope, line);
 }

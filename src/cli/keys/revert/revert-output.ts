@@ -2,19 +2,19 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { formatZonedTime } from '../../../shared/time/time-zones.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
-import type { Past } from '../../arguments/past-options.ts';
+import type { RevisionOrTime } from '../../arguments/as-of-options.ts';
 import type { LocalRun } from '../../command-context.ts';
-import { messageLines, printNote, printWarning, write } from '../../output/output.ts';
+import { formatStderrMessage, printNote, printWarning, write } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { outcomeSchema } from '../files/plan-output.ts';
 import {
-  commandFor,
   type Destination,
   type Reversal,
   type Scope,
+  suggestCommand,
   type Warning,
 } from './reversal.ts';
-import { isUntouched, type LeftOutKey, type RevertPlan } from './revert-plan.ts';
+import { isUntouched, type RevertPlan, type SkippedKey } from './revert-plan.ts';
 
 export interface PreparedRevert extends RevertPlan {
   readonly scope: Scope;
@@ -25,10 +25,10 @@ export interface PreparedRevert extends RevertPlan {
 
 /** Prints the target revision and any skipped keys to stderr, and explains an empty plan. */
 export async function printExplanation(
-  run: LocalRun<{ readonly to: Past | undefined }>,
+  run: LocalRun<{ readonly to: RevisionOrTime | undefined }>,
   revert: PreparedRevert,
 ): Promise<void> {
-  const { reversal, plan, leftOut, remainder, scope } = revert;
+  const { reversal, plan, skipped, remainder, scope } = revert;
   const [first, last] = [reversal.undone[0], reversal.undone.at(-1)];
   if (first && last) {
     const span =
@@ -37,38 +37,38 @@ export async function printExplanation(
         : `revisions ${first.revision} through ${last.revision}`;
     await printNote(run, `this undoes ${span} (${textOf(authorLine(first.author))})`);
   }
-  await printNote(run, destinationText(reversal.destination, run.options.to));
-  const omissions = leftOut.map((one) => ({
-    message: leftOutText(one),
-    hint: one === leftOut.at(-1) ? leftOutHint(leftOut) : undefined,
+  await printNote(run, formatDestination(reversal.destination, run.options.to));
+  const omissions = skipped.map((one) => ({
+    message: formatSkippedKey(one),
+    hint: one === skipped.at(-1) ? skippedKeysHint(skipped) : undefined,
   }));
   // Print these even with --quiet, so a partial revert is never mistaken for a complete one.
   for (const { message, hint } of [...reversal.warnings, ...omissions, ...remainder])
-    await write(run.stderr, messageLines(message, hint));
+    await write(run.stderr, formatStderrMessage(message, hint));
   if (plan.changes.length > 0) return;
   const hint =
     (scope.key ?? scope.range.prefix) &&
-    `to find another revision for --to: ${commandFor('history', scope)}`;
+    `to find another revision for --to: ${suggestCommand('history', scope)}`;
   await printWarning(
     run,
-    `nothing to revert: ${whyNothing(revert)}`,
-    leftOut.length > 0 ? undefined : hint,
+    `nothing to revert: ${explainEmptyPlan(revert)}`,
+    skipped.length > 0 ? undefined : hint,
   );
 }
 
-export function leftOutHint(keys: readonly LeftOutKey[]): string {
+export function skippedKeysHint(keys: readonly SkippedKey[]): string {
   const restore = "'mokv history KEY' shows the earlier values, and 'mokv set' restores one";
   const hasTtl = keys.some(({ reason }) => reason === 'has a TTL');
   return hasTtl ? `'mokv ttl KEY --clear' removes a TTL; ${restore}` : restore;
 }
 
-export function leftOutText({ key, reason }: LeftOutKey): string {
+export function formatSkippedKey({ key, reason }: SkippedKey): string {
   return `key ${quoted(key)} was not reverted because it ${reason}`;
 }
 
-function destinationText(
+function formatDestination(
   { revision, timeMs, relation }: Destination,
-  to: Past | undefined,
+  to: RevisionOrTime | undefined,
 ): string {
   const start = `reverting to revision ${revision}`;
   // Echo the resolved time, since `14:30` can mean yesterday.
@@ -78,8 +78,11 @@ function destinationText(
   return `${start}, the state ${relation} ${formatZonedTime(timeMs)}`;
 }
 
-function whyNothing({ reversal: { steps, undone, destination }, leftOut }: PreparedRevert): string {
-  if (leftOut.length > 0) return 'all changed keys were skipped';
+function explainEmptyPlan({
+  reversal: { steps, undone, destination },
+  skipped,
+}: PreparedRevert): string {
+  if (skipped.length > 0) return 'all changed keys were skipped';
   const since = `revision ${destination.revision}`;
   if (steps.every(isUntouched) && undone.length === 0) return `nothing has changed since ${since}`;
   if (undone.length > 0 && !steps.some(({ hasOtherChanges }) => hasOtherChanges))
@@ -88,8 +91,8 @@ function whyNothing({ reversal: { steps, undone, destination }, leftOut }: Prepa
 }
 
 /** Returns the revert-specific JSON fields described by `revertSchema`. */
-export function detailsOf({ reversal: { destination }, leftOut }: PreparedRevert): object {
-  return { to_rev: destination.revision, to_time_ms: destination.timeMs, left_out: leftOut };
+export function toJsonDetails({ reversal: { destination }, skipped }: PreparedRevert): object {
+  return { to_rev: destination.revision, to_time_ms: destination.timeMs, left_out: skipped };
 }
 
 export function revertSchema(parts: SchemaParts) {

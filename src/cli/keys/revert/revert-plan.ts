@@ -2,7 +2,7 @@ import type { Item } from '../../../client/kv-api.ts';
 import type { Plan, PlannedChange } from '../files/plan.ts';
 
 /** A key's current and target state. Undefined means the key doesn't exist. */
-export interface StepBack {
+export interface RevertStep {
   readonly key: string;
   readonly now: Item | undefined;
   readonly wanted: Item | undefined;
@@ -16,44 +16,44 @@ export interface StepBack {
 }
 
 /** Why a key was skipped. These exact values appear as `reason` in JSON output. */
-type LeftOutReason = 'is not UTF-8' | `${'has' | 'had'} a ${'lease' | 'TTL'}`;
+type SkipReason = 'is not UTF-8' | `${'has' | 'had'} a ${'lease' | 'TTL'}`;
 
-export interface LeftOutKey {
+export interface SkippedKey {
   readonly key: string;
-  readonly reason: LeftOutReason;
+  readonly reason: SkipReason;
 }
 
 export interface RevertPlan {
   readonly plan: Plan;
-  readonly leftOut: readonly LeftOutKey[];
+  readonly skipped: readonly SkippedKey[];
   /** Keys in the plan that were modified after the revision being undone. */
   readonly changedSince: readonly string[];
 }
 
-export function planReversal(steps: readonly StepBack[]): RevertPlan {
+export function planReversal(steps: readonly RevertStep[]): RevertPlan {
   const changes: PlannedChange[] = [];
-  const leftOut: LeftOutKey[] = [];
+  const skipped: SkippedKey[] = [];
   const changedSince: string[] = [];
   for (const step of steps) {
     const { key, now, wanted, hasOtherChanges } = step;
-    const why = whyLeftOut(step);
-    if (why === undefined ? haveOneValue(now, wanted) : isUntouched(step)) continue;
+    const why = skipReason(step);
+    if (why === undefined ? haveSameValue(now, wanted) : isUntouched(step)) continue;
     if (why !== undefined) {
-      leftOut.push({ key, reason: why });
+      skipped.push({ key, reason: why });
       continue;
     }
     if (hasOtherChanges) changedSince.push(key);
-    changes.push(...changeOf(step));
+    changes.push(...toPlannedChanges(step));
   }
-  const unchanged = steps.length - changes.length - leftOut.length;
-  return { plan: { changes, unchanged }, leftOut, changedSince };
+  const unchanged = steps.length - changes.length - skipped.length;
+  return { plan: { changes, unchanged }, skipped, changedSince };
 }
 
 /**
  * Returns the reason a key can't be reverted, if any. Expiring keys signal liveness or lock ownership, so only their
  * owner should write them.
  */
-export function whyLeftOut({ now, wanted, wasLeased }: StepBack): LeftOutReason | undefined {
+export function skipReason({ now, wanted, wasLeased }: RevertStep): SkipReason | undefined {
   for (const [item, has] of [
     [now, 'has'],
     [wanted, 'had'],
@@ -69,15 +69,15 @@ export function isPermanent(item: Item | undefined): boolean {
   return item !== undefined && !item.leaseId && !item.expiresAtMs;
 }
 
-export function isUntouched({ now, wanted }: StepBack): boolean {
+export function isUntouched({ now, wanted }: RevertStep): boolean {
   return now?.modRevision === wanted?.modRevision;
 }
 
-export function haveOneValue(a: Item | undefined, b: Item | undefined): boolean {
+export function haveSameValue(a: Item | undefined, b: Item | undefined): boolean {
   return a && b ? Buffer.compare(a.value, b.value) === 0 : a === b;
 }
 
-function changeOf({ key, now: before, wanted }: StepBack): PlannedChange[] {
+function toPlannedChanges({ key, now: before, wanted }: RevertStep): PlannedChange[] {
   if (wanted === undefined) return before ? [{ action: 'delete', key, before }] : [];
   const after = wanted.value;
   return [before ? { action: 'update', key, before, after } : { action: 'create', key, after }];

@@ -1,28 +1,28 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { requireAnswer } from '../../arguments/confirm.ts';
+import { parseRevisionOrTime } from '../../arguments/as-of-options.ts';
+import { requireConfirmable } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
-import { checkKey, onlyKey } from '../../arguments/key-argument.ts';
-import { parsePast } from '../../arguments/past-options.ts';
+import { checkKey, singleKeyRange } from '../../arguments/key-argument.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
-import { hasCode, reworded } from '../../errors.ts';
+import { hasCode, wrapError } from '../../errors.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
-import { siblingError, siblingsFlag, treesOfPrefix } from '../files/sibling-trees.ts';
+import { candidateTrees, siblingError, siblingsFlag } from '../files/sibling-trees.ts';
 import { folderHint } from '../folder-hint.ts';
-import { samplesText, selectionOf } from '../key-selection.ts';
+import { formatKeySamples, parsePrefixSelection } from '../key-selection.ts';
 import { hasKey, peek } from '../read-keys.ts';
 import { rejectIfRestricted } from '../restricted-reads.ts';
 import { checkRemainder } from './remainder.ts';
-import { commandFor, type Reversal, type Scope, subjectOf } from './reversal.ts';
+import { describeScope, type Reversal, type Scope, suggestCommand } from './reversal.ts';
 import {
-  detailsOf,
-  leftOutHint,
-  leftOutText,
+  formatSkippedKey,
   type PreparedRevert,
   printExplanation,
   revertSchema,
+  skippedKeysHint,
+  toJsonDetails,
 } from './revert-output.ts';
 import { planReversal } from './revert-plan.ts';
 import { type Cluster, RevisionLog } from './revision-log.ts';
@@ -31,7 +31,11 @@ import { undo, undoFlags } from './undo.ts';
 
 const flags = [
   flag('--prefix [prefix]', 'select all keys with this prefix'),
-  flag('--to <when>', "target revision or time, e.g. 10m, 14:30 or '2026-01-31 14:30'", parsePast),
+  flag(
+    '--to <when>',
+    "target revision or time, e.g. 10m, 14:30 or '2026-01-31 14:30'",
+    parseRevisionOrTime,
+  ),
   ...undoFlags,
   flag('--force', 'allow discarding later changes or partially undoing a rename'),
   siblingsFlag,
@@ -60,25 +64,29 @@ and reported on stderr.`,
 
 async function revert(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { options } = run;
-  const scope = { ...scopeOf(argument, options), folder: run.folder };
-  if (!options.dryRun) requireAnswer(run, 'revert');
+  const scope = { ...parseScope(argument, options), folder: run.folder };
+  if (!options.dryRun) requireConfirmable(run, 'revert');
   const prepared = await withTransferClient(run, (client, call) =>
     prepare({ client, call }, scope, options).catch(async (error: unknown) => {
       if (scope.key === undefined || !hasCode(error, 'NOT_FOUND')) throw error;
       const rest = options.to === undefined ? '' : '--to WHEN';
-      const asked = { keys: [scope.key], command: 'revert --prefix', rest };
-      throw reworded(error, { hint: await folderHint(run, client, call, asked) });
+      const hintRequest = { keys: [scope.key], command: 'revert --prefix', rest };
+      throw wrapError(error, { hint: await folderHint(run, client, call, hintRequest) });
     }),
   );
   const { plan, reversal } = prepared;
-  await applyPlan(withOptions(run, { ...options, note: options.note ?? reversal.what }), plan, {
-    question: `Revert ${count(plan.changes.length, 'key')}?`,
-    // Suggest a retry with an explicit revision. Simply rerunning `mokv revert` would undo the latest change, which may
-    // be a partial write by this revert.
-    retryHint: `retry with: ${commandFor('revert', scope, reversal.flags)}${options.force ? ' --force' : ''}`,
-    explain: () => printExplanation(run, prepared),
-    details: detailsOf(prepared),
-  });
+  await applyPlan(
+    withOptions(run, { ...options, note: options.note ?? reversal.description }),
+    plan,
+    {
+      question: `Revert ${count(plan.changes.length, 'key')}?`,
+      // Suggest a retry with an explicit revision. Simply rerunning `mokv revert` would undo the latest change, which may
+      // be a partial write by this revert.
+      retryHint: `retry with: ${suggestCommand('revert', scope, reversal.flags)}${options.force ? ' --force' : ''}`,
+      explain: () => printExplanation(run, prepared),
+      details: toJsonDetails(prepared),
+    },
+  );
 }
 
 /** Plans the revert, and throws if it could change more or less than the user expects. */
@@ -96,11 +104,13 @@ async function prepare(
   const planned = planReversal(reversal.steps);
   const {
     plan,
-    leftOut: [leftOut],
+    skipped: [leftOut],
     changedSince,
   } = planned;
   if (leftOut && scope.key !== undefined)
-    throw new MokvError('CONDITION_FAILED', leftOutText(leftOut), { hint: leftOutHint([leftOut]) });
+    throw new MokvError('CONDITION_FAILED', formatSkippedKey(leftOut), {
+      hint: skippedKeysHint([leftOut]),
+    });
   const prefix = scope.range.prefix ?? '';
   const siblings = siblingError(scope, options, 'revert', {
     prefix,
@@ -109,10 +119,10 @@ async function prepare(
   });
   if (siblings) throw siblings;
   if (changedSince.length > 0 && !force) {
-    const keys = samplesText(changedSince);
+    const keys = formatKeySamples(changedSince);
     throw new MokvError(
       'CONDITION_FAILED',
-      `cannot ${reversal.what} without discarding later changes to ${keys}`,
+      `cannot ${reversal.description} without discarding later changes to ${keys}`,
       {
         hint: "review the changes with 'mokv history KEY' and undo them first, or discard them with --force",
       },
@@ -139,7 +149,7 @@ async function checkLastRevision(
   const last =
     steps[0]?.now?.modRevision ?? (await new RevisionLog(cluster, scope.range).last())?.revision;
   if (last === expected) return;
-  const message = `the last change to ${subjectOf(scope)} was not at revision ${expected}`;
+  const message = `the last change to ${describeScope(scope)} was not at revision ${expected}`;
   throw new MokvError('CONDITION_FAILED', message, {
     hint: "run 'mokv history KEY' to see the last change",
   });
@@ -154,7 +164,7 @@ async function existingTrees(
   prefix: string,
   { steps }: Reversal,
 ): Promise<string[]> {
-  for (const tree of treesOfPrefix(prefix)) {
+  for (const tree of candidateTrees(prefix)) {
     if (
       steps.some(({ key }) => key.startsWith(tree)) ||
       (await hasKey(client, { prefix: tree }, call))
@@ -164,21 +174,22 @@ async function existingTrees(
   return [];
 }
 
-function scopeOf(key: string | undefined, options: OptionsOf<typeof flags>): Scope {
+function parseScope(key: string | undefined, options: OptionsOf<typeof flags>): Scope {
   const { prefix, to, force, ifRev } = options;
   if (force && to !== undefined) {
     throw new MokvError('USAGE', '--force cannot be used with --to', {
       hint: 'use -y to skip the confirmation prompt',
     });
   }
-  if (prefix === undefined && key !== undefined) return { key, range: onlyKey(checkKey(key)) };
+  if (prefix === undefined && key !== undefined)
+    return { key, range: singleKeyRange(checkKey(key)) };
   if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev requires a single key');
   // Reject an empty prefix, so that an unset variable in a script can't revert the entire store.
   if ((prefix === true ? key : prefix) === '') {
     throw new MokvError('USAGE', 'the prefix is empty', { hint: 'example: --prefix cfg/' });
   }
   if (prefix !== undefined || options.undo !== undefined)
-    return { range: selectionOf(key, options).range };
+    return { range: parsePrefixSelection(key, options).range };
   throw new MokvError('USAGE', 'missing argument: KEY', {
     hint: 'specify a key, or use --prefix or --undo',
   });

@@ -6,7 +6,7 @@ import type {
   LeasedSpans,
 } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { changesOf, type KeyChange } from '../changes/change-output.ts';
+import { extractChanges, type KeyChange } from '../changes/change-output.ts';
 
 export interface Cluster {
   readonly client: KvClient;
@@ -47,7 +47,7 @@ export class RevisionLog implements AsyncIterable<Revision> {
         this.leased = message.leased;
         continue;
       }
-      const changes = changesOf(message);
+      const changes = extractChanges(message);
       yield { revision: message.revision, author: changes[0]?.author, changes };
     }
   }
@@ -67,6 +67,6 @@ export class RevisionLog implements AsyncIterable<Revision> {
 /**
  * Returns an ID for the command that made a change. It includes the user, so one user can't add to another's changeset.
  */
-export function actionOf({ revision, author }: Pick<KeyChange, 'revision' | 'author'>): string {
+export function actionIdOf({ revision, author }: Pick<KeyChange, 'revision' | 'author'>): string {
   return author?.changeset ? `${author.changeset} ${author.user}` : `${revision}`;
 }

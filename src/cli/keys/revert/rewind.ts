@@ -1,35 +1,39 @@
 import type { KeyRange } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { type Past, readAsOf } from '../../arguments/past-options.ts';
-import { itemsOf } from './past-items.ts';
+import { type RevisionOrTime, readAsOf } from '../../arguments/as-of-options.ts';
+import { readRangeItems } from './past-items.ts';
 import { accountForLeases } from './past-leases.ts';
-import { type Destination, type Reversal, type Scope, subjectOf } from './reversal.ts';
+import { type Destination, describeScope, type Reversal, type Scope } from './reversal.ts';
 import { type Cluster, RevisionLog } from './revision-log.ts';
 
 /**
  * Computes the key states to restore for `revert --to`. Throws COMPACTED unless every key's state at the target
  * revision is still available.
  */
-export async function rewind(cluster: Cluster, scope: Scope, past: Past): Promise<Reversal> {
+export async function rewind(
+  cluster: Cluster,
+  scope: Scope,
+  past: RevisionOrTime,
+): Promise<Reversal> {
   const { client, call } = cluster;
   const read = await readAsOf(client, scope.range, past, call);
   const { revision = 0 } = read;
-  const wanted = await itemsOf(client, scope.range, read);
-  const now = await itemsOf(client, scope.range, call);
+  const wanted = await readRangeItems(client, scope.range, read);
+  const now = await readRangeItems(client, scope.range, call);
   const steps = [...new Map([...wanted, ...now])]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, { key }]) => ({ key, now: now.get(name), wanted: wanted.get(name) }));
   if (steps.length === 0) {
     throw new MokvError(
       'NOT_FOUND',
-      `cannot find ${subjectOf(scope)}, either now or at revision ${revision}`,
+      `cannot find ${describeScope(scope)}, either now or at revision ${revision}`,
     );
   }
   const target = { revision, isTime: typeof past !== 'number' };
   return {
     ...(await accountForLeases(cluster, scope.range, target, steps)),
-    destination: await destinationOf(cluster, scope.range, revision),
-    what: `revert to revision ${revision}`,
+    destination: await resolveDestination(cluster, scope.range, revision),
+    description: `revert to revision ${revision}`,
     flags: `--to ${revision}`,
     undone: [],
   };
@@ -39,7 +43,7 @@ export async function rewind(cluster: Cluster, scope: Scope, past: Past): Promis
  * Finds the target revision's timestamp. Falls back to a neighboring revision if the target's changes have been
  * compacted or the user can't read them.
  */
-async function destinationOf(
+async function resolveDestination(
   cluster: Cluster,
   range: KeyRange,
   revision: number,

@@ -5,12 +5,18 @@ import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
-import { hasCode, reworded } from '../../errors.ts';
+import { hasCode, wrapError } from '../../errors.ts';
 import { readItems } from '../files/read-items.ts';
-import { isInHistory, itemsOf } from './past-items.ts';
-import { commandFor, type Reversal, type Scope, subjectOf, type Warning } from './reversal.ts';
-import { haveOneValue, isPermanent, type StepBack } from './revert-plan.ts';
-import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
+import { isInHistory, readRangeItems } from './past-items.ts';
+import {
+  describeScope,
+  type Reversal,
+  type Scope,
+  suggestCommand,
+  type Warning,
+} from './reversal.ts';
+import { haveSameValue, isPermanent, type RevertStep } from './revert-plan.ts';
+import { actionIdOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
 
 const limits = {
   /**
@@ -45,21 +51,21 @@ export async function undo(
 ): Promise<Reversal> {
   const { anchor, warnings } = await findAnchor(cluster, scope, options);
   const isWhole = options.whole ?? (options.undo ?? scope.key) === undefined;
-  const undone = anchor ? await revisionsOf(cluster, scope, anchor, isWhole) : [];
+  const undone = anchor ? await findRevisions(cluster, scope, anchor, isWhole) : [];
   const [first] = undone;
-  if (first === undefined) throw await noChange(cluster, scope, options.undo);
+  if (first === undefined) throw await noChangeError(cluster, scope, options.undo);
   const last = undone.at(-1) ?? first;
   // A key restored from a snapshot looks newly created, so verify that its earlier state is available.
   if (!(scope.key && first.changes[0]?.previous))
-    await checkKnown(cluster, scope, first.revision, last.revision);
-  const isOne = first === last;
+    await checkHistoryAvailable(cluster, scope, first.revision, last.revision);
+  const isSingleRevision = first === last;
   return {
-    steps: await stepsOf(cluster, scope, undone, first.revision - 1),
+    steps: await buildSteps(cluster, scope, undone, first.revision - 1),
     destination: { revision: first.revision - 1, timeMs: first.author?.timeMs, relation: 'before' },
-    what: isOne
+    description: isSingleRevision
       ? `undo revision ${last.revision}`
       : `undo revisions ${first.revision} to ${last.revision}`,
-    flags: `--undo ${last.revision}${isOne ? '' : ' --whole'}`,
+    flags: `--undo ${last.revision}${isSingleRevision ? '' : ' --whole'}`,
     undone,
     warnings: [...warnings, ...resumedRenameWarning(scope, undone)],
   };
@@ -128,7 +134,7 @@ function seriesWarning(scope: Scope, start: number, last: number): Warning {
     message: `revision ${last} may be only the last part of a command that began at revision ${start} or earlier`,
     hint:
       start > 1
-        ? `to also undo the earlier parts: ${commandFor('revert', scope, `--to ${start - 1}`)}`
+        ? `to also undo the earlier parts: ${suggestCommand('revert', scope, `--to ${start - 1}`)}`
         : undefined,
   };
 }
@@ -145,18 +151,18 @@ function resumedRenameWarning(scope: Scope, undone: readonly Revision[]): Warnin
       previous?.version === 1 &&
       previous.author?.changeset &&
       previous.author.user === author?.user &&
-      haveOneValue(item, previous),
+      haveSameValue(item, previous),
   )?.previous?.modRevision;
   if (earlier === undefined || 2 * deletions.length !== changes.length) return [];
   return [
     {
       message: `the command may have resumed an interrupted rename at revision ${earlier}, which will not be undone`,
-      hint: `to undo the earlier rename afterward: ${commandFor('revert', scope, `--undo ${earlier} --whole`)}`,
+      hint: `to undo the earlier rename afterward: ${suggestCommand('revert', scope, `--undo ${earlier} --whole`)}`,
     },
   ];
 }
 
-async function revisionsOf(
+async function findRevisions(
   cluster: Cluster,
   scope: Scope,
   anchor: Revision,
@@ -168,14 +174,14 @@ async function revisionsOf(
   const log = new RevisionLog(cluster, scope.range, from);
   const parts: Revision[] = [];
   for await (const revision of log)
-    if (actionOf(revision) === actionOf(anchor)) parts.push(revision);
+    if (actionIdOf(revision) === actionIdOf(anchor)) parts.push(revision);
   if (log.completeFrom <= from) {
     // Verify that history is available from the start of the changeset. After compaction, the versions kept by
     // retention rules may omit one of its revisions entirely.
-    await checkKnown(cluster, scope, from, from - 1);
+    await checkHistoryAvailable(cluster, scope, from, from - 1);
     return parts;
   }
-  const rest = commandFor('revert', scope, `--to ${log.completeFrom - 1}`);
+  const rest = suggestCommand('revert', scope, `--to ${log.completeFrom - 1}`);
   throw new MokvError(
     'COMPACTED',
     `revision ${anchor.revision} is part of a command that began at revision ${from}, ` +
@@ -195,16 +201,16 @@ function isNamed({ key, range }: Scope): boolean {
   return Boolean(key ?? range.prefix);
 }
 
-async function noChange(
+async function noChangeError(
   cluster: Cluster,
   scope: Scope,
   revision: number | undefined,
 ): Promise<MokvError> {
-  if (revision) await checkKnown(cluster, scope, revision, revision);
-  const message = `no revertible change found for ${subjectOf(scope)}${revision ? ` at revision ${revision}` : ''}`;
+  if (revision) await checkHistoryAvailable(cluster, scope, revision, revision);
+  const message = `no revertible change found for ${describeScope(scope)}${revision ? ` at revision ${revision}` : ''}`;
   const hint = scope.key?.endsWith('/')
-    ? `to revert all keys under this prefix: ${commandFor('revert', { range: { prefix: scope.key }, folder: scope.folder })}`
-    : `to see the available history: ${commandFor('history', scope, isNamed(scope) ? '' : "--match '*'")}`;
+    ? `to revert all keys under this prefix: ${suggestCommand('revert', { range: { prefix: scope.key }, folder: scope.folder })}`
+    : `to see the available history: ${suggestCommand('history', scope, isNamed(scope) ? '' : "--match '*'")}`;
   return new MokvError('NOT_FOUND', message, { hint });
 }
 
@@ -212,7 +218,7 @@ async function noChange(
  * Throws COMPACTED unless the selected keys can be read both before `first` and at `last`. After compaction, retention
  * rules may have kept only some of a revision's changes.
  */
-async function checkKnown(
+async function checkHistoryAvailable(
   { client, call }: Cluster,
   scope: Scope,
   first: number,
@@ -225,24 +231,24 @@ async function checkKnown(
   } catch (error) {
     if (!hasCode(error, 'COMPACTED') || scope.key) throw error;
     if (scope.range.prefix)
-      throw reworded(error, {
+      throw wrapError(error, {
         hint: [error.hint, 'history may still be available for a narrower --prefix']
           .filter(Boolean)
           .join('; '),
       });
-    throw reworded(error, {
+    throw wrapError(error, {
       message: `cannot determine which keys revision ${first} changed: it has been compacted`,
       hint: nameKeysHint,
     });
   }
 }
 
-async function stepsOf(
+async function buildSteps(
   cluster: Cluster,
   scope: Scope,
   undone: readonly Revision[],
   before: number,
-): Promise<StepBack[]> {
+): Promise<RevertStep[]> {
   const all = undone.flatMap(({ changes }) => changes);
   // Group the changes by key, because one command may write a key more than once.
   const byKey = Map.groupBy(all, ({ key, rawKey }) => rawKey ?? key);
@@ -259,14 +265,14 @@ async function stepsOf(
     const wanted = first.previous ?? retained?.get(byteStringOfText(key));
     const wasLeased = !wanted && first.item?.createRevision !== first.revision;
     const wasInterleaved = later.some(
-      ({ previous }, at) => !haveOneValue(previous, changes[at]?.item),
+      ({ previous }, at) => !haveSameValue(previous, changes[at]?.item),
     );
     return {
       key,
       now,
       wanted,
       wasLeased,
-      hasOtherChanges: wasInterleaved || !haveOneValue(now, item),
+      hasOtherChanges: wasInterleaved || !haveSameValue(now, item),
     };
   });
 }
@@ -281,5 +287,5 @@ async function retainedItems(
   revision: number,
 ): Promise<Map<string, Item> | undefined> {
   if (await isInHistory(cluster, range, revision)) return undefined;
-  return itemsOf(cluster.client, range, { ...cluster.call, revision, kept: true });
+  return readRangeItems(cluster.client, range, { ...cluster.call, revision, kept: true });
 }

@@ -2,18 +2,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
-import { variablesOfChild } from '../../environment.ts';
+import { childEnvironment } from '../../environment.ts';
 import { write } from '../../output/output.ts';
 import type { Launcher } from '../../programs/launcher.ts';
 import { keepNamesHint } from '../files/variable-names.ts';
 import { KeyDirectory } from './files/key-directory.ts';
-import { fillFiles, replaceFilled, type TemplateFile } from './files/output-files.ts';
+import { renderFiles, replaceFiles, type TemplateFile } from './files/output-files.ts';
 import { PendingReload } from './files/pending-reload.ts';
-import type { Entry } from './followed-keys.ts';
-import { Notes } from './notes.ts';
-import { givesVariables, type RunOptions } from './run-options.ts';
+import { type RunOptions, setsVariables } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
-import { type Variables, variablesOf } from './variables.ts';
+import { StatusReporter } from './status-reporter.ts';
+import { buildVariables, type Variables } from './variables.ts';
+import type { Entry } from './watched-keys.ts';
 
 /** Which outputs changed since the keys were last rendered. */
 export interface Changed {
@@ -38,16 +38,16 @@ export class Delivery {
   readonly #run: Run<RunOptions>;
   readonly #launcher: Launcher;
   readonly #templates: readonly TemplateFile[];
-  readonly #shadowedNotes: Notes;
-  readonly #renamedNotes: Notes;
+  readonly #shadowedNotes: StatusReporter;
+  readonly #renamedNotes: StatusReporter;
   #entries: readonly Entry[] = [];
 
   constructor(run: Run<RunOptions>, launcher: Launcher, templates: readonly TemplateFile[]) {
     this.#run = run;
     this.#launcher = launcher;
     this.#templates = templates;
-    this.#shadowedNotes = new Notes(run);
-    this.#renamedNotes = new Notes(run);
+    this.#shadowedNotes = new StatusReporter(run);
+    this.#renamedNotes = new StatusReporter(run);
     this.pendingReload = PendingReload.of(
       run.options,
       templates.find(({ target }) => target)?.target,
@@ -66,7 +66,7 @@ export class Delivery {
     const { dir, mode, validate } = this.#run.options;
     const { variables, files, changed } = await this.#prepare(entries);
     const printed = await Promise.all(
-      this.#templates.map(({ fill, target }) => (target ? '' : fill(entries))),
+      this.#templates.map(({ render, target }) => (target ? '' : render(entries))),
     );
     const replace = async (...folder: readonly string[]): Promise<void> => {
       if (!changed.files && !changed.variables) return;
@@ -75,8 +75,8 @@ export class Delivery {
         if (changed.files) this.pendingReload?.set();
       };
       const command = options.isValidated ? undefined : validate;
-      if (command === undefined) return commit().then(() => replaceFilled(files));
-      return replaceFilled(files, async (paths) => {
+      if (command === undefined) return commit().then(() => replaceFiles(files));
+      return replaceFiles(files, async (paths) => {
         await this.#validate(command, variables, [...paths, ...folder], options.signal);
         await commit();
       });
@@ -103,8 +103,8 @@ export class Delivery {
         hint: 'if this is expected, add --allow-empty',
       });
     }
-    const variables = givesVariables(options) ? this.#variablesOf(entries) : {};
-    const files = await fillFiles(this.#templates, entries, options.mode);
+    const variables = setsVariables(options) ? this.#resolveVariables(entries) : {};
+    const files = await renderFiles(this.#templates, entries, options.mode);
     const changed: Changed = {
       variables: !isDeepStrictEqual(variables, this.variables),
       files: files.some(({ isChanged }) => isChanged),
@@ -130,14 +130,14 @@ export class Delivery {
     });
   }
 
-  #variablesOf(entries: readonly Entry[]): Variables {
-    const found = variablesOf(entries, this.#run.options, variablesOfChild({}));
+  #resolveVariables(entries: readonly Entry[]): Variables {
+    const found = buildVariables(entries, this.#run.options, childEnvironment({}));
     const { variables, shadowed, renamed } = found;
     if (shadowed.length > 0)
-      this.#shadowedNotes.tell(
+      this.#shadowedNotes.report(
         `inherited environment variables take precedence over keys: ${shadowed.join(', ')}`,
       );
-    if (renamed !== undefined) this.#renamedNotes.tell(renamed, keepNamesHint);
+    if (renamed !== undefined) this.#renamedNotes.report(renamed, keepNamesHint);
     return variables;
   }
 }

@@ -3,7 +3,7 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { orFailure } from '../../errors.ts';
-import type { Keys, Section } from './followed-keys.ts';
+import type { Keys, Section } from './watched-keys.ts';
 
 const hint = 'if this is intended, restart mokv run or pass --allow-empty';
 

@@ -5,10 +5,10 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { pause } from './followed-keys.ts';
 import type { CheckFailure, HealthCheck } from './health-check.ts';
-import { Notes } from './notes.ts';
 import type { RunOptions } from './run-options.ts';
+import { StatusReporter } from './status-reporter.ts';
+import { pause } from './watched-keys.ts';
 import { checkWritePermission } from './write-permission.ts';
 
 const limits = {
@@ -22,12 +22,12 @@ const limits = {
 interface Lease {
   readonly id: number;
   /** Aborted when the lease is no longer being renewed. */
-  readonly keeping: AbortController;
+  readonly keepAlive: AbortController;
   hasKey: boolean;
 }
 
 /** The background loop that keeps the key registered. */
-interface Keeper {
+interface RegistrationLoop {
   readonly stopping: AbortController;
   readonly registered: Promise<void>;
   readonly stopped: Promise<void>;
@@ -38,9 +38,9 @@ export class Registration {
   readonly #run: Run<RunOptions>;
   readonly #client: KvClient;
   readonly #key: string;
-  readonly #notes: Notes;
+  readonly #notes: StatusReporter;
   #lease: Lease | undefined;
-  #keeper: Keeper | undefined;
+  #loop: RegistrationLoop | undefined;
   /** Resolves when the previous loop has removed the key. */
   #stopped: Promise<unknown> = Promise.resolve();
 
@@ -48,7 +48,7 @@ export class Registration {
     this.#run = run;
     this.#client = client;
     this.#key = key;
-    this.#notes = new Notes(run);
+    this.#notes = new StatusReporter(run);
   }
 
   /** Throws if the user can't write the key, or if registering would overwrite a permanent key. */
@@ -69,26 +69,26 @@ export class Registration {
    * Keeps the key registered while the health check passes. Resolves when the key is first written, or after `stop`.
    */
   start(check: HealthCheck): Promise<void> {
-    if (this.#keeper === undefined) {
+    if (this.#loop === undefined) {
       const stopping = new AbortController();
       const { promise: registered, resolve } = Promise.withResolvers<void>();
-      const kept = this.#stopped.then(() => this.#keep(check, stopping.signal, resolve));
-      this.#keeper = { stopping, registered, stopped: kept.then(resolve) };
+      const kept = this.#stopped.then(() => this.#runLoop(check, stopping.signal, resolve));
+      this.#loop = { stopping, registered, stopped: kept.then(resolve) };
     }
-    return this.#keeper.registered;
+    return this.#loop.registered;
   }
 
   /** Removes the key. Returns true if it was registered. */
   async stop(): Promise<boolean> {
     const wasRegistered = this.#lease !== undefined;
-    this.#keeper?.stopping.abort();
-    this.#stopped = this.#keeper?.stopped ?? this.#stopped;
-    this.#keeper = undefined;
+    this.#loop?.stopping.abort();
+    this.#stopped = this.#loop?.stopped ?? this.#stopped;
+    this.#loop = undefined;
     await this.#stopped;
     return wasRegistered;
   }
 
-  async #keep(check: HealthCheck, signal: AbortSignal, onRegistered: () => void): Promise<void> {
+  async #runLoop(check: HealthCheck, signal: AbortSignal, onRegistered: () => void): Promise<void> {
     const intervalMs = this.#run.options.ttl / limits.checksPerTtl;
     const onFailure = this.#notes.onFailure(
       `cannot register ${quoted(this.#key)}, retrying`,
@@ -103,30 +103,30 @@ export class Registration {
       const soonMs = Math.min(intervalMs, limits.unregisteredMsMax);
       await pause(this.#lease?.hasKey ? intervalMs : soonMs, signal);
     }
-    await this.#withdraw();
+    await this.#deregister();
   }
 
   async #noteFailure({ summary, message }: CheckFailure, failures: number): Promise<void> {
     const { checkFailures = 1 } = this.#run.options;
     const key = quoted(this.#key);
     if (this.#lease?.hasKey && failures < checkFailures) {
-      this.#notes.tell(
+      this.#notes.report(
         `${key} stays registered after failure ${failures} of ${checkFailures}: ${message}`,
       );
       return;
     }
-    this.#notes.tell(`${key} is not registered: ${message}`, undefined, summary);
-    await this.#withdraw();
+    this.#notes.report(`${key} is not registered: ${message}`, undefined, summary);
+    await this.#deregister();
   }
 
   async #register(signal: AbortSignal): Promise<void> {
     const { ttl, timeout, value = hostname() } = this.#run.options;
     const call = { timeoutMs: timeout, signal };
-    if (this.#lease === undefined || this.#lease.keeping.signal.aborted) {
+    if (this.#lease === undefined || this.#lease.keepAlive.signal.aborted) {
       const { id } = await this.#client.grantLease(Math.round(ttl), call);
-      const keeping = new AbortController();
-      this.#client.keepLeaseAlive(id, keeping.signal).catch(() => keeping.abort());
-      this.#lease = { id, keeping, hasKey: false };
+      const keepAlive = new AbortController();
+      this.#client.keepLeaseAlive(id, keepAlive.signal).catch(() => keepAlive.abort());
+      this.#lease = { id, keepAlive, hasKey: false };
     }
     const lease = this.#lease;
     const holder = lease.hasKey ? await this.#holder(lease, call) : 0;
@@ -136,9 +136,10 @@ export class Registration {
     }
     // Don't take the key from another instance: the two would keep overwriting it and triggering reloads in every
     // watcher.
-    if (holder === 0 || holder === lease.id) this.#notes.tell(`${quoted(this.#key)} is registered`);
+    if (holder === 0 || holder === lease.id)
+      this.#notes.report(`${quoted(this.#key)} is registered`);
     else
-      this.#notes.tell(
+      this.#notes.report(
         `another instance has registered ${quoted(this.#key)}`,
         'use a different key for each instance',
       );
@@ -153,11 +154,11 @@ export class Registration {
     return item instanceof MokvError ? own.id : (item?.leaseId ?? 0);
   }
 
-  async #withdraw(): Promise<void> {
+  async #deregister(): Promise<void> {
     const lease = this.#lease;
     if (lease === undefined) return;
     this.#lease = undefined;
-    lease.keeping.abort();
+    lease.keepAlive.abort();
     // If the revoke fails, the lease will still expire after its TTL.
     await orFailure(this.#client.revokeLease(lease.id, { timeoutMs: limits.revokeMs }));
   }

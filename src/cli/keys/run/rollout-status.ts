@@ -3,7 +3,7 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { revisionCondition } from '../../arguments/write-options.ts';
-import type { Keys } from './followed-keys.ts';
+import type { Keys } from './watched-keys.ts';
 
 /**
  * One instance's attempt to apply a change, stored as JSON in the key NAME/status for `--rolling NAME`. Different mokv
@@ -40,7 +40,10 @@ export function digestsOf({ sections = [] }: Keys): Record<string, string> {
  * Compares an instance's keys with those of a rollout attempt. Only prefixes common to both are compared, because an
  * instance may read additional prefixes of its own.
  */
-export function relationOf(attempt: Attempt, keys: Keys): 'same' | 'superseded' | 'unrelated' {
+export function compareWithAttempt(
+  attempt: Attempt,
+  keys: Keys,
+): 'same' | 'superseded' | 'unrelated' {
   const shared = (keys.sections ?? []).filter(({ prefix }) =>
     Object.hasOwn(attempt.digests, prefix),
   );

@@ -4,23 +4,23 @@ import { lock } from '../../../client/keys/lock.ts';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { wordToPaste } from '../../../shared/text/shell-word.ts';
+import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
 import type { Run } from '../../command-context.ts';
-import { hasCode, orFailure, reworded, unreachableCodes } from '../../errors.ts';
-import { type Keys, pause } from './followed-keys.ts';
+import { hasCode, orFailure, unreachableCodes, wrapError } from '../../errors.ts';
 import {
   type Attempt,
+  compareWithAttempt,
   digestsOf,
   RolloutStatus,
-  relationOf,
   type StoredAttempt,
 } from './rollout-status.ts';
 import { type RunOptions, rolloutKeys } from './run-options.ts';
 import { Trial, type TrialParts } from './trial.ts';
+import { type Keys, pause } from './watched-keys.ts';
 import { checkWritePermission } from './write-permission.ts';
 
 const limits = {
-  recordAgainMs: 1000,
+  recordRetryMs: 1000,
   /** Timeout for recording a result, so an unreachable cluster doesn't block shutdown. */
   lastRecordMs: 2000,
 } as const;
@@ -35,7 +35,7 @@ export class Rollout {
   readonly status: RolloutStatus;
   readonly #run: Run<RunOptions>;
   readonly #parts: Parts;
-  readonly #turn: string;
+  readonly #lockName: string;
   readonly #instance: string;
   /**
    * This instance's last failed attempt. It is kept in memory so that the failed values aren't retried if an instance
@@ -48,19 +48,21 @@ export class Rollout {
     this.#run = run;
     this.#parts = parts;
     this.status = new RolloutStatus(parts.client, status);
-    this.#turn = turn;
+    this.#lockName = turn;
     this.#instance = run.options.register ?? `${hostname()} (pid ${process.pid})`;
   }
 
   checkPermission(): Promise<void> {
-    const keys = [this.status.key, `${this.#turn}/0`];
+    const keys = [this.status.key, `${this.#lockName}/0`];
     return checkWritePermission(this.#run, this.#parts.client, keys).catch(this.#explainDenial);
   }
 
   /** Returns the failed or in-progress attempt for these keys, if any. Used at startup. */
   async unprovenAttempt(keys: Keys, signal: AbortSignal): Promise<Attempt | undefined> {
     const last = await this.status.read(this.#call(signal)).catch(this.#explainDenial);
-    return last && last.state !== 'ok' && relationOf(last, keys) === 'same' ? last : undefined;
+    return last && last.state !== 'ok' && compareWithAttempt(last, keys) === 'same'
+      ? last
+      : undefined;
   }
 
   /**
@@ -72,13 +74,16 @@ export class Rollout {
     const seen = await read();
     const step = await this.#nextStep(seen, await this.status.read(this.#call(signal)));
     if (step === 'none') return seen;
-    if (step === 'try') notes.tell(`revision ${seen.revision}: waiting for the rollout lock`);
-    await using _turn = await lock(client, this.#turn, { ttlMs: this.#run.options.ttl, signal });
+    if (step === 'try') notes.report(`revision ${seen.revision}: waiting for the rollout lock`);
+    await using _lock = await lock(client, this.#lockName, {
+      ttlMs: this.#run.options.ttl,
+      signal,
+    });
     const keys = await read();
-    const last = await this.#readInTurn(signal);
-    const stepInTurn = await this.#nextStep(keys, last);
-    if (stepInTurn === 'try') await this.#attempt({ good, keys, last }, signal);
-    if (stepInTurn === 'resume' && last) {
+    const last = await this.#readUnderLock(signal);
+    const stepUnderLock = await this.#nextStep(keys, last);
+    if (stepUnderLock === 'try') await this.#attempt({ good, keys, last }, signal);
+    if (stepUnderLock === 'resume' && last) {
       const reason = `the failed change was undone by revision ${keys.revision}`;
       await this.status.replace(last, { ...last, state: 'ok', reason }, this.#call(signal));
     }
@@ -90,10 +95,11 @@ export class Rollout {
       state === 'halted'
         ? `rollout of revision ${revision} halted at ${instance}: ${reason}`
         : `${instance} has not finished applying revision ${revision}`;
-    const retry = `mokv delete ${wordToPaste(this.status.key, 'KEY')}`;
+    const retry = `mokv delete ${quoteOrPlaceholder(this.status.key, 'KEY')}`;
     const revert = changed
       .map(
-        (prefix) => `mokv revert --prefix ${wordToPaste(prefix, 'PREFIX')} --to ${good_revision}`,
+        (prefix) =>
+          `mokv revert --prefix ${quoteOrPlaceholder(prefix, 'PREFIX')} --to ${good_revision}`,
       )
       .join(' && ');
     const hint = `fix the keys, undo the change (${revert}), or retry it (${retry})`;
@@ -106,9 +112,11 @@ export class Rollout {
   async #nextStep(keys: Keys, last: StoredAttempt | undefined): Promise<'none' | 'try' | 'resume'> {
     const own = this.#ownFailure;
     const isOwnCurrent =
-      own && own.createRevision === last?.createRevision && relationOf(own, keys) === 'same';
+      own &&
+      own.createRevision === last?.createRevision &&
+      compareWithAttempt(own, keys) === 'same';
     if (!isOwnCurrent) this.#ownFailure = undefined;
-    const relation = last && last.state !== 'ok' ? relationOf(last, keys) : 'unrelated';
+    const relation = last && last.state !== 'ok' ? compareWithAttempt(last, keys) : 'unrelated';
     if (!(await this.#parts.delivery.wouldChange(keys.entries))) {
       return relation === 'superseded' ? 'resume' : 'none';
     }
@@ -122,7 +130,7 @@ export class Rollout {
    * means its instance died. Status writes are conditional, so attempts stay exclusive even if the lock expires
    * unnoticed.
    */
-  async #readInTurn(signal: AbortSignal): Promise<StoredAttempt | undefined> {
+  async #readUnderLock(signal: AbortSignal): Promise<StoredAttempt | undefined> {
     const call = this.#call(signal);
     const last = await this.status.read(call);
     if (last?.state !== 'trying') return last;
@@ -135,7 +143,7 @@ export class Rollout {
     signal: AbortSignal,
   ): Promise<void> {
     const trial = new Trial(this.#run, this.#parts, signal);
-    const attempt = this.#attemptOf(good, keys);
+    const attempt = this.#createAttempt(good, keys);
     let recording: Promise<StoredAttempt> | undefined;
     try {
       await trial.apply(keys, async () => {
@@ -173,7 +181,7 @@ export class Rollout {
     return this.haltedError(failure);
   }
 
-  #attemptOf(good: Keys, keys: Keys): Attempt {
+  #createAttempt(good: Keys, keys: Keys): Attempt {
     const [before, digests] = [digestsOf(good), digestsOf(keys)];
     const prefixes = Object.keys(digests);
     const changed = prefixes.filter((prefix) => before[prefix] !== digests[prefix]);
@@ -199,9 +207,9 @@ export class Rollout {
       const recording = this.#overwriteOwn(result, { timeoutMs: limits.lastRecordMs });
       const failure = await orFailure(recording);
       if (!(failure instanceof MokvError) || isLast) return;
-      this.#parts.notes.failed('cannot record the result of the attempt', failure);
+      this.#parts.notes.reportError('cannot record the result of the attempt', failure);
       if (!retried.includes(failure.code)) return;
-      await pause(limits.recordAgainMs, signal);
+      await pause(limits.recordRetryMs, signal);
     }
   }
 
@@ -214,9 +222,9 @@ export class Rollout {
   /** Replaces the server's hint, which suggests a grant for a single key, with a grant for the whole rollout prefix. */
   readonly #explainDenial = (error: unknown): never => {
     if (!hasCode(error, 'PERMISSION_DENIED')) throw error;
-    const folder = wordToPaste(`${dirname(this.#turn)}/`, 'NAME/');
+    const folder = quoteOrPlaceholder(`${dirname(this.#lockName)}/`, 'NAME/');
     const hint = `for --rolling, an admin must run: mokv user grant USER --read ${folder} --write ${folder}`;
-    throw reworded(error, { hint });
+    throw wrapError(error, { hint });
   };
 
   #call(signal: AbortSignal): CallOptions {

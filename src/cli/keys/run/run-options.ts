@@ -121,7 +121,7 @@ function parseSignal(text: string): NodeJS.Signals {
   throw new InvalidArgumentError('Expected a signal name, such as HUP or USR1.');
 }
 
-export function givesVariables({ env, dir, template }: RunOptions): boolean {
+export function setsVariables({ env, dir, template }: RunOptions): boolean {
   return env ?? (dir === undefined && template === undefined);
 }
 
@@ -130,22 +130,22 @@ export function checkOptions(options: RunOptions, words: readonly string[]): voi
   const { prefix, register, rolling, value = '', ttl } = options;
   // Empty values usually come from an unset variable in a script.
   const empty = Object.entries(options).find(([name, given]) => given === '' && name !== 'value');
-  if (empty) throw usage(`--${empty[0]} is empty`);
-  if (words[0] === '') throw usage('the program name is empty');
+  if (empty) throw usageError(`--${empty[0]} is empty`);
+  if (words[0] === '') throw usageError('the program name is empty');
   if (prefix === undefined && register === undefined)
-    throw usage('--prefix or --register is required');
-  checkNeeds(options, words.length > 0);
+    throw usageError('--prefix or --register is required');
+  checkFlagDependencies(options, words.length > 0);
   for (const one of prefix ?? []) {
     if (/[^\p{L}\p{N}*]$/u.test(checkText('the prefix', one))) continue;
-    throw usage(`the prefix ${quoted(one)} does not end with a separator, such as /`);
+    throw usageError(`the prefix ${quoted(one)} does not end with a separator, such as /`);
   }
-  if ((register ?? rolling) && ttl < 1000) throw usage('--ttl must be at least 1s');
+  if ((register ?? rolling) && ttl < 1000) throw usageError('--ttl must be at least 1s');
   if (rolling !== undefined) checkRolling(rolling, options);
   if (register === undefined) return;
   checkKey(register);
   checkText('the value', value);
-  if (words.length > 0 && restartsFor(register, options)) {
-    throw usage(
+  if (words.length > 0 && triggersRestart(register, options)) {
+    throw usageError(
       `${quoted(register)} is under --prefix, which would cause a restart loop`,
       'register a key outside the prefix, or use files with --signal or --reload',
     );
@@ -163,20 +163,26 @@ function checkRolling(name: string, { prefix = [], register }: RunOptions): void
   const { status, turn } = rolloutKeys(name);
   const hint = 'use a separate name for --rolling, such as rollout/api';
   if (prefix.some((one) => status.startsWith(one) || `${turn}/`.startsWith(one))) {
-    throw usage(`${quoted(name)} is under --prefix, so each rollout would trigger another`, hint);
+    throw usageError(
+      `${quoted(name)} is under --prefix, so each rollout would trigger another`,
+      hint,
+    );
   }
   if (register !== undefined && dirname(register) === dirname(status)) {
-    throw usage(`the keys under ${quoted(name)} would be mistaken for registered instances`, hint);
+    throw usageError(
+      `the keys under ${quoted(name)} would be mistaken for registered instances`,
+      hint,
+    );
   }
 }
 
-function restartsFor(key: string, options: RunOptions): boolean {
+function triggersRestart(key: string, options: RunOptions): boolean {
   const { prefix = [], once, signal, reload } = options;
   if (once || !prefix.some((one) => key.startsWith(one))) return false;
-  return givesVariables(options) || !(signal || reload);
+  return setsVariables(options) || !(signal || reload);
 }
 
-function checkNeeds(options: RunOptions, hasProgram: boolean): void {
+function checkFlagDependencies(options: RunOptions, hasProgram: boolean): void {
   const { prefix, dir, template, register, once, rolling, check, reload } = options;
   const needs: readonly [(keyof RunOptions)[], what: string, isThere: unknown][] = [
     [['dir', 'template', 'env', 'cache', 'validate', 'once', 'rolling'], '--prefix', prefix],
@@ -188,23 +194,23 @@ function checkNeeds(options: RunOptions, hasProgram: boolean): void {
     [
       ['keepNames', 'allowVar', 'skipVar'],
       '--prefix, plus --env when writing files',
-      prefix && givesVariables(options),
+      prefix && setsVariables(options),
     ],
     [['signal', 'reload', 'mode'], '--dir or --template', dir ?? template],
     [['signal', 'env', 'withholdCredentials'], 'a program after --', hasProgram],
     [['prefix'], 'a program after --, --dir or --template', hasProgram || (dir ?? template)],
     [['register'], 'a program after -- when used with --once', hasProgram || !once],
   ];
-  for (const [names, what, isThere] of needs) {
+  for (const [names, what, isSatisfied] of needs) {
     const given = names.find((name) => options[name] !== undefined);
-    if (given && !isThere) throw usage(`${flagOf(given)} requires ${what}`);
+    if (given && !isSatisfied) throw usageError(`${toFlagName(given)} requires ${what}`);
   }
 }
 
-function flagOf(option: string): string {
+function toFlagName(option: string): string {
   return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-function usage(message: string, hint = "run 'mokv run --help' for examples"): MokvError {
+function usageError(message: string, hint = "run 'mokv run --help' for examples"): MokvError {
   return new MokvError('USAGE', message, { hint });
 }

@@ -1,9 +1,9 @@
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { noteTakenFlags } from '../../arguments/program-words.ts';
+import { warnAboutConsumedFlags } from '../../arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
-import { messageLines } from '../../output/output.ts';
+import { formatStderrMessage } from '../../output/output.ts';
 import { Launcher } from '../../programs/launcher.ts';
 import { Delivery } from './delivery.ts';
 import { CacheFile } from './files/cache-file.ts';
@@ -40,9 +40,9 @@ Anyone with write access to the prefix controls the program.`,
 async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void> {
   const { options } = run;
   checkOptions(options, words);
-  await noteTakenFlags(run, words);
+  await warnAboutConsumedFlags(run, words);
   const templates = await readTemplates(options, (message, hint) => {
-    run.stderr.write(messageLines(message, hint));
+    run.stderr.write(formatStderrMessage(message, hint));
   });
   const cache = options.cache ? await CacheFile.open(run, options.cache) : undefined;
   await using launcher = await Launcher.open(run);

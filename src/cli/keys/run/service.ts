@@ -7,11 +7,11 @@ import { exitCodeOfSignal } from '../../exit-codes.ts';
 import type { Launcher } from '../../programs/launcher.ts';
 import type { Program } from '../../programs/program.ts';
 import type { Changed, Delivery } from './delivery.ts';
-import { pause } from './followed-keys.ts';
 import { type HealthCheck, runCheck } from './health-check.ts';
 import type { Registration } from './registration.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
+import { pause } from './watched-keys.ts';
 
 const limits = {
   /** Minimum uptime before sending --signal, which would kill a program that hasn't installed its handler yet. */
@@ -73,7 +73,7 @@ export class Service {
 
   /** Registers the service. Resolves when the --register key is written, or when `deregister` is called. */
   async register(): Promise<void> {
-    if (!this.#isEnding) await this.#parts.registration?.start(this.#check);
+    if (!this.#isStopping) await this.#parts.registration?.start(this.#check);
   }
 
   /** Returns true if the service was registered. */
@@ -156,7 +156,7 @@ export class Service {
     }
   }
 
-  get #isEnding(): boolean {
+  get #isStopping(): boolean {
     return this.#hasExited || this.#run.signal.aborted;
   }
 
@@ -171,10 +171,10 @@ export class Service {
   async #restart(): Promise<void> {
     // Deregister first, so no traffic is routed to a program that is shutting down.
     await this.deregister();
-    if (this.#isEnding) return;
+    if (this.#isStopping) return;
     await this.#program?.stop();
     await this.#program?.exited;
-    if (this.#isEnding) return;
+    if (this.#isStopping) return;
     this.#restarting = undefined;
     this.#launch();
     if (!this.#isOnTrial) void this.register();

@@ -31,13 +31,14 @@ export async function runShellCommand(
     end: signal,
     graceMs: limits.graceMs,
   });
-  let isLate = false;
+  let hasTimedOut = false;
   const timer = setTimeout(() => {
-    isLate = true;
+    hasTimedOut = true;
     void hook.stop();
   }, timeoutMs);
   const code = await hook.exited.finally(() => clearTimeout(timer));
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
-  if (isLate) throw new MokvError('UNHEALTHY', `${flag} timed out after ${formatTtl(timeoutMs)}`);
+  if (hasTimedOut)
+    throw new MokvError('UNHEALTHY', `${flag} timed out after ${formatTtl(timeoutMs)}`);
   if (code !== 0) throw new MokvError('UNHEALTHY', `${flag} failed with exit code ${code}`);
 }

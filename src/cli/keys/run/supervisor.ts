@@ -7,13 +7,13 @@ import { orFailure, unreachableCodes } from '../../errors.ts';
 import { exitCodeOfSignal } from '../../exit-codes.ts';
 import type { Changed, Delivery } from './delivery.ts';
 import type { CacheFile } from './files/cache-file.ts';
-import { FollowedKeys, type Keys, pause } from './followed-keys.ts';
 import { checkNoSectionIsLost, isEmpty } from './lost-sections.ts';
-import { Notes } from './notes.ts';
 import { Registration } from './registration.ts';
 import { Rollout } from './rollout.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
 import { Service, type ServiceParts } from './service.ts';
+import { StatusReporter } from './status-reporter.ts';
+import { type Keys, pause, WatchedKeys } from './watched-keys.ts';
 
 /**
  * Failures are retried even without a new change, since the cause may be transient: a full disk or a daemon still
@@ -31,35 +31,35 @@ export class Supervisor {
   readonly #client: KvClient;
   readonly #delivery: Delivery;
   readonly #cache: CacheFile | undefined;
-  readonly #keys: FollowedKeys;
+  readonly #keys: WatchedKeys;
   readonly #registration: Registration | undefined;
   readonly #service: Service;
   readonly #rollout: Rollout | undefined;
-  readonly #notes: Notes;
+  readonly #notes: StatusReporter;
   /** The keys that the service is currently using. */
   #accepted: Keys = { revision: 0, entries: [] };
   /**
    * Whether the initial keys may be written to the --cache file. With --rolling, the service must first have been
    * healthy with them.
    */
-  #isProven: boolean;
+  #isVerified: boolean;
   #isHeldBack = false;
 
   constructor(run: Run<RunOptions>, client: KvClient, { words, launcher, delivery, cache }: Parts) {
     const { register, rolling: name } = run.options;
     const registration = register ? new Registration(run, client, register) : undefined;
     const service = new Service(run, { words, launcher, delivery, registration });
-    const notes = new Notes(run);
+    const notes = new StatusReporter(run);
     this.#run = run;
     this.#client = client;
     this.#delivery = delivery;
     this.#cache = cache;
-    this.#keys = new FollowedKeys(run, client);
+    this.#keys = new WatchedKeys(run, client);
     this.#registration = registration;
     this.#service = service;
     this.#rollout = name ? new Rollout(run, { name, client, delivery, service, notes }) : undefined;
     this.#notes = notes;
-    this.#isProven = name === undefined;
+    this.#isVerified = name === undefined;
   }
 
   /** Resolves with the exit code. */
@@ -75,7 +75,11 @@ export class Supervisor {
     const active = AbortSignal.any([signal, exited.signal]);
     const exit = this.#service.run().finally(() => exited.abort());
     const isFollowing = options.prefix !== undefined && !options.once;
-    await Promise.allSettled([exit, isFollowing && this.#follow(active), this.#prove(active)]);
+    await Promise.allSettled([
+      exit,
+      isFollowing && this.#follow(active),
+      this.#verifyInitialKeys(active),
+    ]);
     return exit;
   }
 
@@ -91,12 +95,12 @@ export class Supervisor {
     const changed = await this.#delivery.deliver(keys.entries, { signal });
     this.#accepted = keys;
     for (const { prefix } of options.allowEmpty ? [] : (keys.sections?.filter(isEmpty) ?? [])) {
-      this.#notes.tell(`no keys found under ${quoted(prefix)}; starting anyway`);
+      this.#notes.report(`no keys found under ${quoted(prefix)}; starting anyway`);
     }
-    if (keys === read && this.#isProven) await this.#cache?.save(keys);
+    if (keys === read && this.#isVerified) await this.#cache?.save(keys);
     if (this.#service.hasProgram) return;
     this.#service.isReloadDue = changed.files || (this.#delivery.pendingReload?.isSet ?? false);
-    if (!options.once) this.#notes.tell(`revision ${keys.revision}: files written`);
+    if (!options.once) this.#notes.report(`revision ${keys.revision}: files written`);
   }
 
   /**
@@ -115,32 +119,32 @@ export class Supervisor {
     const past = { prefixes: attempt.changed, revision: attempt.good_revision };
     const earlier = await orFailure(this.#keys.read(signal, past), ['COMPACTED']);
     if (earlier instanceof MokvError) throw halted;
-    this.#notes.tell(`using keys from revision ${past.revision}: ${halted.message}`);
+    this.#notes.report(`using keys from revision ${past.revision}: ${halted.message}`);
     return earlier;
   }
 
   async #fromCache(failure: MokvError): Promise<Keys> {
     if (this.#cache === undefined) throw failure;
     const keys = await this.#cache.load(failure);
-    this.#notes.tell(`using cached keys from revision ${keys.revision}: ${failure.message}`);
+    this.#notes.report(`using cached keys from revision ${keys.revision}: ${failure.message}`);
     return keys;
   }
 
-  async #prove(signal: AbortSignal): Promise<void> {
-    if (this.#isProven) return;
+  async #verifyInitialKeys(signal: AbortSignal): Promise<void> {
+    if (this.#isVerified) return;
     const { changeCount } = this.#delivery;
     await this.#service.whileRunning(signal, async (running) => {
       await pause(rolloutTimes(this.#run.options).minUptime, running);
       const failure = await orFailure(this.#service.untilCheckPasses(running));
       if (running.aborted || this.#delivery.changeCount > changeCount) return;
       if (failure) {
-        this.#notes.tell(
+        this.#notes.report(
           failure.message,
           'until --check passes, every change will halt the rollout',
         );
         return;
       }
-      this.#isProven = true;
+      this.#isVerified = true;
       await this.#saveCache(signal);
     });
   }
@@ -171,9 +175,9 @@ export class Supervisor {
       this.#applyNow(signal));
     this.#isHeldBack = false;
     this.#accepted = keys;
-    if (this.#delivery.changeCount > changeCount) this.#isProven = true;
-    else if (wasHeldBack) this.#notes.tell(`revision ${keys.revision}: up to date again`);
-    if (this.#isProven) await this.#saveCache(signal);
+    if (this.#delivery.changeCount > changeCount) this.#isVerified = true;
+    else if (wasHeldBack) this.#notes.report(`revision ${keys.revision}: up to date again`);
+    if (this.#isVerified) await this.#saveCache(signal);
   }
 
   async #read(signal: AbortSignal): Promise<Keys> {
@@ -188,12 +192,12 @@ export class Supervisor {
     const keys = await this.#read(signal);
     const changed = await this.#delivery.deliver(keys.entries, { signal });
     if (changed.files || changed.variables)
-      this.#notes.tell(`revision ${keys.revision}: ${this.#announce(changed)}`);
+      this.#notes.report(`revision ${keys.revision}: ${this.#notifyService(changed)}`);
     return keys;
   }
 
   /** Triggers a restart or reload, and returns a description of the action. */
-  #announce(changed: Changed): string {
+  #notifyService(changed: Changed): string {
     const { signal, reload } = this.#run.options;
     const isRestart = this.#service.needsRestart(changed);
     this.#service.isReloadDue = !isRestart;

@@ -2,17 +2,17 @@ import { within } from '../../../shared/async/within.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import type { Changed, Delivery } from './delivery.ts';
-import { type Keys, pause } from './followed-keys.ts';
-import type { Notes } from './notes.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
 import type { Service } from './service.ts';
+import type { StatusReporter } from './status-reporter.ts';
+import { type Keys, pause } from './watched-keys.ts';
 
 const limits = { registeredMs: 1000 } as const;
 
 export interface TrialParts {
   readonly delivery: Delivery;
   readonly service: Service;
-  readonly notes: Notes;
+  readonly notes: StatusReporter;
 }
 
 /** One instance's step in a rollout: deregister, try the new keys, and register again, rolling back on failure. */
@@ -42,7 +42,7 @@ export class Trial {
       beforeChange: async () => {
         await begin();
         service.beginTrial();
-        notes.tell(`revision ${keys.revision}: applying`);
+        notes.report(`revision ${keys.revision}: applying`);
         if (await service.deregister()) await pause(rolloutTimes(this.#options).drain, signal);
         signal.throwIfAborted();
       },
@@ -50,7 +50,7 @@ export class Trial {
     this.hasDelivered = true;
     await this.#load(changed);
     service.endTrial();
-    notes.tell(`revision ${keys.revision}: healthy`);
+    notes.report(`revision ${keys.revision}: healthy`);
   }
 
   /** Never rejects. If the program fails with the old keys too, mokv exits with its code. */
@@ -58,17 +58,18 @@ export class Trial {
     const { delivery, service, notes } = this.#parts;
     const signal = this.#signal;
     try {
-      if (!signal.aborted) notes.tell(`${why}; rolling back to revision ${good.revision}`);
+      if (!signal.aborted) notes.report(`${why}; rolling back to revision ${good.revision}`);
       await service.deregister();
       // Restore the files even during shutdown, so a daemon doesn't load the bad ones later.
       const changed = await delivery.deliver(good.entries, { signal, isValidated: true });
       const failure = signal.aborted ? undefined : await orFailure(this.#load(changed));
       if (failure && !signal.aborted) {
         const hint = 'the change may not be the cause; test the program and its hooks manually';
-        notes.tell(`revision ${good.revision} also failed: ${failure.message}`, hint);
+        notes.report(`revision ${good.revision} also failed: ${failure.message}`, hint);
       }
     } catch (error) {
-      if (!signal.aborted) notes.failed(`cannot roll back to revision ${good.revision}`, error);
+      if (!signal.aborted)
+        notes.reportError(`cannot roll back to revision ${good.revision}`, error);
     }
     service.endTrial();
   }

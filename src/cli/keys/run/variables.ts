@@ -1,15 +1,15 @@
 import { isUtf8 } from 'node:buffer';
 import { MokvError } from '../../../shared/errors.ts';
 import { compilePattern } from '../../../shared/keys/key-pattern.ts';
-import { reworded } from '../../errors.ts';
+import { wrapError } from '../../errors.ts';
 import {
   byVariableName,
   describeRenamed,
   variableName,
   verbatimName,
 } from '../files/variable-names.ts';
-import { type Entry, refusedKey } from './followed-keys.ts';
 import type { RunOptions } from './run-options.ts';
+import { type Entry, invalidKeyError } from './watched-keys.ts';
 
 /**
  * Environment size limits. Above them, the OS might fail to start the new process after the old one has already been
@@ -24,7 +24,7 @@ const limits = {
 } as const;
 
 /** Variables that control which code a loader, shell or runtime runs, or which certificates it trusts. */
-const takingOver = new RegExp(
+const protectedNames = new RegExp(
   `^(${[
     'LD_.*|DYLD_.*|GCONV_PATH|GLIBC_TUNABLES|LOCPATH|NLSPATH|HOSTALIASES|RES_OPTIONS',
     'PATH|HOME|XDG_CONFIG_(HOME|DIRS)|SHELL|IFS|ENV|CDPATH|FPATH|ZDOTDIR|PS[0-4]|PROMPT_COMMAND',
@@ -43,7 +43,7 @@ const filesHint = 'write the keys to files with --dir, or exclude keys with --sk
 
 export type Variables = Readonly<Record<string, string>>;
 
-interface Found {
+interface ResolvedVariables {
   readonly variables: Variables;
   /** Names skipped because they are already set in the inherited environment. */
   readonly shadowed: readonly string[];
@@ -53,17 +53,17 @@ interface Found {
 
 type Naming = Pick<RunOptions, 'prefix' | 'keepNames' | 'allowVar' | 'skipVar'>;
 
-export function variablesOf(
+export function buildVariables(
   entries: readonly Entry[],
   naming: Naming,
   inherited: NodeJS.ProcessEnv,
-): Found {
+): ResolvedVariables {
   const named = byName(entries, naming);
   const renamed = naming.keepNames ? undefined : describeRenamed(named);
   const shadowed = [...named.keys()].filter((name) => Object.hasOwn(inherited, name));
   for (const name of shadowed) named.delete(name);
-  checkProtectedNames(named, matcherOf(naming.allowVar));
-  return { variables: valuesOf(named), shadowed, renamed };
+  checkProtectedNames(named, createMatcher(naming.allowVar));
+  return { variables: decodeValues(named), shadowed, renamed };
 }
 
 function byName(
@@ -71,7 +71,7 @@ function byName(
   { prefix: prefixes = [], keepNames, skipVar }: Naming,
 ): Map<string, Entry> {
   const nameOf = keepNames ? verbatimName : variableName;
-  const isSkipped = matcherOf(skipVar);
+  const isSkipped = createMatcher(skipVar);
   const wanted = entries.filter((entry) => !isSkipped(nameOf(entry.name) ?? entry.name, entry));
   try {
     return new Map(
@@ -82,14 +82,14 @@ function byName(
     );
   } catch (error) {
     if (!(error instanceof MokvError)) throw error;
-    throw reworded(error, { hint: `${error.hint}; use --skip-var KEY to exclude a key` });
+    throw wrapError(error, { hint: `${error.hint}; use --skip-var KEY to exclude a key` });
   }
 }
 
 type Matcher = (variable: string, entry: Entry) => boolean;
 
 /** A pattern can match the variable name, or the key with or without its prefix. */
-function matcherOf(patterns: readonly string[] = []): Matcher {
+function createMatcher(patterns: readonly string[] = []): Matcher {
   const tests = patterns.flatMap((pattern) => [
     compilePattern(pattern),
     (text: string): boolean => text === pattern,
@@ -99,34 +99,38 @@ function matcherOf(patterns: readonly string[] = []): Matcher {
 
 /** Rejects protected names. The hint lists them all, so the operator can fix them in one go. */
 function checkProtectedNames(named: ReadonlyMap<string, Entry>, isAllowed: Matcher): void {
-  const refused = [...named].filter(
+  const rejected = [...named].filter(
     ([name, entry]) => isProtected(name) && !isAllowed(name, entry),
   );
-  const [name, entry] = refused[0] ?? [];
+  const [name, entry] = rejected[0] ?? [];
   if (entry === undefined) return;
-  const flags = (flag: string): string => refused.map(([one]) => `${flag} ${one}`).join(' ');
+  const flags = (flag: string): string => rejected.map(([one]) => `${flag} ${one}`).join(' ');
   const hint = `add ${flags('--allow-var')} if you trust everyone who can write to the prefix, or use ${flags('--skip-var')}`;
-  throw refusedKey(entry.key, `would set ${name}, which can be used to hijack a process`, hint);
+  throw invalidKeyError(
+    entry.key,
+    `would set ${name}, which can be used to hijack a process`,
+    hint,
+  );
 }
 
 /** npm's config variables are case-insensitive. */
 function isProtected(name: string): boolean {
-  return takingOver.test(name) || /^npm_config_/i.test(name);
+  return protectedNames.test(name) || /^npm_config_/i.test(name);
 }
 
-function valuesOf(named: ReadonlyMap<string, Entry>): Variables {
+function decodeValues(named: ReadonlyMap<string, Entry>): Variables {
   const variables: Record<string, string> = {};
   let totalBytes = 0;
   for (const [name, { key, value }] of named) {
     if (!isUtf8(value) || value.includes(0))
-      throw refusedKey(
+      throw invalidKeyError(
         key,
         'has a binary value that cannot be stored in an environment variable',
         filesHint,
       );
     const sizeBytes = `${name}=\0`.length + value.length;
     if (sizeBytes > limits.variableBytesMax)
-      throw refusedKey(key, 'has a value that is too long for a variable', filesHint);
+      throw invalidKeyError(key, 'has a value that is too long for a variable', filesHint);
     totalBytes += sizeBytes + limits.pointerBytes;
     variables[name] = value.toString();
   }

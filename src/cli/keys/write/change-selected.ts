@@ -7,17 +7,17 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { type ConfirmOptions, confirm } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
-import { reworded } from '../../errors.ts';
+import { wrapError } from '../../errors.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
-import { type Selection, samplesText, selectionText } from '../key-selection.ts';
+import { describeSelection, formatKeySamples, type Selection } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 
 interface Change {
   readonly selection: Selection;
   /** Builds the confirmation prompt from a description such as `2 keys under "a/" ("a/1", "a/2")`. */
-  readonly questionOf: (keys: string) => string;
-  readonly operationOf: (key: string) => Operation;
+  readonly buildPrompt: (keys: string) => string;
+  readonly buildOperation: (key: string) => Operation;
   /** Past participle for messages, e.g. "deleted". */
   readonly done: string;
 }
@@ -28,7 +28,7 @@ interface Change {
  */
 export async function changeSelected(
   run: Run<ConfirmOptions>,
-  { selection, questionOf, operationOf, done }: Change,
+  { selection, buildPrompt, buildOperation, done }: Change,
 ): Promise<{ readonly changed: number; readonly revision: number }> {
   const restriction = warnIfRestricted(run, selection.range, `any others will not be ${done}`);
   const { keys, ...listed } = await withTransferClient(run, (client, call) =>
@@ -37,14 +37,14 @@ export async function changeSelected(
   const total = keys.length;
   const result = { changed: 0, revision: listed.revision };
   if (total === 0) return result;
-  const which = `${count(total, 'key')} ${selectionText(selection)} (${samplesText(keys, total)})`;
-  await confirm(run, questionOf(which));
+  const which = `${count(total, 'key')} ${describeSelection(selection)} (${formatKeySamples(keys, total)})`;
+  await confirm(run, buildPrompt(which));
   const progress = createProgress(run, { label: done, unit: 'keys', total });
   try {
     await withTransferClient(run, async (client, call) => {
       const write = total > limits.shortTxnListMax ? await inChangeset(client, call) : call;
       for (let start = 0; start < total; start += limits.shortTxnListMax) {
-        const success = keys.slice(start, start + limits.shortTxnListMax).map(operationOf);
+        const success = keys.slice(start, start + limits.shortTxnListMax).map(buildOperation);
         const { revision, results } = await client.txn({ success }, write);
         result.changed += results.filter(isChange).length;
         result.revision = revision;
@@ -74,7 +74,9 @@ function isChange(result: OperationResult): boolean {
 }
 
 /** Appends partial progress to an error, e.g. "(2 of 4 keys were deleted before the error)". */
-export function withDoneCount(error: unknown, done: number, ofAll: string): unknown {
+export function withDoneCount(error: unknown, done: number, totalText: string): unknown {
   if (done === 0 || !(error instanceof MokvError)) return error;
-  return reworded(error, { message: `${error.message} (${done} of ${ofAll} before the error)` });
+  return wrapError(error, {
+    message: `${error.message} (${done} of ${totalText} before the error)`,
+  });
 }

@@ -3,13 +3,13 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
-import { doneText } from '../../arguments/write-options.ts';
+import { formatWriteResult } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { hasCode, reworded } from '../../errors.ts';
+import { hasCode, wrapError } from '../../errors.ts';
 import { printNote, printResult } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { outcomeSchema } from '../files/plan-output.ts';
-import { refuseTreeFlags } from '../files/two-trees.ts';
+import { rejectTreeFlags } from '../files/two-trees.ts';
 import { folderHint } from '../folder-hint.ts';
 import { keyToPaste } from '../key-to-paste.ts';
 import { type Move, moveKey } from './move-key.ts';
@@ -59,31 +59,31 @@ function movedSchema({ z, keySchema, revisionSchema }: SchemaParts) {
   });
 }
 
-async function move(run: Run<MoveOptions>, what: Omit<Move, 'overwrite'>): Promise<void> {
+async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Promise<void> {
   const { recursive, prune, replaceLists, dryRun, overwrite = false, ifRev, keepTtl } = run.options;
   if (recursive) {
     if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev cannot be used with -r');
-    return (what.keepsSource ? copyTree : renameTree)(run, what.from, what.to);
+    return (request.keepsSource ? copyTree : renameTree)(run, request.from, request.to);
   }
-  refuseTreeFlags(run.options, {
+  rejectTreeFlags(run.options, {
     '--prune': prune,
     '--replace-lists': replaceLists,
     '--dry-run': dryRun,
   });
-  const from = checkKey(what.from);
-  const to = checkKey(what.to);
-  const command = what.keepsSource ? 'copy' : 'rename';
+  const from = checkKey(request.from);
+  const to = checkKey(request.to);
+  const command = request.keepsSource ? 'copy' : 'rename';
   const { revision, created, droppedTtl } = await withClient(run, (client, call) =>
-    moveKey(client, { ...what, overwrite, revision: ifRev, keepsTtl: keepTtl }, call).catch(
+    moveKey(client, { ...request, overwrite, revision: ifRev, keepsTtl: keepTtl }, call).catch(
       async (error: unknown) => {
         if (!hasCode(error, 'NOT_FOUND')) throw error;
-        const asked = { keys: [from], command: `${command} -r`, rest: keyToPaste(run, to) };
-        throw reworded(error, { hint: await folderHint(run, client, call, asked) });
+        const hintRequest = { keys: [from], command: `${command} -r`, rest: keyToPaste(run, to) };
+        throw wrapError(error, { hint: await folderHint(run, client, call, hintRequest) });
       },
     ),
   );
   const record = { from, key: to, rev: revision, created };
-  await printResult(run, { text: doneText(revision), record });
+  await printResult(run, { text: formatWriteResult(revision), record });
   if (!created) await printNote(run, `${quoted(to)} was replaced`);
   if (to.endsWith('/') && !from.endsWith('/')) {
     const inside = keyToPaste(run, to + from.replace(/.*\//s, ''));

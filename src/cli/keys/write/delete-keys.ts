@@ -5,9 +5,9 @@ import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { onlyKey } from '../../arguments/key-argument.ts';
+import { singleKeyRange } from '../../arguments/key-argument.ts';
 import {
-  doneText,
+  formatWriteResult,
   ifRevFlag,
   requestIdFlag,
   revisionCondition,
@@ -16,8 +16,8 @@ import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, printResult, type Result } from '../../output/output.ts';
 import { inChangeset } from '../changeset.ts';
-import { folderHint, mayBeFolders, showsHints } from '../folder-hint.ts';
-import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
+import { folderCandidates, folderHint, showsHints } from '../folder-hint.ts';
+import { isInteractiveRun, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
 import { withDoneCount } from './change-selected.ts';
 
 export const deleteKeysFlags = [
@@ -45,23 +45,23 @@ export async function deleteKeys(
   const { deleted, absent, revision, isKnown, suggestion } = await withClient(
     run,
     async (client, call) => {
-      if (isAttended(run)) await refusePatterns(run, client, keys, call);
+      if (isInteractiveRun(run)) await rejectPatterns(run, client, keys, call);
       // Deduplicate the keys, except with --must-exist, where deleting a key twice fails.
       const each = options.mustExist ? keys : [...new Set(keys)];
       const write = each.length > 1 && !options.dryRun ? await inChangeset(client, call) : call;
       const done = await deleteEach(run, client, each, write);
       const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
-      const absent = done.deleted === 0 ? done.absent : mayBeFolders(run, done.absent);
-      const doubtful = isKnown && !options.ifExists && showsHints(run) ? absent : [];
-      const asked = { keys: doubtful, command: 'delete -r' };
-      return { ...done, isKnown, suggestion: await folderHint(run, client, call, asked) };
+      const absent = done.deleted === 0 ? done.absent : folderCandidates(run, done.absent);
+      const candidates = isKnown && !options.ifExists && showsHints(run) ? absent : [];
+      const hintRequest = { keys: candidates, command: 'delete -r' };
+      return { ...done, isKnown, suggestion: await folderHint(run, client, call, hintRequest) };
     },
   );
   const record = { keys, ...(isKnown ? { deleted, rev: revision } : {}) };
   // If the argument was a folder and nothing was deleted, don't print "OK" on a terminal, where it would suggest that
   // the folder is gone.
   if (!(suggestion && deleted === 0 && run.stdout.isTTY))
-    await printDeleted(run, deleted, { text: doneText(revision), record });
+    await printDeleted(run, deleted, { text: formatWriteResult(revision), record });
   if (!isKnown) return;
   const missing =
     absent.length > 0 && !options.ifExists
@@ -83,7 +83,7 @@ export function printDeleted(run: Run<typeof deleteKeysFlags>, deleted: number, 
  * Throws USAGE before deleting anything if a key appears to be a pattern. Skipped if a flag already defines how to
  * handle missing keys.
  */
-async function refusePatterns(
+async function rejectPatterns(
   run: Run<typeof deleteKeysFlags>,
   client: KvClient,
   keys: readonly string[],
@@ -92,7 +92,7 @@ async function refusePatterns(
   const { ifExists, mustExist, ifRev, requestId } = run.options;
   if (ifExists || mustExist || ifRev !== undefined || requestId !== undefined) return;
   for (const key of keys) {
-    if (!(await isMeantAsPattern(client, key, onlyKey(key), call))) continue;
+    if (!(await isMeantAsPattern(client, key, singleKeyRange(key), call))) continue;
     throw new MokvError('USAGE', `no key is literally named ${quoted(key)}; nothing was deleted`, {
       hint: `${patternHint(run, 'delete', key)}; for a literal key: --if-exists`,
     });
@@ -137,7 +137,7 @@ async function deleteKey(
 ): Promise<Omit<DeleteResult, 'previous'>> {
   if (!dryRun)
     return client.delete(key, { ...call, condition: revisionCondition(ifRev), requestId });
-  const { deleted, revision } = await client.deleteRange(onlyKey(key), { ...call, dryRun });
+  const { deleted, revision } = await client.deleteRange(singleKeyRange(key), { ...call, dryRun });
   if (ifRev !== undefined && (await client.find(key, call))?.modRevision !== ifRev) {
     throw new MokvError(
       'CONDITION_FAILED',
@@ -149,6 +149,6 @@ async function deleteKey(
 
 /** Distinguishes a new, empty cluster from a Go mökv server, which has no revisions. Both respond with revision 0. */
 async function hasRevisions(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
-  const probe = await orFailure(client.deleteRange(onlyKey(key), { ...call, dryRun: true }));
+  const probe = await orFailure(client.deleteRange(singleKeyRange(key), { ...call, dryRun: true }));
   return !(probe instanceof MokvError);
 }

@@ -2,21 +2,21 @@ import type { DeleteRangeResult, KeyRange } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { escapePattern, literalPrefix } from '../../../shared/keys/key-pattern.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
+import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
-import { checkKey, rangeText, underPrefix } from '../../arguments/key-argument.ts';
+import { checkKey, describeKeyRange, underPrefix } from '../../arguments/key-argument.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
-import { treeOf } from '../files/two-trees.ts';
+import { resolveTree } from '../files/two-trees.ts';
 import {
+  emptySelectionError,
+  formatKeySamples,
   matchFlags,
-  noneSelected,
+  parsePrefixSelection,
   type Selection,
   samplesMax,
-  samplesText,
-  selectionOf,
 } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { slashHint } from '../slash-hint.ts';
@@ -70,7 +70,7 @@ export const command = defineCommand({
 async function deleteChosen(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   for (const key of keys) checkKey(key);
   const { prefix, match, range, all } = run.options;
-  const selection = selectionOf(undefined, run.options);
+  const selection = parsePrefixSelection(undefined, run.options);
   if (run.options.recursive) return deleteFolders(run, keys);
   if ((prefix ?? match) === undefined && !range && !all) return deleteNamed(run, keys);
   if (run.options.ifRev !== undefined) throw usageError('--if-rev requires a single key');
@@ -95,8 +95,8 @@ async function deleteChosen(run: Run<typeof flags>, keys: readonly string[]): Pr
 async function deleteNamed(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   if (keys.length === 0)
     throw usageError('nothing to delete: specify a key, --prefix, --match, --range or --all');
-  const isForOne = run.options.ifRev !== undefined || run.options.requestId !== undefined;
-  if (isForOne && keys.length > 1)
+  const requiresSingleKey = run.options.ifRev !== undefined || run.options.requestId !== undefined;
+  if (requiresSingleKey && keys.length > 1)
     throw usageError('--if-rev and --request-id require a single key');
   await deleteKeys(run, keys);
 }
@@ -107,7 +107,7 @@ async function deleteFolders(run: Run<typeof flags>, names: readonly string[]): 
   if (run.options.requestId !== undefined && names.length > 1)
     throw usageError('--request-id requires a single folder');
   for (const name of names) {
-    const { prefix } = treeOf(run, name, undefined);
+    const { prefix } = resolveTree(run, name, undefined);
     await deleteSelected(run, { range: { prefix }, matching: {} });
   }
 }
@@ -119,12 +119,12 @@ function usageError(message: string): MokvError {
 /** Deletes the selected keys and reports the count. */
 async function deleteSelected(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const { dryRun, mustExist, ifExists } = run.options;
-  if (!dryRun) requireAnswer(run, 'deleting a range');
+  if (!dryRun) requireConfirmable(run, 'deleting a range');
   const range = asRange(selection);
   const { deleted, revision } = await (range === undefined
     ? deleteMatching(run, selection)
     : deleteRange(run, range).catch((error: unknown) => deleteInParts(run, selection, error)));
-  const none = deleted === 0 ? noneSelected(run, 'delete', selection) : undefined;
+  const none = deleted === 0 ? emptySelectionError(run, 'delete', selection) : undefined;
   if (mustExist && none) throw none;
   const text = `OK ${count(deleted, 'key')} deleted, rev ${revision}`;
   await printDeleted(run, deleted, { text, record: { deleted, rev: revision } });
@@ -175,8 +175,8 @@ async function deleteMatching(
   }
   const { changed, revision } = await changeSelected(run, {
     selection,
-    questionOf: (keys) => `Delete ${keys}?`,
-    operationOf: (key) => ({ type: 'delete', key }),
+    buildPrompt: (keys) => `Delete ${keys}?`,
+    buildOperation: (key) => ({ type: 'delete', key }),
     done: 'deleted',
   });
   return { deleted: changed, revision };
@@ -189,7 +189,7 @@ async function deleteRange(run: Run<typeof flags>, range: KeyRange): Promise<Del
   if (dryRun || !yes) {
     const { deleted, revision, samples } = await previewRange(run, range);
     if (dryRun || deleted === 0) return { deleted, revision };
-    const which = `${count(deleted, 'key')} ${rangeText(range)} (${samplesText(samples, deleted)})`;
+    const which = `${count(deleted, 'key')} ${describeKeyRange(range)} (${formatKeySamples(samples, deleted)})`;
     await confirm(run, `Delete ${which}?`);
   }
   return withClient(run, (client, call) => client.deleteRange(range, { ...call, requestId }));

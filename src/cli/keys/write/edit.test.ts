@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutAddedLineEnd } from './edit.ts';
+import { stripAddedNewline } from './edit.ts';
 
 it.each([
   ['5', '5\n', '5'],
@@ -10,5 +10,5 @@ it.each([
   ['', '6\n', '6'],
   ['', 'a\nb\n', 'a\nb\n'],
 ])('%j, saved as %j, becomes %j', (before, saved, value) => {
-  expect(withoutAddedLineEnd(Buffer.from(before), Buffer.from(saved))).toEqual(Buffer.from(value));
+  expect(stripAddedNewline(Buffer.from(before), Buffer.from(saved))).toEqual(Buffer.from(value));
 });

@@ -7,18 +7,24 @@ import { MokvError } from '../../../shared/errors.ts';
 import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { formatOf } from '../../../terminal/value-lines.ts';
+import { resolveValueFormat } from '../../../terminal/value-lines.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
-import { doneText, noteFlag } from '../../arguments/write-options.ts';
+import { formatWriteResult, noteFlag } from '../../arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
-import { reworded } from '../../errors.ts';
-import { messageLines, printNote, printResult, printWarning, write } from '../../output/output.ts';
+import { wrapError } from '../../errors.ts';
+import {
+  formatStderrMessage,
+  printNote,
+  printResult,
+  printWarning,
+  write,
+} from '../../output/output.ts';
+import { withCtrlCIntercepted } from '../../programs/intercept-signal.ts';
 import { runChild } from '../../programs/run-child.ts';
-import { takingCtrlC } from '../../programs/take-signal.ts';
 import { folderHint } from '../folder-hint.ts';
-import { isAttended } from '../key-selection.ts';
+import { isInteractiveRun } from '../key-selection.ts';
 
 export const command = defineCommand({
   sentence: 'Edit a value in your editor, failing if it is modified concurrently.',
@@ -49,30 +55,35 @@ async function editKey(run: Run, key: string): Promise<void> {
       throw error;
     });
     // Without a terminal, the editor is a script, so keep its output byte for byte.
-    const value = run.stdin.isTTY ? withoutAddedLineEnd(before.value, saved) : saved;
+    const value = run.stdin.isTTY ? stripAddedNewline(before.value, saved) : saved;
     if (Buffer.compare(value, before.value) === 0) {
       const isAbsent = before.condition.type === 'absent';
       const note = isAbsent ? `${quoted(key)} was not created` : 'the value was not changed';
-      const asked = { keys: isAbsent ? [key] : [], command: 'list' };
-      const hint = await withClient(run, (client, call) => folderHint(run, client, call, asked));
+      const hintRequest = { keys: isAbsent ? [key] : [], command: 'list' };
+      const hint = await withClient(run, (client, call) =>
+        folderHint(run, client, call, hintRequest),
+      );
       return await printWarning(run, note, hint);
     }
     isKept = true;
     const { revision, created } = await withClient(run, (client, call) =>
       client.set(key, value, { ...call, condition: before.condition, keepTtl: true }),
     ).catch((error: unknown) => {
-      throw unsaved(error, key, path);
+      throw toSaveError(error, key, path);
     });
     isKept = false;
     const record = { key, rev: revision, created };
-    await printResult(run, { text: doneText(revision), record });
+    await printResult(run, { text: formatWriteResult(revision), record });
     if (created) await printNote(run, `created ${quoted(key)}`);
     if (looksLikeJson(before.value) && !looksLikeJson(value))
       await printNote(run, `${quoted(key)} is no longer valid JSON`);
   } catch (error) {
     if (run.signal.aborted && (await isChanged(path, before.value))) {
       isKept = true;
-      await write(run.stderr, messageLines('interrupted', `your changes are saved in ${path}`));
+      await write(
+        run.stderr,
+        formatStderrMessage('interrupted', `your changes are saved in ${path}`),
+      );
     }
     throw error;
   } finally {
@@ -86,7 +97,7 @@ function fileNameOf(key: string): string {
 }
 
 function looksLikeJson(value: Uint8Array): boolean {
-  return formatOf({ head: value, sizeBytes: value.length }, 'auto') === 'json';
+  return resolveValueFormat({ head: value, sizeBytes: value.length }, 'auto') === 'json';
 }
 
 function isChanged(path: string, before: Uint8Array): Promise<boolean> {
@@ -100,10 +111,10 @@ function isChanged(path: string, before: Uint8Array): Promise<boolean> {
  * Strips the trailing newline that vim and nano add, which would turn `5` into `5\n`. Keeps it if the old value had
  * one, or if the value is new and has multiple lines.
  */
-export function withoutAddedLineEnd(before: Uint8Array, after: Uint8Array): Uint8Array {
-  const lineEnd = 0x0a;
-  if (after.at(-1) !== lineEnd || before.at(-1) === lineEnd) return after;
-  const isNewText = before.length === 0 && after.indexOf(lineEnd) < after.length - 1;
+export function stripAddedNewline(before: Uint8Array, after: Uint8Array): Uint8Array {
+  const newline = 0x0a;
+  if (after.at(-1) !== newline || before.at(-1) === newline) return after;
+  const isNewText = before.length === 0 && after.indexOf(newline) < after.length - 1;
   return isNewText ? after : after.subarray(0, -1);
 }
 
@@ -119,7 +130,7 @@ function readBefore(run: Run, key: string): Promise<Before> {
       return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
     // Reject a folder name instead of opening an empty editor, which would hide the mistake. Skip this check in
     // scripts, which may really mean a key that ends in `/`.
-    const keys = key.endsWith('/') && isAttended(run) ? [key] : [];
+    const keys = key.endsWith('/') && isInteractiveRun(run) ? [key] : [];
     const hint = await folderHint(run, client, call, { keys, command: 'list' });
     if (hint) throw new MokvError('USAGE', 'cannot edit a folder', { hint });
     return { value: new Uint8Array(0), condition: { type: 'absent' } };
@@ -138,7 +149,7 @@ async function editFile({ environment, signal }: CommandContext, path: string): 
   const sh = (script: string): Promise<number> =>
     runChild({ words: ['/bin/sh', '-c', script, 'sh', path] }, signal);
   const code = isatty(0)
-    ? await takingCtrlC(() => sh(`trap : INT TERM; ${editor} "$1"`))
+    ? await withCtrlCIntercepted(() => sh(`trap : INT TERM; ${editor} "$1"`))
     : await sh(`${editor} "$1"`);
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (code === 0) return;
@@ -147,9 +158,9 @@ async function editFile({ environment, signal }: CommandContext, path: string): 
   });
 }
 
-function unsaved(error: unknown, key: string, path: string): unknown {
+function toSaveError(error: unknown, key: string, path: string): unknown {
   if (!(error instanceof MokvError)) return error;
   const isConflict = error.code === 'CONDITION_FAILED';
   const message = isConflict ? `${quoted(key)} was modified concurrently` : error.message;
-  return reworded(error, { message, hint: `your changes are saved in ${path}` });
+  return wrapError(error, { message, hint: `your changes are saved in ${path}` });
 }

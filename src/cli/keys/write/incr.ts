@@ -1,7 +1,7 @@
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
-import { incrementOf, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
+import { noteFlag, parseIncrement, requestIdFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
 
@@ -32,7 +32,7 @@ async function incr(
   number: string | undefined,
 ): Promise<void> {
   checkKey(key);
-  const by = incrementOf(number);
+  const by = parseIncrement(number);
   const { counter, revision, created } = await withClient(run, (client, call) =>
     client.increment(key, by, { ...call, requestId: run.options.requestId }),
   );

@@ -22,7 +22,7 @@ export interface Move {
   readonly keepsTtl?: boolean | undefined;
 }
 
-export interface Moved {
+export interface MoveResult {
   readonly revision: number;
   /** False when a key was replaced. */
   readonly created: boolean;
@@ -38,16 +38,16 @@ export async function moveKey(
   client: Pick<KvClient, 'get' | 'txn'>,
   move: Move,
   call: CallOptions = {},
-): Promise<Moved> {
+): Promise<MoveResult> {
   const { from, to, keepsSource, keepsTtl = !keepsSource } = move;
   if (from === to) throw new MokvError('USAGE', `source and destination are both ${quoted(to)}`);
   for (let attempt = 0; attempt < limits.attemptsMax; attempt += 1) {
     const source = await client.get(from, call);
     if (move.revision !== undefined && move.revision !== source.modRevision) {
-      throw changed(from, `was last changed at revision ${source.modRevision}`);
+      throw conflictError(from, `was last changed at revision ${source.modRevision}`);
     }
-    const remainingMs = keepsTtl ? await timeLeft(client, source, call) : undefined;
-    const transaction = transactionOf({ ...source, remainingMs }, { ...move, keepsTtl });
+    const remainingMs = keepsTtl ? await readRemainingTtl(client, source, call) : undefined;
+    const transaction = buildTransaction({ ...source, remainingMs }, { ...move, keepsTtl });
     const { succeeded, revision, results } = await client.txn(transaction, call);
     const [first] = results;
     if (succeeded) {
@@ -59,14 +59,14 @@ export async function moveKey(
       throw new MokvError('ALREADY_EXISTS', `key ${quoted(to)} already exists`, { hint });
     }
   }
-  throw changed(from, `was modified concurrently ${limits.attemptsMax} times`);
+  throw conflictError(from, `was modified concurrently ${limits.attemptsMax} times`);
 }
 
 /**
  * Reads the remaining TTL in a transaction so it comes from the leader; a plain get could be served by a node with a
  * skewed clock. If the key changed in the meantime, the move's comparison fails.
  */
-async function timeLeft(
+async function readRemainingTtl(
   client: Pick<KvClient, 'txn'>,
   source: ItemRead,
   call: CallOptions,
@@ -76,17 +76,17 @@ async function timeLeft(
   const [result] = (await client.txn({ success: [{ type: 'get', key }] }, call)).results;
   const { remainingMs } = result?.type === 'get' ? result : source;
   if (remainingMs !== 0) return remainingMs;
-  throw noTimeLeft(key);
+  throw expiredKeyError(key);
 }
 
-export function noTimeLeft(key: string): MokvError {
+export function expiredKeyError(key: string): MokvError {
   return new MokvError('CONDITION_FAILED', `${quoted(key)} has expired; no changes were applied`, {
     hint: "if the key still exists, this machine's clock is ahead of the cluster's",
   });
 }
 
 /** Builds the transaction. Its first result is the set on success, or the existing destination key on failure. */
-function transactionOf(
+function buildTransaction(
   source: ItemRead,
   { from, to, keepsSource, overwrite, keepsTtl }: Move,
 ): Transaction {
@@ -107,6 +107,6 @@ function expires({ expiresAtMs, leaseId }: ItemRead): boolean {
   return expiresAtMs !== undefined || leaseId !== 0;
 }
 
-function changed(key: string, how: string): MokvError {
+function conflictError(key: string, how: string): MokvError {
   return new MokvError('CONDITION_FAILED', `${quoted(key)} ${how}; no changes were applied`);
 }

@@ -3,24 +3,24 @@ import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { requireAnswer } from '../../arguments/confirm.ts';
+import { requireConfirmable } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { messageLines, write } from '../../output/output.ts';
+import { formatStderrMessage, write } from '../../output/output.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
-import { inferLists, listsAround } from '../files/list-items.ts';
+import { enclosingLists, inferLists } from '../files/list-items.ts';
 import { type Plan, type PlannedChange, planPruning, type Values } from '../files/plan.ts';
-import { countsOf } from '../files/plan-output.ts';
+import { countChanges } from '../files/plan-output.ts';
 import { readAllItems } from '../files/read-items.ts';
-import { expiring, warnOfKeys, withoutLeased } from '../files/read-tree.ts';
+import { filterExpiring, warnAboutKeys, withoutLeased } from '../files/read-tree.ts';
 import { mixedItemsError, replaceListsFlag } from '../files/stored-lists.ts';
-import { keyIn, readTree, type Tree, treeFlags, treeOf } from '../files/two-trees.ts';
-import { keysText } from '../key-selection.ts';
-import { noTimeLeft } from './move-key.ts';
+import { readTree, resolveTree, type Tree, toTargetKey, treeFlags } from '../files/two-trees.ts';
+import { formatKeyCount } from '../key-selection.ts';
+import { expiredKeyError } from './move-key.ts';
 
 export const renameFlags = [
   flag('--overwrite', 'replace the destination if it exists'),
@@ -43,14 +43,18 @@ type Side = Tree<MoveOptions>;
 /** Copies a tree, using the values read at planning time. */
 export async function copyTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
   const { overwrite, prune, replaceLists, keepTtl, dryRun } = run.options;
-  const { source, target } = await sidesOf(run, from, to);
-  const asksFor =
+  const { source, target } = await resolveTrees(run, from, to);
+  const destructiveFlag =
     (prune && '--prune') || (overwrite && '--overwrite') || (replaceLists && '--replace-lists');
-  if (asksFor && !dryRun) requireAnswer(run, asksFor);
+  if (destructiveFlag && !dryRun) requireConfirmable(run, destructiveFlag);
   const { items, plan } = await planTarget(source, target, { isRename: false });
   if (!keepTtl)
-    await warnOfKeys(run, expiring(items), 'copied without TTL; use --keep-ttl to preserve it');
-  const question = asksFor ? questionOf(plan, target) : undefined;
+    await warnAboutKeys(
+      run,
+      filterExpiring(items),
+      'copied without TTL; use --keep-ttl to preserve it',
+    );
+  const question = destructiveFlag ? buildPrompt(plan, target) : undefined;
   await applyPlan(target.run, plan, { question });
 }
 
@@ -60,8 +64,8 @@ export async function copyTree(run: Run<MoveOptions>, from: string, to: string):
  */
 export async function renameTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
   const { dryRun, fromContext, toContext } = run.options;
-  const { source, target } = await sidesOf(run, from, to);
-  if (!dryRun) requireAnswer(run, 'rename -r');
+  const { source, target } = await resolveTrees(run, from, to);
+  if (!dryRun) requireConfirmable(run, 'rename -r');
   const { items, plan } = await planTarget(source, target, { isRename: true });
   const changes = items.map(
     (before): PlannedChange => ({ action: 'delete', key: before.key, before }),
@@ -71,12 +75,12 @@ export async function renameTree(run: Run<MoveOptions>, from: string, to: string
     await applyPlan(target.run, { ...plan, changes: [...plan.changes, ...changes] }, { question });
   } else {
     const afterwards = { run: source.run, changes, question };
-    await applyPlan(target.run, plan, { question: questionOf(plan, target), afterwards });
+    await applyPlan(target.run, plan, { question: buildPrompt(plan, target), afterwards });
   }
-  if (!dryRun) await warnOfNewKeys(source);
+  if (!dryRun) await warnAboutNewKeys(source);
 }
 
-async function sidesOf(
+async function resolveTrees(
   run: Run<MoveOptions>,
   from: string,
   to: string,
@@ -91,11 +95,11 @@ async function sidesOf(
     throw new MokvError('USAGE', `-r requires prefixes, but ${quoted(pattern)} is a pattern`, {
       hint: 'omit the *',
     });
-  const source = treeOf(run, from, run.options.fromContext);
-  const target = treeOf(run, to, run.options.toContext);
+  const source = resolveTree(run, from, run.options.fromContext);
+  const target = resolveTree(run, to, run.options.toContext);
   const overlap =
     source.prefix.startsWith(target.prefix) || target.prefix.startsWith(source.prefix);
-  if (overlap && (await isOneCluster(source.run, target.run))) {
+  if (overlap && (await isSameCluster(source.run, target.run))) {
     throw new MokvError('USAGE', `${source.name} and ${target.name} overlap`, {
       hint: 'do it in two steps, using a temporary prefix outside the source and destination',
     });
@@ -103,7 +107,7 @@ async function sidesOf(
   return { source, target };
 }
 
-async function isOneCluster(first: Run, second: Run): Promise<boolean> {
+async function isSameCluster(first: Run, second: Run): Promise<boolean> {
   const a = await resolveConnection(first.environment, first.options);
   const b = await resolveConnection(second.environment, second.options);
   if (a.clusterId !== undefined && a.clusterId === b.clusterId) return true;
@@ -133,19 +137,19 @@ async function planTarget(
   }
   const present = await readTree(target);
   const writes = items.map((item): PlannedChange => {
-    const key = checkKey(keyIn(target, source, item.key));
+    const key = checkKey(toTargetKey(target, source, item.key));
     const written = {
       key,
       after: item.value,
-      endsAtMs: keepTtl ? endOf(item, readAtMs) : undefined,
+      localExpiresAtMs: keepTtl ? localExpiryOf(item, readAtMs) : undefined,
     };
     const before = present.get(key);
     return before ? { action: 'update', before, ...written } : { action: 'create', ...written };
   });
-  refuseReplacing(writes, overwrite);
+  checkOverwrites(writes, overwrite);
   // A rename rewrites even identical keys, to guarantee that the new key exists when the old one is deleted.
   const changes = isRename ? writes : writes.filter(hasEffect);
-  const desired = new Map(items.map(({ key, value }) => [keyIn(target, source, key), value]));
+  const desired = new Map(items.map(({ key, value }) => [toTargetKey(target, source, key), value]));
   const pruned = await planDeletions(target, desired, present);
   return {
     items,
@@ -166,33 +170,33 @@ async function planDeletions(
   if (run.options.prune || extra.length === 0) return extra;
   const lists = inferLists(desired.keys(), prefix);
   if (run.options.replaceLists)
-    return extra.filter(({ key }) => listsAround(key, lists).length > 0);
+    return extra.filter(({ key }) => enclosingLists(key, lists).length > 0);
   const mixed = mixedItemsError(lists, desired, present);
-  if (mixed) await write(run.stderr, messageLines(mixed.message, mixed.hint));
+  if (mixed) await write(run.stderr, formatStderrMessage(mixed.message, mixed.hint));
   return [];
 }
 
-function endOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {
-  if (remainingMs === 0) throw noTimeLeft(key);
+function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {
+  if (remainingMs === 0) throw expiredKeyError(key);
   return remainingMs && readAtMs + remainingMs;
 }
 
 function hasEffect(change: PlannedChange): boolean {
   if (change.action !== 'update' || replaces(change)) return true;
-  return change.endsAtMs !== undefined;
+  return change.localExpiresAtMs !== undefined;
 }
 
 /** An identical destination key doesn't count as a replacement, so an interrupted command can be rerun. */
 function replaces(change: PlannedChange): boolean {
   if (change.action !== 'update') return false;
-  const { before, after, endsAtMs } = change;
+  const { before, after, localExpiresAtMs } = change;
   return (
     Buffer.compare(before.value, after) !== 0 ||
-    (before.expiresAtMs === undefined) !== (endsAtMs === undefined)
+    (before.expiresAtMs === undefined) !== (localExpiresAtMs === undefined)
   );
 }
 
-function refuseReplacing(writes: readonly PlannedChange[], overwrite: boolean): void {
+function checkOverwrites(writes: readonly PlannedChange[], overwrite: boolean): void {
   const leased = writes.find((change) => change.action === 'update' && change.before.leaseId !== 0);
   if (leased !== undefined) {
     throw new MokvError(
@@ -205,13 +209,13 @@ function refuseReplacing(writes: readonly PlannedChange[], overwrite: boolean): 
   }
   const keys = writes.filter(replaces).map(({ key }) => key);
   if (overwrite || keys.length === 0) return;
-  throw new MokvError('ALREADY_EXISTS', `this would replace ${keysText(keys)}`, {
+  throw new MokvError('ALREADY_EXISTS', `this would replace ${formatKeyCount(keys)}`, {
     hint: 'use --overwrite to replace existing keys; the plan is shown first',
   });
 }
 
-function questionOf(plan: Plan, target: Side): string | undefined {
-  const { updated, deleted } = countsOf(plan);
+function buildPrompt(plan: Plan, target: Side): string | undefined {
+  const { updated, deleted } = countChanges(plan);
   if (updated + deleted === 0) return undefined;
   const what =
     updated === 0
@@ -224,12 +228,12 @@ function questionOf(plan: Plan, target: Side): string | undefined {
  * Warns about keys created under the source during the rename, which a transaction can't guard against. Read errors are
  * ignored, since the rename has already succeeded.
  */
-async function warnOfNewKeys({ run, prefix }: Side): Promise<void> {
+async function warnAboutNewKeys({ run, prefix }: Side): Promise<void> {
   const left = await orFailure(
     withTransferClient(run, (client, call) => readAllItems(client, prefix, call)),
   );
   if (left instanceof MokvError) return;
-  await warnOfKeys(
+  await warnAboutKeys(
     run,
     [...left.values()].filter(({ leaseId }) => leaseId === 0),
     'created during the rename and not moved',

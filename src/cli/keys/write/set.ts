@@ -15,7 +15,7 @@ import {
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 import { readValue } from '../../arguments/read-input.ts';
 import {
-  doneText,
+  formatWriteResult,
   ifRevFlag,
   noteFlag,
   requestIdFlag,
@@ -24,8 +24,8 @@ import {
 import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
 import { isJson, printNote, printResult, printWarning } from '../../output/output.ts';
 import { printValue } from '../../output/value-output.ts';
-import { isAttended } from '../key-selection.ts';
-import { type Place, pathHere } from '../key-to-paste.ts';
+import { isInteractiveRun } from '../key-selection.ts';
+import { type FolderContext, relativeKeyPath } from '../key-to-paste.ts';
 import { twinKeyHint } from '../slash-hint.ts';
 
 const flags = [
@@ -79,7 +79,7 @@ export const command = defineCommand({
 async function set(run: Run<typeof flags>, key: string, typed: string | undefined): Promise<void> {
   const { options } = run;
   checkKey(key);
-  if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValue(run, key);
+  if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValueError(run, key);
   const value = await readValue(run, {
     argument: typed,
     isLiteral: isAfterDashes(run.argv),
@@ -88,23 +88,23 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   const isEmptyInput = typed === undefined && value.length === 0;
   // Reject empty stdin if the user probably forgot the value. This includes the REPL, where an earlier command may
   // already have consumed stdin.
-  const isUnmeant = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
-  if (isEmptyInput && isUnmeant) throw noValue(run, key);
+  const isUnintended = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
+  if (isEmptyInput && isUnintended) throw noValueError(run, key);
   const setOptions = {
     ttlMs: options.ttl,
     keepTtl: options.keepTtl,
     returnPrevious: options.prev,
     leaseId: options.lease,
-    condition: conditionOf(options),
+    condition: buildCondition(options),
     requestId: options.requestId,
   };
   const result = await withClient(run, (client, call) =>
     client.set(key, value, { ...call, ...setOptions }),
   );
   await print(run, key, result);
-  await warnOfTwin(run, key, result);
+  await warnAboutTwinKey(run, key, result);
   if (isEmptyInput) {
-    const hint = `to set an empty value explicitly: mokv set ${shellWord(pathHere(run, key))} '', or pass - for stdin`;
+    const hint = `to set an empty value explicitly: mokv set ${shellWord(relativeKeyPath(run, key))} '', or pass - for stdin`;
     await printNote(run, `stdin was empty; ${quoted(key)} was set to an empty value`, hint);
   } else if (isAssignment(key) && isAssignment(typed ?? '')) {
     await printNote(
@@ -112,8 +112,8 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
       `set a single key named ${quoted(key)}`,
       "use 'mokv batch' to set multiple keys",
     );
-  } else if (/^\{\w+:.*\}$/.test(typed ?? '') && isAttended(run)) {
-    const hint = `for JSON, use single quotes: mokv set ${shellWord(pathHere(run, key))} '{"a":1}'`;
+  } else if (/^\{\w+:.*\}$/.test(typed ?? '') && isInteractiveRun(run)) {
+    const hint = `for JSON, use single quotes: mokv set ${shellWord(relativeKeyPath(run, key))} '{"a":1}'`;
     await printNote(
       run,
       `the shell may have removed double quotes from ${quoted(typed ?? '')}`,
@@ -122,7 +122,7 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   }
 }
 
-async function warnOfTwin(
+async function warnAboutTwinKey(
   run: Run<typeof flags>,
   key: string,
   { created }: SetResult,
@@ -142,8 +142,8 @@ function isDevice(stdin: CommandContext['stdin']): boolean {
   return 'fd' in stdin && typeof stdin.fd === 'number' && fstatSync(stdin.fd).isCharacterDevice();
 }
 
-function noValue(place: Place, key: string): MokvError {
-  const path = pathHere(place, key);
+function noValueError(place: FolderContext, key: string): MokvError {
+  const path = relativeKeyPath(place, key);
   const equals = path.indexOf('=');
   const words = isAssignment(path)
     ? [path.slice(0, equals), path.slice(equals + 1)]
@@ -153,7 +153,11 @@ function noValue(place: Place, key: string): MokvError {
   });
 }
 
-function conditionOf({ ifAbsent, ifRev, ifValue }: OptionsOf<typeof flags>): Condition | undefined {
+function buildCondition({
+  ifAbsent,
+  ifRev,
+  ifValue,
+}: OptionsOf<typeof flags>): Condition | undefined {
   if (ifAbsent) return { type: 'absent' };
   if (ifValue === undefined) return revisionCondition(ifRev);
   return { type: 'value', value: Buffer.from(checkText('the value', ifValue)) };
@@ -173,7 +177,7 @@ async function print(
   const known = revision === 0 ? {} : { rev: revision, created };
   const before = previous && { ...valueFields(previous.value), ...metaFields(previous) };
   const record = { key, ...known, previous: before };
-  await printResult(run, { text: doneText(revision), record });
+  await printResult(run, { text: formatWriteResult(revision), record });
 }
 
 /** Whether `--` precedes the value (the last argument), which makes it literal even if it starts with @. */

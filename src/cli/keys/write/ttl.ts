@@ -3,11 +3,11 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count, formatTtl } from '../../../shared/text/quantity.ts';
 import { plain } from '../../../terminal/styled-text.ts';
-import { confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
+import { confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../../arguments/flags.ts';
 import {
-  doneText,
+  formatWriteResult,
   ifRevFlag,
   noteFlag,
   requestIdFlag,
@@ -18,11 +18,11 @@ import { hasCode, orFailure } from '../../errors.ts';
 import { printData, printNote, printResult } from '../../output/output.ts';
 import { folderHint } from '../folder-hint.ts';
 import {
+  emptySelectionError,
   keysNotFound,
-  noneSelected,
+  parseKeySelection,
   type Selection,
   selectionFlags,
-  selectionInsteadOf,
 } from '../key-selection.ts';
 import { RecordPrinter } from '../record-printer.ts';
 import { changeSelected } from './change-selected.ts';
@@ -71,7 +71,7 @@ export const command = defineCommand({
 
 async function ttl(run: Run<typeof flags>, key: string | undefined): Promise<void> {
   const { options } = run;
-  const selection = selectionInsteadOf(key === undefined ? [] : [key], options);
+  const selection = parseKeySelection(key === undefined ? [] : [key], options);
   const ttlMs = options.clear ? 0 : options.set;
   if (selection === undefined) {
     return ttlMs === undefined ? show(run, key ?? '') : change(run, key ?? '', ttlMs);
@@ -91,7 +91,7 @@ async function change(run: Run<typeof flags>, key: string, ttlMs: number): Promi
     }),
   );
   const record = { key, rev: revision, expires_at_ms: expiresAtMs, ttl_ms: remainingMs };
-  await printResult(run, { text: doneText(revision), record });
+  await printResult(run, { text: formatWriteResult(revision), record });
 }
 
 async function notFound(
@@ -120,15 +120,15 @@ async function changeAll(
       hint: "use --match '*' to change all keys",
     });
   }
-  requireAnswer(run, 'changing a range');
-  const fate = ttlMs === 0 ? 'never expire' : `expire in ${formatTtl(ttlMs)}`;
+  requireConfirmable(run, 'changing a range');
+  const expiry = ttlMs === 0 ? 'never expire' : `expire in ${formatTtl(ttlMs)}`;
   const { changed, revision } = await changeSelected(run, {
     selection,
-    questionOf: (keys) => `Set ${keys} to ${fate}?`,
-    operationOf: (key) => ({ type: 'touch', key, ttlMs }),
+    buildPrompt: (keys) => `Set ${keys} to ${expiry}?`,
+    buildOperation: (key) => ({ type: 'touch', key, ttlMs }),
     done: 'changed',
   });
-  if (changed === 0) throw noneSelected(run, 'ttl', selection);
+  if (changed === 0) throw emptySelectionError(run, 'ttl', selection);
   const text = `OK ${count(changed, 'key')} changed, rev ${revision}`;
   await printResult(run, { text, record: { changed, rev: revision } });
 }
@@ -143,7 +143,7 @@ async function show(run: Run<typeof flags>, key: string): Promise<void> {
       leaseId === 0 ? noLeases : await leaseTimes(client, { ...call, leaseId }),
     ] as const;
   });
-  await printData(run, answerOf(item, leases));
+  await printData(run, formatTtlResult(item, leases));
   if (item.leaseId !== 0) {
     await printNote(run, `the key is attached to lease ${item.leaseId}, which may be renewed`);
   }
@@ -161,13 +161,13 @@ async function showSelected(run: Run<typeof flags>, selection: Selection): Promi
       if (item.type === 'group') continue;
       const { key, rawKey, leaseId } = item;
       if (leaseId !== 0) leases ??= await leaseTimes(client, call);
-      const { text, record } = answerOf(item, leases ?? noLeases);
+      const { text, record } = formatTtlResult(item, leases ?? noLeases);
       const row = () => [plain(key, 'strong'), text] as const;
       await printer.add({ key, rawKey, after: text, json: () => record, row });
     }
   }).finally(() => printer.flush());
-  printer.leftOut.end();
-  if (printer.count === 0) throw noneSelected(run, 'ttl', selection);
+  printer.skipped.end();
+  if (printer.count === 0) throw emptySelectionError(run, 'ttl', selection);
 }
 
 /** Remaining TTL in milliseconds, by lease ID. */
@@ -186,16 +186,16 @@ async function leaseTimes(
 }
 
 /** The effective TTL is the smaller of the key's own TTL and its lease's. */
-function answerOf(
+function formatTtlResult(
   { key, modRevision, expiresAtMs, remainingMs, leaseId }: Item,
   leases: LeaseTimes,
 ) {
-  const ends = [remainingMs, leases.get(leaseId)].filter((ms) => ms !== undefined);
-  const left = ends.length === 0 ? undefined : Math.min(...ends);
+  const ttls = [remainingMs, leases.get(leaseId)].filter((ms) => ms !== undefined);
+  const left = ttls.length === 0 ? undefined : Math.min(...ttls);
   const lease = leaseId === 0 ? undefined : `${leaseId}`;
-  const endless = lease === undefined ? 'never' : 'unknown';
+  const fallbackText = lease === undefined ? 'never' : 'unknown';
   return {
-    text: left === undefined ? endless : `${Math.ceil(left / 1000)}`,
+    text: left === undefined ? fallbackText : `${Math.ceil(left / 1000)}`,
     record: { key, rev: modRevision, ttl_ms: left, expires_at_ms: expiresAtMs, lease_id: lease },
   };
 }

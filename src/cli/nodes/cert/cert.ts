@@ -3,12 +3,12 @@ import { resolve } from 'node:path';
 import { createAuthority, type Identity, issueIdentity } from '../../../pki/authority.ts';
 import {
   authorityBase,
-  type CertificatePlace,
+  type CertificateLocation,
   certificatePaths,
   readAuthority,
   writeKeyedCertificate,
 } from '../../../pki/certificate-files.ts';
-import { type MadeFiles, makeIdentitySet } from '../../../pki/identity-set.ts';
+import { createIdentitySet, type GeneratedFiles } from '../../../pki/identity-set.ts';
 import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { anyServerName, nodeNameOfHost } from '../../../shared/cluster/names.ts';
@@ -19,12 +19,12 @@ import { orFailure } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import {
   daysFlag,
-  directoryOf,
   dirFlag,
   filesSchema,
   hostFlag,
+  loadProfiles,
   profilesFlag,
-  profilesOf,
+  resolveCertDir,
   validityMsOf,
 } from './directory.ts';
 import { expiryCommand } from './expiry.ts';
@@ -89,7 +89,7 @@ export const command: GroupDeclaration = {
       flags: caFlags,
       connection: 'none',
       schema: filesSchema,
-      action: makeAuthorityFiles,
+      action: createCaFiles,
     }),
     server: defineCommand({
       sentence: 'Issue the certificate that a node presents to clients.',
@@ -138,19 +138,19 @@ type IssueOptions = OptionsOf<typeof dirFlag | ReturnType<typeof issueFlags>> &
   Partial<OptionsOf<typeof hostFlag>>;
 
 async function initDirectory(run: LocalRun<typeof initFlags>): Promise<void> {
-  const files = await makeIdentitySet({
-    directory: directoryOf(run),
+  const files = await createIdentitySet({
+    directory: resolveCertDir(run),
     nodeId: run.options.nodeName ?? nodeNameOfHost(hostname()),
     hosts: run.options.host ?? [],
-    profiles: await profilesOf(run.options),
+    profiles: await loadProfiles(run.options),
     now: new Date(),
   });
   await printFiles(run, files);
 }
 
-async function makeAuthorityFiles(run: LocalRun<typeof caFlags>): Promise<void> {
-  const directory = directoryOf(run);
-  const profiles = await profilesOf(run.options);
+async function createCaFiles(run: LocalRun<typeof caFlags>): Promise<void> {
+  const directory = resolveCertDir(run);
+  const profiles = await loadProfiles(run.options);
   const created = await createAuthority(profiles.ca, new Date());
   await makePrivateDirectory(directory);
   const place = { directory, base: authorityBase };
@@ -160,7 +160,7 @@ async function makeAuthorityFiles(run: LocalRun<typeof caFlags>): Promise<void> 
 
 async function issuePeerFiles(run: LocalRun<typeof peerFlags>, nodeId: string): Promise<void> {
   const { host = [], hostsFrom } = run.options;
-  const copied = hostsFrom === undefined ? [] : await hostsOf(resolve(hostsFrom));
+  const copied = hostsFrom === undefined ? [] : await readHosts(resolve(hostsFrom));
   // Omit the hostname that all server certificates share, or clients would accept this peer certificate as a server
   // certificate.
   const hosts = [...host, ...copied.filter((name) => name !== anyServerName)];
@@ -173,36 +173,36 @@ async function issueFiles(
   identity: Identity,
 ): Promise<void> {
   const { options } = run;
-  const directory = directoryOf(run);
-  const { [identity.type]: profile } = await profilesOf(options);
+  const directory = resolveCertDir(run);
+  const { [identity.type]: profile } = await loadProfiles(options);
   const validityMs = validityMsOf(options) ?? profile.validityMs;
   const authority = await readAuthority(directory);
   const isRenewal = options.force === true && options.host === undefined;
-  const hosts = isRenewal ? await hostsOfPair({ directory, base: options.name ?? base }) : [];
+  const hosts = isRenewal ? await readExistingHosts({ directory, base: options.name ?? base }) : [];
   const issued = await issueIdentity(
     authority,
     identity.type === 'client' ? identity : { ...identity, hosts: [...identity.hosts, ...hosts] },
     { profile: { ...profile, validityMs }, now: new Date() },
   );
-  const place = { directory, base: checkedBase(options.name ?? base) };
+  const place = { directory, base: validateBaseName(options.name ?? base) };
   const made = await writeKeyedCertificate(place, issued, ifPresent(options));
   await printFiles(run, { made, kept: [] });
 }
 
 /** Returns the existing certificate's hosts. A renewal must keep them, or clients would fail hostname verification. */
-async function hostsOfPair(place: CertificatePlace): Promise<readonly string[]> {
-  const hosts = await orFailure(hostsOf(certificatePaths(place).certificate), ['CONFIG']);
+async function readExistingHosts(place: CertificateLocation): Promise<readonly string[]> {
+  const hosts = await orFailure(readHosts(certificatePaths(place).certificate), ['CONFIG']);
   // Ignore a missing or corrupt certificate, since it is about to be replaced.
   return hosts instanceof MokvError ? [] : hosts;
 }
 
-async function hostsOf(certificateFile: string): Promise<readonly string[]> {
+async function readHosts(certificateFile: string): Promise<readonly string[]> {
   const [facts] = await readCertificateFile(certificateFile, new Date());
   const names = facts?.names ?? [];
   return names.filter(({ type }) => type !== 'uri').map(({ value }) => value);
 }
 
-function checkedBase(name: string): string {
+function validateBaseName(name: string): string {
   if (/^[A-Za-z0-9._@-]{1,100}$/.test(name)) return name;
   throw new MokvError('USAGE', `invalid --name ${JSON.stringify(name)}: not a valid file name`, {
     hint: 'use letters, digits and the characters . _ @ -',
@@ -213,7 +213,7 @@ function ifPresent({ force }: OptionsOf<typeof forceFlag>): 'replace' | 'refuse'
   return force ? 'replace' : 'refuse';
 }
 
-async function printFiles(run: LocalRun, { made, kept }: MadeFiles): Promise<void> {
+async function printFiles(run: LocalRun, { made, kept }: GeneratedFiles): Promise<void> {
   const lines = [...kept.map((path) => `kept ${path}`), ...made.map((path) => `made ${path}`)];
   await printResult(run, { text: lines.join('\n'), record: { made, kept } });
 }

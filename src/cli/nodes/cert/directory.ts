@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { millisecondsOf } from '../../../shared/text/quantity.ts';
+import { durationToMs } from '../../../shared/text/quantity.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import type { LocalRun } from '../../command-context.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
@@ -30,7 +30,9 @@ export function validityMsOf({ days }: OptionsOf<ReturnType<typeof daysFlag>>): 
   return days === undefined ? undefined : days * dayMs;
 }
 
-export async function profilesOf({ profiles }: OptionsOf<typeof profilesFlag>): Promise<Profiles> {
+export async function loadProfiles({
+  profiles,
+}: OptionsOf<typeof profilesFlag>): Promise<Profiles> {
   return profiles === undefined ? builtInProfiles : readProfiles(resolve(profiles));
 }
 
@@ -38,13 +40,16 @@ export async function profilesOf({ profiles }: OptionsOf<typeof profilesFlag>): 
  * Parses a day count or a duration such as `21d`. Capped at 100 years, because not all software can read later dates.
  */
 export function parseDays(text: string): number {
-  const durationMs = millisecondsOf(text);
+  const durationMs = durationToMs(text);
   const days = parseWholeNumber(durationMs % dayMs === 0 ? `${durationMs / dayMs}` : text);
   if (days <= 36_500) return days;
   throw new InvalidArgumentError('Expected at most 36500 days.');
 }
 
-export function directoryOf({ environment, options: { dir } }: LocalRun<typeof dirFlag>): string {
+export function resolveCertDir({
+  environment,
+  options: { dir },
+}: LocalRun<typeof dirFlag>): string {
   if (dir !== undefined) return resolve(dir);
   if (environment.home !== undefined) return join(environment.home, '.mokv');
   throw new MokvError('CONFIG', 'cannot locate ~/.mokv: HOME is not set', {

@@ -1,13 +1,13 @@
 import {
-  certificatesInForce,
-  formatLeft,
-  renewalOf,
-} from '../../../client/health/certificates-in-force.ts';
+  activeCertificates,
+  formatTimeLeft,
+  renewalFix,
+} from '../../../client/health/active-certificates.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { endsSoon } from '../../../shared/net/certificate-validity.ts';
+import { expiresSoon } from '../../../shared/net/certificate-validity.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { flag, parseTtl } from '../../arguments/flags.ts';
-import { answersOf, askEveryNode, throwFailure } from '../../cluster/call-nodes.ts';
+import { callEveryNode, successesOf, throwFailure } from '../../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 
@@ -44,10 +44,10 @@ export const expiryCommand = defineCommand({
 
 /** Lists the nodes' certificates, earliest expiry first. Throws UNHEALTHY if one expires soon. */
 async function printExpiry(run: Run<typeof flags>): Promise<void> {
-  const outcomes = await askEveryNode(run, ({ cluster }, call) => cluster.nodeInfo(0, call));
+  const outcomes = await callEveryNode(run, ({ cluster }, call) => cluster.nodeInfo(0, call));
   const now = Date.now();
-  const certificates = answersOf(outcomes)
-    .flatMap(({ id, answer }) => certificatesInForce(answer).map((one) => ({ node: id, ...one })))
+  const certificates = successesOf(outcomes)
+    .flatMap(({ id, answer }) => activeCertificates(answer).map((one) => ({ node: id, ...one })))
     .toSorted((a, b) => a.expiryMs - b.expiryMs);
   await printListing(run, {
     items: certificates,
@@ -56,7 +56,7 @@ async function printExpiry(run: Run<typeof flags>): Promise<void> {
       node,
       use,
       formatDate(expiryMs),
-      formatLeft(expiryMs - now),
+      formatTimeLeft(expiryMs - now),
       subject,
     ],
     name: ({ node, use }) => `${node}/${use}`,
@@ -65,14 +65,14 @@ async function printExpiry(run: Run<typeof flags>): Promise<void> {
   });
   throwFailure(outcomes);
   const { warn } = run.options;
-  const short = certificates.filter((one) =>
-    warn === undefined ? endsSoon(one, now) : one.expiryMs - now < warn,
+  const expiring = certificates.filter((one) =>
+    warn === undefined ? expiresSoon(one, now) : one.expiryMs - now < warn,
   );
-  const [first] = short;
+  const [first] = expiring;
   if (first === undefined) return;
-  const left = formatLeft(first.expiryMs - now);
-  const what = `${count(short.length, 'certificate')} must be renewed: ${first.use} of ${first.node}`;
+  const left = formatTimeLeft(first.expiryMs - now);
+  const what = `${count(expiring.length, 'certificate')} must be renewed: ${first.use} of ${first.node}`;
   throw new MokvError('UNHEALTHY', `${what}, ${left === 'ended' ? left : `${left} left`}`, {
-    hint: renewalOf(first, first.node),
+    hint: renewalFix(first, first.node),
   });
 }

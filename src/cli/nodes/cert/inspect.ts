@@ -1,17 +1,17 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { blocksOfFile } from '../../../pki/certificate-files.ts';
-import { type CertificateFacts, readCertificateFile } from '../../../pki/inspect-certificate.ts';
+import { readPemBlocks } from '../../../pki/certificate-files.ts';
+import { type CertificateDetails, readCertificateFile } from '../../../pki/inspect-certificate.ts';
 import { isRevocationList } from '../../../pki/revocation-list.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/files/file-error.ts';
+import { toFileError } from '../../../shared/files/file-error.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
-import { reworded } from '../../errors.ts';
+import { wrapError } from '../../errors.ts';
 import { isJson, printJsonList, write } from '../../output/output.ts';
-import { directoryOf, dirFlag } from './directory.ts';
+import { dirFlag, resolveCertDir } from './directory.ts';
 
 const flags = [dirFlag];
 
@@ -46,7 +46,7 @@ async function inspectCertificates(
   files: readonly string[],
 ): Promise<void> {
   const now = new Date();
-  const paths = files.length > 0 ? files : await certificatesIn(directoryOf(run));
+  const paths = files.length > 0 ? files : await certificatesIn(resolveCertDir(run));
   const read = await Promise.all(paths.map((file) => readCertificateFile(file, now)));
   const certificates = read.flatMap((facts, at) =>
     facts.map((one) => ({ file: paths[at] ?? '', facts: one })),
@@ -54,17 +54,17 @@ async function inspectCertificates(
   if (isJson(run.options.output)) {
     return printJsonList(run, 'certificates', certificates.map(certificateRecord));
   }
-  await write(run.stdout, `${certificates.map(certificateText).join('\n\n')}\n`);
+  await write(run.stdout, `${certificates.map(formatCertificate).join('\n\n')}\n`);
 }
 
 async function certificatesIn(directory: string): Promise<string[]> {
   const hint = 'pass certificate files, or specify their directory with --dir';
   const names = await readdir(directory).catch((error: unknown) => {
-    throw reworded(fileErrorOf(error, 'read', directory), { hint });
+    throw wrapError(toFileError(error, 'read', directory), { hint });
   });
   const certificates = names.filter((name) => name.endsWith('.pem') && !name.endsWith('-key.pem'));
   const paths = certificates.sort().map((name) => join(directory, name));
-  const blocks = await Promise.all(paths.map(blocksOfFile));
+  const blocks = await Promise.all(paths.map(readPemBlocks));
   const others = paths.filter((_, at) => !blocks[at]?.some(isRevocationList));
   if (others.length > 0) return others;
   throw new MokvError('NOT_FOUND', `no certificates found in ${directory}`, {
@@ -74,10 +74,10 @@ async function certificatesIn(directory: string): Promise<string[]> {
 
 interface InspectedCertificate {
   readonly file: string;
-  readonly facts: CertificateFacts;
+  readonly facts: CertificateDetails;
 }
 
-function certificateText({ file, facts }: InspectedCertificate): string {
+function formatCertificate({ file, facts }: InspectedCertificate): string {
   const names = facts.names.map(({ value }) => value).join(', ');
   const left = facts.daysLeft < 0 ? 'EXPIRED' : `${count(facts.daysLeft, 'day')} left`;
   const rows: readonly (readonly [name: string, text: string])[] = [

@@ -1,4 +1,4 @@
-import { makeSecrets } from '../../../pki/kubernetes-secrets.ts';
+import { ensureSecrets } from '../../../pki/kubernetes-secrets.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
 import { inClusterApi } from '../../../shared/net/kubernetes-api.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
@@ -27,16 +27,16 @@ export const kubernetesCommand = defineCommand({
   flags,
   connection: 'none',
   schema: filesSchema,
-  action: makeAll,
+  action: provisionSecrets,
 });
 
-async function makeAll(run: LocalRun<typeof flags>, name: string): Promise<void> {
+async function provisionSecrets(run: LocalRun<typeof flags>, name: string): Promise<void> {
   const { pods, users, host: hosts = [], gossipOnly } = run.options;
   const validityMs = validityMsOf(run.options) ?? builtInProfiles.server.validityMs;
   const certificates = gossipOnly
     ? undefined
     : { pods, hosts, users: users.split(','), validityMs };
-  const secrets = await makeSecrets(inClusterApi(), { name, certificates, now: new Date() });
+  const secrets = await ensureSecrets(inClusterApi(), { name, certificates, now: new Date() });
   const lines = Object.entries(secrets).filter(([, names]) => names.length > 0);
   const text = lines.map(([verb, names]) => `${verb} ${names.join(' ')}`).join('\n');
   await printResult(run, { text, record: secrets });

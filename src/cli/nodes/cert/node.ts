@@ -1,17 +1,17 @@
 import { basename, dirname, join } from 'node:path';
-import type { MadeFiles } from '../../../pki/identity-set.ts';
-import { makeNodeFolders, nodeFolder } from '../../../pki/node-folders.ts';
+import type { GeneratedFiles } from '../../../pki/identity-set.ts';
+import { createNodeDirectories, nodeDirectory } from '../../../pki/node-directories.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
 import {
   daysFlag,
-  directoryOf,
   dirFlag,
   filesSchema,
   hostFlag,
+  loadProfiles,
   profilesFlag,
-  profilesOf,
+  resolveCertDir,
   validityMsOf,
 } from './directory.ts';
 
@@ -25,30 +25,33 @@ export const nodeCommand = defineCommand({
   flags,
   connection: 'none',
   schema: filesSchema,
-  action: makeNodes,
+  action: issueNodeCertificates,
 });
 
-async function makeNodes(run: LocalRun<typeof flags>, nodeIds: readonly string[]): Promise<void> {
+async function issueNodeCertificates(
+  run: LocalRun<typeof flags>,
+  nodeIds: readonly string[],
+): Promise<void> {
   const { options } = run;
-  const directory = directoryOf(run);
-  const files = await makeNodeFolders({
+  const directory = resolveCertDir(run);
+  const files = await createNodeDirectories({
     directory,
     nodeIds,
     hosts: options.host ?? [],
-    profiles: await profilesOf(options),
+    profiles: await loadProfiles(options),
     validityMs: validityMsOf(options),
     now: new Date(),
   });
-  const folders = [...new Set(nodeIds)].map((nodeId) => nodeFolder(directory, nodeId));
+  const folders = [...new Set(nodeIds)].map((nodeId) => nodeDirectory(directory, nodeId));
   const lines = [
-    ...[directory, ...folders].map((folder) => folderText(folder, files)),
-    `next: copy the files in ${nodeFolder(directory, 'NAME')} to that node's cert-dir; its node-name (by default the hostname) must be NAME`,
+    ...[directory, ...folders].map((folder) => formatDirectory(folder, files)),
+    `next: copy the files in ${nodeDirectory(directory, 'NAME')} to that node's cert-dir; its node-name (by default the hostname) must be NAME`,
     `      keep ${join(directory, 'ca-key.pem')} off the nodes; clients need ca.pem, root-client.pem and root-client-key.pem`,
   ];
   await printResult(run, { text: lines.join('\n'), record: files });
 }
 
-function folderText(folder: string, { made }: MadeFiles): string {
+function formatDirectory(folder: string, { made }: GeneratedFiles): string {
   const names = made.filter((path) => dirname(path) === folder).map((path) => basename(path));
   return names.length === 0 ? `kept ${folder} as it is` : `made in ${folder}: ${names.join(' ')}`;
 }

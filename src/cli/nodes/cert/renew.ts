@@ -4,7 +4,7 @@ import { formatDate } from '../../../shared/text/quantity.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
-import { daysFlag, directoryOf, dirFlag, validityMsOf } from './directory.ts';
+import { daysFlag, dirFlag, resolveCertDir, validityMsOf } from './directory.ts';
 
 const flags = [
   dirFlag,
@@ -39,7 +39,7 @@ export const renewCommand = defineCommand({
 });
 
 async function renew(run: LocalRun<typeof flags>, files: readonly string[]): Promise<void> {
-  const directory = directoryOf(run);
+  const directory = resolveCertDir(run);
   const renewals = await renewCertificates({
     directory,
     files: files.map((file) => resolve(file)),
@@ -52,16 +52,16 @@ async function renew(run: LocalRun<typeof flags>, files: readonly string[]): Pro
     state,
     expiry_ms: notAfter.getTime(),
   }));
-  const lines = [...renewals.map(renewalText), nextText(renewals, directory)];
+  const lines = [...renewals.map(formatRenewal), formatNextStep(renewals, directory)];
   await printResult(run, { lines, record: { certificates } });
 }
 
-function renewalText({ path, state, notAfter }: Renewal): string {
+function formatRenewal({ path, state, notAfter }: Renewal): string {
   const until = `until ${formatDate(notAfter)}`;
   return state === 'renewed' ? `renewed ${path}, ${until}` : `kept ${path}, ${until}: ${state}`;
 }
 
-function nextText(renewals: readonly Renewal[], directory: string): string {
+function formatNextStep(renewals: readonly Renewal[], directory: string): string {
   if (renewals.some(({ state }) => state === 'renewed')) {
     const isHere = renewals.every(({ path }) => dirname(path) === directory);
     const what = isHere

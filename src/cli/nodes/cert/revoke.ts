@@ -3,10 +3,10 @@ import type { LoadedAuthority } from '../../../pki/authority.ts';
 import { isSameAuthority } from '../../../pki/certificate-chain.ts';
 import { isPresent, readAuthority } from '../../../pki/certificate-files.ts';
 import { authorityPaths, readOtherAuthority } from '../../../pki/directory-authority.ts';
-import { publishLists, readLists, signNextList } from '../../../pki/directory-lists.ts';
+import { publishCrls, readCrls, signNextCrl } from '../../../pki/directory-crls.ts';
 import { readChain } from '../../../pki/inspect-certificate.ts';
-import { crlName } from '../../../pki/node-folders.ts';
-import { normalSerial } from '../../../pki/revocation-list.ts';
+import { crlName } from '../../../pki/node-directories.ts';
+import { normalizeSerial } from '../../../pki/revocation-list.ts';
 import { anyServerName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
@@ -15,7 +15,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
-import { dayMs, directoryOf, dirFlag, parseDays } from './directory.ts';
+import { dayMs, dirFlag, parseDays, resolveCertDir } from './directory.ts';
 
 const flags = [
   dirFlag,
@@ -49,21 +49,21 @@ async function revokeCertificates(
   run: LocalRun<typeof flags>,
   words: readonly string[],
 ): Promise<void> {
-  const directory = directoryOf(run);
+  const directory = resolveCertDir(run);
   const other = await readOtherAuthority(directory);
   const authorities = [await readAuthority(directory), ...(other === undefined ? [] : [other])];
-  const old = await readLists(directory);
+  const old = await readCrls(directory);
   const named: Revoked[] = [];
   for (const word of words) {
-    for (const one of [word, ...(await predecessorOf(word, authorities))]) {
-      named.push(await revokedBy(one, authorities, directory));
+    for (const one of [word, ...(await findPredecessor(word, authorities))]) {
+      named.push(await resolveRevocation(one, authorities, directory));
     }
   }
   const madeAt = new Date();
   const nextAt = new Date(madeAt.getTime() + run.options.days * dayMs);
   const signed = authorities.map((authority) => {
     const own = named.filter(({ issuers }) => issuers.includes(authority));
-    return signNextList({ authority, serials: own.map(({ serial }) => serial) }, old, {
+    return signNextCrl({ authority, serials: own.map(({ serial }) => serial) }, old, {
       madeAt,
       nextAt,
     });
@@ -71,12 +71,12 @@ async function revokeCertificates(
   const foreign = old.filter((list) =>
     authorities.every(({ certificate }) => !isSameAuthority(certificate, list.authority)),
   );
-  await publishLists(directory, signed, foreign);
+  await publishCrls(directory, signed, foreign);
   const path = join(directory, crlName);
   const number = signed[0]?.number;
   const revoked = new Set(signed.flatMap(({ serials }) => serials));
   const added = [...revoked].filter((serial) => !old.some((list) => list.revoked.has(serial)));
-  const servers = named.filter(({ isOfServer }) => isOfServer).map(({ word }) => word);
+  const servers = named.filter(({ isServer }) => isServer).map(({ word }) => word);
   const due = formatDate(nextAt);
   await printResult(run, {
     text: [
@@ -99,7 +99,7 @@ async function revokeCertificates(
 }
 
 /** Returns the `.old` certificate left by a renewal if it is still valid, because its owner may still be using it. */
-async function predecessorOf(
+async function findPredecessor(
   word: string,
   authorities: readonly LoadedAuthority[],
 ): Promise<string[]> {
@@ -113,13 +113,13 @@ async function predecessorOf(
 interface Revoked {
   readonly word: string;
   readonly serial: string;
-  readonly isOfServer: boolean;
+  readonly isServer: boolean;
   /** The CAs that may have signed the certificate. */
   readonly issuers: readonly LoadedAuthority[];
 }
 
 /** Resolves `word`, a certificate file or a serial number, to the certificate to revoke. */
-async function revokedBy(
+async function resolveRevocation(
   word: string,
   authorities: readonly LoadedAuthority[],
   directory: string,
@@ -140,10 +140,12 @@ async function revokedBy(
       hint: 'only the issuing CA can revoke a certificate: specify its directory with --dir',
     });
   }
-  const serial = normalSerial(certificate?.serialNumber ?? word.replace(/^0x|:/gi, ''));
-  const isOfServer = certificate?.checkHost(anyServerName) !== undefined;
-  const isAuthority = issuers.some((one) => serial === normalSerial(one.certificate.serialNumber));
-  if (!isAuthority) return { word, serial, isOfServer, issuers };
+  const serial = normalizeSerial(certificate?.serialNumber ?? word.replace(/^0x|:/gi, ''));
+  const isServer = certificate?.checkHost(anyServerName) !== undefined;
+  const isAuthority = issuers.some(
+    (one) => serial === normalizeSerial(one.certificate.serialNumber),
+  );
+  if (!isAuthority) return { word, serial, isServer, issuers };
   throw new MokvError('CONFIG', `cannot revoke ${word}: it is the CA itself`, {
     hint: "replace it: see 'mokv cert rotate-ca --help'",
   });

@@ -6,17 +6,17 @@ import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import {
   dropOldAuthority,
   issueFromNewAuthority,
-  refuseOldCertificates,
+  rejectOldCertificates,
   trustNewAuthority,
 } from '../../../pki/rotation.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
-import { hasCode, reworded } from '../../errors.ts';
+import { hasCode, wrapError } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import { rootFilesIn } from '../root-files.ts';
-import { directoryOf, dirFlag } from './directory.ts';
+import { dirFlag, resolveCertDir } from './directory.ts';
 import { awaitProgress, type Goal, type NodeProgress } from './rotation-progress.ts';
 
 const steps = ['trust', 'issue', 'drop'] as const;
@@ -65,20 +65,20 @@ export const rotateCaCommand = defineCommand({
     });
   },
   action: (run, step: Step | undefined) =>
-    step === undefined ? showProgress(run) : takeStep(run, step),
+    step === undefined ? showProgress(run) : runStep(run, step),
 });
 
-async function takeStep(run: Run<typeof flags>, step: Step): Promise<void> {
-  const directory = directoryOf(run);
+async function runStep(run: Run<typeof flags>, step: Step): Promise<void> {
+  const directory = resolveCertDir(run);
   const rotation = await readRotation(directory);
-  refuseOutOfOrder(step, rotation);
-  if (rotation === undefined && !run.options.force) await refuseWithoutKey(directory);
+  checkStepOrder(step, rotation);
+  if (rotation === undefined && !run.options.force) await requireCaKey(directory);
   const now = new Date();
-  if (step === 'drop' && rotation) await refuseOldCertificates(directory, rotation, now);
+  if (step === 'drop' && rotation) await rejectOldCertificates(directory, rotation, now);
   // Don't check the nodes when repeating a step to finish an interrupted run, because steps are idempotent.
-  const mustAsk = rotation !== undefined && rotation.step !== step && !run.options.force;
-  const nodes = mustAsk ? await askNodes(run, rotation).catch(explainSilence) : [];
-  refuseLaggards(nodes, directory, '; --force continues anyway, which locks them out');
+  const mustCheck = rotation !== undefined && rotation.step !== step && !run.options.force;
+  const nodes = mustCheck ? await checkNodes(run, rotation).catch(rethrowUnreachable) : [];
+  requireAllApplied(nodes, directory, '; --force continues anyway, which locks them out');
   const made = await writeStep(directory, step, rotation, now);
   const lines = [
     ...made.map((path) => `made ${path}`),
@@ -93,7 +93,7 @@ async function takeStep(run: Run<typeof flags>, step: Step): Promise<void> {
  * Throws if the directory has no CA key. Node and user directories also contain a ca.pem, so this check prevents
  * creating a new CA in one of them by mistake.
  */
-async function refuseWithoutKey(directory: string): Promise<void> {
+async function requireCaKey(directory: string): Promise<void> {
   const { key } = authorityPaths(directory);
   if (await isPresent(key)) return;
   throw new MokvError('CONFIG', `not a CA directory: ${key} not found`, {
@@ -101,9 +101,9 @@ async function refuseWithoutKey(directory: string): Promise<void> {
   });
 }
 
-function explainSilence(error: unknown): never {
+function rethrowUnreachable(error: unknown): never {
   if (!hasCode(error, 'UNAVAILABLE')) throw error;
-  throw reworded(error, {
+  throw wrapError(error, {
     hint: 'cannot verify that the nodes applied the previous step: specify a node with -e, or skip the check with --force',
   });
 }
@@ -131,7 +131,7 @@ const nextCommand: Readonly<Record<Step, string>> = {
   drop: "run 'mokv cert rotate-ca' to check that all nodes have dropped the old CA",
 };
 
-function refuseOutOfOrder(step: Step, rotation: Rotation | undefined): void {
+function checkStepOrder(step: Step, rotation: Rotation | undefined): void {
   const next = rotation === undefined ? 'trust' : rotation.step === 'trust' ? 'issue' : 'drop';
   if (step === next || step === rotation?.step) return;
   const state =
@@ -142,11 +142,11 @@ function refuseOutOfOrder(step: Step, rotation: Rotation | undefined): void {
 }
 
 async function showProgress(run: Run<typeof flags>): Promise<void> {
-  const directory = directoryOf(run);
+  const directory = resolveCertDir(run);
   const rotation = await readRotation(directory);
-  const nodes = await askNodes(run, rotation);
+  const nodes = await checkNodes(run, rotation);
   const step = rotation?.step ?? 'none';
-  const isTaken = nodes.every(({ lacks }) => lacks === null);
+  const isApplied = nodes.every(({ lacks }) => lacks === null);
   const done = rotation === undefined ? 'has the CAs of ca.pem' : `has taken the step ${step}`;
   const next =
     rotation === undefined
@@ -155,10 +155,10 @@ async function showProgress(run: Run<typeof flags>): Promise<void> {
   const lines = [
     ...nodes.map(({ id, lacks }) => `${id} ${lacks ?? done}`),
     ...oldConnectionsText(nodes),
-    ...(isTaken ? [next] : []),
+    ...(isApplied ? [next] : []),
   ];
   await printResult(run, { lines, record: { step, made: [], nodes } });
-  refuseLaggards(nodes, directory, '');
+  requireAllApplied(nodes, directory, '');
 }
 
 function oldConnectionsText(nodes: readonly NodeProgress[]): string[] {
@@ -169,7 +169,11 @@ function oldConnectionsText(nodes: readonly NodeProgress[]): string[] {
   ];
 }
 
-function refuseLaggards(nodes: readonly NodeProgress[], directory: string, orElse: string): void {
+function requireAllApplied(
+  nodes: readonly NodeProgress[],
+  directory: string,
+  orElse: string,
+): void {
   const lagging = nodes.filter(({ lacks }) => lacks !== null);
   if (lagging.length === 0) return;
   throw new MokvError('UNHEALTHY', lagging.map(({ id, lacks }) => `${id} ${lacks}`).join('; '), {
@@ -177,17 +181,17 @@ function refuseLaggards(nodes: readonly NodeProgress[], directory: string, orEls
   });
 }
 
-async function askNodes(
+async function checkNodes(
   run: Run<typeof flags>,
   rotation: Rotation | undefined,
 ): Promise<NodeProgress[]> {
-  const directory = directoryOf(run);
-  const goal = await goalOf(directory, rotation);
+  const directory = resolveCertDir(run);
+  const goal = await readGoal(directory, rotation);
   const asRoot = withOptions(run, { ...run.options, ...(await defaultIdentity(run, directory)) });
   return withClient(asRoot, ({ cluster }, call) => awaitProgress(cluster, goal, call));
 }
 
-async function goalOf(directory: string, rotation: Rotation | undefined): Promise<Goal> {
+async function readGoal(directory: string, rotation: Rotation | undefined): Promise<Goal> {
   if (rotation !== undefined) {
     return {
       step: rotation.step,

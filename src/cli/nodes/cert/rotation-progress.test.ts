@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lackOf } from './rotation-progress.ts';
+import { pendingReason } from './rotation-progress.ts';
 
 it.each([
   [{}, 'does not tell which CAs it trusts: it runs an older mokv'],
@@ -16,5 +16,5 @@ it.each([
     null,
   ],
 ])('judges a node that says %j', (status, lack) => {
-  expect(lackOf(status, { step: 'issue', old: 'a', new: 'b' })).toBe(lack);
+  expect(pendingReason(status, { step: 'issue', old: 'a', new: 'b' })).toBe(lack);
 });

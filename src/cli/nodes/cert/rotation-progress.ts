@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
-import { refusedFiles } from '../../../client/health/certificates-in-force.ts';
+import { rejectedTlsFiles } from '../../../client/health/active-certificates.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
-import { callEach, everyNode } from '../../cluster/call-nodes.ts';
+import { callEach, listNodes } from '../../cluster/call-nodes.ts';
 
 const limits = {
   pauseMs: 250,
@@ -35,23 +35,23 @@ export async function awaitProgress(
   call: CallLimits,
 ): Promise<NodeProgress[]> {
   for (;;) {
-    const nodes = await progressOf(cluster, goal, call);
+    const nodes = await pollProgress(cluster, goal, call);
     const isLate = Date.now() + limits.pauseMs + limits.roundMs > call.deadline;
     if (isLate || nodes.every(({ lacks }) => lacks === null)) return nodes;
     await delay(limits.pauseMs);
   }
 }
 
-async function progressOf(
+async function pollProgress(
   cluster: ClusterClient,
   goal: Goal,
   call: CallLimits,
 ): Promise<NodeProgress[]> {
-  const outcomes = await callEach(await everyNode(cluster, call), async ({ id, at }) => {
+  const outcomes = await callEach(await listNodes(cluster, call), async ({ id, at }) => {
     const status = await cluster.statusAt(formatHostPort(at), call);
     const lacks =
       status.nodeId === id
-        ? lackOf(status, goal)
+        ? pendingReason(status, goal)
         : `is not at its address, where ${status.nodeId} answers`;
     if (goal.step !== 'issue') return { lacks, old_connections: [] };
     const { connected } = await cluster.nodeInfo(0, { ...call, at });
@@ -71,21 +71,27 @@ async function progressOf(
   );
 }
 
-export function lackOf(status: mokv.v1.IStatusResponse, goal: Goal): string | null {
+export function pendingReason(status: mokv.v1.IStatusResponse, goal: Goal): string | null {
   const { tlsFiles, revocations } = status;
   if (!tlsFiles?.length) return 'does not tell which CAs it trusts: it runs an older mokv';
-  const refusal = refusedFiles(status)[0]?.reason ?? revocations?.refusal;
+  const refusal = rejectedTlsFiles(status)[0]?.reason ?? revocations?.refusal;
   if (refusal) return `refuses its files: ${refusal}`;
   // Ignore client or peer TLS files that use a separate CA, which this directory does not manage.
   const own = goal.step === 'none' ? goal.trusted : [goal.old, goal.new];
-  const concerned = tlsFiles.filter(({ authorities }) =>
+  const managed = tlsFiles.filter(({ authorities }) =>
     authorities?.some((one) => own.includes(one)),
   );
-  if (concerned.length === 0) return 'trusts no CA of this directory';
-  return concerned.map((files) => lackOfFiles(files, goal)).find((lack) => lack !== null) ?? null;
+  if (managed.length === 0) return 'trusts no CA of this directory';
+  return (
+    managed.map((files) => pendingReasonForFiles(files, goal)).find((reason) => reason !== null) ??
+    null
+  );
 }
 
-function lackOfFiles({ use, issuer, authorities }: mokv.v1.ITlsFiles, goal: Goal): string | null {
+function pendingReasonForFiles(
+  { use, issuer, authorities }: mokv.v1.ITlsFiles,
+  goal: Goal,
+): string | null {
   if (goal.step === 'none') {
     const isSame = authorities?.every((one) => goal.trusted.includes(one));
     return isSame ? null : 'trusts a CA that is not in ca.pem';

@@ -14,24 +14,24 @@ import { version } from '../../../shared/version.ts';
 import { argument } from '../../arguments/flags.ts';
 import { replaceFileFlag, savedSnapshotSchema, saveParts } from '../../cluster/save-snapshot.ts';
 import { defineCommand, type GroupDeclaration, type LocalRun } from '../../command-context.ts';
-import { exportedLine } from '../../keys/files/export.ts';
-import { LeftOutKeys } from '../../keys/left-out-keys.ts';
+import { formatExportLine } from '../../keys/files/export.ts';
+import { SkippedKeys } from '../../keys/skipped-keys.ts';
 import { BufferedOutput, fieldLines, printResult } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import {
   clusterRecord,
   clusterSchema,
   type DataOptions,
-  dataOf,
-  placeFlags,
+  formatPosition,
+  loadData,
+  locationFlags,
   positionRecord,
   positionSchema,
-  positionText,
 } from './directory.ts';
 import { recoverCommand } from './recover.ts';
 import { restoreCommand } from './restore.ts';
 
-const saveFlags = [replaceFileFlag, ...placeFlags()];
+const saveFlags = [replaceFileFlag, ...locationFlags()];
 
 export const command: GroupDeclaration = {
   sentence: "Inspect, recover or restore a stopped node's data directory.",
@@ -47,7 +47,7 @@ export const command: GroupDeclaration = {
       exitCodes: [0, 1, 2],
       notes:
         'When comparing nodes, the most up-to-date one has the highest last term, then the highest index.',
-      flags: placeFlags(),
+      flags: locationFlags(),
       connection: 'none',
       schema: infoSchema,
       action: showData,
@@ -57,7 +57,7 @@ export const command: GroupDeclaration = {
       examples: ['mokv data export > all.ndjson', 'mokv data export app/ | mokv -c new import -'],
       exitCodes: [0, 1, 2],
       arguments: [argument('[prefix]', 'only export keys with this prefix').default('')],
-      flags: placeFlags(),
+      flags: locationFlags(),
       formats: ['json', 'ndjson'],
       connection: 'none',
       schema: ({ exportedKeySchema }) => exportedKeySchema,
@@ -79,32 +79,32 @@ export const command: GroupDeclaration = {
 };
 
 async function showData(run: LocalRun<DataOptions>): Promise<void> {
-  const data = await dataOf(run);
+  const data = await loadData(run);
   await printResult(run, { lines: dataLines(data), record: dataRecord(data) });
 }
 
 async function exportData(run: LocalRun<DataOptions>, prefix: string): Promise<void> {
-  const { store } = await dataOf(run);
+  const { store } = await loadData(run);
   const output = new BufferedOutput(run.stdout);
-  const leftOut = new LeftOutKeys(run);
+  const skipped = new SkippedKeys(run);
   const start = byteStringOfText(prefix);
   for (const [key, item] of store.view().entries(start)) {
     if (!key.startsWith(start)) break;
-    await output.add(await exportedLine(itemOf(key, item), leftOut, Date.now()));
+    await output.add(await formatExportLine(toClientItem(key, item), skipped, Date.now()));
   }
   await output.flush();
-  leftOut.end();
+  skipped.end();
 }
 
 async function saveData(run: LocalRun<typeof saveFlags>, file: string): Promise<void> {
   await saveParts(run, file, async (take) => {
-    const { store, nodeId, last } = await dataOf(run);
+    const { store, nodeId, last } = await loadData(run);
     const source = { nodeId, version, term: last.term, timeMs: Date.now() };
     return take(snapshotParts(store.view(), source));
   });
 }
 
-function itemOf(key: ByteString, { value, expiresAtMs, ...rest }: StoredItem): Item {
+function toClientItem(key: ByteString, { value, expiresAtMs, ...rest }: StoredItem): Item {
   const expiry = expiresAtMs === 0 ? undefined : expiresAtMs;
   const raw = isText(key) ? {} : { rawKey: bytesOf(key) };
   return { ...rest, ...raw, key: textOf(key), value: bytesOf(value), expiresAtMs: expiry };
@@ -119,9 +119,9 @@ function dataLines(data: OfflineData): string[] {
   return fieldLines({
     node: nodeId,
     cluster: cluster === undefined ? 'without an id' : `${cluster.id}, version ${cluster.version}`,
-    'last entry': positionText(last),
+    'last entry': formatPosition(last),
     committed: commitIndex === 0 ? 'unknown' : `up to entry ${commitIndex} at least`,
-    snapshot: snapshot === undefined ? 'none' : positionText(snapshot),
+    snapshot: snapshot === undefined ? 'none' : formatPosition(snapshot),
     members: members.join(', '),
     keys: `${store.keys}, ${formatBytes(store.bytes)}`,
     revision: `${store.revision}`,

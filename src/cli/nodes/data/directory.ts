@@ -1,7 +1,7 @@
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import { keepHeapSteady } from '../../../node/memory/steady-heap.ts';
 import {
-  type DataPlace,
+  type DataLocation,
   type OfflineData,
   readOfflineData,
 } from '../../../node/offline/offline-data.ts';
@@ -13,30 +13,30 @@ import { createProgress } from '../../output/progress.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { loadNodeConfig } from '../serve/node-config.ts';
 
-export async function dataOf(run: LocalRun<DataOptions>): Promise<OfflineData> {
-  const place = await placeOf(run);
-  limitGarbage(place.config);
+export async function loadData(run: LocalRun<DataOptions>): Promise<OfflineData> {
+  const place = await resolveLocation(run);
+  tuneGc(place.config);
   const progress = createProgress(run, { label: 'reading', unit: 'bytes' });
   return readOfflineData(place, ({ bytes }) => progress.set(bytes)).finally(progress.end);
 }
 
-let isGarbageLimited = false;
+let isGcTuned = false;
 
 /**
  * Tunes the GC so that loading a store fits in the node's memory limit. The settings are process-wide, so this runs
  * once.
  */
-export function limitGarbage({ memory }: NodeConfig): void {
-  if (isGarbageLimited) return;
-  isGarbageLimited = true;
+export function tuneGc({ memory }: NodeConfig): void {
+  if (isGcTuned) return;
+  isGcTuned = true;
   flagChange.publish(undefined);
   keepHeapSteady(memory);
 }
 
 /** Resolves the data directory as `mokv serve` does. If no node name is configured, any node's data is accepted. */
-export async function placeOf(
+export async function resolveLocation(
   run: LocalRun<DataOptions>,
-): Promise<DataPlace & { readonly config: NodeConfig }> {
+): Promise<DataLocation & { readonly config: NodeConfig }> {
   const { dataDir, nodeName, configFile } = run.options;
   const flags = { 'data-dir': dataDir, 'node-name': nodeName, 'config-file': configFile };
   const { config, sources } = await loadNodeConfig(run, flags);
@@ -48,7 +48,7 @@ export async function placeOf(
   };
 }
 
-export function placeFlags(nameHelp = 'fail if the data belongs to a different node') {
+export function locationFlags(nameHelp = 'fail if the data belongs to a different node') {
   return [
     flag('--data-dir <dir>', 'directory for the Raft log and snapshots (default: ~/.mokv/data)'),
     flag('--node-name <value>', nameHelp),
@@ -58,7 +58,7 @@ export function placeFlags(nameHelp = 'fail if the data belongs to a different n
   );
 }
 
-export type DataOptions = OptionsOf<ReturnType<typeof placeFlags>>;
+export type DataOptions = OptionsOf<ReturnType<typeof locationFlags>>;
 
 export function clusterRecord(cluster: ClusterIdentity | undefined): object | null {
   return cluster === undefined ? null : { id: cluster.id, version: cluster.version };
@@ -71,7 +71,7 @@ export function clusterSchema({ z }: SchemaParts) {
   });
 }
 
-export function positionText({ term, index }: OfflineData['last']): string {
+export function formatPosition({ term, index }: OfflineData['last']): string {
   return `entry ${index} of term ${term}`;
 }
 

@@ -7,21 +7,21 @@ import {
 } from '../../../node/offline/recover-data.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
+import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult, writeLines } from '../../output/output.ts';
 import {
   clusterRecord,
   clusterSchema,
-  dataOf,
-  placeFlags,
-  placeOf,
+  formatPosition,
+  loadData,
+  locationFlags,
   positionRecord,
   positionSchema,
-  positionText,
+  resolveLocation,
 } from './directory.ts';
 
-const flags = [...confirmFlags, ...placeFlags()];
+const flags = [...confirmFlags, ...locationFlags()];
 
 export const recoverCommand = defineCommand({
   sentence: 'Force a new single-node cluster after a permanent loss of quorum.',
@@ -49,9 +49,9 @@ this node: you would have two clusters. The previous data is kept in a subdirect
 });
 
 async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
-  requireAnswer(run, 'creating a new cluster from this node');
-  const { config } = await placeOf(run);
-  const data = await dataOf(run).then(recoverable);
+  requireConfirmable(run, 'creating a new cluster from this node');
+  const { config } = await resolveLocation(run);
+  const data = await loadData(run).then(recoverable);
   const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random, Date.now());
   const keys = plan.state.items.size;
   if (!run.options.quiet) await writeLines(run.stderr, consequences(data, keys));
@@ -82,7 +82,7 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
 function consequences(data: Recoverable<OfflineData>, keys: number): string[] {
   const { nodeId, last } = data;
   const others = otherServers(data);
-  const held = `${nodeId} has ${count(keys, 'key')} at revision ${data.state.revision}, up to ${positionText(last)}.`;
+  const held = `${nodeId} has ${count(keys, 'key')} at revision ${data.state.revision}, up to ${formatPosition(last)}.`;
   if (others.length === 0) return [held];
   return [
     held,

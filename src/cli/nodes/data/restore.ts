@@ -2,23 +2,29 @@ import { snapshotData } from '../../../api/snapshot-file.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import {
   planRestore,
-  refuseUsedDirectory,
+  rejectUsedDirectory,
   restoreData,
 } from '../../../node/offline/restore-data.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import {
-  examined,
+  describeSnapshot,
   printRestored,
-  summaryOf,
   usersSchema,
+  verifySnapshotFile,
   withFile,
 } from '../../cluster/snapshot.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
-import { clusterRecord, clusterSchema, limitGarbage, placeFlags, placeOf } from './directory.ts';
+import {
+  clusterRecord,
+  clusterSchema,
+  locationFlags,
+  resolveLocation,
+  tuneGc,
+} from './directory.ts';
 
 const flags = [
   flag('--with-users', 'also restore users, roles, passwords and tokens'),
-  ...placeFlags('name of the node that will use the data (defaults to the hostname)'),
+  ...locationFlags('name of the node that will use the data (defaults to the hostname)'),
 ];
 
 export const restoreCommand = defineCommand({
@@ -49,17 +55,17 @@ so that they join it. The revision jumps far ahead of the backup's.`,
 });
 
 async function restore(run: LocalRun<typeof flags>, file: string): Promise<void> {
-  const { config } = await placeOf(run);
+  const { config } = await resolveLocation(run);
   const { nodeName, dataDir } = config;
-  await refuseUsedDirectory(config);
-  limitGarbage(config);
+  await rejectUsedDirectory(config);
+  tuneGc(config);
   const { contents, plan } = await withFile(run, file, async (path) => ({
-    contents: await examined(run, path),
+    contents: await verifySnapshotFile(run, path),
     plan: await planRestore(config, snapshotData(path), run.options.withUsers),
   }));
   await restoreData(config, plan, file);
   const lines = [
-    `OK ${dataDir} has ${summaryOf(contents)}`,
+    `OK ${dataDir} has ${describeSnapshot(contents)}`,
     `${nodeName} is the only member of the new cluster ${plan.cluster.id}`,
     nextStep(config),
   ];

@@ -20,7 +20,7 @@ import type { DevNode } from './prepare-cluster.ts';
  * Registers the cluster so that other terminals find it, unless an earlier dev cluster is still running. Returns
  * whether commands will connect to it by default.
  */
-export async function announce(
+export async function registerCluster(
   { environment }: CommandContext,
   directory: string,
   nodes: readonly DevNode[],
@@ -41,12 +41,12 @@ export async function announce(
   }
 }
 
-export function withdraw({ environment }: CommandContext): void {
+export function unregisterCluster({ environment }: CommandContext): void {
   const path = devClusterPath(environment);
   if (path !== undefined && readDevCluster(environment)?.pid === process.pid) rmSync(path);
 }
 
-export function exportsText(directory: string, nodes: readonly DevNode[]): string {
+export function formatExports(directory: string, nodes: readonly DevNode[]): string {
   const values = { endpoints: endpointsOf(nodes).join(','), ...rootFilesIn(directory) };
   return (['endpoints', 'cacert', 'cert', 'key'] as const)
     .map((name) => `export ${variableNames[name]}=${shellWord(values[name])}`)

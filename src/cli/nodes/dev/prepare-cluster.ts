@@ -3,13 +3,13 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { issueIdentity } from '../../../pki/authority.ts';
 import { isPresent, readAuthority, writeKeyedCertificate } from '../../../pki/certificate-files.ts';
-import { makeIdentitySet } from '../../../pki/identity-set.ts';
+import { createIdentitySet } from '../../../pki/identity-set.ts';
 import { writeNewFile } from '../../../pki/private-file.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readSmallText } from '../../../shared/files/small-file.ts';
 import { isPlainObject } from '../../../shared/formats/check-fields.ts';
-import { jsonOrNothing } from '../../../shared/formats/json.ts';
+import { tryParseJson } from '../../../shared/formats/json.ts';
 import { freePorts } from '../../../shared/net/listen.ts';
 
 /** One node of a development cluster; it listens on 127.0.0.1 only. */
@@ -41,10 +41,10 @@ export const portsPerNode = 10;
 export async function prepareDevCluster(request: DevClusterRequest): Promise<readonly DevNode[]> {
   const { directory } = request;
   const now = new Date();
-  const nodes = (await nodesIn(request)) ?? (await newNodes(request));
+  const nodes = (await readExistingNodes(request)) ?? (await newNodes(request));
   const set = { directory, nodeId: 'n1', hosts: [], profiles: builtInProfiles, now };
-  await makeIdentitySet(set);
-  for (const { name } of nodes.slice(1)) await makePeerCertificate(directory, name, now);
+  await createIdentitySet(set);
+  for (const { name } of nodes.slice(1)) await ensurePeerCertificate(directory, name, now);
   for (const node of nodes) {
     const path = configFileOf(directory, node.name);
     const clientAuth = request.tokens ? 'client-auth: [certificate, token]\n' : '';
@@ -66,18 +66,20 @@ function clusterFileOf(directory: string): string {
 }
 
 /** Reads the nodes of the existing cluster in the directory, or returns undefined if there is none. */
-async function nodesIn(request: DevClusterRequest): Promise<readonly DevNode[] | undefined> {
+async function readExistingNodes(
+  request: DevClusterRequest,
+): Promise<readonly DevNode[] | undefined> {
   const path = clusterFileOf(request.directory);
   if (!(await isPresent(path))) return undefined;
   const text = await readSmallText(path);
-  const nodes = parsedNodes(text);
+  const nodes = parseNodes(text);
   if (nodes === undefined) {
     throw new MokvError('CONFIG', `${path} does not describe a development cluster`, {
       hint: 'use a different directory',
     });
   }
-  refuseAnotherShape(request, nodes);
-  if (await isAnyServed(nodes)) {
+  requireSameLayout(request, nodes);
+  if (await isAnyListening(nodes)) {
     throw new MokvError(
       'UNAVAILABLE',
       `the ports of the cluster in ${request.directory} are in use`,
@@ -89,8 +91,8 @@ async function nodesIn(request: DevClusterRequest): Promise<readonly DevNode[] |
   return nodes;
 }
 
-function parsedNodes(text: string): readonly DevNode[] | undefined {
-  const value = jsonOrNothing(text);
+function parseNodes(text: string): readonly DevNode[] | undefined {
+  const value = tryParseJson(text);
   const nodes = isPlainObject(value) ? value.nodes : undefined;
   return Array.isArray(nodes) && nodes.length > 0 && nodes.every(isDevNode) ? nodes : undefined;
 }
@@ -106,7 +108,7 @@ function isDevNode(value: unknown): value is DevNode {
   );
 }
 
-function refuseAnotherShape(request: DevClusterRequest, nodes: readonly DevNode[]): void {
+function requireSameLayout(request: DevClusterRequest, nodes: readonly DevNode[]): void {
   const { directory, count, basePort } = request;
   const sameCount = count === undefined || count === nodes.length;
   const samePort = basePort === undefined || basePort === nodes[0]?.rpcPort;
@@ -134,7 +136,7 @@ async function newNodes({ count, basePort }: DevClusterRequest): Promise<readonl
   });
 }
 
-async function makePeerCertificate(directory: string, name: string, now: Date): Promise<void> {
+async function ensurePeerCertificate(directory: string, name: string, now: Date): Promise<void> {
   const place = { directory, base: `${name}-peer` };
   if (await isPresent(join(directory, `${place.base}.pem`))) return;
   const authority = await readAuthority(directory);
@@ -169,15 +171,15 @@ gossip-key-file: ${file('gossip.key')}
 `;
 }
 
-export async function isAnyServed(nodes: readonly DevNode[]): Promise<boolean> {
+export async function isAnyListening(nodes: readonly DevNode[]): Promise<boolean> {
   const answers = nodes.map(async ({ rpcPort: port }) => {
     const socket = connect({ host: '127.0.0.1', port });
-    const isServed = await once(socket, 'connect').then(
+    const isListening = await once(socket, 'connect').then(
       () => true,
       () => false,
     );
     socket.destroy();
-    return isServed;
+    return isListening;
   });
   return (await Promise.all(answers)).includes(true);
 }

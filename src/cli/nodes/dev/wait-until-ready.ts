@@ -24,7 +24,7 @@ export async function whileAllRun(
 }
 
 /** Resolves when every node is a voter and ready. */
-export async function untilReady(
+export async function waitUntilReady(
   { signal }: CommandContext,
   directory: string,
   nodes: readonly DevNode[],

@@ -4,9 +4,9 @@ import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import type { NodeLogger } from '../../../node/observability/logger.ts';
 import type { RunningNode } from '../../../node/start/start-node.ts';
 import { within } from '../../../shared/async/within.ts';
-import { isEveryAddress } from '../../../shared/net/host-port.ts';
+import { isWildcardAddress } from '../../../shared/net/host-port.ts';
 import { asMokvError } from '../../report-error.ts';
-import { rootFilesOf } from './next-steps.ts';
+import { findRootFiles } from './next-steps.ts';
 import type { NodeReport } from './node-report.ts';
 
 /** IPC for a node that runs as a child process (`serve --attached`). See child-node.ts for the parent's side. */
@@ -39,9 +39,9 @@ interface Started {
 export async function reportStart({ loaded, logFile, node, logger }: Started): Promise<void> {
   const { nodeName: name, rpcAddress, security } = loaded.config;
   const { host, port } = rpcAddress;
-  const address = { host: isEveryAddress(host) ? '127.0.0.1' : host, port };
+  const address = { host: isWildcardAddress(host) ? '127.0.0.1' : host, port };
   const isInsecure = security === undefined;
-  await send({ type: 'started', name, address, logFile, isInsecure, root: rootFilesOf(loaded) });
+  await send({ type: 'started', name, address, logFile, isInsecure, root: findRootFiles(loaded) });
   for (let last = ''; process.connected; await delay(limits.pollMs)) {
     const state = node.readiness();
     if (state.type === 'ready') return send({ type: 'progress', hasLeader: true });

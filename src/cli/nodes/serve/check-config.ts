@@ -28,6 +28,7 @@ export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<
   for (const warning of memoryWarnings(loaded.config)) log.warn({ warning }, 'memory');
   const [missing] = await checkStart(loaded, log);
   if (quiet || !stderr.isTTY) return;
-  const making = missing === undefined ? '' : `, and will create its files in ${dirname(missing)}`;
-  await writeLines(stderr, [`OK: the node can start${making}`]);
+  const creationNote =
+    missing === undefined ? '' : `, and will create its files in ${dirname(missing)}`;
+  await writeLines(stderr, [`OK: the node can start${creationNote}`]);
 }

@@ -25,7 +25,7 @@ interface FirstStart {
 }
 
 /** Prints suggested commands once a node with a new data directory is ready. Returns early if `signal` aborts. */
-export async function tellNextSteps(
+export async function printNextSteps(
   { stderr, environment }: CommandContext,
   { loaded, node, logger }: FirstStart,
   signal: AbortSignal,
@@ -34,7 +34,7 @@ export async function tellNextSteps(
   while (!node.isReady()) if (!(await pause(limits.pollMs))) return;
   if (!stderr.isTTY || loaded.config.logFormat === 'json') {
     logger.log.info({ next: statusCommand(loaded) }, 'ready for the first time');
-  } else if (await pause(limits.settleMs)) logger.print(await stepsText(loaded, environment));
+  } else if (await pause(limits.settleMs)) logger.print(await formatSteps(loaded, environment));
 }
 
 type Setting = readonly [name: 'endpoints' | 'insecure' | 'cacert' | 'cert' | 'key', value: string];
@@ -43,7 +43,10 @@ type Setting = readonly [name: 'endpoints' | 'insecure' | 'cacert' | 'cert' | 'k
  * Finds root's credentials. Returns undefined without TLS, or if they are not on this machine, as is usual in
  * production.
  */
-export function rootFilesOf({ config: { security }, values }: LoadedConfig): RootFiles | undefined {
+export function findRootFiles({
+  config: { security },
+  values,
+}: LoadedConfig): RootFiles | undefined {
   if (security === undefined) return undefined;
   const cacert = security.serverTls.caFile;
   return [dirname(cacert), values['cert-dir']]
@@ -56,7 +59,7 @@ function settingsOf(loaded: LoadedConfig): Setting[] {
   const { advertised, security } = loaded.config;
   const endpoints = ['endpoints', formatHostPort(advertised.clients)] as const;
   if (security === undefined) return [endpoints, ['insecure', 'true']];
-  const root = rootFilesOf(loaded);
+  const root = findRootFiles(loaded);
   if (root === undefined) return [endpoints];
   return [endpoints, ['cacert', root.cacert], ['cert', root.cert], ['key', root.key]];
 }
@@ -72,7 +75,7 @@ function statusCommand(loaded: LoadedConfig): string {
   return `mokv status ${flags.join(' ')}`;
 }
 
-async function stepsText(loaded: LoadedConfig, environment: Environment): Promise<string> {
+async function formatSteps(loaded: LoadedConfig, environment: Environment): Promise<string> {
   const settings = settingsOf(loaded);
   const inUse = await settingsInUse(environment);
   const exports = settings

@@ -15,12 +15,12 @@ import type { Logger } from '../../../node/runtime/logger.ts';
 import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
 import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
-import { ownerOfData } from '../../../node/storage/node-file.ts';
-import { Reserve } from '../../../node/storage/reserve.ts';
+import { readDataOwner } from '../../../node/storage/node-file.ts';
+import { DiskReserve } from '../../../node/storage/reserve.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { whenAborted } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/files/file-error.ts';
+import { toFileError } from '../../../shared/files/file-error.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { wantsJson } from '../../arguments/argv.ts';
@@ -28,8 +28,8 @@ import { flagChange } from '../../bundle/flag-change.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables } from '../../environment.ts';
 import { errorReport } from '../../report-error.ts';
-import { noteStorage } from './leave-threads.ts';
-import { tellNextSteps } from './next-steps.ts';
+import { setStorageState } from './abandon-threads.ts';
+import { printNextSteps } from './next-steps.ts';
 import { SystemdNotifier } from './systemd.ts';
 
 const limits = {
@@ -38,7 +38,7 @@ const limits = {
 } as const;
 
 /** LevelDB has no option for file modes, so this umask keeps its files private. */
-const privateFiles = 0o077;
+const privateUmask = 0o077;
 
 const stderr = 2;
 
@@ -62,15 +62,15 @@ export async function runNode(
 ): Promise<number> {
   const { logFile } = options;
   const config = logFile === undefined ? loaded.config : withoutStreams(loaded.config);
-  const reserve = new Reserve();
-  const place =
+  const reserve = new DiskReserve();
+  const destination =
     logFile === undefined
       ? { fileDescriptor: stderr, isTerminal: context.stderr.isTTY === true }
       : await openLogFile(logFile);
-  const logger = createLogger(config, { ...place, reserve });
+  const logger = createLogger(config, { ...destination, reserve });
   let lastText = '';
   try {
-    await runUntilEnd(context, loaded, { ...options, config, logger, reserve });
+    await runUntilStopped(context, loaded, { ...options, config, logger, reserve });
     return 0;
   } catch (error) {
     await options.onFailed?.(error);
@@ -85,7 +85,7 @@ export async function runNode(
   }
 }
 
-async function runUntilEnd(
+async function runUntilStopped(
   context: CommandContext,
   loaded: LoadedConfig,
   { onStarted, config, logger, reserve }: NodeRunOptions & NodeParts,
@@ -97,20 +97,20 @@ async function runUntilEnd(
   const onLeft = () => departure.resolve('left the cluster');
   let node: RunningNode | undefined;
   process.on('uncaughtException', (error) => (node?.fail ?? failure.reject)(error));
-  process.umask(privateFiles);
+  process.umask(privateUmask);
   flagChange.publish(undefined);
   keepHeapSteady(config.memory);
   const systemd = SystemdNotifier.open(log);
   const ending = new AbortController();
   try {
     const made = await unlessStopped(signal, prepareStart({ ...loaded, config }, log));
-    logMade(log, made);
-    const isFirst = (await ownerOfData(config.dataDir)) === undefined;
+    logCreatedFiles(log, made);
+    const isFirst = (await readDataOwner(config.dataDir)) === undefined;
     log.info(
       { version, commit, nodejs: process.version, config: effectiveConfig(loaded) },
       'starting',
     );
-    noteStorage('open');
+    setStorageState('open');
     const start = startNode({
       ownsProcess: true,
       config,
@@ -118,10 +118,10 @@ async function runUntilEnd(
       reserve,
       onLeft,
       onFailure: failure.reject,
-      isUnknown: made.length > 0,
+      hasNewIdentity: made.length > 0,
       configuration: configurationTexts(loaded),
     });
-    start.catch(() => noteStorage('closed'));
+    start.catch(() => setStorageState('closed'));
     const interrupted = whenAborted(signal);
     node = await Promise.race([start, failure.promise, interrupted]);
     if (node === undefined) {
@@ -133,7 +133,7 @@ async function runUntilEnd(
     closeStrayDebugger();
     onStarted(node, logger);
     systemd?.started(statusOf(node, config, isFirst));
-    if (isFirst) void tellNextSteps(context, { loaded, node, logger }, ending.signal);
+    if (isFirst) void printNextSteps(context, { loaded, node, logger }, ending.signal);
     const reason = await Promise.race([
       interrupted.then(() => signal.reason),
       departure.promise,
@@ -142,7 +142,7 @@ async function runUntilEnd(
     log.info({ reason }, 'stopping');
     systemd?.stopping();
     await Promise.race([failure.promise, node.stop()]);
-    noteStorage('closed');
+    setStorageState('closed');
     log.info({}, 'stopped');
   } finally {
     ending.abort();
@@ -150,7 +150,7 @@ async function runUntilEnd(
   }
 }
 
-function logMade(log: Logger, paths: readonly string[]): void {
+function logCreatedFiles(log: Logger, paths: readonly string[]): void {
   if (paths[0] === undefined) return;
   const facts = { directory: dirname(paths[0]), made: paths.map((path) => basename(path)) };
   log.info(facts, 'first start: certificates, ACL files and gossip key made');
@@ -189,7 +189,7 @@ async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'
   try {
     return { fileDescriptor: openSync(path, 'a', 0o600), isTerminal: false };
   } catch (error) {
-    throw fileErrorOf(error, 'write', path);
+    throw toFileError(error, 'write', path);
   }
 }
 
@@ -198,11 +198,11 @@ async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'
  * I/O.
  */
 export function unlessStopped<Result>(signal: AbortSignal, step: Promise<Result>): Promise<Result> {
-  const givenUp = whenAborted(signal).then(async () => {
+  const timedOut = whenAborted(signal).then(async () => {
     await delay(limits.stepMs);
     throw new MokvError('CANCELLED', 'stopped during startup: file I/O is stuck');
   });
-  return Promise.race([step, givenUp]);
+  return Promise.race([step, timedOut]);
 }
 
 /**

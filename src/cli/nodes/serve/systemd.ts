@@ -3,12 +3,12 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from '../../../node/runtime/logger.ts';
-import { takeVariable, variablesOfChild } from '../../environment.ts';
+import { childEnvironment, takeVariable } from '../../environment.ts';
 
 const limits = {
   statusPollMs: 250,
   /** systemd recommends two pings per WatchdogSec. Four leave a margin for event loop stalls. */
-  signsPerWatchdog: 4,
+  pingsPerWatchdog: 4,
   /** Timeout for flushing the last messages at shutdown. */
   closeMs: 1000,
 } as const;
@@ -27,9 +27,9 @@ done`;
 /** Reports the node's state to systemd (sd_notify(3)). The unit needs Type=notify and NotifyAccess=all. */
 export class SystemdNotifier {
   readonly #shell: ChildProcessByStdio<Writable, Readable, null>;
-  readonly #ended: Promise<unknown>;
+  readonly #exited: Promise<unknown>;
   readonly #watchdog: NodeJS.Timeout | undefined;
-  #following: NodeJS.Timeout | undefined;
+  #statusTimer: NodeJS.Timeout | undefined;
   #status = '';
 
   /**
@@ -45,7 +45,7 @@ export class SystemdNotifier {
   }
 
   private constructor(socket: string, watchdogMs: number, log: Logger) {
-    const env = variablesOfChild({ NOTIFY_SOCKET: socket });
+    const env = childEnvironment({ NOTIFY_SOCKET: socket });
     const shell = spawn('/bin/sh', ['-c', script], { env, stdio: ['pipe', 'pipe', 'ignore'] });
     let hasWarned = false;
     const warn = (reason: string): void => {
@@ -56,12 +56,12 @@ export class SystemdNotifier {
     shell.on('error', ({ message }) => warn(message));
     shell.stdin.on('error', ({ message }) => warn(message));
     this.#shell = shell;
-    this.#ended = new Promise((resolve) => shell.once('close', resolve));
+    this.#exited = new Promise((resolve) => shell.once('close', resolve));
     if (watchdogMs > 0) {
-      const intervalMs = watchdogMs / limits.signsPerWatchdog;
+      const intervalMs = watchdogMs / limits.pingsPerWatchdog;
       this.#watchdog = setInterval(() => this.#send('WATCHDOG=1'), intervalMs);
     }
-    this.#show('starting');
+    this.#setStatus('starting');
   }
 
   /**
@@ -69,28 +69,28 @@ export class SystemdNotifier {
    * would block until the others start. The status line shows actual readiness.
    */
   started(status: () => string): void {
-    this.#show(status());
+    this.#setStatus(status());
     this.#send('READY=1');
-    this.#following = setInterval(() => this.#show(status()), limits.statusPollMs);
+    this.#statusTimer = setInterval(() => this.#setStatus(status()), limits.statusPollMs);
   }
 
   stopping(): void {
-    clearInterval(this.#following);
+    clearInterval(this.#statusTimer);
     this.#send('STOPPING=1');
-    this.#show('stopping');
+    this.#setStatus('stopping');
   }
 
   /** Stops the watchdog pings and flushes pending messages. */
   async close(): Promise<void> {
-    clearInterval(this.#following);
+    clearInterval(this.#statusTimer);
     clearInterval(this.#watchdog);
     // Clear the status, or systemctl would keep showing it after the service has stopped.
-    this.#show('');
+    this.#setStatus('');
     this.#shell.stdin.end();
-    await Promise.race([this.#ended, delay(limits.closeMs, undefined, { ref: false })]);
+    await Promise.race([this.#exited, delay(limits.closeMs, undefined, { ref: false })]);
   }
 
-  #show(status: string): void {
+  #setStatus(status: string): void {
     if (status !== this.#status) this.#send(`STATUS=${status}`);
     this.#status = status;
   }

@@ -12,8 +12,8 @@ import {
   findFolder,
   folderArgument,
   folderNotFound,
+  resolveTarget,
   type Target,
-  targetOf,
 } from './find-folder.ts';
 
 const cdFlags = [flag('-f, --force', 'enter the folder even if it has no keys yet')];
@@ -29,7 +29,7 @@ full key a. A key that starts with / is always a full key.`,
   flags: cdFlags,
   formats: [],
   action: async (run, path: string | undefined) =>
-    run.folder?.change(await destinationOf(run, path ?? '~')),
+    run.folder?.change(await resolveDestination(run, path ?? '~')),
 });
 
 export const pwdCommand = defineCommand({
@@ -44,9 +44,9 @@ export const pwdCommand = defineCommand({
   },
 });
 
-async function destinationOf(run: Run<typeof cdFlags>, path: string): Promise<string> {
+async function resolveDestination(run: Run<typeof cdFlags>, path: string): Promise<string> {
   if (path === '-') return previousFolder(run);
-  const target = targetOf(run, path, asFolder);
+  const target = resolveTarget(run, path, asFolder);
   if (run.options.force) return target.prefix;
   if (run.folder?.isTyped) return checkedFolder(run, target);
   // Skip the existence check in scripts, whose behavior must not depend on which keys exist.
@@ -75,6 +75,6 @@ function checkedFolder(run: Run<typeof cdFlags>, target: Target): Promise<string
     }
     if (found !== undefined) return found;
     const hint = `the folder has no keys that you can read; to enter it anyway: cd -f ${shellWord(target.path)}`;
-    throw await folderNotFound(run, client, call, { ...target, otherwise: hint });
+    throw await folderNotFound(run, client, call, { ...target, fallbackHint: hint });
   });
 }

@@ -7,10 +7,10 @@ import {
   pathTo,
   resolvePath,
 } from '../../../terminal/key-path.ts';
-import type { Place } from '../../keys/key-to-paste.ts';
+import type { FolderContext } from '../../keys/key-to-paste.ts';
 
 /** Rejects an ambiguous path. `kind` is the noun used in the error message, such as "key". */
-export function checkPath(place: Place, kind: string, path: string): void {
+export function checkPath(place: FolderContext, kind: string, path: string): void {
   if (!isAbsolutePath(path)) checkFolderIsKnown(place);
   const folder = place.folder?.prefix ?? '';
   if (path === '' && folder !== '') {
@@ -30,7 +30,7 @@ export function checkPath(place: Place, kind: string, path: string): void {
   );
 }
 
-export function checkFolderIsKnown({ folder }: Place): void {
+export function checkFolderIsKnown({ folder }: FolderContext): void {
   if (!folder?.isUnknown) return;
   throw new MokvError(
     'USAGE',

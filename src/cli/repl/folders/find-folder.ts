@@ -4,10 +4,10 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { argument } from '../../arguments/flags.ts';
-import { checkText, onlyKey } from '../../arguments/key-argument.ts';
+import { checkText, singleKeyRange } from '../../arguments/key-argument.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { keyToPaste, type Place } from '../../keys/key-to-paste.ts';
+import { type FolderContext, keyToPaste } from '../../keys/key-to-paste.ts';
 import { hasKey } from '../../keys/read-keys.ts';
 import { slashHint } from '../../keys/slash-hint.ts';
 import { printWarning } from '../../output/output.ts';
@@ -28,7 +28,11 @@ export interface Target {
  * Resolves the argument of `cd`, `ls` or `tree` to a key prefix, using the same path rules as other commands.
  * `toPrefix` adds the trailing separator.
  */
-export function targetOf(place: Place, path: string, toPrefix: (name: string) => string): Target {
+export function resolveTarget(
+  place: FolderContext,
+  path: string,
+  toPrefix: (name: string) => string,
+): Target {
   checkPath(place, 'folder', checkText('the folder', path));
   return { path, prefix: toPrefix(resolvePath(place.folder?.prefix ?? '', path)) };
 }
@@ -44,26 +48,26 @@ export async function findFolder(
   { path, prefix }: Target,
 ): Promise<string | undefined> {
   // Always allow moving to a parent folder, even if the cluster is down or the keys were deleted.
-  const isAbove = run.folder?.prefix.startsWith(prefix) && /^\.[./]*$/.test(path);
-  if (prefix === '' || isAbove || (await hasKey(client, { prefix }, read))) return prefix;
+  const isAncestor = run.folder?.prefix.startsWith(prefix) && /^\.[./]*$/.test(path);
+  if (prefix === '' || isAncestor || (await hasKey(client, { prefix }, read))) return prefix;
   if (path !== '/' || !run.folder?.isTyped) return undefined;
   await printWarning(run, 'no key starts with "/"; using the root (~) instead');
   return '';
 }
 
-/** Creates the error for a folder with no keys. `otherwise` is the hint to use if no similar name exists. */
+/** Creates the error for a folder with no keys. `fallbackHint` is the hint to use if no similar name exists. */
 export async function folderNotFound(
   run: LocalRun,
   client: KvClient,
   read: ReadOptions,
-  { path, prefix, otherwise }: Target & { readonly otherwise?: string | undefined },
+  { path, prefix, fallbackHint }: Target & { readonly fallbackHint?: string | undefined },
 ): Promise<MokvError> {
   const key = prefix.replace(/\/$/, '');
-  const isKey = key !== '' && (await orFailure(hasKey(client, onlyKey(key), read))) === true;
+  const isKey = key !== '' && (await orFailure(hasKey(client, singleKeyRange(key), read))) === true;
   const hint = isKey
     ? `${quoted(key)} is a key, not a folder; to read it: get ${keyToPaste(run, key)}`
     : await slashHint(run, client, read, splitPath('', path).rest);
   return new MokvError('NOT_FOUND', `folder ${quoted(prefix)} not found`, {
-    hint: hint ?? otherwise,
+    hint: hint ?? fallbackHint,
   });
 }

@@ -16,7 +16,7 @@ import {
   withOptions,
 } from '../../command-context.ts';
 import { treePrefix } from '../../keys/files/read-tree.ts';
-import { lineAtRoot, type Place } from '../../keys/key-to-paste.ts';
+import { commandAtRoot, type FolderContext } from '../../keys/key-to-paste.ts';
 import { writeLines } from '../../output/output.ts';
 import { checkFolderIsKnown, checkPath } from './check-path.ts';
 
@@ -60,7 +60,7 @@ function withPaths(
     return { ...command, subcommands: Object.fromEntries(subcommands) };
   }
   const action = async (run: LocalRun, ...typed: unknown[]): Promise<void> => {
-    const paths = new Paths(run);
+    const paths = new PathResolver(run);
     const input = { name, values: typed, options: { ...run.options } };
     rejectFullKeyInput(run, input);
     const placeholders = placeholdersOf(command, input.options);
@@ -87,18 +87,18 @@ function rejectFullKeyInput(run: LocalRun, { name, options }: Input): void {
   throw new MokvError('USAGE', message, {
     hint: isImport
       ? "add '--prefix .' to import the keys into this folder, or '--prefix ~' to keep their names"
-      : `run it at the root: ${lineAtRoot(run, `${name} FILE`)}`,
+      : `run it at the root: ${commandAtRoot(run, `${name} FILE`)}`,
   });
 }
 
 /** Rejects a delete whose path resolves to the root. Deleting every key requires --all. */
-function rejectRoot(place: Place, { values, options }: Input): void {
+function rejectRoot(place: FolderContext, { values, options }: Input): void {
   const root = [...values.flat(), options.prefix]
     .filter((path) => typeof path === 'string')
     .find((path) => path !== '' && resolvePath(place.folder?.prefix ?? '', path) === '');
   if (root === undefined) return;
   throw new MokvError('USAGE', `${quoted(root)} is the root; nothing was deleted`, {
-    hint: `to delete every key in the cluster: ${lineAtRoot(place, 'delete --all')}`,
+    hint: `to delete every key in the cluster: ${commandAtRoot(place, 'delete --all')}`,
   });
 }
 
@@ -118,7 +118,7 @@ function placeholdersOf(command: Declaration, { recursive }: Options): string[] 
 }
 
 function resolveInput(
-  paths: Paths,
+  paths: PathResolver,
   placeholders: readonly string[],
   flags: readonly Option[],
   typed: Input,
@@ -131,7 +131,7 @@ function resolveInput(
   }
   const hasFlag = flags.some(({ long }) => long === '--prefix');
   const at = placeholders.indexOf('prefix');
-  if (!(hasFlag || at >= 0) || !reachesAllKeys(placeholders, typed)) return { values, options };
+  if (!(hasFlag || at >= 0) || !targetsAllKeys(placeholders, typed)) return { values, options };
   const prefix = paths.impliedPrefix();
   if (prefix === '') return { values, options };
   return hasFlag
@@ -143,7 +143,7 @@ function resolveInput(
  * Whether the command applies to all keys because it specifies no key or prefix. False if a required key is missing, so
  * that a bare `delete` still fails.
  */
-function reachesAllKeys(
+function targetsAllKeys(
   placeholders: readonly string[],
   { name, values, options }: Input,
 ): boolean {
@@ -161,7 +161,7 @@ export async function resolveKeys<
   Operation extends { readonly type: string; readonly key: string },
 >(context: CommandContext, operations: readonly Operation[]): Promise<readonly Operation[]> {
   if (context.folder === undefined) return operations;
-  const paths = new Paths(context);
+  const paths = new PathResolver(context);
   const resolved = operations.map((one) => ({
     ...one,
     key: checkKey(paths.resolveOne('key', one.key)),
@@ -172,14 +172,14 @@ export async function resolveKeys<
 }
 
 /** Resolves one command's paths and records the results for display. */
-class Paths {
+class PathResolver {
   readonly folder: string;
   /** The folder in which --match searches. */
   #patternBase: string | undefined;
-  readonly #place: Place;
+  readonly #place: FolderContext;
   readonly #resolved: string[] = [];
 
-  constructor(place: Place) {
+  constructor(place: FolderContext) {
     this.folder = place.folder?.prefix ?? '';
     this.#place = place;
   }

@@ -13,7 +13,7 @@ import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import { type Declaration, defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { treePrefix } from '../../keys/files/read-tree.ts';
-import { noneSelected, type Selection } from '../../keys/key-selection.ts';
+import { emptySelectionError, type Selection } from '../../keys/key-selection.ts';
 import { keyToPaste } from '../../keys/key-to-paste.ts';
 import { columnFlags, printEntries } from '../../keys/read/entry-output.ts';
 import { command as list } from '../../keys/read/list.ts';
@@ -23,11 +23,11 @@ import {
   listEntries,
   reverseFlag,
 } from '../../keys/read/list-entries.ts';
-import { isForPerson, recordFlags } from '../../keys/record-printer.ts';
+import { isHumanOutput, recordFlags } from '../../keys/record-printer.ts';
 import { noteIfRestricted } from '../../keys/restricted-reads.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
-import { findFolder, folderNotFound, targetOf } from './find-folder.ts';
+import { findFolder, folderNotFound, resolveTarget } from './find-folder.ts';
 
 const limits = { entriesOnScreen: 1000, gapColumns: 2 } as const;
 
@@ -107,14 +107,14 @@ async function selectionAt(
   read: ReadOptions,
   path: string,
 ): Promise<Selection> {
-  const target = targetOf(run, path, treePrefix);
+  const target = resolveTarget(run, path, treePrefix);
   const folder = await findFolder(run, client, read, target);
   if (folder !== undefined) return { range: underPrefix(folder), matching: {} };
   if (!hasPatternCharacters(path)) {
-    const otherwise = path.endsWith('/')
+    const fallbackHint = path.endsWith('/')
       ? undefined
       : `to list names with this prefix: ls ${shellWord(`${path}*`)}`;
-    throw await folderNotFound(run, client, read, { ...target, otherwise });
+    throw await folderNotFound(run, client, read, { ...target, fallbackHint });
   }
   const { base, rest } = splitPath(run.folder?.prefix ?? '', path);
   const parent = rest.replace(/[^/]*[*?[\\].*/s, '');
@@ -128,7 +128,7 @@ async function reportEmpty(
   printed: number,
 ): Promise<void> {
   if (printed > 0 || run.options.after !== undefined) return;
-  const error = noneSelected(run, 'list', selection);
+  const error = emptySelectionError(run, 'list', selection);
   if (path !== undefined) throw error;
   await printNote(run, error.message);
 }
@@ -139,13 +139,13 @@ async function print(
   entries: readonly ListedEntry[],
   folder: string,
 ): Promise<void> {
-  if (!isForPerson(run)) return void (await printEntries(run, entries));
+  if (!isHumanOutput(run)) return void (await printEntries(run, entries));
   const relative = entries.map((entry): ListedEntry => {
     const name = nameOf(entry).slice(folder.length) || '.';
     return entry.type === 'group' ? { ...entry, prefix: name } : { ...entry, key: name };
   });
   if (run.options.values || run.options.meta) await printEntries(run, relative);
-  else await writeStyledLines(run, inColumns(relative, run.stdout.columns ?? 80));
+  else await writeStyledLines(run, layoutColumns(relative, run.stdout.columns ?? 80));
 }
 
 function nameOf(entry: ListedEntry): string {
@@ -153,7 +153,7 @@ function nameOf(entry: ListedEntry): string {
 }
 
 /** Lays out the entries in columns, filled top to bottom like Unix `ls`. */
-function inColumns(entries: readonly ListedEntry[], columns: number): Line[] {
+function layoutColumns(entries: readonly ListedEntry[], columns: number): Line[] {
   const cells = entries.map((entry) => {
     const name = escapeLine(quoteWord(nameOf(entry)));
     const tone = entry.type === 'group' ? ('name' as const) : ('normal' as const);

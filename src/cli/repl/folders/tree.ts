@@ -10,7 +10,7 @@ import { treePrefix } from '../../keys/files/read-tree.ts';
 import { noteIfRestricted } from '../../keys/restricted-reads.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
-import { findFolder, folderArgument, folderNotFound, targetOf } from './find-folder.ts';
+import { findFolder, folderArgument, folderNotFound, resolveTarget } from './find-folder.ts';
 
 const limits = {
   entries: 200,
@@ -49,15 +49,15 @@ interface TreeNode {
 }
 
 async function tree(run: Run<typeof flags>, path: string | undefined = '.'): Promise<void> {
-  const target = targetOf(run, path, treePrefix);
+  const target = resolveTarget(run, path, treePrefix);
   await withReadClient(run, async (client, read) => {
     const name = await findFolder(run, client, read, target);
     if (name === undefined) throw await folderNotFound(run, client, read, target);
     const root: TreeNode = { name };
     const options = { ...read, ...noteIfRestricted(run, underPrefix(name)) };
-    const isCut = await expand(client, root, run.options, options);
-    await writeStyledLines(run, [plain(name || '~', 'name'), ...linesOf(root, '')]);
-    if (isCut)
+    const isTruncated = await expand(client, root, run.options, options);
+    await writeStyledLines(run, [plain(name || '~', 'name'), ...renderTree(root, '')]);
+    if (isTruncated)
       await printNote(run, 'the tree is incomplete', 'specify a folder, or increase --limit');
   });
 }
@@ -75,7 +75,7 @@ async function expand(
   const queue = [{ node: root, level: 1 }];
   const page = { ...read, delimiter: '/', keysOnly: true };
   let remaining = limit;
-  let isCut = false;
+  let isTruncated = false;
   while (queue.length > 0 && remaining > 0) {
     const pageLimit = Math.ceil(limit * limits.folderShare);
     const reads = queue.splice(0, limits.concurrentReads).map(async (one) => ({
@@ -91,16 +91,16 @@ async function expand(
         );
       remaining -= children.length;
       node.hasMore = more || children.length < entries.length;
-      isCut ||= node.hasMore;
+      isTruncated ||= node.hasMore;
       if (children.length > 0) node.children = children;
       const folders = level < depth ? children.filter(({ keys }) => keys !== undefined) : [];
       for (const folder of folders) queue.push({ node: folder, level: level + 1 });
     }
   }
-  return isCut || queue.length > 0;
+  return isTruncated || queue.length > 0;
 }
 
-function linesOf({ name, keys, children = [], hasMore }: TreeNode, indent: string): Line[] {
+function renderTree({ name, keys, children = [], hasMore }: TreeNode, indent: string): Line[] {
   const lines = children.flatMap((child, index) => {
     const isLast = index === children.length - 1 && !hasMore;
     const isClosed = child.keys !== undefined && child.children === undefined;
@@ -109,7 +109,7 @@ function linesOf({ name, keys, children = [], hasMore }: TreeNode, indent: strin
       ...plain(child.name.slice(name.length) || '.', child.keys === undefined ? 'normal' : 'name'),
       ...(isClosed ? plain(` (${count(child.keys, 'key')})`, 'dim') : []),
     ];
-    return [line, ...linesOf(child, `${indent}${isLast ? '    ' : '│   '}`)];
+    return [line, ...renderTree(child, `${indent}${isLast ? '    ' : '│   '}`)];
   });
   if (!hasMore || children.length === 0) return lines;
   const total = keys === undefined ? '' : ` (${count(keys, 'key')} in total)`;

@@ -1,5 +1,5 @@
-import { type Agreement, agreementOf, formatGroups } from '../agreement.ts';
-import { formatLeft } from '../certificates-in-force.ts';
+import { formatTimeLeft } from '../active-certificates.ts';
+import { type Agreement, computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
 import { type Facts, type Findings, idsOf } from '../finding.ts';
 
@@ -28,7 +28,7 @@ export function* accessFindings(facts: Facts): Findings {
 
 /** Compares the active access rules of the members that report them. */
 export function agreementOnRules(facts: Facts): Agreement {
-  return agreementOf(new Map(rulesOf(facts).map(({ id, digest }) => [id, digest ?? ''])));
+  return computeAgreement(new Map(rulesOf(facts).map(({ id, digest }) => [id, digest ?? ''])));
 }
 
 function rulesOf(facts: Facts) {
@@ -58,13 +58,13 @@ function* policyFindings(facts: Facts): Findings {
   const rules = rulesOf(facts);
   const source = rules.find(({ refusal }) => !refusal);
   const orSync = source ? `, or: mokv acl policy sync --from ${source.id}` : '';
-  for (const [reason, some] of Map.groupBy(rules, ({ refusal }) => refusal)) {
+  for (const [reason, affected] of Map.groupBy(rules, ({ refusal }) => refusal)) {
     if (!reason) continue;
     yield {
       code: 'policy-rejected',
       severity: 'warning',
-      subjects: idsOf(some),
-      what: `the access control files on ${idsOf(some).join(', ')} were rejected; the previous rules remain active`,
+      subjects: idsOf(affected),
+      what: `the access control files on ${idsOf(affected).join(', ')} were rejected; the previous rules remain active`,
       evidence: reason,
       fix: `fix the file (it is reloaded immediately)${orSync}`,
       check: 'access',
@@ -102,7 +102,7 @@ function* tokenFindings({ tokenAuth, tokens = [], now }: Facts): Findings {
       code: 'token-expiring',
       severity: 'notice',
       what: `a token for ${user} expires soon`,
-      evidence: `${id} has ${formatLeft(expiresMs - now)} left`,
+      evidence: `${id} has ${formatTimeLeft(expiresMs - now)} left`,
       fix: `mokv token create ${user}; when the new one is in use: mokv token revoke ${id}`,
     };
   }

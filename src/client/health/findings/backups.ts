@@ -50,11 +50,11 @@ export function newestBackup({ nodes, pool, now }: ClusterView): BackupVerdict |
     .flatMap(({ backup }) => backup ?? [])
     .toSorted((a, b) => (b.lastSuccessMs ?? 0) - (a.lastSuccessMs ?? 0));
   if (newest !== undefined) return backupAge(newest, now);
-  const silent = (pool?.members ?? [])
+  const unresponsive = (pool?.members ?? [])
     .filter(({ status, tags }) => status !== 'left' && tags?.[backupTag] !== undefined)
     .map(({ name }) => name);
-  if (silent.length === 0) return undefined;
-  const text = `no node with backup-dir is responding: ${silent.join(', ')}`;
+  if (unresponsive.length === 0) return undefined;
+  const text = `no node with backup-dir is responding: ${unresponsive.join(', ')}`;
   return { state: 'warning', text, value: -1 };
 }
 

@@ -47,7 +47,7 @@ it('warns about a node that cannot write its audit log', () => {
   ]);
 });
 
-const lasting = (use: string, fromDays: number, toDays: number) => ({
+const validFor = (use: string, fromDays: number, toDays: number) => ({
   use,
   validFromMs: now + fromDays * 86_400_000,
   expiryMs: now + toDays * 86_400_000,
@@ -56,13 +56,13 @@ const lasting = (use: string, fromDays: number, toDays: number) => ({
 it('warns about a one-day certificate only in the last fifth of its lifetime', () => {
   expect(
     found({
-      n1: { certificates: [lasting('server', -0.7, 0.3), lasting('peer', -0.875, 0.125)] },
+      n1: { certificates: [validFor('server', -0.7, 0.3), validFor('peer', -0.875, 0.125)] },
     }),
   ).toEqual(['the peer certificate of n1 expires in 3h0m: valid until 2026-01-01']);
 });
 
 it('warns once about an expiring CA, and about rejected files', () => {
-  const certificates = [lasting('ca', -300, 9)];
+  const certificates = [validFor('ca', -300, 9)];
   const tlsFiles = [
     { use: 'server' },
     { use: 'peer', refusal: 'key a does not match certificate b' },

@@ -1,19 +1,19 @@
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import {
-  endsSoon,
-  isOfWrongTime,
+  expiresSoon,
+  isValidityError,
   isVerificationError,
 } from '../../../shared/net/certificate-validity.ts';
 import { formatDate } from '../../../shared/text/quantity.ts';
-import { agreementOf, formatGroups } from '../agreement.ts';
 import {
-  certificatesInForce,
-  formatLeft,
-  isAuthority,
-  nameOfUse,
-  refusedFiles,
-  renewalOf,
-} from '../certificates-in-force.ts';
+  activeCertificates,
+  describeCertificateUse,
+  formatTimeLeft,
+  isCaCertificate,
+  rejectedTlsFiles,
+  renewalFix,
+} from '../active-certificates.ts';
+import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
 import { type Facts, type Findings, idsOf } from '../finding.ts';
 
@@ -21,7 +21,7 @@ import { type Facts, type Findings, idsOf } from '../finding.ts';
 export function* handshakeFindings({ status, failures, trustsClusterCa }: Facts): Findings {
   for (const [id, failure] of failures ?? []) {
     const code = errnoCodeOf(failure.cause) ?? '';
-    const isRejected = isOfWrongTime(code) || (trustsClusterCa && isVerificationError(code));
+    const isRejected = isValidityError(code) || (trustsClusterCa && isVerificationError(code));
     if (!isRejected || !status.servers.some((server) => server.id === id)) continue;
     yield {
       code: 'certificate-rejected',
@@ -29,8 +29,8 @@ export function* handshakeFindings({ status, failures, trustsClusterCa }: Facts)
       subjects: [id],
       what: `${id} is running, but its certificate was rejected`,
       evidence: failure.message,
-      fix: isOfWrongTime(code)
-        ? renewalOf({ use: 'server' }, id)
+      fix: isValidityError(code)
+        ? renewalFix({ use: 'server' }, id)
         : `install certificates from this cluster's CA on ${id}, or update this client's ca.pem`,
     };
   }
@@ -39,7 +39,7 @@ export function* handshakeFindings({ status, failures, trustsClusterCa }: Facts)
 export function* certificateFindings(facts: Facts): Findings {
   yield* expiryFindings(facts);
   for (const [id, node] of memberStatuses(facts)) {
-    for (const { use, reason } of refusedFiles(node)) {
+    for (const { use, reason } of rejectedTlsFiles(node)) {
       yield {
         code: 'certificate-files-rejected',
         severity: 'warning',
@@ -57,10 +57,11 @@ export function* certificateFindings(facts: Facts): Findings {
 export function memberCertificates(facts: Facts) {
   const { now, certWarnMs } = facts;
   return memberStatuses(facts).flatMap(([id, node]) =>
-    certificatesInForce(node).map((one) => ({
+    activeCertificates(node).map((one) => ({
       ...one,
       id,
-      isExpiring: certWarnMs === undefined ? endsSoon(one, now) : one.expiryMs - now < certWarnMs,
+      isExpiring:
+        certWarnMs === undefined ? expiresSoon(one, now) : one.expiryMs - now < certWarnMs,
     })),
   );
 }
@@ -70,20 +71,20 @@ function* expiryFindings(facts: Facts): Findings {
   const { now } = facts;
   const expiring = memberCertificates(facts).filter(({ isExpiring }) => isExpiring);
   const groups = Map.groupBy(expiring, (one) =>
-    isAuthority(one) ? `${one.use} ${one.expiryMs} ${one.subject}` : one,
+    isCaCertificate(one) ? `${one.use} ${one.expiryMs} ${one.subject}` : one,
   );
   for (const group of groups.values()) {
     const { use = '', expiryMs = 0 } = group[0] ?? {};
     const subjects = idsOf(group);
     const hasExpired = expiryMs <= now;
-    const when = hasExpired ? 'has expired' : `expires in ${formatLeft(expiryMs - now)}`;
+    const when = hasExpired ? 'has expired' : `expires in ${formatTimeLeft(expiryMs - now)}`;
     yield {
       code: hasExpired ? 'certificate-expired' : 'certificate-expiring',
       severity: hasExpired ? 'critical' : 'warning',
       subjects,
-      what: `the ${nameOfUse(use)} of ${subjects.join(', ')} ${when}`,
+      what: `the ${describeCertificateUse(use)} of ${subjects.join(', ')} ${when}`,
       evidence: `valid until ${formatDate(expiryMs)}`,
-      fix: renewalOf({ use }, subjects.join(', ')),
+      fix: renewalFix({ use }, subjects.join(', ')),
       check: 'certificate',
     };
   }
@@ -112,7 +113,7 @@ function* revocationFindings({ nodes, now }: Facts): Findings {
     }
   }
   const digests = new Map([...nodes].map(([id, one]) => [id, one.revocations?.digest ?? 'none']));
-  const { groups } = agreementOf(digests);
+  const { groups } = computeAgreement(digests);
   if (groups.length < 2) return;
   yield {
     code: 'crls-differ',

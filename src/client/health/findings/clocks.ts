@@ -1,4 +1,4 @@
-import { formatContact } from '../../../shared/text/quantity.ts';
+import { formatShortDuration } from '../../../shared/text/quantity.ts';
 import { clientSkewMsMax } from '../../../shared/time/clock-skew.ts';
 import type { ClockOffset, ClusterView } from '../cluster-view.ts';
 import type { Findings } from '../finding.ts';
@@ -55,7 +55,7 @@ function* storeClockFindings({ status }: ClusterView): Findings {
     code: 'store-clock-ahead',
     severity: 'notice',
     what: "the store clock is ahead of the system clock: either a leader's clock was fast earlier, or it is slow now",
-    evidence: `the store clock and expires_at_ms values are ${formatContact(aheadMs)} ahead of ${status.nodeId}'s clock`,
+    evidence: `the store clock and expires_at_ms values are ${formatShortDuration(aheadMs)} ahead of ${status.nodeId}'s clock`,
     fix: `no action needed if ${status.nodeId}'s clock is correct: new TTLs and leases last as long as requested`,
   };
 }
@@ -64,5 +64,5 @@ function formatOffset({ minMs, maxMs }: ClockOffset): string {
   // Rounded to 100 ms, so that latency does not turn 2h0m into 1h59m.
   const ms = Math.round((minMs + maxMs) / 200) * 100;
   if (ms === 0 || (minMs <= 0 && maxMs >= 0)) return 'in sync';
-  return `${formatContact(Math.abs(ms))} ${ms > 0 ? 'ahead' : 'behind'}`;
+  return `${formatShortDuration(Math.abs(ms))} ${ms > 0 ? 'ahead' : 'behind'}`;
 }

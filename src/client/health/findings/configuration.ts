@@ -1,6 +1,6 @@
 import { electionTimeouts } from '../../../shared/cluster/election-timeout.ts';
 import { buildText } from '../../../shared/version.ts';
-import { agreementOf, formatGroups } from '../agreement.ts';
+import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
 import type { Facts, Findings } from '../finding.ts';
 
@@ -22,7 +22,7 @@ function* versionFindings({ members }: Facts): Findings {
   const known = members.flatMap(({ id, version, commit }) =>
     version ? { id, version, commit } : [],
   );
-  const { groups } = agreementOf(new Map(known.map((one) => [one.id, buildText(one)])));
+  const { groups } = computeAgreement(new Map(known.map((one) => [one.id, buildText(one)])));
   if (groups.length < 2) return;
   const isOld = (version: string): boolean =>
     known.some((other) => other.version.localeCompare(version, 'en', { numeric: true }) > 0);
@@ -43,7 +43,7 @@ function* versionFindings({ members }: Facts): Findings {
 function* timeoutFindings(facts: Facts): Findings {
   const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;
   const effective = inSeconds(facts.status.electionTimeoutMs);
-  const { groups } = agreementOf(
+  const { groups } = computeAgreement(
     new Map(memberStatuses(facts).map(([id, node]) => [id, inSeconds(node.ownElectionTimeoutMs)])),
   );
   if (groups.every(({ answer }) => answer === effective)) return;
@@ -60,7 +60,7 @@ function* timeoutFindings(facts: Facts): Findings {
  * The highest cluster version that each older release supports, since those releases do not report it. Release 0.2.0
  * identifies itself as 0.1.0.
  */
-const clusterVersionMaxOf: Readonly<Record<string, number>> = { '0.1.0': 5, '0.3.0': 9 };
+const clusterVersionMaxByRelease: Readonly<Record<string, number>> = { '0.1.0': 5, '0.3.0': 9 };
 
 /**
  * Reports nodes whose release is too old for the cluster version. They reject the leader's log entries, so they also
@@ -68,7 +68,7 @@ const clusterVersionMaxOf: Readonly<Record<string, number>> = { '0.1.0': 5, '0.3
  */
 export function* clusterVersionFindings({ status, nodes }: Facts): Findings {
   const subjects = [...nodes].flatMap(([id, { version, clusterVersion, clusterVersionMax }]) => {
-    const max = clusterVersionMax ?? clusterVersionMaxOf[version] ?? status.clusterVersion;
+    const max = clusterVersionMax ?? clusterVersionMaxByRelease[version] ?? status.clusterVersion;
     // 0 means that the node's release predates cluster versions.
     return clusterVersion === 0 || max < status.clusterVersion ? id : [];
   });

@@ -1,4 +1,4 @@
-import { agreementOf, formatGroups } from '../agreement.ts';
+import { computeAgreement, formatGroups } from '../agreement.ts';
 import type { Facts, Findings } from '../finding.ts';
 
 /**
@@ -6,7 +6,7 @@ import type { Facts, Findings } from '../finding.ts';
  * empty disk. If no hash has a majority, any member could be correct, so the only advice is to back up each one.
  */
 export function* contentsFindings(facts: Facts): Findings {
-  const { groups, majority } = agreementOf(facts.hashes ?? new Map());
+  const { groups, majority } = computeAgreement(facts.hashes ?? new Map());
   if (groups.length < 2) return;
   const ids = groups.flatMap((group) => (group === majority ? [] : group.ids)).toSorted();
   const evidence = `hashes at index ${facts.status.appliedIndex}: ${formatGroups(groups)}`;

@@ -1,5 +1,5 @@
 import { countsAs } from '../../../shared/cluster/member-state.ts';
-import { wordToPaste } from '../../../shared/text/shell-word.ts';
+import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
 import type { Facts, Finding, Findings } from '../finding.ts';
 import { keyMismatch } from '../gossip-keys.ts';
 import { isPoolReliable, type ReportedMember } from '../members.ts';
@@ -136,13 +136,13 @@ function nonMember(facts: Facts, member: ReportedMember): Details | undefined {
           : 'use a separate gossip-key-file for each cluster',
     };
   }
-  const name = wordToPaste(id, 'NAME');
+  const name = quoteOrPlaceholder(id, 'NAME');
   if (gossip === 'alive' && addr !== null) {
     return {
       code: 'not-a-member',
       what: `${id} is in the gossip pool but not in the cluster`,
       evidence,
-      fix: `mokv member add ${name} ${wordToPaste(addr, 'HOST:PORT')}; if it was removed on purpose, stop it`,
+      fix: `mokv member add ${name} ${quoteOrPlaceholder(addr, 'HOST:PORT')}; if it was removed on purpose, stop it`,
     };
   }
   return {

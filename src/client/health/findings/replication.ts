@@ -1,12 +1,12 @@
 import { countsAs } from '../../../shared/cluster/member-state.ts';
-import { count, entriesText, formatContact } from '../../../shared/text/quantity.ts';
-import { isLeaderOutOfReach, outOfReach } from '../cluster-view.ts';
+import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
+import { isLeaderUnreachable, unreachableFromClient } from '../cluster-view.ts';
 import { type Facts, type Finding, type Findings, idsOf } from '../finding.ts';
 import { isEmptyVoter, isVoter, type ReportedMember } from '../members.ts';
 import { healthyVotersText, quorumSeverity } from '../quorum.ts';
 import { describeState } from '../states.ts';
 
-const runInside = 'run this command from a host that can reach every node directly';
+const directAccessFix = 'run this command from a host that can reach every node directly';
 
 export function* memberFindings(facts: Facts): Findings {
   for (const member of facts.members.filter(({ raft }) => raft !== null)) {
@@ -14,7 +14,7 @@ export function* memberFindings(facts: Facts): Findings {
     const subjects = [id];
     const details = explainState(facts, member);
     if (details) {
-      const what = describeState(titleOf(member), state);
+      const what = describeState(formatMemberTitle(member), state);
       const brief = describeState('it', state);
       yield { code: state, severity: 'warning', subjects, what, brief, ...details };
     } else if (raft === 'non-voter' && lag !== null && state !== 'diverged') {
@@ -39,7 +39,7 @@ export function* memberFindings(facts: Facts): Findings {
   }
 }
 
-function titleOf({ id, raft }: ReportedMember): string {
+function formatMemberTitle({ id, raft }: ReportedMember): string {
   return `${id}, ${raft === 'leader' ? 'the' : 'a'} ${raft},`;
 }
 
@@ -53,19 +53,19 @@ function explainState(facts: Facts, member: ReportedMember): Details | undefined
   const { role, commitIndex, leaderId, peers } = facts.status;
   const { lagMs } = peers.find((peer) => peer.id === id) ?? {};
   const entries = entriesText(Math.max(lag ?? 0, commitIndex - (applied_index ?? commitIndex)));
-  const time = lagMs == null ? '' : ` and ${formatContact(lagMs)}`;
+  const time = lagMs == null ? '' : ` and ${formatShortDuration(lagMs)}`;
   const evidence = `${entries}${time} behind commit index ${commitIndex}`;
   const wait = `mokv -e ${addr} wait --ready`;
   const remove = `${role === 'leader' ? '' : 'once there is a leader, '}mokv member remove ${id}`;
   switch (state) {
     case 'unreachable':
       return {
-        evidence: silenceText(facts, member),
-        fix: `${startAgain([id])}; if its machine is permanently lost: ${remove}`,
+        evidence: describeUnresponsive(facts, member),
+        fix: `${restartFix([id])}; if its machine is permanently lost: ${remove}`,
       };
     case 'partitioned':
       return {
-        evidence: silenceText(facts, member),
+        evidence: describeUnresponsive(facts, member),
         fix: `unless it has just started, check the network from ${leaderId} to ${addr}, and both logs for TLS errors`,
       };
     case 'not-voting':
@@ -79,13 +79,17 @@ function explainState(facts: Facts, member: ReportedMember): Details | undefined
         fix: `${remove} -y && mokv member add ${id} ${member.announced_addr ?? addr}`,
       };
     case 'behind':
-      return { what: `${titleOf(member)} is lagging`, evidence, fix: `mokv raft info ${id}` };
+      return {
+        what: `${formatMemberTitle(member)} is lagging`,
+        evidence,
+        fix: `mokv raft info ${id}`,
+      };
     case 'replaying':
     case 'loading-snapshot':
     case 'reconnecting':
       return { evidence, fix: wait };
     case 'stopping':
-      return { evidence: 'shutdown in progress', fix: startAgain([id]) };
+      return { evidence: 'shutdown in progress', fix: restartFix([id]) };
     default:
       return undefined;
   }
@@ -94,14 +98,14 @@ function explainState(facts: Facts, member: ReportedMember): Details | undefined
 /**
  * Describes an unresponsive member. Includes this client's error, which distinguishes a dead process from a hung one.
  */
-function silenceText({ status, failures }: Facts, member: ReportedMember): string {
+function describeUnresponsive({ status, failures }: Facts, member: ReportedMember): string {
   const { id, addr, contact_ms, gossip } = member;
   const failure = failures?.get(id)?.message;
   if (status.role !== 'leader') return failure ?? `no response from ${addr}`;
   const contact =
     contact_ms === null
       ? 'never responded to this leader'
-      : `no response for ${formatContact(contact_ms)}`;
+      : `no response for ${formatShortDuration(contact_ms)}`;
   const alive = gossip === 'alive' ? ', though gossip lists it as alive' : '';
   return `${contact} at ${addr}${alive}${failure ? `; from here: ${failure}` : ''}`;
 }
@@ -110,13 +114,13 @@ function silenceText({ status, failures }: Facts, member: ReportedMember): strin
  * Returns the advice to restart nodes. Includes --bootstrap=false, because a bootstrap node that has lost its disk
  * would otherwise create a second cluster.
  */
-function startAgain(ids: readonly string[]): string {
+function restartFix(ids: readonly string[]): string {
   return `restart ${ids.join(', ')} with --bootstrap=false`;
 }
 
 export function* quorumFindings(facts: Facts): Findings {
   yield* facts.status.role === 'leader' ? toleranceFindings(facts) : [leaderFinding(facts)];
-  const subjects = outOfReach(facts);
+  const subjects = unreachableFromClient(facts);
   if (subjects.length === 0) return;
   const isRelayed = subjects.every((id) => facts.nodes.has(id));
   yield {
@@ -125,18 +129,18 @@ export function* quorumFindings(facts: Facts): Findings {
     subjects,
     what: `could not check the data${isRelayed ? '' : ', certificates and access rules'} on ${subjects.join(', ')}`,
     evidence: 'reachable from the leader, but not from this client',
-    fix: runInside,
+    fix: directAccessFix,
   };
 }
 
 function* toleranceFindings(facts: Facts): Findings {
   const severity = quorumSeverity(facts.quorum);
   if (severity === undefined) return;
-  const isShort = severity === 'critical';
+  const isQuorumLost = severity === 'critical';
   yield {
-    code: isShort ? 'no-quorum' : 'quorum-at-risk',
+    code: isQuorumLost ? 'no-quorum' : 'quorum-at-risk',
     severity,
-    what: isShort
+    what: isQuorumLost
       ? 'too few voters are healthy: writes will block or fail'
       : 'one more failure will cause a loss of quorum',
     evidence: votersText(facts),
@@ -161,13 +165,13 @@ function leaderFinding(facts: Facts): Finding {
       check: 'leader',
     };
   }
-  if (isLeaderOutOfReach(facts)) {
+  if (isLeaderUnreachable(facts)) {
     return {
       code: 'quorum-unknown',
       severity: 'warning',
       what: `cannot reach the leader ${status.leaderId}, so the quorum state is unknown`,
       evidence: `${status.nodeId} receives its heartbeats, but this client cannot reach it at ${status.leaderAddr}`,
-      fix: runInside,
+      fix: directAccessFix,
       check: 'leader',
     };
   }
@@ -176,7 +180,7 @@ function leaderFinding(facts: Facts): Finding {
     severity: 'critical',
     what: 'there is no leader: writes are unavailable',
     evidence: `term ${status.term}, ${votersText(facts)}`,
-    fix: restoreLeader(facts),
+    fix: noLeaderFix(facts),
     check: 'leader',
   };
 }
@@ -187,11 +191,11 @@ function unhealthyVoters({ members }: Facts): ReportedMember[] {
 
 function votersText(facts: Facts): string {
   const byState = Map.groupBy(unhealthyVoters(facts), ({ state }) => state);
-  const states = [...byState].map(([state, some]) => `; ${state}: ${idsOf(some).join(', ')}`);
+  const states = [...byState].map(([state, group]) => `; ${state}: ${idsOf(group).join(', ')}`);
   return `${healthyVotersText(facts.quorum)}, ${facts.quorum.needed} needed${states.join('')}`;
 }
 
-function restoreLeader(facts: Facts): string {
+function noLeaderFix(facts: Facts): string {
   if (facts.quorum.failureTolerance >= 0) {
     const cutOff = facts.members.filter(
       ({ id, gossip }) => gossip === 'failed' && facts.nodes.has(id),
@@ -204,7 +208,7 @@ function restoreLeader(facts: Facts): string {
   const down = idsOf(missing.filter(({ state }) => state === 'unreachable'));
   const start =
     down.length > 0
-      ? startAgain(down)
+      ? restartFix(down)
       : `start ${idsOf(missing).join(', ')} with the original data-dir, not an older copy`;
   return `${start}; if the data is permanently lost, stop a node that still has its data and run: mokv data recover`;
 }

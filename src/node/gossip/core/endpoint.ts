@@ -29,7 +29,7 @@ export function copyBytes(bytes: Uint8Array): Uint8Array {
  * unspecified nor multicast. It is not normalized, because nodes compare addresses byte by byte (serf-wire §7.1).
  * Throws CORRUPT.
  */
-export function endpointOf(address: Uint8Array, port: number): Endpoint {
+export function parseEndpoint(address: Uint8Array, port: number): Endpoint {
   const endpoint = { address, port };
   if (!isReachable(endpoint)) throw malformed('invalid unicast address or port');
   return endpoint;

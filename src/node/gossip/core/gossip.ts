@@ -24,13 +24,19 @@ import type {
   PushPull,
   UserEvent,
 } from './messages.ts';
-import type { ExchangeAnswer, GossipOutput, GossipStatus, KeyOperation, Member } from './output.ts';
+import type {
+  ExchangeResponse,
+  GossipOutput,
+  GossipStatus,
+  KeyOperation,
+  Member,
+} from './output.ts';
 import { estimatedRttMs } from './serf/coordinates.ts';
 import { reapIntents } from './serf/intents.ts';
 import {
   join,
-  onPushPullAnswer,
   onPushPullFailure,
+  onPushPullResponse,
   reconnect,
   reconnectTo,
   rejoinNext,
@@ -38,7 +44,7 @@ import {
   retrySeeds,
 } from './serf/join.ts';
 import { announceStop, beginLeave, continueLeave, forceLeave } from './serf/leave.ts';
-import { memberOf, memberUpdated, reapMembers } from './serf/members.ts';
+import { memberUpdated, reapMembers, toMember } from './serf/members.ts';
 import { finishVote, repeatClaim } from './serf/name-conflict.ts';
 import { closeQuery, keyQueries, type QueryRequest, startQuery } from './serf/queries.ts';
 import { expireQueries, respond, respondKeys } from './serf/query-responses.ts';
@@ -63,7 +69,7 @@ export class Gossip {
     const state = this.#state;
     advanceClock(state, now);
     runDeadlines(state);
-    runPeriodicRules(state);
+    runPeriodicTasks(state);
   }
 
   /** Handles one message from a packet, after the transport has stripped the outer layers. */
@@ -88,7 +94,7 @@ export class Gossip {
   }
 
   /** Handles the response to a TCP exchange (push/pull or ping) that `takeOutput` requested earlier. */
-  exchangeAnswered(id: number, reply: ExchangeAnswer, now: number): void {
+  exchangeCompleted(id: number, reply: ExchangeResponse, now: number): void {
     const state = this.#state;
     advanceClock(state, now);
     const pending = closeExchange(state, id);
@@ -97,7 +103,7 @@ export class Gossip {
         onTcpAck(state, pending.seqNo);
       }
     } else if (reply.type === 'pushPull') {
-      onPushPullAnswer(state, pending, reply);
+      onPushPullResponse(state, pending, reply);
     } else {
       onPushPullFailure(state, pending, 'expected a push/pull response, got an ack');
     }
@@ -203,7 +209,7 @@ export class Gossip {
   /** Returns all members, including this node. */
   members(): readonly Member[] {
     const state = this.#state;
-    return Array.from(state.members.values(), (member) => memberOf(state, member));
+    return Array.from(state.members.values(), (member) => toMember(state, member));
   }
 
   /** Estimated round-trip time between two members in milliseconds, or undefined if unknown. */
@@ -214,7 +220,7 @@ export class Gossip {
   }
 
   status(): GossipStatus {
-    return statusOf(this.#state);
+    return buildStatus(this.#state);
   }
 
   #coordinateOf(name: string): Coordinate | undefined {
@@ -248,7 +254,7 @@ function runDeadlines(state: GossipState): void {
   continueLeave(state);
 }
 
-function runPeriodicRules(state: GossipState): void {
+function runPeriodicTasks(state: GossipState): void {
   const { settings, lifeCycle } = state;
   if (isDue(state, 'probeAt', settings.probeIntervalMs)) startProbe(state);
   if (isDue(state, 'gossipAt', settings.gossipIntervalMs)) gossip(state);
@@ -262,7 +268,7 @@ function runPeriodicRules(state: GossipState): void {
   retrySeeds(state);
 }
 
-function statusOf(state: GossipState): GossipStatus {
+function buildStatus(state: GossipState): GossipStatus {
   const { clocks, queues, outbox } = state;
   const members = { alive: 0, leaving: 0, left: 0, failed: 0 };
   for (const { status } of state.members.values()) members[status] += 1;

@@ -34,7 +34,7 @@ export interface GossipOptions {
  */
 export function initialState(options: GossipOptions): GossipState {
   const { name, settings, random, now, restored } = options;
-  const self = selfOf(options);
+  const self = createSelfNode(options);
   const state: GossipState = {
     name,
     settings,
@@ -86,7 +86,7 @@ export function initialState(options: GossipOptions): GossipState {
   return state;
 }
 
-function selfOf({ name, endpoint, tags, now, restored }: GossipOptions): NodeState {
+function createSelfNode({ name, endpoint, tags, now, restored }: GossipOptions): NodeState {
   return {
     name,
     endpoint: copyEndpoint(endpoint),

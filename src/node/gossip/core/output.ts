@@ -4,7 +4,7 @@ import type { AckResp, Endpoint, KeyResponse, LTime, Ping, PushPull } from './me
 export interface GossipOutput {
   /** UDP packets to send. A packet with several parts is sent as a compound message. */
   readonly packets: readonly GossipPacket[];
-  /** TCP exchanges to start. Report each result by ID through `exchangeAnswered` or `exchangeFailed`. */
+  /** TCP exchanges to start. Report each result by ID through `exchangeCompleted` or `exchangeFailed`. */
   readonly exchanges: readonly Exchange[];
   readonly events: readonly GossipEvent[];
   /** Records to append to the snapshot file (serf-wire §6.9). */
@@ -36,7 +36,7 @@ export interface TcpPingExchange {
   readonly timeoutMs: number;
 }
 
-export type ExchangeAnswer = PushPull | AckResp;
+export type ExchangeResponse = PushPull | AckResp;
 
 export type GossipEvent =
   | {

@@ -175,7 +175,7 @@ export interface OwnQuery {
   readonly purpose: 'application' | 'keys' | 'nameConflict';
   readonly until: number;
   readonly ackedBy: Set<string>;
-  readonly answeredBy: Set<string>;
+  readonly respondedBy: Set<string>;
   /** In a name conflict vote, the number of responses that gave this node's address. */
   votes: number;
 }

@@ -3,8 +3,8 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { until } from '../../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { encodeMessage } from '../core/codec/memberlist-codec.ts';
 import { encodePushPull } from '../core/codec/push-pull-codec.ts';
 import type { Endpoint, PushPull } from '../core/messages.ts';
@@ -18,7 +18,7 @@ import { Keyring } from './keyring.ts';
 import { encodeStream } from './stream-message.ts';
 import { limits as serverLimits } from './stream-server.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 const none = Buffer.alloc(0);
 const localhost = Buffer.of(127, 0, 0, 1);

@@ -3,14 +3,14 @@ import { createServer, isIPv4, isIPv6, type Server } from 'node:net';
 import { messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { type HostPort, isEveryAddress } from '../../../shared/net/host-port.ts';
+import { type HostPort, isWildcardAddress } from '../../../shared/net/host-port.ts';
 import { listenError, listenOn } from '../../../shared/net/listen.ts';
 import { EventLimiter } from '../../transport/transport-event.ts';
 import type { Endpoint } from '../core/messages.ts';
-import type { Exchange, ExchangeAnswer, GossipPacket } from '../core/output.ts';
-import { bytesOfIp, endpointText, ipOf } from './ip-address.ts';
+import type { Exchange, ExchangeResponse, GossipPacket } from '../core/output.ts';
+import { formatEndpoint, formatIp, parseIp } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';
-import { decodePacket, encodePacket, type PacketRefusal } from './packet.ts';
+import { decodePacket, encodePacket, type PacketRejection } from './packet.ts';
 import { dialExchange } from './stream-client.ts';
 import { type StreamReceiver, StreamServer } from './stream-server.ts';
 
@@ -82,7 +82,7 @@ export class GossipTransport {
 
   send({ to, parts }: GossipPacket): void {
     if (this.#closing.signal.aborted) return;
-    const remote = endpointText(to);
+    const remote = formatEndpoint(to);
     if (this.#udp.getSendQueueSize() > limits.sendQueueBytesMax) {
       this.#drop('sendQueue', remote, 'the UDP send queue is full');
       return;
@@ -94,11 +94,11 @@ export class GossipTransport {
   }
 
   /** Rejects with UNAVAILABLE or CORRUPT. */
-  exchange(exchange: Exchange): Promise<ExchangeAnswer> {
+  exchange(exchange: Exchange): Promise<ExchangeResponse> {
     const { host } = this.address;
     return dialExchange(exchange, {
       keyring: this.#options.keyring,
-      localAddress: isEveryAddress(host) ? undefined : host,
+      localAddress: isWildcardAddress(host) ? undefined : host,
       signal: this.#closing.signal,
     });
   }
@@ -131,7 +131,7 @@ export class GossipTransport {
     }
     const { messages, refusal } = decodePacket(packet, this.#options.keyring);
     if (refusal !== undefined) this.#drop(refusal, remote, `a packet of ${packet.length} bytes`);
-    const source = bytesOfIp(address);
+    const source = parseIp(address);
     if (messages.length > 0 && source !== undefined) {
       this.#options.receiver.messagesReceived({ address: source, port }, messages);
     }
@@ -139,7 +139,7 @@ export class GossipTransport {
 
   /** An IPv6 socket sends to an IPv4 address in its mapped form. */
   #hostOf({ address }: Endpoint): string {
-    const ip = ipOf(address);
+    const ip = formatIp(address);
     return isIPv6(this.address.host) && isIPv4(ip) ? `::ffff:${ip}` : ip;
   }
 
@@ -170,7 +170,7 @@ export class GossipTransport {
 
 /** Why incoming or outgoing traffic was dropped. */
 export type DropReason =
-  | PacketRefusal
+  | PacketRejection
   /** Incoming packets exceeded the rate limit. */
   | 'flood'
   | 'sendFailed'
@@ -212,7 +212,7 @@ export async function bindGossipSockets(at: HostPort): Promise<GossipSockets> {
     await listenOn(server, at);
     const address = addressOf(server);
     try {
-      return { server, udp: await boundUdp(address), address };
+      return { server, udp: await bindUdp(address), address };
     } catch (error) {
       server.close();
       if (at.port !== 0 || attempt >= limits.bindAttempts) throw error;
@@ -226,7 +226,7 @@ function addressOf(server: Server): HostPort {
   return { host: address.address, port: address.port };
 }
 
-function boundUdp(at: HostPort): Promise<Socket> {
+function bindUdp(at: HostPort): Promise<Socket> {
   const udp = createSocket({
     type: isIPv6(at.host) ? 'udp6' : 'udp4',
     recvBufferSize: limits.receiveBufferBytes,

@@ -3,7 +3,7 @@ import { canonicalIpv6, formatHostPort } from '../../../shared/net/host-port.ts'
 import type { Endpoint } from '../core/messages.ts';
 
 /** Formats a raw IP address. An IPv4-mapped address is formatted as plain IPv4. */
-export function ipOf(address: Uint8Array): string {
+export function formatIp(address: Uint8Array): string {
   if (address.length === 4) return address.join('.');
   if (isMapped(address)) return address.subarray(12).join('.');
   const groups = Array.from({ length: 8 }, (_, index) => {
@@ -14,15 +14,15 @@ export function ipOf(address: Uint8Array): string {
 }
 
 /** `ip:port`, for the log and the snapshot file. */
-export function endpointText({ address, port }: Endpoint): string {
-  return formatHostPort({ host: ipOf(address), port });
+export function formatEndpoint({ address, port }: Endpoint): string {
+  return formatHostPort({ host: formatIp(address), port });
 }
 
 /** Parses an IP address into 4 or 16 bytes. Returns undefined if it is invalid. */
-export function bytesOfIp(text: string): Uint8Array | undefined {
+export function parseIp(text: string): Uint8Array | undefined {
   if (isIPv4(text)) return Buffer.from(text.split('.').map(Number));
   const [unscoped = ''] = text.split('%');
-  return isIPv6(unscoped) ? bytesOfIpv6(unscoped) : undefined;
+  return isIPv6(unscoped) ? parseIpv6(unscoped) : undefined;
 }
 
 function isMapped(address: Uint8Array): boolean {
@@ -30,14 +30,14 @@ function isMapped(address: Uint8Array): boolean {
   return isZero && address[10] === 0xff && address[11] === 0xff;
 }
 
-function bytesOfIpv6(text: string): Buffer {
+function parseIpv6(text: string): Buffer {
   const [head = '', tail] = text.split('::');
-  const before = bytesOfGroups(head);
-  const after = bytesOfGroups(tail ?? '');
+  const before = parseGroups(head);
+  const after = parseGroups(tail ?? '');
   return Buffer.concat([before, Buffer.alloc(16 - before.length - after.length), after]);
 }
 
-function bytesOfGroups(text: string): Buffer {
+function parseGroups(text: string): Buffer {
   if (text === '') return Buffer.alloc(0);
   return Buffer.concat(
     text.split(':').map((group) => {

@@ -23,7 +23,7 @@ const crcType = 12;
 const crcHeaderBytes = 5;
 
 /** Why all or part of a packet was rejected. */
-export type PacketRefusal =
+export type PacketRejection =
   /** The packet has a memberlist label header, so it belongs to a different gossip pool (serf-wire §1.6). */
   'label' | 'encryption' | 'checksum' | 'compression' | 'compound' | 'empty' | 'tooManyMessages';
 
@@ -31,7 +31,7 @@ export interface DecodedPacket {
   /** Plain memberlist messages with their type bytes, none of them empty. */
   readonly messages: readonly Uint8Array[];
   /** Why messages were dropped, or undefined if none were. */
-  readonly refusal: PacketRefusal | undefined;
+  readonly refusal: PacketRejection | undefined;
 }
 
 /** Per-packet overhead in bytes, excluding the compound header (serf-wire §4.4). */
@@ -49,12 +49,12 @@ export function encodePacket(parts: readonly Uint8Array[], keyring: Keyring | un
 
 /** Strips a packet's layers and returns its messages. Never throws. */
 export function decodePacket(packet: Buffer, keyring: Keyring | undefined): DecodedPacket {
-  if (packet[0] === labelType) return refused('label');
+  if (packet[0] === labelType) return rejectedPacket('label');
   const plain = keyring === undefined ? packet : decrypt(keyring.keys, packet);
-  if (plain === undefined) return refused('encryption');
+  if (plain === undefined) return rejectedPacket('encryption');
   const message = withoutChecksum(plain);
-  if (message === undefined) return refused('checksum');
-  const unpacked = new Unpacked();
+  if (message === undefined) return rejectedPacket('checksum');
+  const unpacked = new PacketUnpacker();
   unpacked.add(message, 0);
   return unpacked;
 }
@@ -99,7 +99,7 @@ export function decodeCompound(frame: Buffer): Compound {
   return { parts, isTruncated: parts.length < count || frame.length < 2 };
 }
 
-function refused(refusal: PacketRefusal): DecodedPacket {
+function rejectedPacket(refusal: PacketRejection): DecodedPacket {
   return { messages: [], refusal };
 }
 
@@ -112,9 +112,9 @@ function withoutChecksum(plain: Buffer): Buffer | undefined {
 }
 
 /** Extracts a packet's messages, enforcing the limits on nesting depth, message count and decompressed size. */
-class Unpacked implements DecodedPacket {
+class PacketUnpacker implements DecodedPacket {
   readonly messages: Uint8Array[] = [];
-  refusal: PacketRefusal | undefined;
+  refusal: PacketRejection | undefined;
   #bytesLeft: number = limits.decompressedBytesMax;
 
   add(frame: Uint8Array, depth: number): void {
@@ -126,7 +126,7 @@ class Unpacked implements DecodedPacket {
   }
 
   #addCompressed(frame: Uint8Array, depth: number): void {
-    const inner = depth > limits.depthMax ? undefined : this.#decompressed(frame);
+    const inner = depth > limits.depthMax ? undefined : this.#decompress(frame);
     // A failed decompression uses up the packet's whole size budget, so that a packet with hundreds of decompression
     // bombs costs no more to process than a packet with one.
     this.#bytesLeft -= inner?.length ?? this.#bytesLeft;
@@ -141,7 +141,7 @@ class Unpacked implements DecodedPacket {
     for (const part of parts) this.add(part, depth);
   }
 
-  #decompressed(frame: Uint8Array): Buffer | undefined {
+  #decompress(frame: Uint8Array): Buffer | undefined {
     if (this.#bytesLeft === 0) return undefined;
     try {
       const decoder = decompressor(frame, this.#bytesLeft);

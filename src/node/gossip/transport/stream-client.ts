@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { Exchange, ExchangeAnswer } from '../core/output.ts';
-import { ipOf } from './ip-address.ts';
+import type { Exchange, ExchangeResponse } from '../core/output.ts';
+import { formatIp } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';
 import { receiveFrame } from './stream-framer.ts';
 import { decodeStream, encodeStream, type StreamMessage } from './stream-message.ts';
@@ -22,10 +22,10 @@ interface DialOptions {
 export async function dialExchange(
   exchange: Exchange,
   { keyring, localAddress, signal }: DialOptions,
-): Promise<ExchangeAnswer> {
+): Promise<ExchangeResponse> {
   const { request, timeoutMs, to } = exchange;
   const socket = connect({
-    host: ipOf(to.address),
+    host: formatIp(to.address),
     port: to.port,
     noDelay: true,
     ...(localAddress === undefined ? {} : { localAddress }),
@@ -37,8 +37,8 @@ export async function dialExchange(
   try {
     socket.write(encodeStream(request, keyring));
     const isEncrypted = keyring !== undefined;
-    const answer = await decodeStream(await receiveFrame(socket, isEncrypted), keyring);
-    return checkedAnswer(exchange, answer);
+    const response = await decodeStream(await receiveFrame(socket, isEncrypted), keyring);
+    return validateResponse(exchange, response);
   } finally {
     clearTimeout(deadline);
     signal.removeEventListener('abort', abort);
@@ -46,15 +46,15 @@ export async function dialExchange(
   }
 }
 
-function checkedAnswer(exchange: Exchange, answer: StreamMessage): ExchangeAnswer {
-  if (exchange.type === 'pushPull' && answer.type === 'pushPull') return answer;
-  const isAck = exchange.type === 'tcpPing' && answer.type === 'ackResp';
-  if (isAck && answer.seqNo === exchange.request.seqNo) return answer;
-  if (answer.type === 'errResp') {
-    throw new MokvError('UNAVAILABLE', `the peer returned an error: ${quoted(answer.error)}`);
+function validateResponse(exchange: Exchange, response: StreamMessage): ExchangeResponse {
+  if (exchange.type === 'pushPull' && response.type === 'pushPull') return response;
+  const isAck = exchange.type === 'tcpPing' && response.type === 'ackResp';
+  if (isAck && response.seqNo === exchange.request.seqNo) return response;
+  if (response.type === 'errResp') {
+    throw new MokvError('UNAVAILABLE', `the peer returned an error: ${quoted(response.error)}`);
   }
   throw new MokvError(
     'CORRUPT',
-    `unexpected ${answer.type} response to a ${exchange.type} request`,
+    `unexpected ${response.type} response to a ${exchange.type} request`,
   );
 }

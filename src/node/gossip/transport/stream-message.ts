@@ -30,7 +30,7 @@ export function encodeStream(
   message: Ping | AckResp | PushPull | ErrResp,
   keyring: Keyring | undefined,
 ): Buffer {
-  const plain = compress(encodedPlain(message));
+  const plain = compress(encodePlain(message));
   if (keyring === undefined) return Buffer.from(plain);
   const header = Buffer.allocUnsafe(encryptionHeaderBytes);
   header[0] = streamTypes.encrypt;
@@ -38,7 +38,7 @@ export function encodeStream(
   return Buffer.concat([header, encrypt(keyring.primary, plain, header)]);
 }
 
-function encodedPlain(message: Ping | AckResp | PushPull | ErrResp): Buffer {
+function encodePlain(message: Ping | AckResp | PushPull | ErrResp): Buffer {
   switch (message.type) {
     case 'pushPull':
       return encodePushPull(message);
@@ -58,16 +58,16 @@ export async function decodeStream(
   frame: Buffer,
   keyring: Keyring | undefined,
 ): Promise<StreamMessage> {
-  const compressed = frame[0] === streamTypes.encrypt ? decrypted(frame, keyring) : frame;
+  const compressed = frame[0] === streamTypes.encrypt ? decryptFrame(frame, keyring) : frame;
   const plain =
     compressed[0] === compressType
-      ? await finished(decompressor(compressed, limits.decompressedBytesMax))
+      ? await runToCompletion(decompressor(compressed, limits.decompressedBytesMax))
       : compressed;
-  if (plain[0] === pushPullType) return finished(new PushPullDecoder(plain));
-  return decodedPlain(plain);
+  if (plain[0] === pushPullType) return runToCompletion(new PushPullDecoder(plain));
+  return decodePlain(plain);
 }
 
-function decrypted(frame: Buffer, keyring: Keyring | undefined): Buffer {
+function decryptFrame(frame: Buffer, keyring: Keyring | undefined): Buffer {
   const additional = frame.subarray(0, encryptionHeaderBytes);
   const plain = decrypt(keyring?.keys ?? [], frame.subarray(encryptionHeaderBytes), additional);
   if (plain === undefined)
@@ -75,7 +75,7 @@ function decrypted(frame: Buffer, keyring: Keyring | undefined): Buffer {
   return plain;
 }
 
-function decodedPlain(plain: Buffer): StreamMessage {
+function decodePlain(plain: Buffer): StreamMessage {
   switch (plain[0]) {
     case streamTypes.user: {
       const { value, end } = decodePrefix(userHeader, plain.subarray(1));
@@ -95,7 +95,7 @@ function decodedPlain(plain: Buffer): StreamMessage {
 }
 
 /** Runs a stepper to completion, yielding to the event loop between steps. */
-async function finished<T>(stepper: { step(): T | undefined }): Promise<T> {
+async function runToCompletion<T>(stepper: { step(): T | undefined }): Promise<T> {
   for (;;) {
     const result = stepper.step();
     if (result !== undefined) return result;

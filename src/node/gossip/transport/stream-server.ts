@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { AckResp, Endpoint, Ping, PushPull, User } from '../core/messages.ts';
-import { bytesOfIp } from './ip-address.ts';
+import { parseIp } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';
 import { receiveFrame } from './stream-framer.ts';
 import { decodeStream, encodeStream, type StreamMessage } from './stream-message.ts';
@@ -41,7 +41,7 @@ export class StreamServer {
   readonly #open = new Map<Socket, string>();
   readonly #buffered = new Map<Socket, number>();
   /** Messages are decoded one at a time because they can be large. */
-  readonly #inTurn = serialQueue();
+  readonly #runSerially = serialQueue();
 
   constructor(options: StreamServerOptions) {
     this.#options = options;
@@ -54,7 +54,7 @@ export class StreamServer {
   accept(socket: Socket): void {
     const address = `${socket.remoteAddress}`;
     const remote = `${address}:${socket.remotePort}`;
-    const refusal = this.#overload(address);
+    const refusal = this.#overloadReason(address);
     if (refusal !== undefined) {
       socket.on('error', () => undefined).destroy();
       this.#options.onRefused(remote, refusal);
@@ -77,7 +77,7 @@ export class StreamServer {
     for (const socket of this.#open.keys()) socket.destroy();
   }
 
-  #overload(address: string): string | undefined {
+  #overloadReason(address: string): string | undefined {
     const addresses = [...this.#open.values()];
     if (addresses.length >= limits.streamsMax) return 'too many streams';
     const own = addresses.filter((other) => other === address).length;
@@ -87,10 +87,10 @@ export class StreamServer {
   async #serve(socket: Socket, remote: string): Promise<void> {
     try {
       const message = await this.#receive(socket);
-      this.#answer(socket, message, remote);
+      this.#respond(socket, message, remote);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
-      if (error.code === 'CORRUPT' && socket.writable) this.#answerError(socket, error);
+      if (error.code === 'CORRUPT' && socket.writable) this.#respondWithError(socket, error);
       else socket.destroy();
       this.#options.onBroken(remote, error.message);
     }
@@ -99,12 +99,14 @@ export class StreamServer {
   async #receive(socket: Socket): Promise<StreamMessage> {
     const { keyring } = this.#options;
     const isEncrypted = keyring !== undefined;
-    const frame = await receiveFrame(socket, isEncrypted, (bytes) => this.#account(socket, bytes));
-    this.#account(socket, frame.length);
-    return this.#inTurn(() => decodeStream(frame, keyring));
+    const frame = await receiveFrame(socket, isEncrypted, (bytes) =>
+      this.#trackBufferedBytes(socket, bytes),
+    );
+    this.#trackBufferedBytes(socket, frame.length);
+    return this.#runSerially(() => decodeStream(frame, keyring));
   }
 
-  #account(socket: Socket, bytes: number): void {
+  #trackBufferedBytes(socket: Socket, bytes: number): void {
     this.#buffered.set(socket, bytes);
     let total = 0;
     for (const one of this.#buffered.values()) total += one;
@@ -113,7 +115,7 @@ export class StreamServer {
     }
   }
 
-  #answer(socket: Socket, message: StreamMessage, remote: string): void {
+  #respond(socket: Socket, message: StreamMessage, remote: string): void {
     const { keyring, receiver } = this.#options;
     switch (message.type) {
       case 'pushPull':
@@ -126,7 +128,7 @@ export class StreamServer {
         return;
       }
       case 'user': {
-        const address = bytesOfIp(`${socket.remoteAddress}`);
+        const address = parseIp(`${socket.remoteAddress}`);
         const port = socket.remotePort ?? 0;
         if (address !== undefined) receiver.userReceived(message, { address, port });
         socket.end();
@@ -140,7 +142,7 @@ export class StreamServer {
   }
 
   /** Sends an error response. A peer can decrypt it only if it has this node's primary key (serf-wire §7.14). */
-  #answerError(socket: Socket, { message: error }: MokvError): void {
+  #respondWithError(socket: Socket, { message: error }: MokvError): void {
     socket.end(encodeStream({ type: 'errResp', error }, this.#options.keyring));
   }
 }

@@ -7,7 +7,7 @@ import { lengthDelimitedBytes, varintBytes, writeVarint } from '../protobuf-fiel
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { BatchTimes } from '../time/timeline.ts';
 import type { Command, LoggedCommand } from './command.ts';
-import { loggedCommand, messageOfCommand } from './command-message.ts';
+import { parseCommandMessage, toCommandMessage } from './command-message.ts';
 import {
   isPlainSet,
   type PlainSet,
@@ -78,18 +78,18 @@ export function encodeBatch(
   elapsedMs = 0,
   aheadMs = 0,
 ): Uint8Array {
-  const parts = commands.map(encodedUnlessPlain);
+  const parts = commands.map(encodeUnlessPlain);
   let bytes = 2;
-  for (const part of parts) bytes += lengthDelimitedBytes(bytesOfPart(part));
+  for (const part of parts) bytes += lengthDelimitedBytes(partBytes(part));
   if (elapsedMs > 0) bytes += 1 + varintBytes(elapsedMs);
   if (aheadMs > 0) bytes += 1 + varintBytes(aheadMs);
-  const data = memoryOfEntry(bytes + varintBytes(timeMs));
+  const data = allocateEntry(bytes + varintBytes(timeMs));
   data[0] = formats.batch;
   data[1] = batchTags.timeMs;
   let at = writeVarint(data, 2, timeMs);
   for (const part of parts) {
     data[at] = batchTags.command;
-    at = writeVarint(data, at + 1, bytesOfPart(part));
+    at = writeVarint(data, at + 1, partBytes(part));
     if (part instanceof Uint8Array) {
       data.set(part, at);
       at += part.length;
@@ -110,7 +110,7 @@ export function encodeBatch(
 /** Encodes the command byte for byte as Go mökv does. */
 export function encodeSingle(command: Command): Uint8Array {
   invariant(fitsSingle(command), 'the mökv format supports only plain sets and deletes');
-  const { set, delete: deletion } = messageOfCommand(command);
+  const { set, delete: deletion } = toCommandMessage(command);
   return set
     ? withFormat(formats.set, SetCommand.encode(set).finish())
     : withFormat(formats.delete, DeleteCommand.encode(deletion ?? {}).finish());
@@ -129,19 +129,19 @@ export function decodeCommands(data: Uint8Array): LoggedBatch {
   }
 }
 
-function encodedUnlessPlain(command: Command): PlainSet | Uint8Array {
+function encodeUnlessPlain(command: Command): PlainSet | Uint8Array {
   return isPlainSet(command) && !command.note
     ? command
-    : CommandMessage.encode(wholeMessage(command)).finish();
+    : CommandMessage.encode(toFullMessage(command)).finish();
 }
 
-function bytesOfPart(part: PlainSet | Uint8Array): number {
+function partBytes(part: PlainSet | Uint8Array): number {
   return part instanceof Uint8Array ? part.length : plainSetBytes(part);
 }
 
 /** The leader adds the hash of the command, so that no other node has to compute it. */
-function wholeMessage(command: Command): mokv.v1.ICommand {
-  const message = messageOfCommand(command);
+function toFullMessage(command: Command): mokv.v1.ICommand {
+  const message = toCommandMessage(command);
   const { request, user, note, changeset } = command;
   if (request !== undefined) {
     const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(message).finish());
@@ -155,7 +155,7 @@ function wholeMessage(command: Command): mokv.v1.ICommand {
 }
 
 function withFormat(format: number, body: Uint8Array): Uint8Array {
-  const data = memoryOfEntry(1 + body.length);
+  const data = allocateEntry(1 + body.length);
   data[0] = format;
   data.set(body, 1);
   return data;
@@ -165,16 +165,16 @@ function withFormat(format: number, body: Uint8Array): Uint8Array {
  * Allocates outside Node's small-buffer pool. The log retains an entry for minutes, which would pin a whole 64 KiB
  * slab.
  */
-function memoryOfEntry(bytes: number): Buffer {
+function allocateEntry(bytes: number): Buffer {
   return Buffer.allocUnsafeSlow(bytes);
 }
 
 function decodeBody(format: number | undefined, body: Buffer): LoggedBatch {
   switch (format) {
     case formats.set:
-      return single(loggedCommand({ set: SetCommand.decode(StrictReader.over(body)) }));
+      return single(parseCommandMessage({ set: SetCommand.decode(StrictReader.over(body)) }));
     case formats.delete:
-      return single(loggedCommand({ delete: DeleteCommand.decode(StrictReader.over(body)) }));
+      return single(parseCommandMessage({ delete: DeleteCommand.decode(StrictReader.over(body)) }));
     case formats.batch:
       return decodeBatch(body);
     case undefined:
@@ -209,7 +209,7 @@ function decodeBatch(body: Buffer): LoggedBatch {
         const end = reader.pos + bytes;
         const plainSet = end > body.length ? undefined : plainSets.read(reader.pos, end);
         if (plainSet !== undefined) reader.pos = end;
-        commands.push(plainSet ?? loggedCommand(CommandMessage.decode(reader, bytes)));
+        commands.push(plainSet ?? parseCommandMessage(CommandMessage.decode(reader, bytes)));
         break;
       }
       default:

@@ -6,12 +6,12 @@ import {
   byteStringOf,
   bytesOf,
 } from '../../../shared/keys/byte-string.ts';
-import { counterOf } from '../../../shared/keys/counter.ts';
+import { parseCounter } from '../../../shared/keys/counter.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
-import { partOf, type StoredBytes } from '../../../shared/keys/stored-bytes.ts';
+import { type StoredBytes, sliceStored } from '../../../shared/keys/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
-import { isAlias, type LeaseName } from '../leases.ts';
-import { decodeKept, readSetting } from '../retention/kept-record.ts';
+import { isAlias, type LeaseRef } from '../leases.ts';
+import { decodeRetained, readSetting } from '../retention/retained-record.ts';
 import { readStamp, stampField } from '../stamp.ts';
 import { type StateLimits, stateBytesMin } from '../state-limits.ts';
 import { readSubject, readSubjects } from '../subjects.ts';
@@ -30,14 +30,14 @@ import type {
   TransactionOperation,
   Write,
 } from './command.ts';
-import { hasPart, isOfEtcd } from './command-versions.ts';
+import { hasPart, isEtcdOnly } from './command-versions.ts';
 import { type Compare, type Condition, compareHolds, conditionHolds } from './condition.ts';
 import { readStagedRecords } from './staged-records.ts';
 
 // Converts commands to and from mokv.v1.Command, the message stored in the Raft log.
 
 type Bytes = Uint8Array | null | undefined;
-type EndsMessage = Pick<mokv.v1.ITxnRange, 'start' | 'end'>;
+type BoundsMessage = Pick<mokv.v1.ITxnRange, 'start' | 'end'>;
 type WriteMessage = Pick<mokv.v1.ICommand, 'set' | 'delete' | 'deleteRange' | 'touch'>;
 
 /**
@@ -46,10 +46,10 @@ type WriteMessage = Pick<mokv.v1.ICommand, 'set' | 'delete' | 'deleteRange' | 't
 export const revisionMax = 2 ** 52;
 
 /** Builds the log message, without the request key and author. */
-export function messageOfCommand(command: Command): mokv.v1.ICommand {
+export function toCommandMessage(command: Command): mokv.v1.ICommand {
   switch (command.type) {
     case 'txn':
-      return { txn: messageOfTransaction(command) };
+      return { txn: toTransactionMessage(command) };
     case 'grantLease':
       return { grantLease: { ...command, owner: bytesOf(command.owner) } };
     case 'compact':
@@ -63,7 +63,7 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
     case 'setSubject':
       return { setSubject: { ...command, subject: command.subject ?? null } };
     case 'purge':
-      return { purge: messageOfEnds(command) };
+      return { purge: toBoundsMessage(command) };
     case 'keepLease':
       return { keepLease: { leaseId: command.leaseId } };
     case 'revokeLease':
@@ -85,36 +85,36 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
       return { finishRestore: { restoreId: bytesOf(restoreId), ...rest } };
     }
     default:
-      return messageOfWrite(command);
+      return toWriteMessage(command);
   }
 }
 
-function messageOfTransaction({ compares, success, failure }: Transaction): mokv.v1.ITxnCommand {
+function toTransactionMessage({ compares, success, failure }: Transaction): mokv.v1.ITxnCommand {
   return {
     compares: compares.map((compare) => ({ ...compare, key: bytesOf(compare.key) })),
-    success: success.map(messageOfOperation),
-    failure: failure.map(messageOfOperation),
+    success: success.map(toOperationMessage),
+    failure: failure.map(toOperationMessage),
   };
 }
 
-function messageOfOperation(operation: TransactionOperation): mokv.v1.ITxnOperation {
+function toOperationMessage(operation: TransactionOperation): mokv.v1.ITxnOperation {
   switch (operation.type) {
     case 'get':
       return { get: bytesOf(operation.key) };
     case 'range':
-      return { range: { revision: operation.revision, ...messageOfEnds(operation) } };
+      return { range: { revision: operation.revision, ...toBoundsMessage(operation) } };
     case 'txn':
-      return { txn: messageOfTransaction(operation) };
+      return { txn: toTransactionMessage(operation) };
     default:
-      return messageOfWrite(operation);
+      return toWriteMessage(operation);
   }
 }
 
-function messageOfEnds({ start, end }: KeyRange): EndsMessage {
+function toBoundsMessage({ start, end }: KeyRange): BoundsMessage {
   return { start: bytesOf(start), end: end === undefined ? null : bytesOf(end) };
 }
 
-function messageOfWrite(write: Write): WriteMessage {
+function toWriteMessage(write: Write): WriteMessage {
   switch (write.type) {
     case 'set': {
       const { type: _, key, value, increment, ...options } = write;
@@ -128,7 +128,7 @@ function messageOfWrite(write: Write): WriteMessage {
     }
     case 'deleteRange':
       return {
-        deleteRange: { returnPrevious: write.returnPrevious ?? null, ...messageOfEnds(write) },
+        deleteRange: { returnPrevious: write.returnPrevious ?? null, ...toBoundsMessage(write) },
       };
     case 'touch': {
       const { type: _, key, ...options } = write;
@@ -140,7 +140,7 @@ function messageOfWrite(write: Write): WriteMessage {
 /**
  * These commands cannot be deduplicated with a request key, because snapshots could not encode their cached outcomes.
  */
-const neverRemembered = new Set<Command['type']>([
+const uncacheableCommands = new Set<Command['type']>([
   'setLimits',
   'setRetention',
   'purge',
@@ -151,15 +151,16 @@ const neverRemembered = new Set<Command['type']>([
  * Converts a message to a command, or to a rejection if it is invalid. If several command types are set, the first
  * wins. Keys and values are copied out of the entry; the operands of conditions and comparisons are not.
  */
-export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
+export function parseCommandMessage(message: mokv.v1.ICommand): LoggedCommand {
   try {
     const command = readCommand(message);
-    if (hasPart(command, canFail) && isOfEtcd(command))
-      throw broken('an increment or condition in an etcd API command');
+    if (hasPart(command, canFail) && isEtcdOnly(command))
+      throw invalidCommandError('an increment or condition in an etcd API command');
     addSignature(command, message);
     if (!message.request) return command;
-    if (neverRemembered.has(command.type)) throw broken(`a request key on ${command.type}`);
-    if (isOfEtcd(command)) throw broken('a request key on an etcd API command');
+    if (uncacheableCommands.has(command.type))
+      throw invalidCommandError(`a request key on ${command.type}`);
+    if (isEtcdOnly(command)) throw invalidCommandError('a request key on an etcd API command');
     return { ...command, request: readRequest(message.request) };
   } catch (error) {
     if (error instanceof MokvError) return { type: 'rejected', reason: error.message };
@@ -184,23 +185,25 @@ function readCommand(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: 
   if (revokeLease) return { type: 'revokeLease', leaseId: revokeLease.leaseId ?? 0 };
   if (expire) return { type: 'expire', keysMax: expire.keysMax ?? 0 };
   if (finishRestore) return readFinishRestore(finishRestore);
-  return readUpkeep(message);
+  return readMaintenanceCommand(message);
 }
 
-function readUpkeep(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: 'rejected' }> {
+function readMaintenanceCommand(
+  message: mokv.v1.ICommand,
+): Exclude<LoggedCommand, { type: 'rejected' }> {
   if (typeof message.compact === 'number') return { type: 'compact', revision: message.compact };
   if (message.firstRevision) return { type: 'firstRevision' };
   if (message.setLimits) return { type: 'setLimits', limits: readLimits(message.setLimits) };
   if (message.setRetention) return { type: 'setRetention', ...readSetting(message.setRetention) };
-  if (message.purge) return { type: 'purge', ...readEnds(message.purge) };
+  if (message.purge) return { type: 'purge', ...readBounds(message.purge) };
   if (message.setSubject) return readSetSubject(message.setSubject);
-  throw broken('an unknown command type');
+  throw invalidCommandError('an unknown command type');
 }
 
 function readSetSubject(message: mokv.v1.ISetSubjectCommand): LoggedOf<'setSubject'> {
   const { version, name, subject, loginKey } = message;
   if (!name || (subject && subject.name !== name))
-    throw broken('a missing or mismatched user or role name');
+    throw invalidCommandError('a missing or mismatched user or role name');
   return {
     type: 'setSubject',
     version: version ?? 0,
@@ -212,15 +215,15 @@ function readSetSubject(message: mokv.v1.ISetSubjectCommand): LoggedOf<'setSubje
 
 function readGrantLease(message: mokv.v1.IGrantLeaseCommand): LoggedOf<'grantLease'> {
   const { ttlMs, owner } = message;
-  if (!ttlMs) throw broken('a lease without a TTL');
+  if (!ttlMs) throw invalidCommandError('a lease without a TTL');
   return { type: 'grantLease', ttlMs, owner: readBytes(owner), ...readLeaseName(message) };
 }
 
 function readLeaseName({
   leaseId,
   leaseAlias,
-}: Pick<mokv.v1.ISetCommand, keyof LeaseName>): LeaseName {
-  if (leaseAlias && !isAlias(leaseAlias)) throw broken('a non-numeric lease alias');
+}: Pick<mokv.v1.ISetCommand, keyof LeaseRef>): LeaseRef {
+  if (leaseAlias && !isAlias(leaseAlias)) throw invalidCommandError('a non-numeric lease alias');
   return { ...(leaseId ? { leaseId } : {}), ...(leaseAlias ? { leaseAlias } : {}) };
 }
 
@@ -249,8 +252,9 @@ function readSet(message: mokv.v1.ISetCommand): SetWrite<StoredBytes> {
 }
 
 function readIncrement(text: string): bigint {
-  const increment = counterOf(text);
-  if (increment === undefined) throw broken('an increment that is not a 64-bit integer');
+  const increment = parseCounter(text);
+  if (increment === undefined)
+    throw invalidCommandError('an increment that is not a 64-bit integer');
   return increment;
 }
 
@@ -266,16 +270,16 @@ function readDelete(message: mokv.v1.IDeleteCommand): DeleteWrite {
 function readDeleteRange(message: mokv.v1.IDeleteRangeCommand): DeleteRangeWrite {
   return {
     type: 'deleteRange',
-    ...readEnds(message),
+    ...readBounds(message),
     ...(message.returnPrevious ? { returnPrevious: true } : {}),
   };
 }
 
-function readEnds({ start, end }: EndsMessage): KeyRange {
+function readBounds({ start, end }: BoundsMessage): KeyRange {
   // A range end can be one byte longer than the longest key.
   const bytesMax = limits.keyBytesMax + 1;
   if ((start?.length ?? 0) > bytesMax || (end?.length ?? 0) > bytesMax) {
-    throw broken('a range bound that exceeds the key size limit');
+    throw invalidCommandError('a range bound that exceeds the key size limit');
   }
   return {
     start: readBytes(start),
@@ -290,7 +294,7 @@ function readTouch({ key, ttlMs, condition }: mokv.v1.ITouchCommand): TouchWrite
 function readCondition(condition: Condition | null | undefined): { condition?: Condition } {
   if (!condition) return {};
   if (conditionHolds(condition, undefined) === undefined) {
-    throw broken('an unknown condition type');
+    throw invalidCommandError('an unknown condition type');
   }
   return { condition };
 }
@@ -306,7 +310,8 @@ function readTransaction(message: mokv.v1.ITxnCommand): LoggedOf<'txn'> {
 
 function readCompare(message: mokv.v1.ITxnCompare): Compare {
   const compare = { ...message, key: readKey(message.key) };
-  if (compareHolds(compare, undefined) === undefined) throw broken('an unknown comparison');
+  if (compareHolds(compare, undefined) === undefined)
+    throw invalidCommandError('an unknown comparison');
   return compare;
 }
 
@@ -314,13 +319,13 @@ function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<Sto
   const { set, delete: deletion, touch, get, range, txn } = message;
   const condition = set?.condition ?? deletion?.condition ?? touch?.condition;
   if (condition && !set?.condition?.empty) {
-    throw broken('a condition inside a transaction');
+    throw invalidCommandError('a condition inside a transaction');
   }
   const write = readWrite(message);
   if (write !== undefined) return write;
-  if (range) return { type: 'range', revision: range.revision ?? 0, ...readEnds(range) };
+  if (range) return { type: 'range', revision: range.revision ?? 0, ...readBounds(range) };
   if (txn) return readTransaction(txn);
-  if (!get) throw broken('an operation of no known kind');
+  if (!get) throw invalidCommandError('an operation of no known kind');
   return { type: 'get', key: readKey(get) };
 }
 
@@ -332,7 +337,7 @@ function readStageRestore(message: mokv.v1.IStageRestoreCommand): LoggedOf<'stag
     keys: (keys ?? []).map(readStagedKey),
     ...(records?.length ? { records: checked(records, readStagedRecords) } : {}),
     ...(leases?.length ? { leases: leases.map(readStagedLease) } : {}),
-    ...(kept?.length ? { kept: kept.map((record) => checked(record, decodeKept)) } : {}),
+    ...(kept?.length ? { kept: kept.map((record) => checked(record, decodeRetained)) } : {}),
   };
 }
 
@@ -341,7 +346,7 @@ function checked(bytes: Uint8Array, read: (bytes: Uint8Array) => unknown): Uint8
     read(bytes);
     return bytes;
   } catch (error) {
-    throw broken(messageOf(error));
+    throw invalidCommandError(messageOf(error));
   }
 }
 
@@ -362,17 +367,17 @@ export function readStagedKey(
 
 /** Throws INVALID_ARGUMENT. */
 export function readStagedLease({ id, alias, ttlMs, leftMs }: mokv.v1.IStagedLease): StagedLease {
-  if (!id || !ttlMs || !leftMs) throw broken('a lease without an ID or TTL');
-  if (alias && !isAlias(alias)) throw broken('a non-numeric lease alias');
+  if (!id || !ttlMs || !leftMs) throw invalidCommandError('a lease without an ID or TTL');
+  if (alias && !isAlias(alias)) throw invalidCommandError('a non-numeric lease alias');
   return { id, ttlMs, leftMs, ...(alias && { alias }) };
 }
 
 function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'finishRestore'> {
   const { restoreId, keys, leases, kept, revision, lastLeaseId, subjects } = message;
   if (revision && revision > revisionMax)
-    throw broken(`an out-of-range restore revision (${revision})`);
+    throw invalidCommandError(`an out-of-range restore revision (${revision})`);
   if (lastLeaseId && lastLeaseId > revisionMax)
-    throw broken(`an out-of-range restore lease ID (${lastLeaseId})`);
+    throw invalidCommandError(`an out-of-range restore lease ID (${lastLeaseId})`);
   return {
     type: 'finishRestore',
     restoreId: readBytes(restoreId),
@@ -388,7 +393,7 @@ function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'fi
 function readRequest(message: mokv.v1.IRequestKey): LoggedRequest {
   const { client, sequence, firstOpen, commandHash } = message;
   if (!client?.length || !sequence) {
-    throw broken('a request key without a client ID or sequence number');
+    throw invalidCommandError('a request key without a client ID or sequence number');
   }
   return {
     client: byteStringOf(client),
@@ -399,19 +404,19 @@ function readRequest(message: mokv.v1.IRequestKey): LoggedRequest {
 }
 
 function readKey(key: Bytes): ByteString {
-  if (!key?.length) throw broken('empty key');
+  if (!key?.length) throw invalidCommandError('empty key');
   if (key.length > limits.keyBytesMax) {
-    throw broken(`a key of ${key.length} bytes (limit: ${limits.keyBytesMax})`);
+    throw invalidCommandError(`a key of ${key.length} bytes (limit: ${limits.keyBytesMax})`);
   }
   return byteStringOf(key);
 }
 
 function readValue(value: Bytes): StoredBytes {
   if (value && value.length > limits.valueBytesMax) {
-    throw broken(`a value of ${value.length} bytes (limit: ${limits.valueBytesMax})`);
+    throw invalidCommandError(`a value of ${value.length} bytes (limit: ${limits.valueBytesMax})`);
   }
   const bytes = bufferOf(value ?? noBytes);
-  return partOf(bytes, 0, bytes.length);
+  return sliceStored(bytes, 0, bytes.length);
 }
 
 const noBytes = Buffer.alloc(0);
@@ -421,7 +426,7 @@ function readBytes(bytes: Bytes): ByteString {
 }
 
 /** Creates a validation error. Entries written by any mokv version always pass validation. */
-function broken(rule: string): MokvError {
+function invalidCommandError(rule: string): MokvError {
   return new MokvError('INVALID_ARGUMENT', rule);
 }
 

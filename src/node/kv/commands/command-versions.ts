@@ -17,7 +17,7 @@ type Part = Command | LoggedCommand | TransactionOperation<Value>;
  * Describes a feature of the command that this cluster version does not support, or returns undefined. The leader never
  * proposes such a command, and the store rejects it just as older versions do.
  */
-export function unknownIn(version: number, command: Part): string | undefined {
+export function findUnsupportedFeature(version: number, command: Part): string | undefined {
   if (version >= clusterVersions.wallClock) return undefined;
   if (hasPart(command, hasEmptyCondition)) return 'the empty-key condition';
   if (version >= clusterVersions.records) return undefined;
@@ -26,12 +26,12 @@ export function unknownIn(version: number, command: Part): string | undefined {
   if (changesSubjects(command)) return 'users and roles';
   if (version >= clusterVersions.authors) return undefined;
   if (hasPart(command, isIncrement)) return 'an increment';
-  if (keepsPast(command)) return 'retained versions';
+  if (usesRetention(command)) return 'retained versions';
   if (version >= clusterVersions.longRun) return undefined;
   if (command.type === 'setLimits') return 'new limits';
   if (restoresMoreThanValues(command)) return 'a restore of versions and leases';
   if (version >= clusterVersions.etcd) return undefined;
-  return isOfEtcd(command) ? 'the etcd API' : unknownBytes(command);
+  return isEtcdOnly(command) ? 'the etcd API' : findUnsupportedData(command);
 }
 
 function changesSubjects(part: Part): boolean {
@@ -43,7 +43,7 @@ export function hasPart(command: Part, test: (part: Part) => boolean): boolean {
   return command.type === 'txn' ? operationsOf<Value>(command).some(test) : test(command);
 }
 
-function keepsPast(part: Part): boolean {
+function usesRetention(part: Part): boolean {
   if (part.type === 'finishRestore') return Boolean(part.kept);
   if (part.type !== 'stageRestore') return part.type === 'setRetention' || part.type === 'purge';
   return Boolean(part.kept?.length) || part.keys.some(({ stamp }) => stamp);
@@ -59,7 +59,7 @@ function restoresMoreThanValues(part: Part): boolean {
  * Whether the command is specific to the etcd API. These commands have no request key, so their outcomes are never
  * cached.
  */
-export function isOfEtcd(part: Part): boolean {
+export function isEtcdOnly(part: Part): boolean {
   switch (part.type) {
     case 'set':
       return part.leaseAlias !== undefined || part.keepValue === true || part.mustExist === true;
@@ -69,7 +69,7 @@ export function isOfEtcd(part: Part): boolean {
       return (
         part.compares.some(({ end, lease }) => end || typeof lease === 'string') ||
         operationsOf<Value>(part).some(
-          (operation) => operation.type === 'txn' || isOfEtcd(operation),
+          (operation) => operation.type === 'txn' || isEtcdOnly(operation),
         )
       );
     case 'grantLease':
@@ -79,35 +79,35 @@ export function isOfEtcd(part: Part): boolean {
   }
 }
 
-function unknownBytes(part: Part): string | undefined {
+function findUnsupportedData(part: Part): string | undefined {
   switch (part.type) {
     case 'set':
-      return unknownItem(part);
+      return describeUnsupportedItem(part);
     case 'txn':
       return [
-        ...part.compares.map(unknownKey),
-        ...operationsOf<Value>(part).map(unknownBytes),
+        ...part.compares.map(describeUnsupportedKey),
+        ...operationsOf<Value>(part).map(findUnsupportedData),
       ].find(Boolean);
     case 'stageRestore':
-      return part.keys.map(unknownItem).find(Boolean);
+      return part.keys.map(describeUnsupportedItem).find(Boolean);
     default:
-      return 'key' in part ? unknownKey(part) : undefined;
+      return 'key' in part ? describeUnsupportedKey(part) : undefined;
   }
 }
 
 /** Describes why cluster versions before `etcd` cannot store this key and value, or returns undefined. */
-export function unknownItem(item: {
+export function describeUnsupportedItem(item: {
   readonly key: ByteString;
   readonly value: Value;
 }): string | undefined {
   const { length } = item.value;
   const isLong = length > limits.valueBytesMax;
   return (
-    unknownKey(item) ??
+    describeUnsupportedKey(item) ??
     (isLong ? `a value of ${length} bytes (limit: ${limits.valueBytesMax})` : undefined)
   );
 }
 
-function unknownKey({ key }: { readonly key: ByteString }): string | undefined {
+function describeUnsupportedKey({ key }: { readonly key: ByteString }): string | undefined {
   return isText(key) ? undefined : 'a key that is not UTF-8';
 }

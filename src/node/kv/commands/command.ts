@@ -1,9 +1,9 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type { StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
-import type { Lease, LeaseName } from '../leases.ts';
-import type { RuleSetting } from '../retention/kept-record.ts';
-import type { Signature, Stamp } from '../stamp.ts';
+import type { Lease, LeaseRef } from '../leases.ts';
+import type { RuleSetting } from '../retention/retained-record.ts';
+import type { AuthorFields, Stamp } from '../stamp.ts';
 import type { StateLimits } from '../state-limits.ts';
 import type { RestoredSubjects, SubjectChange } from '../subjects.ts';
 import type { ItemRange } from '../tree/item-range.ts';
@@ -11,12 +11,12 @@ import type { Item } from '../tree/items.ts';
 import type { Compare, Condition } from './condition.ts';
 
 /** A change requested by a client or the leader, already validated against shared/keys/size-limits.ts. */
-export type Command = Change<Uint8Array> & Signature & { readonly request?: RequestKey };
+export type Command = Change<Uint8Array> & AuthorFields & { readonly request?: RequestKey };
 
 /** A command decoded from the log, or the reason it is invalid. */
 export type LoggedCommand =
-  | (Change<StoredBytes> & Signature & { readonly request?: LoggedRequest })
-  | Extract<Refused, { type: 'rejected' }>;
+  | (Change<StoredBytes> & AuthorFields & { readonly request?: LoggedRequest })
+  | Extract<FailedOutcome, { type: 'rejected' }>;
 
 export type LoggedOf<Type extends LoggedCommand['type']> = Extract<LoggedCommand, { type: Type }>;
 
@@ -50,7 +50,7 @@ type Change<Value> =
       readonly type: 'grantLease';
       readonly ttlMs: number;
       readonly owner: ByteString;
-    } & LeaseName)
+    } & LeaseRef)
   | { readonly type: 'keepLease'; readonly leaseId: number }
   | { readonly type: 'revokeLease'; readonly leaseId: number }
   /** Deletes up to `keysMax` keys that have expired as of the batch's timestamp. Proposed only by the leader. */
@@ -71,7 +71,7 @@ type Change<Value> =
       /** Additional keys, encoded as in staged-records.ts. */
       readonly records?: Uint8Array;
       readonly leases?: readonly StagedLease[];
-      /** Retention rules and retained versions, encoded as in retention/kept-record.ts. */
+      /** Retention rules and retained versions, encoded as in retention/retained-record.ts. */
       readonly kept?: readonly Uint8Array[];
     }
   | {
@@ -94,7 +94,7 @@ export type Write<Value = Uint8Array> =
   | DeleteRangeWrite
   | TouchWrite;
 
-export interface SetWrite<Value = Uint8Array> extends LeaseName {
+export interface SetWrite<Value = Uint8Array> extends LeaseRef {
   readonly type: 'set';
   readonly key: ByteString;
   readonly value: Value;
@@ -157,7 +157,7 @@ export interface Query extends Transaction<never> {
   readonly failure: readonly (RangeRead | Query)[];
 }
 
-export interface StagedKey<Value = Uint8Array> extends LeaseName {
+export interface StagedKey<Value = Uint8Array> extends LeaseRef {
   readonly key: ByteString;
   readonly value: Value;
   /** Unix milliseconds, or 0 if the key never expires. */
@@ -174,7 +174,7 @@ export interface StagedLease extends Pick<Lease, 'id' | 'alias' | 'ttlMs'> {
 }
 
 /** The result of applying a command. `revision` is the store revision after the command. */
-export type CommandOutcome = WriteOutcome | TransactionOutcome | OtherOutcome | Refused;
+export type CommandOutcome = WriteOutcome | TransactionOutcome | OtherOutcome | FailedOutcome;
 
 export type WriteOutcome =
   | {
@@ -241,7 +241,7 @@ type OtherOutcome =
   | { readonly type: 'restored'; readonly revision: number; readonly keys: number };
 
 /** Outcomes of a command that failed without changing anything. */
-export type Refused =
+export type FailedOutcome =
   /**
    * The command is malformed, unsupported or invalid. Reasons returned while executing a command (store.ts,
    * transaction.ts, staged-restore.ts, retention/retention.ts) can be stored in client sessions and snapshots. They are

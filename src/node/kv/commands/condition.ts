@@ -25,7 +25,7 @@ export function conditionHolds(condition: Condition, item: Item | undefined): bo
   if (exists) return item !== undefined;
   if (isGiven(revision)) return item?.modRevision === revision;
   if (isGiven(value))
-    return item?.value.length === value.length && orderOf(item.value, value) === 0;
+    return item?.value.length === value.length && compareValues(item.value, value) === 0;
   return undefined;
 }
 
@@ -42,7 +42,7 @@ export function rangeOfCompare({ key, end }: Compare): KeyRange {
 
 /** Returns undefined for an unknown relation or comparison target. */
 export function compareHolds(compare: Compare, item: Item | undefined): boolean | undefined {
-  const order = orderOfTarget(compare, item);
+  const order = compareTarget(compare, item);
   if (order === undefined) return undefined;
   switch (compare.relation ?? Relation.EQUAL) {
     case Relation.EQUAL:
@@ -59,10 +59,10 @@ export function compareHolds(compare: Compare, item: Item | undefined): boolean 
 }
 
 /** Three-way comparison of the item with the operand: negative, zero or positive. */
-function orderOfTarget(compare: Compare, item: Item | undefined): number | undefined {
+function compareTarget(compare: Compare, item: Item | undefined): number | undefined {
   const { value, modRevision, createRevision, version, lease } = compare;
   // A missing key has no value. Returning NaN makes every relation except NOT_EQUAL false.
-  if (isGiven(value)) return item === undefined ? Number.NaN : orderOf(item.value, value);
+  if (isGiven(value)) return item === undefined ? Number.NaN : compareValues(item.value, value);
   if (isGiven(modRevision)) return (item?.modRevision ?? 0) - modRevision;
   if (isGiven(createRevision)) return (item?.createRevision ?? 0) - createRevision;
   if (isGiven(version)) return (item?.version ?? 0) - version;
@@ -70,7 +70,7 @@ function orderOfTarget(compare: Compare, item: Item | undefined): number | undef
   return undefined;
 }
 
-function orderOf(value: StoredBytes, other: Uint8Array): number {
+function compareValues(value: StoredBytes, other: Uint8Array): number {
   return bytesOf(value).compare(other);
 }
 

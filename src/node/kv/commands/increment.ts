@@ -1,9 +1,9 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
-import { counterOf } from '../../../shared/keys/counter.ts';
+import { parseCounter } from '../../../shared/keys/counter.ts';
 import type { StoredBytes } from '../../../shared/keys/stored-bytes.ts';
-import type { Refused, SetWrite } from './command.ts';
+import type { FailedOutcome, SetWrite } from './command.ts';
 
-export type NoCounter = Extract<Refused, { type: 'noCounter' }>;
+export type NoCounter = Extract<FailedOutcome, { type: 'noCounter' }>;
 
 export function isIncrement<Part extends { readonly type: string }>(
   part: Part,
@@ -22,8 +22,8 @@ export function incremented(
   value: StoredBytes | undefined,
   by: bigint,
 ): ByteString | NoCounter {
-  const before = typeof value === 'object' ? undefined : counterOf(value ?? '0');
-  const sum = before === undefined ? undefined : counterOf(`${before + by}`);
+  const before = typeof value === 'object' ? undefined : parseCounter(value ?? '0');
+  const sum = before === undefined ? undefined : parseCounter(`${before + by}`);
   if (sum !== undefined) return `${sum}` as ByteString;
   return { type: 'noCounter', key, overflows: before !== undefined };
 }

@@ -8,7 +8,7 @@ import { limits } from '../../../shared/keys/size-limits.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { Command } from './command.ts';
 import { decodeCommands, encodeBatch, type LoggedBatch } from './command-codec.ts';
-import { loggedCommand, messageOfCommand } from './command-message.ts';
+import { parseCommandMessage, toCommandMessage } from './command-message.ts';
 import { isPlainSet, PlainSetReader, plainSetBytes, writePlainSet } from './plain-set.ts';
 
 const { Command: CommandMessage, Round } = mokv.v1;
@@ -81,7 +81,7 @@ describe('PlainSetReader', () => {
         const bytes = Buffer.from(CommandMessage.encode(messageOf(command)).finish());
         const read = new PlainSetReader(bytes).read(0, bytes.length);
         const expected = isPlainSet(command)
-          ? loggedCommand(CommandMessage.decode(StrictReader.over(bytes)))
+          ? parseCommandMessage(CommandMessage.decode(StrictReader.over(bytes)))
           : undefined;
         expect(read).toEqual(expected);
       }),
@@ -101,7 +101,7 @@ describe('PlainSetReader', () => {
 });
 
 function messageOf(command: Command): mokv.v1.ICommand {
-  const message = messageOfCommand(command);
+  const message = toCommandMessage(command);
   const { request, user, changeset } = command;
   const signed = {
     ...message,
@@ -122,7 +122,7 @@ function readByGeneratedCode(body: Buffer | Uint8Array): LoggedBatch {
       timeMs,
       ...(elapsedMs > 0 && { elapsedMs }),
       ...(aheadMs > 0 && { elapsedMs, aheadMs }),
-      commands: commands.map(loggedCommand),
+      commands: commands.map(parseCommandMessage),
     };
   } catch (error) {
     const reason = `malformed command: ${error instanceof Error ? error.message : ''}`;

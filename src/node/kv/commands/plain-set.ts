@@ -1,6 +1,6 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
-import { partOf, type StoredBytes } from '../../../shared/keys/stored-bytes.ts';
+import { type StoredBytes, sliceStored } from '../../../shared/keys/stored-bytes.ts';
 import {
   FieldReader,
   lengthDelimitedBytes,
@@ -9,9 +9,9 @@ import {
   writeVarint,
 } from '../protobuf-fields.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
-import type { Signature } from '../stamp.ts';
+import type { AuthorFields } from '../stamp.ts';
 import type { Command, LoggedCommand, LoggedRequest, RequestKey, SetWrite } from './command.ts';
-import { isOfEtcd } from './command-versions.ts';
+import { isEtcdOnly } from './command-versions.ts';
 
 // Fast path for the most common command: a set with no options. It uses the same encoding as the generated code, but
 // allocates no message object and copies each byte only once. This saves about 15% of a node's CPU on pipelined sets.
@@ -32,7 +32,7 @@ const tags = {
   commandHash: 0x21,
 } as const;
 
-export type PlainSet = SetWrite & Signature & { readonly request?: RequestKey };
+export type PlainSet = SetWrite & AuthorFields & { readonly request?: RequestKey };
 
 export function isPlainSet(command: Command): command is PlainSet {
   return (
@@ -43,7 +43,7 @@ export function isPlainSet(command: Command): command is PlainSet {
     command.keepTtl !== true &&
     command.leaseId === undefined &&
     command.returnPrevious !== true &&
-    !isOfEtcd(command)
+    !isEtcdOnly(command)
   );
 }
 
@@ -127,20 +127,20 @@ export class PlainSetReader {
   read(start: number, end: number): LoggedCommand | undefined {
     const fields = this.#fields;
     fields.at = start;
-    const bodyEnd = fields.takes(tags.set, end) ? fields.fieldEnd(end) : undefined;
+    const bodyEnd = fields.consumeTag(tags.set, end) ? fields.fieldEnd(end) : undefined;
     if (bodyEnd === undefined) return undefined;
-    const keyEnd = fields.takes(tags.key, bodyEnd) ? fields.fieldEnd(bodyEnd) : undefined;
+    const keyEnd = fields.consumeTag(tags.key, bodyEnd) ? fields.fieldEnd(bodyEnd) : undefined;
     if (keyEnd === undefined || !this.#isKey(keyEnd)) return undefined;
-    const key = this.#take(keyEnd);
+    const key = this.#readString(keyEnd);
     const value = this.#value(bodyEnd);
     if (value === undefined) return undefined;
-    const hasRequest = fields.takesBoth(tags.request, tags.end, end);
+    const hasRequest = fields.consumeTwoByteTag(tags.request, tags.end, end);
     const request = hasRequest ? this.#request(end) : undefined;
     if (hasRequest && request === undefined) return undefined;
-    return this.#takeAuthor(end) ? this.#commandOf(key, value, request) : undefined;
+    return this.#readAuthor(end) ? this.#buildCommand(key, value, request) : undefined;
   }
 
-  #commandOf(
+  #buildCommand(
     key: ByteString,
     value: StoredBytes,
     request: LoggedRequest | undefined,
@@ -152,7 +152,7 @@ export class PlainSetReader {
   }
 
   /** Returns whether the command ends after an optional user and an optional changeset. */
-  #takeAuthor(end: number): boolean {
+  #readAuthor(end: number): boolean {
     this.#user = this.#authorField(tags.user, this.#user, end);
     this.#changeset = this.#authorField(tags.changeset, this.#changeset, end);
     return this.#fields.at === end;
@@ -166,10 +166,10 @@ export class PlainSetReader {
   ): ByteString | undefined {
     const fields = this.#fields;
     const start = fields.at;
-    const end = fields.takesBoth(tag, tags.end, commandEnd)
+    const end = fields.consumeTwoByteTag(tag, tags.end, commandEnd)
       ? fields.fieldEnd(commandEnd)
       : undefined;
-    if (end !== undefined && end > fields.at) return this.#takeAgain(earlier, end);
+    if (end !== undefined && end > fields.at) return this.#readOrReuse(earlier, end);
     fields.at = start;
     return undefined;
   }
@@ -177,10 +177,10 @@ export class PlainSetReader {
   #value(bodyEnd: number): StoredBytes | undefined {
     const fields = this.#fields;
     if (fields.at === bodyEnd) return '' as ByteString;
-    if (!fields.takes(tags.value, bodyEnd)) return undefined;
+    if (!fields.consumeTag(tags.value, bodyEnd)) return undefined;
     const end = fields.fieldEnd(bodyEnd);
     if (end !== bodyEnd || end - fields.at > limits.valueBytesMax) return undefined;
-    const value = partOf(fields.buffer, fields.at, end);
+    const value = sliceStored(fields.buffer, fields.at, end);
     fields.at = end;
     return value;
   }
@@ -189,12 +189,12 @@ export class PlainSetReader {
     const fields = this.#fields;
     const end = fields.fieldEnd(commandEnd);
     if (end === undefined) return undefined;
-    const clientEnd = fields.takes(tags.client, end) ? fields.fieldEnd(end) : undefined;
+    const clientEnd = fields.consumeTag(tags.client, end) ? fields.fieldEnd(end) : undefined;
     if (clientEnd === undefined || clientEnd === fields.at) return undefined;
-    const client = this.#takeAgain(this.#client, clientEnd);
+    const client = this.#readOrReuse(this.#client, clientEnd);
     this.#client = client;
-    const sequence = fields.takes(tags.sequence, end) ? fields.varint(end) : undefined;
-    const firstOpen = fields.takes(tags.firstOpen, end) ? fields.varint(end) : undefined;
+    const sequence = fields.consumeTag(tags.sequence, end) ? fields.varint(end) : undefined;
+    const firstOpen = fields.consumeTag(tags.firstOpen, end) ? fields.varint(end) : undefined;
     const commandHash = this.#hash(end);
     if (!sequence || firstOpen === undefined || commandHash === undefined) return undefined;
     return { client, sequence, firstOpen, commandHash };
@@ -205,18 +205,18 @@ export class PlainSetReader {
     return length > 0 && length <= limits.keyBytesMax;
   }
 
-  #take(end: number): ByteString {
+  #readString(end: number): ByteString {
     const bytes = this.#fields.buffer.toString('latin1', this.#fields.at, end);
     this.#fields.at = end;
     return bytes as ByteString;
   }
 
-  /** Like `#take`, but reuses the earlier string if the bytes match. */
-  #takeAgain(earlier: ByteString | undefined, end: number): ByteString {
+  /** Like `#readString`, but reuses the earlier string if the bytes match. */
+  #readOrReuse(earlier: ByteString | undefined, end: number): ByteString {
     const { buffer, at: start } = this.#fields;
-    if (earlier?.length !== end - start) return this.#take(end);
+    if (earlier?.length !== end - start) return this.#readString(end);
     for (let at = start; at < end; at += 1) {
-      if (buffer[at] !== earlier.charCodeAt(at - start)) return this.#take(end);
+      if (buffer[at] !== earlier.charCodeAt(at - start)) return this.#readString(end);
     }
     this.#fields.at = end;
     return earlier;
@@ -224,7 +224,8 @@ export class PlainSetReader {
 
   #hash(end: number): number | undefined {
     const { buffer } = this.#fields;
-    if (!this.#fields.takes(tags.commandHash, end) || this.#fields.at + 8 !== end) return undefined;
+    if (!this.#fields.consumeTag(tags.commandHash, end) || this.#fields.at + 8 !== end)
+      return undefined;
     const low = buffer.readUInt32LE(this.#fields.at);
     const hash = buffer.readUInt32LE(this.#fields.at + 4) * 2 ** 32 + low;
     this.#fields.at = end;

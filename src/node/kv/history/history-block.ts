@@ -10,7 +10,7 @@ const limits = {
   /** Maximum block size. Kept small because a block stays in memory until its last revision is evicted. */
   bytesMax: 512 * 1024,
   /** A full block releases its unused capacity if it exceeds this, because the history size does not account for it. */
-  roomBytesMax: 8 * 1024,
+  slackBytesMax: 8 * 1024,
 } as const;
 
 /** Sentinel slot values for a missing item. */
@@ -34,7 +34,7 @@ export class HistoryBlock {
 
   constructor(revision: number, events: Events, bytes: number) {
     this.#first = revision;
-    const needed = Math.min(pageBytesOfAll(events), limits.pageBytesMax);
+    const needed = Math.min(totalPageBytes(events), limits.pageBytesMax);
     // Large items have their own buffers, so allocate an empty page if the first revision has only large items.
     this.#page = new Page(needed === 0 ? 0 : Math.max(needed, limits.pageBytes));
     this.#push(events, bytes);
@@ -52,8 +52,8 @@ export class HistoryBlock {
 
   /** Adds the next revision, unless the block is full. Returns whether it did. */
   add(events: Events, bytes: number): boolean {
-    if (this.#bytes >= limits.bytesMax || pageBytesOfAll(events) > this.#page.room) {
-      if (this.#page.room > limits.roomBytesMax) this.#page = this.#page.withoutRoom();
+    if (this.#bytes >= limits.bytesMax || totalPageBytes(events) > this.#page.freeBytes) {
+      if (this.#page.freeBytes > limits.slackBytesMax) this.#page = this.#page.shrinkToFit();
       return false;
     }
     this.#push(events, bytes);
@@ -71,13 +71,13 @@ export class HistoryBlock {
   }
 
   eventsAt(revision: number): Events {
-    const place = revision - this.#first;
-    const end = this.#ends[place] ?? 0;
+    const index = revision - this.#first;
+    const end = this.#ends[index] ?? 0;
     const parts: EventPart[] = [];
-    for (let at = place === 0 ? 0 : (this.#ends[place - 1] ?? 0); at < end; at += 2) {
+    for (let at = index === 0 ? 0 : (this.#ends[index - 1] ?? 0); at < end; at += 2) {
       parts.push(this.#partOf(this.#slots[at] as Slot | Removal, this.#slots[at + 1] as Slot));
     }
-    return new Events(parts, this.#stamps[place]);
+    return new Events(parts, this.#stamps[index]);
   }
 
   #partOf(item: Slot | Removal, previous: Slot): EventPart {
@@ -106,11 +106,11 @@ export class HistoryBlock {
 
   #slotOf(packed: PackedItem | undefined, otherwise: number): Slot {
     if (packed === undefined) return otherwise;
-    return pageBytesOf(packed) > this.#page.room ? packed : this.#page.add(packed);
+    return pageBytesOf(packed) > this.#page.freeBytes ? packed : this.#page.add(packed);
   }
 }
 
-function pageBytesOfAll({ parts }: Events): number {
+function totalPageBytes({ parts }: Events): number {
   let bytes = 0;
   for (const part of parts) {
     if ('removed' in part) continue;

@@ -120,7 +120,7 @@ export class RecentChanges implements History {
     const bytes = events.length * (limits.eventBytes + stampBytes) + events.bytes;
     this.#revision = revision;
     if (bytes > this.#bytesMax) {
-      this.#forgetAll();
+      this.#clear();
       return;
     }
     if (!this.#blocks.at(-1)?.add(events, bytes)) {
@@ -138,7 +138,7 @@ export class RecentChanges implements History {
   /** Discards changes before `revision`. The revision itself is kept so that a watch can start there. */
   compact(revision: number): void {
     this.#compaction = revision;
-    while (this.#compactedRevision < revision - 1) this.#forgetOldest();
+    while (this.#compactedRevision < revision - 1) this.#evictOldest();
   }
 
   /**
@@ -149,7 +149,7 @@ export class RecentChanges implements History {
     for (let revision = this.#revision; revision > this.#compactedRevision; revision -= 1) {
       for (const { previous } of this.eventsAt(revision).between(start, end)) {
         if (previous === undefined) continue;
-        while (this.#compactedRevision < revision) this.#forgetOldest();
+        while (this.#compactedRevision < revision) this.#evictOldest();
         return revision;
       }
     }
@@ -177,17 +177,17 @@ export class RecentChanges implements History {
 
   #trim(): void {
     const oldest = this.#revision - revisionsMaxOf(this.#bytesMax);
-    while (this.#compactedRevision < oldest || this.#bytes > this.#bytesMax) this.#forgetOldest();
+    while (this.#compactedRevision < oldest || this.#bytes > this.#bytesMax) this.#evictOldest();
   }
 
   /** Clears the history. Used when a single change exceeds the size limit. */
-  #forgetAll(): void {
+  #clear(): void {
     this.#blocks = [];
     this.#bytes = 0;
     this.#compactedRevision = this.#revision;
   }
 
-  #forgetOldest(): void {
+  #evictOldest(): void {
     const [oldest] = this.#blocks;
     invariant(oldest !== undefined, 'cannot evict from an empty history');
     this.#compactedRevision += 1;

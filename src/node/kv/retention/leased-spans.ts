@@ -40,7 +40,7 @@ export function withSpans(record: LeasedSpans, added: readonly LeasedSpan[]): Le
   };
 }
 
-export function messageOfSpans({ spans, completeFrom }: LeasedSpans): mokv.v1.ILeasedSpans {
+export function toSpansMessage({ spans, completeFrom }: LeasedSpans): mokv.v1.ILeasedSpans {
   return { completeFrom, spans: spans.map((span) => ({ ...span, key: bytesOf(span.key) })) };
 }
 

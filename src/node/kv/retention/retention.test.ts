@@ -12,11 +12,11 @@ import { byteStringOfText as text } from '../../../shared/keys/byte-string.ts';
 import type { Command, Write } from '../commands/command.ts';
 import { decodeCommands, encodeBatch } from '../commands/command-codec.ts';
 import { revisionAt } from '../history/history.ts';
-import { rangeOfKey, rangeOfName, rangeOfPrefix } from '../key-range.ts';
+import { rangeOfKey, rangeOfPrefix, resolveRangeSpec } from '../key-range.ts';
 import { SnapshotReader } from '../snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from '../snapshot/snapshot-writer.ts';
 import type { Store } from '../store.ts';
-import { keptRevisionAt } from './kept-past.ts';
+import { retainedRevisionAt } from './retained-past.ts';
 
 const keys = ['a', 'a\0', 'a\0\0', 'a/b', 'b'].map(text);
 const prefixes = ['', 'a', 'a\0', 'a/'].map(text);
@@ -83,7 +83,7 @@ function reopened(store: Store): Store {
 }
 
 const keptOf = (store: Store) =>
-  Array.from(store.retention.kept.in(rangeOfName({})), ({ item }) =>
+  Array.from(store.retention.kept.in(resolveRangeSpec({})), ({ item }) =>
     item.version ? item.value : 'gap',
   );
 
@@ -104,7 +104,7 @@ describe('after any writes, retained versions', () => {
     fc.assert(
       fc.property(log, (entries) => {
         const { store, model } = played(entries);
-        model.checkTrue(store.view());
+        model.checkRetainedVersions(store.view());
         for (const view of [store.view(), checkBackup(store.view())]) {
           for (let revision = 1; revision <= store.revision; revision += 1) {
             answered += ranges.filter((one) => model.checkRead(view, one, revision)).length;
@@ -124,7 +124,7 @@ describe('after any writes, retained versions', () => {
         for (const [timeMs, revision] of revisions) {
           const recent = revisionAt(store.history, store.revision, timeMs);
           if (recent) expect(model.at(asked, recent)).toEqual(model.at(asked, revision));
-          const kept = resultOf(keptRevisionAt(store.view(), asked, timeMs));
+          const kept = resultOf(retainedRevisionAt(store.view(), asked, timeMs));
           if (!(kept && model.checkRead(store.view(), asked, kept))) continue;
           expect(model.at(asked, kept)).toEqual(model.at(asked, revision));
           answered += 1;
@@ -262,7 +262,7 @@ describe('retention', () => {
     apply(store, set('a', 'lost'));
     apply(store, ...restore);
     const at = (timeMs: number) =>
-      resultOf(keptRevisionAt(reopened(store).view(), rangeOfKey(text('a')), timeMs));
+      resultOf(retainedRevisionAt(reopened(store).view(), rangeOfKey(text('a')), timeMs));
     expect([at(25), at(35)]).toEqual([undefined, 3]);
   });
 

@@ -3,10 +3,16 @@ import type { KeyEvent } from '../history/events.ts';
 import type { RevisionChange } from '../history/history.ts';
 import { covers, intersection, isOneKey, type KeyRange, rangeOfPrefix } from '../key-range.ts';
 import { byteOrder } from '../ordered-map.ts';
-import { onlyTimeOf, timeOf } from '../stamp.ts';
-import { decodeKept, encodeRule, type Rule, type RuleSetting, type Since } from './kept-record.ts';
-import { KeptVersions } from './kept-versions.ts';
+import { stripAuthor, timeOf } from '../stamp.ts';
 import { type LeasedSpan, type LeasedSpans, withSpans } from './leased-spans.ts';
+import {
+  decodeRetained,
+  encodeRule,
+  type Rule,
+  type RuleSetting,
+  type Since,
+} from './retained-record.ts';
+import { RetainedVersions } from './retained-versions.ts';
 
 /** These limits affect replicated state, so changing them requires a new cluster version. */
 const limits = {
@@ -21,7 +27,7 @@ const limits = {
  * it ended, dropped versions leave a gap marker, and each rule records when its coverage starts.
  */
 export class Retention {
-  readonly kept: KeptVersions;
+  readonly kept: RetainedVersions;
   /**
    * Time of the last restore. Earlier times cannot be resolved from retained versions: restored keys keep their
    * original timestamps, but this cluster may have held other values then.
@@ -35,7 +41,7 @@ export class Retention {
 
   constructor(
     rules: readonly Rule[] = [],
-    kept = new KeptVersions(),
+    kept = new RetainedVersions(),
     restoredMs = 0,
     leased?: LeasedSpans,
   ) {
@@ -150,11 +156,11 @@ export class Retention {
 
   /**
    * Returns the retention state after a restore. Each rule's coverage restarts at `now`, since changes between the
-   * backup and the restore are unknown. The rules in `beside` are merged with the backup's.
+   * backup and the restore are unknown. The rules in `existingRules` are merged with the backup's.
    */
-  restoredAt(now: Since, beside: readonly Rule[] = []): Retention {
+  restoredAt(now: Since, existingRules: readonly Rule[] = []): Retention {
     const restored = new Retention([], this.kept.clone(), now.sinceMs);
-    for (const rule of [...beside, ...this.#rules]) restored.#put({ ...rule, ...now });
+    for (const rule of [...existingRules, ...this.#rules]) restored.#put({ ...rule, ...now });
     return restored;
   }
 
@@ -169,9 +175,9 @@ export class Retention {
     yield* this.kept.drain();
   }
 
-  /** Loads a record produced by `records`. Throws like `decodeKept`. */
+  /** Loads a record produced by `records`. Throws like `decodeRetained`. */
   load(record: Uint8Array): void {
-    const loaded = decodeKept(record);
+    const loaded = decodeRetained(record);
     if ('prefix' in loaded) this.#put(loaded);
     else this.kept.put(loaded);
   }
@@ -184,7 +190,7 @@ export class Retention {
   #keep(event: KeyEvent, revision: number, timeMs: number): void {
     const { key, item, previous, expired, stamp } = event;
     const { versions, deletedMs } = this.ruleOf(key) as Rule;
-    const goesOn = item?.leaseId === 0;
+    const isStillLive = item?.leaseId === 0;
     if (previous?.leaseId === 0) {
       const deletion = expired ? 'expired' : 'deleted';
       this.kept.put({
@@ -192,22 +198,26 @@ export class Retention {
         item: previous,
         end: item ? 'replaced' : deletion,
         endRevision: revision,
-        endStamp: item ? onlyTimeOf(stamp) : stamp,
-        dropAtMs: goesOn ? 0 : Math.min(timeMs + deletedMs, Number.MAX_SAFE_INTEGER),
+        endStamp: item ? stripAuthor(stamp) : stamp,
+        dropAtMs: isStillLive ? 0 : Math.min(timeMs + deletedMs, Number.MAX_SAFE_INTEGER),
       });
     } else {
-      const last = goesOn ? this.kept.lastOf(key) : undefined;
+      const last = isStillLive ? this.kept.lastOf(key) : undefined;
       if (last === undefined) return;
       this.kept.put({ ...last, dropAtMs: 0 });
     }
-    this.kept.trim(key, goesOn ? versions - 1 : versions);
+    this.kept.trim(key, isStillLive ? versions - 1 : versions);
   }
 
   /** Returns the rules that apply to keys in the range. If one covers the whole range, it comes first. */
   #rulesIn(range: KeyRange): Rule[] {
-    const met = this.#rules.filter(({ prefix }) => intersection(range, rangeOfPrefix(prefix)));
-    const innermost = met.findLastIndex(({ prefix }) => covers(rangeOfPrefix(prefix), range));
-    return met.slice(Math.max(innermost, 0));
+    const overlapping = this.#rules.filter(({ prefix }) =>
+      intersection(range, rangeOfPrefix(prefix)),
+    );
+    const innermost = overlapping.findLastIndex(({ prefix }) =>
+      covers(rangeOfPrefix(prefix), range),
+    );
+    return overlapping.slice(Math.max(innermost, 0));
   }
 
   #remove(rule: Rule): void {
@@ -216,10 +226,10 @@ export class Retention {
     this.#raise(this.ruleOf(rule.prefix), rule);
     const whole = rangeOfPrefix(rule.prefix);
     let { start } = whole;
-    for (const stays of this.partsOf(whole)) {
-      this.kept.drop({ start, end: stays.start });
-      if (stays.end === undefined) return;
-      start = stays.end;
+    for (const covered of this.partsOf(whole)) {
+      this.kept.drop({ start, end: covered.start });
+      if (covered.end === undefined) return;
+      start = covered.end;
     }
     this.kept.drop({ start, end: whole.end });
   }

@@ -23,7 +23,7 @@ export class UndoReader {
    * Caches one of the store's items per mod revision, so that most events can find their new item without a tree
    * lookup.
    */
-  readonly #ofRevision = new Map<number, PackedItem>();
+  readonly #itemsByRevision = new Map<number, PackedItem>();
   /** All events, newest first, and their revisions. */
   readonly #events: PackedEvent[] = [];
   readonly #revisions: number[] = [];
@@ -53,7 +53,7 @@ export class UndoReader {
    */
   expect(record: KeyRecord): void {
     if (record.end - record.start > stringBytesMax) return;
-    this.#ofRevision.set(record.modRevision, record.packed());
+    this.#itemsByRevision.set(record.modRevision, record.packed());
   }
 
   /** Returns false if the event is inconsistent with later state. */
@@ -73,8 +73,8 @@ export class UndoReader {
     this.#stamps.push(eventStamp && this.#lastStamp);
     this.#bytes += eventHeapBytes + packed.length;
     this.#heapBytes += eventHeapBytes + (typeof packed === 'string' ? packed.length : 0);
-    const leftRevision = item === undefined ? 0 : unpack(item).modRevision;
-    return isConsistent(record, { leftRevision, revisionAfter, compactedRevision });
+    const resultRevision = item === undefined ? 0 : unpack(item).modRevision;
+    return isConsistent(record, { resultRevision, revisionAfter, compactedRevision });
   }
 
   /** Returns the changes in revisions (after, last]. Some revisions have no events. */
@@ -95,7 +95,7 @@ export class UndoReader {
   }
 
   #stored(key: ByteString, revision: number): PackedItem | undefined {
-    const expected = this.#ofRevision.get(revision);
+    const expected = this.#itemsByRevision.get(revision);
     return expected !== undefined && hasKey(expected, key) ? expected : this.#items().packed(key);
   }
 }
@@ -104,28 +104,28 @@ export class UndoReader {
 export class UndoChecker {
   size = 0;
   /** For each key, the mod revision that the next event read must have produced. */
-  readonly #leftRevisions = new Map<ByteString, number>();
+  readonly #resultRevisions = new Map<ByteString, number>();
   #revisionAfter = Number.POSITIVE_INFINITY;
 
   expect({ bytes, keyStart, keyBytes, modRevision }: KeyRecord): void {
     const key = bytes.toString('latin1', keyStart, keyStart + keyBytes) as ByteString;
-    this.#leftRevisions.set(key, modRevision);
+    this.#resultRevisions.set(key, modRevision);
   }
 
   add(record: ItemRecord, compactedRevision: number): boolean {
     const key = copyOf(keyOf(record.packed));
-    const leftRevision = this.#leftRevisions.get(key) ?? 0;
+    const resultRevision = this.#resultRevisions.get(key) ?? 0;
     const revisionAfter = this.#revisionAfter;
-    this.#leftRevisions.set(key, record.item.version === 0 ? 0 : record.item.modRevision);
+    this.#resultRevisions.set(key, record.item.version === 0 ? 0 : record.item.modRevision);
     this.#revisionAfter = record.eventRevision;
     this.size += 1;
-    return isConsistent(record, { leftRevision, revisionAfter, compactedRevision });
+    return isConsistent(record, { resultRevision, revisionAfter, compactedRevision });
   }
 }
 
 interface EventContext {
   /** The key's mod revision after the event, or 0 if the key was deleted. */
-  readonly leftRevision: number;
+  readonly resultRevision: number;
   /** The revision of the next event of any key. */
   readonly revisionAfter: number;
   readonly compactedRevision: number;
@@ -137,8 +137,8 @@ interface EventContext {
  */
 function isConsistent(
   { item: before, eventRevision: revision }: ItemRecord,
-  { leftRevision, revisionAfter, compactedRevision }: EventContext,
+  { resultRevision, revisionAfter, compactedRevision }: EventContext,
 ): boolean {
   if (before.modRevision >= revision || revision > revisionAfter) return false;
-  return leftRevision <= compactedRevision ? before.version !== 0 : leftRevision === revision;
+  return resultRevision <= compactedRevision ? before.version !== 0 : resultRevision === revision;
 }

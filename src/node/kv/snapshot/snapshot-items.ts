@@ -5,7 +5,13 @@ import { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { fingerprintOfBytes } from '../tree/packed-item.ts';
 import { Page, type Slot, slotAt } from '../tree/page.ts';
-import { add, nothing, type Summary, summaryOfShape, widthInOrder } from '../tree/tree-node.ts';
+import {
+  add,
+  emptySummary,
+  type Summary,
+  summaryOfShape,
+  widthInOrder,
+} from '../tree/tree-node.ts';
 
 /**
  * Bulk-loads the item tree from key records, one leaf at a time. This dominates startup time, so records are copied
@@ -19,7 +25,7 @@ export class ItemsReader {
   #used = 0;
   #slots: Slot[] = [];
   #fingerprints: number[] = [];
-  #summary: Summary = { ...nothing };
+  #summary: Summary = { ...emptySummary };
   readonly #lastKey = Buffer.allocUnsafeSlow(limits.keyBytesMax);
   #lastKeyBytes = 0;
 
@@ -46,7 +52,7 @@ export class ItemsReader {
 
   /** Returns false if the key is out of order. The caller must validate the key length. */
   add(record: KeyRecord): boolean {
-    if (!this.#takeKey(record)) return false;
+    if (!this.#advanceLastKey(record)) return false;
     const { bytes, start, end, keyStart, keyBytes } = record;
     if (end - start > stringBytesMax) this.#slots.push(record.packed());
     else {
@@ -59,7 +65,7 @@ export class ItemsReader {
     return true;
   }
 
-  #takeKey({ bytes, keyStart, keyBytes }: KeyRecord): boolean {
+  #advanceLastKey({ bytes, keyStart, keyBytes }: KeyRecord): boolean {
     const last = this.#lastKey;
     const shorter = Math.min(keyBytes, this.#lastKeyBytes);
     let at = 0;
@@ -86,6 +92,6 @@ export class ItemsReader {
     this.#used = 0;
     this.#slots = [];
     this.#fingerprints = [];
-    this.#summary = { ...nothing };
+    this.#summary = { ...emptySummary };
   }
 }

@@ -1,7 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { invariant } from '../../../shared/invariant.ts';
 import { bufferOf, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
-import { copyOfPart } from '../../../shared/keys/stored-bytes.ts';
+import { copySlice } from '../../../shared/keys/stored-bytes.ts';
 import type { CommandOutcome, TransactionOutcome, TransactionResult } from '../commands/command.ts';
 import { isGiven } from '../commands/condition.ts';
 import { readStamp, stampField } from '../stamp.ts';
@@ -10,7 +10,7 @@ import type { Item } from '../tree/items.ts';
 type Message = mokv.v1.IRememberedOutcome;
 
 /** Converts an outcome to its snapshot message. */
-export function messageOfOutcome(outcome: CommandOutcome): Message {
+export function toOutcomeMessage(outcome: CommandOutcome): Message {
   switch (outcome.type) {
     case 'set':
       return {
@@ -28,7 +28,7 @@ export function messageOfOutcome(outcome: CommandOutcome): Message {
     case 'touch':
       return { revision: outcome.revision, touch: outcome.expiresAtMs };
     case 'txn':
-      return { revision: outcome.revision, txn: messageOfTransaction(outcome) };
+      return { revision: outcome.revision, txn: toTransactionMessage(outcome) };
     case 'lease': {
       const { revision, leaseId, ttlMs } = outcome;
       return { revision, lease: { id: leaseId, ttlMs } };
@@ -46,7 +46,7 @@ export function messageOfOutcome(outcome: CommandOutcome): Message {
     case 'conditionFailed': {
       const { revision, current } = outcome;
       const message = { revision, conditionFailed: true };
-      return current === undefined ? message : { ...message, previous: messageOfItem(current) };
+      return current === undefined ? message : { ...message, previous: toItemMessage(current) };
     }
     case 'notFound':
       return { notFound: outcome.what };
@@ -65,57 +65,61 @@ export function messageOfOutcome(outcome: CommandOutcome): Message {
 }
 
 /** Returns undefined for an unknown outcome type. */
-export function outcomeOfMessage(message: Message): CommandOutcome | undefined {
+export function parseOutcomeMessage(message: Message): CommandOutcome | undefined {
   const revision = message.revision ?? 0;
   const { txn, lease, rejected, conditionFailed, noCounter, overflows } = message;
   if (noCounter)
     return { type: 'noCounter', key: byteStringOf(noCounter), overflows: overflows ?? false };
-  if (txn) return transactionOf(revision, txn);
+  if (txn) return parseTransaction(revision, txn);
   if (lease) {
     return { type: 'lease', revision, leaseId: lease.id ?? 0, ttlMs: lease.ttlMs ?? 0 };
   }
   if (isGiven(rejected)) return { type: 'rejected', reason: rejected };
   if (conditionFailed) {
     const { previous } = message;
-    return { type: 'conditionFailed', revision, current: previous ? itemOf(previous) : undefined };
+    return {
+      type: 'conditionFailed',
+      revision,
+      current: previous ? parseItem(previous) : undefined,
+    };
   }
-  return writeOf(message) ?? countOf(message) ?? notFoundOf(message);
+  return parseWrite(message) ?? parseCount(message) ?? parseNotFound(message);
 }
 
 function previousOf({ previous }: { readonly previous?: Item }): Pick<Message, 'previous'> {
-  return previous === undefined ? {} : { previous: messageOfItem(previous) };
+  return previous === undefined ? {} : { previous: toItemMessage(previous) };
 }
 
-function messageOfTransaction(outcome: TransactionOutcome): mokv.v1.IRememberedTxn {
-  return { succeeded: outcome.succeeded, results: outcome.results.map(messageOfResult) };
+function toTransactionMessage(outcome: TransactionOutcome): mokv.v1.IRememberedTxn {
+  return { succeeded: outcome.succeeded, results: outcome.results.map(toResultMessage) };
 }
 
-function messageOfResult(result: TransactionResult): mokv.v1.IRememberedResult {
+function toResultMessage(result: TransactionResult): mokv.v1.IRememberedResult {
   invariant(result.type !== 'range', 'sessions must not cache etcd API outcomes');
-  if (result.type !== 'get') return { write: messageOfOutcome(result) };
-  return result.item === undefined ? { absent: true } : { get: messageOfItem(result.item) };
+  if (result.type !== 'get') return { write: toOutcomeMessage(result) };
+  return result.item === undefined ? { absent: true } : { get: toItemMessage(result.item) };
 }
 
-function transactionOf(revision: number, message: mokv.v1.IRememberedTxn): CommandOutcome {
-  const results = (message.results ?? []).flatMap((result) => resultOf(result) ?? []);
+function parseTransaction(revision: number, message: mokv.v1.IRememberedTxn): CommandOutcome {
+  const results = (message.results ?? []).flatMap((result) => parseResult(result) ?? []);
   return { type: 'txn', revision, succeeded: message.succeeded ?? false, results };
 }
 
-function resultOf({
+function parseResult({
   get,
   absent,
   write,
 }: mokv.v1.IRememberedResult): TransactionResult | undefined {
-  if (get) return { type: 'get', item: itemOf(get) };
+  if (get) return { type: 'get', item: parseItem(get) };
   if (absent) return { type: 'get', item: undefined };
-  return write ? (writeOf(write) ?? notFoundOf(write)) : undefined;
+  return write ? (parseWrite(write) ?? parseNotFound(write)) : undefined;
 }
 
-function writeOf(
+function parseWrite(
   message: Message,
 ): Exclude<TransactionResult, { readonly type: 'get' | 'range' }> | undefined {
   const revision = message.revision ?? 0;
-  const previous = message.previous ? { previous: itemOf(message.previous) } : {};
+  const previous = message.previous ? { previous: parseItem(message.previous) } : {};
   const counter = message.counter ? { counter: message.counter } : {};
   if (isGiven(message.set))
     return { type: 'set', revision, created: message.set, ...previous, ...counter };
@@ -129,7 +133,7 @@ function writeOf(
   return undefined;
 }
 
-function countOf(message: Message): CommandOutcome | undefined {
+function parseCount(message: Message): CommandOutcome | undefined {
   const revision = message.revision ?? 0;
   if (isGiven(message.revoked)) return { type: 'revoked', revision, deleted: message.revoked };
   if (isGiven(message.expired)) return { type: 'expired', revision, deleted: message.expired };
@@ -138,22 +142,22 @@ function countOf(message: Message): CommandOutcome | undefined {
   return undefined;
 }
 
-function notFoundOf({
+function parseNotFound({
   notFound,
 }: Message): Extract<TransactionResult, { readonly type: 'notFound' }> | undefined {
   if (!notFound) return undefined;
   return { type: 'notFound', what: notFound === 'lease' ? 'lease' : 'key' };
 }
 
-function messageOfItem({ value, stamp, ...numbers }: Item): mokv.v1.IRememberedItem {
+function toItemMessage({ value, stamp, ...numbers }: Item): mokv.v1.IRememberedItem {
   return { value: bytesOf(value), stamp: stampField(stamp), ...numbers };
 }
 
-function itemOf(message: mokv.v1.IRememberedItem): Item {
+function parseItem(message: mokv.v1.IRememberedItem): Item {
   const { value, createRevision, modRevision, version, expiresAtMs, leaseId } = message;
   const bytes = bufferOf(value ?? Buffer.alloc(0));
   return {
-    value: copyOfPart(bytes, 0, bytes.length),
+    value: copySlice(bytes, 0, bytes.length),
     stamp: readStamp(message.stamp),
     createRevision: createRevision ?? 0,
     modRevision: modRevision ?? 0,

@@ -10,10 +10,10 @@ import {
   bytesOf,
 } from '../../../shared/keys/byte-string.ts';
 import { limits as storeLimits } from '../../../shared/keys/size-limits.ts';
-import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
+import { type ClientSession, ClientSessions, type CompletedRequest } from '../client-sessions.ts';
 import { readLimits, readStagedKey, readStagedLease } from '../commands/command-message.ts';
-import { unknownItem } from '../commands/command-versions.ts';
-import { type Footprint, leastHeapBytes, withLeases } from '../footprint.ts';
+import { describeUnsupportedItem } from '../commands/command-versions.ts';
+import { type Footprint, minHeapBytes, withLeases } from '../footprint.ts';
 import { revisionsMaxOf } from '../history/history.ts';
 import { noLeases } from '../leases.ts';
 import { readSpans } from '../retention/leased-spans.ts';
@@ -29,8 +29,8 @@ import { KeyRecord } from '../tree/key-record.ts';
 import { type ItemRecord, pack, readItemRecord } from '../tree/packed-item.ts';
 import { UndoChecker, UndoReader } from './snapshot-history.ts';
 import { ItemsReader } from './snapshot-items.ts';
-import { outcomeOfMessage } from './snapshot-outcome.ts';
-import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
+import { parseOutcomeMessage } from './snapshot-outcome.ts';
+import { snapshotFormats, validateSnapshotFormat } from './snapshot-writer.ts';
 
 const { SnapshotRecord } = mokv.v1;
 
@@ -76,7 +76,7 @@ export class SnapshotReader {
   /** The minimum heap needed for the keys and leases declared in the header. */
   get heapBytes(): number {
     const { keys = 0, leases = 0 } = this.#header?.counts ?? {};
-    return leastHeapBytes(keys, leases);
+    return minHeapBytes(keys, leases);
   }
 
   /** Memory used by the data loaded so far. */
@@ -97,9 +97,9 @@ export class SnapshotReader {
     return this.#header !== undefined;
   }
 
-  push(piece: Uint8Array): void {
+  push(chunk: Uint8Array): void {
     try {
-      this.#splitter.push(piece);
+      this.#splitter.push(chunk);
     } catch (error) {
       throw error instanceof RangeError
         ? corrupt(`record ${this.#records}: ${error.message}`, error)
@@ -113,13 +113,13 @@ export class SnapshotReader {
     const where = `after ${this.#records} records`;
     if (!this.#splitter.isBetweenRecords) throw corrupt(`truncated record ${where}`);
     this.#finishClient();
-    this.#checkCounts(this.#header ?? headerOfMigration(this.keys), where);
+    this.#checkCounts(this.#header ?? createMigrationHeader(this.keys), where);
   }
 
   finish(): Store {
     invariant(this.#events instanceof UndoReader, 'finish() requires load mode');
     this.checkEnd();
-    const header = this.#header ?? headerOfMigration(this.keys);
+    const header = this.#header ?? createMigrationHeader(this.keys);
     const changes = this.#events.changes(header.history.compactedRevision, header.state.revision);
     return new Store({
       ...header.state,
@@ -161,7 +161,7 @@ export class SnapshotReader {
     else {
       const record = header && readItemRecord(bytes, start, end);
       if (header && record?.eventRevision) this.#addEvent(record, header);
-      else this.#acceptMessage(decodedRecord(bytes.subarray(start, end), this.#records));
+      else this.#acceptMessage(decodeRecord(bytes.subarray(start, end), this.#records));
     }
     this.#records += 1;
   }
@@ -169,12 +169,12 @@ export class SnapshotReader {
   #acceptMessage(record: mokv.v1.SnapshotRecord): void {
     if (record.header) {
       if (this.#records > 0) throw corrupt(`record ${this.#records} is an unexpected header`);
-      this.#header = decodedHeader(record.header);
+      this.#header = decodeHeader(record.header);
       this.#retention = emptyRetentionOf(record.header);
       this.#sessions.restores = record.header.restores ?? 0;
       this.#staged = new StagedRestore(byteStringOf(record.header.restoreId ?? noBytes));
     } else if (this.#header) {
-      this.#acceptOwn(record, this.#header);
+      this.#acceptNative(record, this.#header);
     } else if (record.key.length > 0) {
       this.#addMigrated(byteStringOf(record.key), bufferOf(record.value));
     }
@@ -182,21 +182,21 @@ export class SnapshotReader {
     // "".
   }
 
-  #acceptOwn(record: mokv.v1.SnapshotRecord, header: Header): void {
+  #acceptNative(record: mokv.v1.SnapshotRecord, header: Header): void {
     const { lease, client, staged, stagedLease, kept, stagedKept } = record;
     if (lease) this.#addLease(lease);
     else if (client) this.#addClient(client);
-    else if (kept) this.#addKept('kept', kept);
-    else if (stagedKept) this.#addKept('staged', stagedKept);
+    else if (kept) this.#addRetained('kept', kept);
+    else if (stagedKept) this.#addRetained('staged', stagedKept);
     else if (staged || stagedLease) this.#addStaged(record);
-    else this.#addItemRecord(itemRecordOf(record), header);
+    else this.#addItemRecord(toItemRecord(record), header);
   }
 
   #addItemRecord(record: ItemRecord, header: Header): void {
     const { packed, eventRevision } = record;
     if (eventRevision > 0) this.#addEvent(record, header);
     else if (this.#key.read(bytesOf(packed), 0, packed.length)) this.#addKey(this.#key, header);
-    else this.#refuse('invalid numeric fields');
+    else this.#rejectIfInvalid('invalid numeric fields');
   }
 
   #addEvent(record: ItemRecord, { state, history }: Header): void {
@@ -209,8 +209,10 @@ export class SnapshotReader {
 
   #addKey(record: KeyRecord, { state, history }: Header): void {
     const { keyBytes, valueBytes, modRevision } = record;
-    this.#refuse(
-      isPossible(record, state.revision) ? flawOf(keyBytes, valueBytes) : 'invalid revisions',
+    this.#rejectIfInvalid(
+      hasValidRevisions(record, state.revision)
+        ? validateSizes(keyBytes, valueBytes)
+        : 'invalid revisions',
     );
     if (!this.#keys.add(record)) throw corrupt(`record ${this.#records} is out of order`);
     if (modRevision > history.compactedRevision) this.#events.expect(record);
@@ -238,7 +240,7 @@ export class SnapshotReader {
       this.#client = { client, firstOpen: firstOpen ?? 0, seenMs: seenMs ?? 0, requests: [] };
     }
     for (const request of record.requests ?? []) {
-      this.#client.requests.push(requestOfRecord(request, this.#records));
+      this.#client.requests.push(parseRequest(request, this.#records));
     }
   }
 
@@ -247,12 +249,12 @@ export class SnapshotReader {
     this.#client = undefined;
   }
 
-  #addKept(part: 'kept' | 'staged', record: Uint8Array): void {
+  #addRetained(part: 'kept' | 'staged', record: Uint8Array): void {
     this.#counts[part] += 1;
     try {
       (part === 'kept' ? this.#retention : this.#staged.retention).load(record);
     } catch (error) {
-      this.#refuse(messageOf(error));
+      this.#rejectIfInvalid(messageOf(error));
     }
   }
 
@@ -264,20 +266,22 @@ export class SnapshotReader {
         leases: stagedLease ? [readStagedLease(stagedLease)] : [],
       });
     } catch (error) {
-      this.#refuse(messageOf(error));
+      this.#rejectIfInvalid(messageOf(error));
     }
   }
 
   /** Adds a key from a Go mökv snapshot. It must be valid in the first cluster version, which Go mökv clusters use. */
   #addMigrated(key: ByteString, value: Buffer): void {
-    this.#refuse(flawOf(key.length, value.length) ?? unknownItem({ key, value }));
+    this.#rejectIfInvalid(
+      validateSizes(key.length, value.length) ?? describeUnsupportedItem({ key, value }),
+    );
     const { items, size } = this.#keys;
-    items.write(key, pack(key, { ...itemOfMigration, value: this.#isVerifying ? noBytes : value }));
+    items.write(key, pack(key, { ...migratedItem, value: this.#isVerifying ? noBytes : value }));
     if (items.size === size) throw corrupt(`record ${this.#records} is a duplicate key`);
   }
 
-  #refuse(flaw: string | undefined): void {
-    if (flaw !== undefined) throw corrupt(`record ${this.#records} has ${flaw}`);
+  #rejectIfInvalid(problem: string | undefined): void {
+    if (problem !== undefined) throw corrupt(`record ${this.#records} has ${problem}`);
   }
 }
 
@@ -308,7 +312,7 @@ interface Counts {
 }
 
 interface Client extends ClientSession {
-  readonly requests: AnsweredRequest[];
+  readonly requests: CompletedRequest[];
 }
 
 const noBytes = Buffer.alloc(0);
@@ -317,7 +321,7 @@ const noBytes = Buffer.alloc(0);
  * Metadata for keys from a Go mökv snapshot, which has no revisions and lists keys in arbitrary order. Giving every key
  * the same revision makes the order irrelevant.
  */
-const itemOfMigration = {
+const migratedItem = {
   createRevision: 1,
   modRevision: 1,
   version: 1,
@@ -325,11 +329,11 @@ const itemOfMigration = {
   leaseId: 0,
 } as const;
 
-function headerOfMigration(keys: number): Header {
-  return decodedHeader({ format: snapshotFormats.first, revision: keys, keys });
+function createMigrationHeader(keys: number): Header {
+  return decodeHeader({ format: snapshotFormats.first, revision: keys, keys });
 }
 
-function decodedRecord(part: Buffer, position: number): mokv.v1.SnapshotRecord {
+function decodeRecord(part: Buffer, position: number): mokv.v1.SnapshotRecord {
   try {
     return SnapshotRecord.decode(StrictReader.over(part));
   } catch (error) {
@@ -337,7 +341,7 @@ function decodedRecord(part: Buffer, position: number): mokv.v1.SnapshotRecord {
   }
 }
 
-function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
+function decodeHeader(fields: mokv.v1.ISnapshotHeader): Header {
   const header = new mokv.v1.SnapshotHeader(fields);
   const {
     format,
@@ -347,7 +351,7 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
     clusterId: id,
     clusterVersion: version,
   } = header;
-  const fault = faultOfFormat(format);
+  const fault = validateSnapshotFormat(format);
   if (fault !== undefined) throw corrupt(fault);
   const limits = header.limits ? readLimits(header.limits) : defaultStateLimits;
   if (historyRevisions > Math.min(revision, revisionsMaxOf(limits.historyBytes)))
@@ -386,18 +390,18 @@ function readTimeline({ timeMs, wallMs, isContinuous, epochs }: mokv.v1.Snapshot
   };
 }
 
-function requestOfRecord(
+function parseRequest(
   { sequence, commandHash, outcome, restores }: mokv.v1.ISnapshotRequest,
   position: number,
-): AnsweredRequest {
-  const remembered = outcome ? outcomeOfMessage(outcome) : undefined;
+): CompletedRequest {
+  const remembered = outcome ? parseOutcomeMessage(outcome) : undefined;
   if (!sequence || remembered === undefined) {
     throw corrupt(`record ${position} has a cached response of unknown type`);
   }
   return { sequence, commandHash: commandHash ?? 0, outcome: remembered, restores: restores ?? 0 };
 }
 
-function itemRecordOf(record: mokv.v1.SnapshotRecord): ItemRecord {
+function toItemRecord(record: mokv.v1.SnapshotRecord): ItemRecord {
   const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = record;
   const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
   const [stamp, eventStamp] = [readStamp(record.stamp), readStamp(record.eventStamp)];
@@ -411,7 +415,7 @@ function itemRecordOf(record: mokv.v1.SnapshotRecord): ItemRecord {
   return { packed: pack(byteStringOf(record.key), item), item, eventRevision, expired, eventStamp };
 }
 
-function isPossible(
+function hasValidRevisions(
   { createRevision, modRevision, version }: KeyRecord,
   revision: number,
 ): boolean {
@@ -424,7 +428,7 @@ function isPossible(
   );
 }
 
-function flawOf(keyBytes: number, valueBytes: number): string | undefined {
+function validateSizes(keyBytes: number, valueBytes: number): string | undefined {
   if (keyBytes === 0) return 'no key';
   if (keyBytes > storeLimits.keyBytesMax) return `a key of ${keyBytes} bytes`;
   if (valueBytes > storeLimits.valueBytesMax) return `a value of ${valueBytes} bytes`;

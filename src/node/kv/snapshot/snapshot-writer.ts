@@ -2,20 +2,20 @@ import { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes, writeLength } from '../../../api/record-splitter.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
-import type { AnsweredRequest, ClientSession } from '../client-sessions.ts';
+import type { ClientSession, CompletedRequest } from '../client-sessions.ts';
 import { keyOfEvent } from '../history/events.ts';
 import { type Undo, undoLogOf } from '../history/history.ts';
 import { varintBytes, writeBytes, writeVarint } from '../protobuf-fields.ts';
-import { messageOfSpans } from '../retention/leased-spans.ts';
+import { toSpansMessage } from '../retention/leased-spans.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import { cloneView, type StateView, type StoreView } from '../store-state.ts';
-import { messageOfSubjects } from '../subjects.ts';
+import { toSubjectsMessage } from '../subjects.ts';
 import { leavesOf } from '../tree/item-tree.ts';
 import type { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { eventFieldsBytesMax, noItem, pack, writeEventFields } from '../tree/packed-item.ts';
 import { bytesOfSlots, type Page } from '../tree/page.ts';
-import { messageOfOutcome } from './snapshot-outcome.ts';
+import { toOutcomeMessage } from './snapshot-outcome.ts';
 
 const { SnapshotRecord } = mokv.v1;
 
@@ -43,7 +43,7 @@ export const snapshotFormats = {
 } as const;
 
 /** Returns an error message if this version cannot read the snapshot format. */
-export function faultOfFormat(format: number): string | undefined {
+export function validateSnapshotFormat(format: number): string | undefined {
   if (format >= snapshotFormats.first && format <= snapshotFormats.withRetention) return undefined;
   return `unsupported format ${format} (this version supports up to ${snapshotFormats.withRetention})`;
 }
@@ -80,11 +80,11 @@ export function* drainSnapshot(
   state: StateView,
   allocate?: Allocate,
 ): Generator<Uint8Array, void, undefined> {
-  const chunks = new Chunks(allocate);
-  chunks.add({ header: headerOf(state) });
+  const chunks = new ChunkBuilder(allocate);
+  chunks.add({ header: buildHeader(state) });
   yield* chunks.full();
   for (const items of state.items.drain()) yield* itemChunks(chunks, items);
-  for (const message of upkeepOf(state)) {
+  for (const message of auxiliaryRecords(state)) {
     chunks.add(message);
     yield* chunks.full();
   }
@@ -95,12 +95,12 @@ export function* drainSnapshot(
       position += 1
     ) {
       chunks.addStaged(cursor.moveTo(position));
-      if (chunks.areFull) yield* chunks.full();
+      if (chunks.hasFullChunk) yield* chunks.full();
     }
   }
   for (const undo of undoLogOf(state.history)) {
     chunks.addEvent(undo);
-    if (chunks.areFull) yield* chunks.full();
+    if (chunks.hasFullChunk) yield* chunks.full();
   }
   yield* chunks.last();
 }
@@ -117,7 +117,7 @@ export function encodeKeys(view: StoreView): Generator<Uint8Array, void, undefin
 export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
   const { revision, keys, appliedHash, cluster, retention } = view;
   const subjects = [...view.subjects.byName.values()];
-  const chunks = new Chunks();
+  const chunks = new ChunkBuilder();
   chunks.add({
     header: {
       format: snapshotFormats.first,
@@ -141,7 +141,7 @@ export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefin
 
 /** Encodes the items as snapshot chunks. Most tree leaves are copied without decoding their items. */
 function* itemChunks(
-  chunks: Chunks,
+  chunks: ChunkBuilder,
   items: Items,
   changeLeased?: (record: KeyRecord) => void,
 ): Generator<Uint8Array, void, undefined> {
@@ -151,7 +151,7 @@ function* itemChunks(
     const isChanged = items.isRestored || (changeLeased !== undefined && leased > 0);
     if (!isChanged && slots.every((slot) => typeof slot === 'number')) chunks.addPage(page, slots);
     else yield* oneByOne(first + slots.length);
-    if (chunks.areFull) yield* chunks.full();
+    if (chunks.hasFullChunk) yield* chunks.full();
     first += slots.length;
   }
 
@@ -159,20 +159,20 @@ function* itemChunks(
     for (let position = first; position < end; position += 1) {
       if (cursor.moveTo(position).leaseId !== 0) changeLeased?.(cursor);
       chunks.addItem(cursor);
-      if (chunks.areFull) yield* chunks.full();
+      if (chunks.hasFullChunk) yield* chunks.full();
     }
   }
 }
 
 /** Replaces a key's lease with an equivalent expiry time. Otherwise a lock would be held forever after a restore. */
 function replaceLease(record: KeyRecord, view: StoreView): void {
-  const endMs = view.leaseEndMs(record.leaseId) ?? record.expiresAtMs;
+  const endMs = view.leaseExpiresAtMs(record.leaseId) ?? record.expiresAtMs;
   record.expiresAtMs = Math.min(endMs, record.expiresAtMs || endMs);
   record.dropLease();
 }
 
 /** Builds chunks of up to 256 KiB. A full chunk must be consumed before the next record is added. */
-class Chunks {
+class ChunkBuilder {
   readonly #allocate: Allocate;
   #filled: Buffer[] = [];
   #chunk: Buffer;
@@ -184,7 +184,7 @@ class Chunks {
     this.#chunk = allocate(limits.chunkBytes);
   }
 
-  get areFull(): boolean {
+  get hasFullChunk(): boolean {
     return this.#filled.length > 0;
   }
 
@@ -239,8 +239,8 @@ class Chunks {
 
   #reserve(recordBytes: number): void {
     const needed = lengthBytes + recordBytes;
-    const isRoom = this.#used + needed <= this.#chunk.length;
-    if (isRoom && this.#records < limits.chunkRecords) return;
+    const fits = this.#used + needed <= this.#chunk.length;
+    if (fits && this.#records < limits.chunkRecords) return;
     this.#filled.push(this.#chunk.subarray(0, this.#used));
     this.#chunk = this.#allocate(Math.max(limits.chunkBytes, needed));
     this.#used = 0;
@@ -254,7 +254,7 @@ class Chunks {
   }
 }
 
-function* upkeepOf(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, undefined> {
+function* auxiliaryRecords(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, undefined> {
   for (const { owner, ...numbers } of state.leases.values()) {
     yield { lease: { owner: bytesOf(owner), ...numbers } };
   }
@@ -264,11 +264,11 @@ function* upkeepOf(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, u
   for (const stagedLease of state.staged.leases.values()) yield { stagedLease };
 }
 
-function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
+function buildHeader(state: StateView): mokv.v1.ISnapshotHeader {
   const { revision, appliedHash, timeMs, lastLeaseId, items, leases, sessions, staged, cluster } =
     state;
   return {
-    ...formatOf(state),
+    ...selectFormat(state),
     ...retentionFields(state),
     revision,
     keys: items.size,
@@ -285,7 +285,7 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
 }
 
 /** Picks the oldest format that can represent the state, and returns its format-specific header fields. */
-function formatOf(state: StateView): mokv.v1.ISnapshotHeader {
+function selectFormat(state: StateView): mokv.v1.ISnapshotHeader {
   const { cluster, leaseClockMs, history, limits, retention, subjects } = state;
   if (cluster === undefined) return { format: snapshotFormats.first };
   if (cluster.version < clusterVersions.etcd) return { format: snapshotFormats.withCluster };
@@ -297,8 +297,8 @@ function formatOf(state: StateView): mokv.v1.ISnapshotHeader {
     compaction: history.compaction,
     limits: areSameLimits(limits, defaultStateLimits) ? null : limits,
     restoredMs: retention.restoredMs || null,
-    leased: retention.leased ? messageOfSpans(retention.leased) : null,
-    subjects: subjects.version === 0 ? null : messageOfSubjects(subjects),
+    leased: retention.leased ? toSpansMessage(retention.leased) : null,
+    subjects: subjects.version === 0 ? null : toSubjectsMessage(subjects),
     ...(cluster.version >= clusterVersions.wallClock && timelineFields(state)),
   };
 }
@@ -334,6 +334,6 @@ function* clientRecords({
   } while (at < requests.length);
 }
 
-function requestMessage({ sequence, commandHash, outcome, restores }: AnsweredRequest) {
-  return { sequence, commandHash, outcome: messageOfOutcome(outcome), restores: restores || null };
+function requestMessage({ sequence, commandHash, outcome, restores }: CompletedRequest) {
+  return { sequence, commandHash, outcome: toOutcomeMessage(outcome), restores: restores || null };
 }

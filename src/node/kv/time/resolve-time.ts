@@ -1,6 +1,6 @@
 import { allRevisions, type History, type RevisionSpan, revisionAt } from '../history/history.ts';
 import type { KeyRange } from '../key-range.ts';
-import { isKeptUnchanged, keptRevisionAt } from '../retention/kept-past.ts';
+import { isProvablyUnchanged, retainedRevisionAt } from '../retention/retained-past.ts';
 import type { StoreView } from '../store-state.ts';
 import type { Interpretation } from './interpret-time.ts';
 
@@ -46,7 +46,7 @@ function* findRevision(
   if (span.last === allRevisions.last && timeMs >= view.timeline.wallMs) return view.revision;
   return (
     revisionAt(history, Math.min(span.last, view.revision), timeMs, span.first) ??
-    (yield* keptRevisionAt(view, range, timeMs, span))
+    (yield* retainedRevisionAt(view, range, timeMs, span))
   );
 }
 
@@ -57,7 +57,7 @@ function* isUnchanged(
 ): Generator<void, boolean> {
   for (let revision = last; revision > first; revision -= 1) {
     if (revision <= history.compactedRevision) {
-      return yield* isKeptUnchanged(view, range, first, revision);
+      return yield* isProvablyUnchanged(view, range, first, revision);
     }
     if (history.eventsAt(revision).count(range.start, range.end) > 0) return false;
     yield;

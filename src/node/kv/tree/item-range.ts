@@ -1,9 +1,16 @@
 import { type ByteString, bytesOf } from '../../../shared/keys/byte-string.ts';
-import { partOf, type StoredBytes } from '../../../shared/keys/stored-bytes.ts';
+import { type StoredBytes, sliceStored } from '../../../shared/keys/stored-bytes.ts';
 import { KeyRecord } from './key-record.ts';
 import { type Item, keyOf, type PackedItem, unpack } from './packed-item.ts';
 import { noPage, type Slot } from './page.ts';
-import { childAt, emptyLeaf, isLeaf, leafOf, nothing, type TreeNode } from './tree-node.ts';
+import {
+  childAt,
+  createLeaf,
+  emptyLeaf,
+  emptySummary,
+  isLeaf,
+  type TreeNode,
+} from './tree-node.ts';
 
 export type ItemEntry = readonly [ByteString, Item];
 
@@ -33,7 +40,10 @@ export class ItemRange implements Iterable<ItemEntry> {
   /** Creates a range from standalone items. */
   static of(items: readonly PackedItem[]): ItemRange {
     const slots = items.map((packed) => bytesOf(packed) as PackedItem);
-    const root = leafOf({ owner: noLeaf.owner, page: noPage, slots, fingerprints: '' }, nothing);
+    const root = createLeaf(
+      { owner: noLeaf.owner, page: noPage, slots, fingerprints: '' },
+      emptySummary,
+    );
     return new ItemRange({ root, restoredRevision: 0 }, slots.length, (position) => position);
   }
 
@@ -104,13 +114,13 @@ export class ItemCursor extends KeyRecord {
   }
 
   value(): StoredBytes {
-    return partOf(this.bytes, this.valueStart, this.valueStart + this.valueBytes);
+    return sliceStored(this.bytes, this.valueStart, this.valueStart + this.valueBytes);
   }
 
   entryAt(position: number = this.position): ItemEntry {
     const slot = this.#slotAt(position);
     const packed = this.#leaf.page.at(slot);
-    return [keyOf(packed), itemOf(packed, this.#tree.restoredRevision)];
+    return [keyOf(packed), unpackWithRevision(packed, this.#tree.restoredRevision)];
   }
 
   #slotAt(position: number): Slot {
@@ -125,9 +135,9 @@ export class ItemCursor extends KeyRecord {
     while (!isLeaf(node)) {
       const branch = node;
       node = childAt(branch, 0);
-      for (let place = 1; before + node.size <= rank; place += 1) {
+      for (let index = 1; before + node.size <= rank; index += 1) {
         before += node.size;
-        node = childAt(branch, place);
+        node = childAt(branch, index);
       }
     }
     this.#leaf = node;
@@ -136,7 +146,7 @@ export class ItemCursor extends KeyRecord {
 }
 
 /** Unpacks an item. Restored items get the revision of the restore. */
-export function itemOf(packed: PackedItem, restoredRevision: number): Item {
+export function unpackWithRevision(packed: PackedItem, restoredRevision: number): Item {
   const item = unpack(packed);
   if (item.modRevision === 0) completeRevisions(item, restoredRevision);
   return item;

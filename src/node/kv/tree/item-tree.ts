@@ -1,9 +1,9 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import {
+  findItemIndex,
   insertItem,
   itemAt,
-  placeFrom,
-  placeOfItem,
+  lowerBound,
   removeItems,
   replaceItem,
   takeItems,
@@ -11,21 +11,21 @@ import {
 import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
 import {
   add,
-  branchOf,
   childAt,
+  createBranch,
+  createLeaf,
   emptyLeaf,
+  emptySummary,
   insertChild,
   isLeaf,
   isTooWide,
-  leafOf,
-  nothing,
   ownedChild,
+  rebalanceChild,
   type Summary,
   splitChild,
   subtract,
   summaryOf,
   type TreeNode,
-  tidyChild,
 } from './tree-node.ts';
 
 // A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "Copy-on-write B+ tree"). Mutating functions
@@ -34,7 +34,7 @@ import {
 /** Finds the leaf that contains the key, or where it would be inserted. */
 export function leafFor(root: TreeNode, key: ByteString): TreeNode {
   let node = root;
-  while (!isLeaf(node)) node = childAt(node, placeOfChild(node, key));
+  while (!isLeaf(node)) node = childAt(node, findChildIndex(node, key));
   return node;
 }
 
@@ -44,15 +44,15 @@ export function resize(node: TreeNode, key: ByteString, from: Summary, to: Summa
   node.memoryBytes += to.memoryBytes - from.memoryBytes;
   node.heapBytes += to.heapBytes - from.heapBytes;
   node.legacyBytes += to.legacyBytes - from.legacyBytes;
-  if (!isLeaf(node)) resize(childAt(node, placeOfChild(node, key)), key, from, to);
+  if (!isLeaf(node)) resize(childAt(node, findChildIndex(node, key)), key, from, to);
 }
 
 /** How many keys come before this one. */
 export function rank(node: TreeNode, key: ByteString): number {
-  if (isLeaf(node)) return placeFrom(node, key);
-  const place = placeOfChild(node, key);
-  let before = rank(childAt(node, place), key);
-  for (let at = 0; at < place; at += 1) before += childAt(node, at).size;
+  if (isLeaf(node)) return lowerBound(node, key);
+  const index = findChildIndex(node, key);
+  let before = rank(childAt(node, index), key);
+  for (let at = 0; at < index; at += 1) before += childAt(node, at).size;
   return before;
 }
 
@@ -72,11 +72,11 @@ export function* leavesOf(node: TreeNode, walk: Walk): Generator<TreeNode> {
     yield node;
     return;
   }
-  const first = walk.start === undefined ? 0 : placeOfChild(node, walk.start);
-  const last = walk.end === undefined ? node.children.length - 1 : placeOfChild(node, walk.end);
+  const first = walk.start === undefined ? 0 : findChildIndex(node, walk.start);
+  const last = walk.end === undefined ? node.children.length - 1 : findChildIndex(node, walk.end);
   for (let step = 0; step <= last - first && step < node.children.length; step += 1) {
-    const place = walk.isReversed ? last - step : first + step;
-    yield* leavesOf(childAt(node, place), walk);
+    const index = walk.isReversed ? last - step : first + step;
+    yield* leavesOf(childAt(node, index), walk);
   }
 }
 
@@ -84,27 +84,27 @@ export function* leavesOf(node: TreeNode, walk: Walk): Generator<TreeNode> {
  * Returns a split key such that the items before it (at least one) use about `bytes` of memory. Returns undefined if
  * there is nothing left to split off.
  */
-export function keyAfter(node: TreeNode, bytes: number): ByteString | undefined {
+export function findSplitKey(node: TreeNode, bytes: number): ByteString | undefined {
   if (node.memoryBytes <= bytes) return undefined;
   if (isLeaf(node)) {
-    const place = Math.ceil((node.size * bytes) / node.memoryBytes);
-    return place < node.size ? keyOf(itemAt(node, place)) : undefined;
+    const index = Math.ceil((node.size * bytes) / node.memoryBytes);
+    return index < node.size ? keyOf(itemAt(node, index)) : undefined;
   }
-  let place = 0;
-  for (let left = bytes; childAt(node, place).memoryBytes <= left; place += 1)
-    left -= childAt(node, place).memoryBytes;
-  if (place > 0) return node.separators[place - 1];
-  return keyAfter(childAt(node, 0), bytes) ?? node.separators[0];
+  let index = 0;
+  for (let left = bytes; childAt(node, index).memoryBytes <= left; index += 1)
+    left -= childAt(node, index).memoryBytes;
+  if (index > 0) return node.separators[index - 1];
+  return findSplitKey(childAt(node, 0), bytes) ?? node.separators[0];
 }
 
 /** The item that expires first. Ties go to the lowest key. */
 export function firstExpiring(node: TreeNode): PackedItem | undefined {
   const { firstExpiryMs } = node;
-  if (firstExpiryMs === nothing.firstExpiryMs) return undefined;
+  if (firstExpiryMs === emptySummary.firstExpiryMs) return undefined;
   const child = node.children.find((each) => each.firstExpiryMs === firstExpiryMs);
   if (child !== undefined) return firstExpiring(child);
-  const place = node.slots.findIndex((slot) => node.page.expiryAt(slot) === firstExpiryMs);
-  return itemAt(node, place);
+  const index = node.slots.findIndex((slot) => node.page.expiryAt(slot) === firstExpiryMs);
+  return itemAt(node, index);
 }
 
 /** The state of a write as it descends to its leaf, including the results needed to update the ancestor nodes. */
@@ -119,15 +119,15 @@ interface Write {
 
 /** Sets a key's item, or removes the key if `packed` is undefined. Returns the new root. */
 export function write(root: TreeNode, key: ByteString, packed: PackedItem | undefined): TreeNode {
-  const added = packed === undefined ? nothing : summaryOf(packed);
-  const change: Write = { key, packed, added, removed: nothing, isLast: false };
+  const added = packed === undefined ? emptySummary : summaryOf(packed);
+  const change: Write = { key, packed, added, removed: emptySummary, isLast: false };
   writeBelow(root, change);
-  return balanced(root, change.isLast);
+  return rebalanceRoot(root, change.isLast);
 }
 
-function balanced(root: TreeNode, isInOrder: boolean): TreeNode {
-  if (!isTooWide(root)) return lowestRoot(root);
-  const higher = branchOf(root.owner, [root], []);
+function rebalanceRoot(root: TreeNode, isInOrder: boolean): TreeNode {
+  if (!isTooWide(root)) return collapseRoot(root);
+  const higher = createBranch(root.owner, [root], []);
   splitChild(higher, 0, isInOrder);
   return higher;
 }
@@ -135,9 +135,9 @@ function balanced(root: TreeNode, isInOrder: boolean): TreeNode {
 /** Adds a leaf whose keys come after all others. Returns the root. */
 export function append(root: TreeNode, leaf: TreeNode): TreeNode {
   if (root.size === 0) return leaf;
-  const branch = isLeaf(root) ? branchOf(root.owner, [root], []) : root;
+  const branch = isLeaf(root) ? createBranch(root.owner, [root], []) : root;
   appendBelow(branch, keyOf(itemAt(leaf, 0)), leaf);
-  return balanced(branch, true);
+  return rebalanceRoot(branch, true);
 }
 
 function appendBelow(branch: TreeNode, separator: ByteString, leaf: TreeNode): void {
@@ -152,13 +152,13 @@ function appendBelow(branch: TreeNode, separator: ByteString, leaf: TreeNode): v
 function writeBelow(node: TreeNode, change: Write): void {
   if (isLeaf(node)) writeToLeaf(node, change);
   else {
-    const place = placeOfChild(node, change.key);
-    const child = ownedChild(node, place);
+    const index = findChildIndex(node, change.key);
+    const child = ownedChild(node, index);
     writeBelow(child, change);
     const { isLast } = change;
-    change.isLast &&= place === node.separators.length;
-    if (change.packed === undefined) tidyChild(node, place);
-    else if (isTooWide(child)) splitChild(node, place, isLast);
+    change.isLast &&= index === node.separators.length;
+    if (change.packed === undefined) rebalanceChild(node, index);
+    else if (isTooWide(child)) splitChild(node, index, isLast);
   }
   add(node, change.added);
   subtract(node, change.removed);
@@ -167,13 +167,13 @@ function writeBelow(node: TreeNode, change: Write): void {
 function writeToLeaf(leaf: TreeNode, change: Write): void {
   const { key, packed } = change;
   const fingerprint = fingerprintOf(key);
-  const place = placeOfItem(leaf, key, fingerprint);
-  if (place !== -1) {
-    change.removed = summaryOf(itemAt(leaf, place));
-    if (packed === undefined) removeItems(leaf, [place]);
-    else replaceItem(leaf, place, packed);
+  const index = findItemIndex(leaf, key, fingerprint);
+  if (index !== -1) {
+    change.removed = summaryOf(itemAt(leaf, index));
+    if (packed === undefined) removeItems(leaf, [index]);
+    else replaceItem(leaf, index, packed);
   } else if (packed !== undefined) {
-    const at = placeFrom(leaf, key);
+    const at = lowerBound(leaf, key);
     change.isLast = at === leaf.slots.length;
     insertItem(leaf, at, packed, fingerprint);
   }
@@ -181,7 +181,7 @@ function writeToLeaf(leaf: TreeNode, change: Write): void {
 
 /**
  * Removes the keys in [start, end) and returns them as a separate tree. Visits only the nodes on the range boundaries.
- * May leave single-child branches at the root: see `lowestRoot`.
+ * May leave single-child branches at the root: see `collapseRoot`.
  */
 export function cut(node: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
   const taken = isLeaf(node) ? cutLeaf(node, start, end) : cutBranch(node, start, end);
@@ -190,13 +190,13 @@ export function cut(node: TreeNode, start: ByteString, end: ByteString | undefin
 }
 
 function cutLeaf(leaf: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
-  const to = end === undefined ? leaf.slots.length : placeFrom(leaf, end);
-  return leafOf(takeItems(leaf, placeFrom(leaf, start), to));
+  const to = end === undefined ? leaf.slots.length : lowerBound(leaf, end);
+  return createLeaf(takeItems(leaf, lowerBound(leaf, start), to));
 }
 
 function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
-  const first = placeOfChild(branch, start);
-  const last = end === undefined ? branch.separators.length : placeOfChild(branch, end);
+  const first = findChildIndex(branch, start);
+  const last = end === undefined ? branch.separators.length : findChildIndex(branch, end);
   const separators = branch.separators.slice(first, last);
   const children = [cut(ownedChild(branch, first), start, end)];
   if (last > first) {
@@ -204,10 +204,10 @@ function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefi
     children.push(...branch.children.splice(first + 1, between));
     branch.separators = branch.separators.toSpliced(first, between);
     children.push(cut(ownedChild(branch, first + 1), start, end));
-    tidyChild(branch, first + 1);
+    rebalanceChild(branch, first + 1);
   }
-  tidyChild(branch, first);
-  return branchOf(branch.owner, children, separators);
+  rebalanceChild(branch, first);
+  return createBranch(branch.owner, children, separators);
 }
 
 /**
@@ -221,14 +221,14 @@ export function pick(node: TreeNode, keys: readonly ByteString[], taken: PackedI
 }
 
 function pickFromLeaf(leaf: TreeNode, keys: readonly ByteString[], taken: PackedItem[]): Summary {
-  const picked = { ...nothing };
-  const places = keys.map((key) => placeOfItem(leaf, key));
-  for (const place of places) {
-    const packed = itemAt(leaf, place);
+  const picked = { ...emptySummary };
+  const indexes = keys.map((key) => findItemIndex(leaf, key));
+  for (const index of indexes) {
+    const packed = itemAt(leaf, index);
     taken.push(packed);
     add(picked, summaryOf(packed));
   }
-  removeItems(leaf, places);
+  removeItems(leaf, indexes);
   return picked;
 }
 
@@ -237,25 +237,25 @@ function pickFromBranch(
   keys: readonly ByteString[],
   taken: PackedItem[],
 ): Summary {
-  const picked = { ...nothing };
+  const picked = { ...emptySummary };
   for (let from = 0, to = 0; from < keys.length; from = to) {
-    const place = placeOfChild(branch, keys[from] as ByteString);
-    const end = branch.separators[place];
+    const index = findChildIndex(branch, keys[from] as ByteString);
+    const end = branch.separators[index];
     while (to < keys.length && (end === undefined || (keys[to] as ByteString) < end)) to += 1;
-    add(picked, pick(ownedChild(branch, place), keys.slice(from, to), taken));
-    tidyChild(branch, place);
+    add(picked, pick(ownedChild(branch, index), keys.slice(from, to), taken));
+    rebalanceChild(branch, index);
   }
   return picked;
 }
 
 /** Collapses single-child branches at the root. */
-export function lowestRoot(root: TreeNode): TreeNode {
+export function collapseRoot(root: TreeNode): TreeNode {
   if (isLeaf(root) || root.children.length > 1) return root;
-  return root.size === 0 ? emptyLeaf(root.owner) : lowestRoot(childAt(root, 0));
+  return root.size === 0 ? emptyLeaf(root.owner) : collapseRoot(childAt(root, 0));
 }
 
 /** Index of the child that contains the key, or where it would be inserted. */
-function placeOfChild({ separators }: TreeNode, key: ByteString): number {
+function findChildIndex({ separators }: TreeNode, key: ByteString): number {
   let low = 0;
   let high = separators.length;
   while (low < high) {

@@ -1,15 +1,15 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type { StoreFootprint } from '../footprint.ts';
 import { contains, isOneKey, type KeyRange } from '../key-range.ts';
-import { ItemRange, itemOf } from './item-range.ts';
+import { ItemRange, unpackWithRevision } from './item-range.ts';
 import {
   append,
+  collapseRoot,
   cut,
+  findSplitKey,
   firstExpiring,
-  keyAfter,
   leafFor,
   leavesOf,
-  lowestRoot,
   pick,
   rank,
   resize,
@@ -17,11 +17,11 @@ import {
   write,
 } from './item-tree.ts';
 import {
+  createLeafItems,
+  findItemIndex,
   itemAt,
   type LeafItems,
-  leafItemsOf,
-  placeFrom,
-  placeOfItem,
+  lowerBound,
   replaceItem,
 } from './leaf-items.ts';
 import {
@@ -35,9 +35,9 @@ import {
 } from './packed-item.ts';
 import type { Owner } from './page.ts';
 import {
+  createLeaf,
   emptyLeaf,
   footprintOfSummary,
-  leafOf,
   owned,
   type Summary,
   summaryOf,
@@ -69,7 +69,7 @@ export interface Stored {
   readonly item: Item;
   readonly packed: PackedItem;
   readonly leaf: TreeNode;
-  readonly place: number;
+  readonly index: number;
 }
 
 /** A sorted map from keys to items. It must not be modified during iteration; iterate over a clone instead. */
@@ -120,7 +120,7 @@ export class Items implements ItemsView {
 
   get(key: ByteString): Item | undefined {
     const packed = this.#find(key);
-    return packed && itemOf(packed, this.#restoredRevision);
+    return packed && unpackWithRevision(packed, this.#restoredRevision);
   }
 
   packed(key: ByteString): PackedItem | undefined {
@@ -131,10 +131,10 @@ export class Items implements ItemsView {
   /** Pass the result to `put` to avoid a second lookup. It is valid until the next modification. */
   lookUp(key: ByteString): Stored | undefined {
     const leaf = leafFor(this.#root, key);
-    const place = placeOfItem(leaf, key);
-    if (place === -1) return undefined;
-    const packed = this.#complete(itemAt(leaf, place));
-    return { item: unpack(packed), packed, leaf, place };
+    const index = findItemIndex(leaf, key);
+    if (index === -1) return undefined;
+    const packed = this.#complete(itemAt(leaf, index));
+    return { item: unpack(packed), packed, leaf, index };
   }
 
   /** Sets a key's item, given the result of `lookUp`, and returns the packed item. */
@@ -148,7 +148,7 @@ export class Items implements ItemsView {
       before.item.leaseId === item.leaseId;
     if (!isInPlace) this.write(key, packed);
     else {
-      replaceItem(before.leaf, before.place, packed);
+      replaceItem(before.leaf, before.index, packed);
       const { value, stamp } = before.item;
       if (item.value.length !== value.length || item.stamp?.length !== stamp?.length) {
         resize(this.#root, key, summaryOf(before.packed), summaryOf(packed));
@@ -177,7 +177,7 @@ export class Items implements ItemsView {
   /** Removes and yields all items in order, one chunk at a time. Draining a clone releases its memory incrementally. */
   *drain(pieceBytes: number = limits.drainedBytes): Generator<Items, void, undefined> {
     while (this.#root.size > 0) {
-      const end = keyAfter(this.#root, pieceBytes);
+      const end = findSplitKey(this.#root, pieceBytes);
       yield this.removeRange(firstKey, end);
     }
   }
@@ -185,9 +185,9 @@ export class Items implements ItemsView {
   /** Yields the items in reverse key order, starting just before `end` if given. */
   *packedReversed(end?: ByteString): Generator<PackedItem, void, undefined> {
     for (const leaf of leavesOf(this.#root, { end, isReversed: true })) {
-      const to = end === undefined ? leaf.size : placeFrom(leaf, end);
-      for (let place = to - 1; place >= 0; place -= 1) {
-        yield this.#complete(itemAt(leaf, place));
+      const to = end === undefined ? leaf.size : lowerBound(leaf, end);
+      for (let index = to - 1; index >= 0; index -= 1) {
+        yield this.#complete(itemAt(leaf, index));
       }
     }
   }
@@ -227,15 +227,15 @@ export class Items implements ItemsView {
 
   /** Adds the items of a leaf, whose keys come after all others. */
   append(itemsFor: (owner: Owner) => LeafItems, summary: Summary): void {
-    this.#root = append(owned(this.#root, this.#owner), leafOf(itemsFor(this.#owner), summary));
+    this.#root = append(owned(this.#root, this.#owner), createLeaf(itemsFor(this.#owner), summary));
   }
 
   /** Removes and returns the keys in [start, end) in O(log n). */
   removeRange(start: ByteString, end: ByteString | undefined): Items {
     if (end !== undefined && end <= start) return new Items();
     const root = owned(this.#root, this.#owner);
-    const removed = lowestRoot(cut(root, start, end));
-    this.#root = lowestRoot(root);
+    const removed = collapseRoot(cut(root, start, end));
+    this.#root = collapseRoot(root);
     return new Items(removed, this.#restoredRevision);
   }
 
@@ -250,9 +250,9 @@ export class Items implements ItemsView {
     for (let at = 0; at < keys.length; at += widthInOrder) {
       const taken: PackedItem[] = [];
       const summary = pick(root, keys.slice(at, at + widthInOrder), taken);
-      removed.append((owner) => leafItemsOf(owner, taken), summary);
+      removed.append((owner) => createLeafItems(owner, taken), summary);
     }
-    this.#root = lowestRoot(root);
+    this.#root = collapseRoot(root);
     return removed;
   }
 
@@ -269,21 +269,21 @@ export class Items implements ItemsView {
 
   *#packedIn(walk: Walk): Generator<PackedItem, void, undefined> {
     for (const leaf of leavesOf(this.#root, walk)) {
-      for (let place = 0; place < leaf.size; place += 1) {
-        yield this.#complete(itemAt(leaf, place));
+      for (let index = 0; index < leaf.size; index += 1) {
+        yield this.#complete(itemAt(leaf, index));
       }
     }
   }
 
   #find(key: ByteString): PackedItem | undefined {
     const leaf = leafFor(this.#root, key);
-    const place = placeOfItem(leaf, key);
-    return place === -1 ? undefined : itemAt(leaf, place);
+    const index = findItemIndex(leaf, key);
+    return index === -1 ? undefined : itemAt(leaf, index);
   }
 
   /** Fills in a restored item's revisions before it is returned to a caller. */
   #complete(packed: PackedItem): PackedItem {
     if (this.#restoredRevision === 0 || unpack(packed).modRevision !== 0) return packed;
-    return pack(keyOf(packed), itemOf(packed, this.#restoredRevision));
+    return pack(keyOf(packed), unpackWithRevision(packed, this.#restoredRevision));
   }
 }

@@ -1,4 +1,4 @@
-import { copyOfPart } from '../../../shared/keys/stored-bytes.ts';
+import { copySlice } from '../../../shared/keys/stored-bytes.ts';
 import { FieldReader, varintBytes } from '../protobuf-fields.ts';
 import { isStampSize } from '../stamp.ts';
 import { numbersBytesMax, type PackedItem, tagEnd, tags, writeNumbers } from './packed-item.ts';
@@ -32,7 +32,7 @@ export class KeyRecord {
   }
 
   packed(): PackedItem {
-    return copyOfPart(this.bytes, this.start, this.end) as PackedItem;
+    return copySlice(this.bytes, this.start, this.end) as PackedItem;
   }
 
   get hasLease(): boolean {
@@ -64,12 +64,12 @@ export class KeyRecord {
     fields.at = start;
     this.start = start;
     this.end = end;
-    this.keyBytes = fields.takes(tags.key, end) ? this.#skipBytes() : -1;
+    this.keyBytes = fields.consumeTag(tags.key, end) ? this.#skipBytes() : -1;
     this.keyStart = fields.at - this.keyBytes;
     if (this.keyBytes < 0) return false;
-    this.valueBytes = fields.takes(tags.value, end) ? this.#skipBytes() : -1;
+    this.valueBytes = fields.consumeTag(tags.value, end) ? this.#skipBytes() : -1;
     this.valueStart = fields.at - this.valueBytes;
-    this.stampBytes = fields.takes(tags.stamp, end) ? this.#skipBytes() : 0;
+    this.stampBytes = fields.consumeTag(tags.stamp, end) ? this.#skipBytes() : 0;
     if (this.stampBytes !== 0 && !isStampSize(this.stampBytes)) return false;
     this.#numbersStart = fields.at;
     this.createRevision = this.#number(tags.createRevision);
@@ -78,7 +78,8 @@ export class KeyRecord {
     this.expiresAtMs = this.#number(tags.expiresAtMs);
     this.leaseId = this.#number(tags.leaseId);
     this.#aliasStart = fields.at;
-    if (fields.takesBoth(tags.leaseAlias, tagEnd, end) && this.#skipBytes() <= 0) return false;
+    if (fields.consumeTwoByteTag(tags.leaseAlias, tagEnd, end) && this.#skipBytes() <= 0)
+      return false;
     return this.valueBytes >= 0 && fields.at === end;
   }
 
@@ -100,7 +101,7 @@ export class KeyRecord {
   /** Returns 0 if the field is absent. A malformed field moves the reader past the end, which makes `read` fail. */
   #number(tag: number): number {
     const fields = this.#fields;
-    if (!fields.takesBoth(tag, tagEnd, this.end)) return 0;
+    if (!fields.consumeTwoByteTag(tag, tagEnd, this.end)) return 0;
     const number = fields.varint(this.end);
     if (number === undefined) fields.at = this.end + 1;
     return number ?? 0;

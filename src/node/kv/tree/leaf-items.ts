@@ -35,25 +35,25 @@ export interface LeafItems {
   fingerprints: string;
 }
 
-export function itemAt({ page, slots }: LeafItems, place: number): PackedItem {
-  return page.at(slots[place] as Slot);
+export function itemAt({ page, slots }: LeafItems, index: number): PackedItem {
+  return page.at(slots[index] as Slot);
 }
 
 /** Returns -1 if the key is not in the leaf. */
-export function placeOfItem(
+export function findItemIndex(
   { page, slots, fingerprints }: LeafItems,
   key: ByteString,
   fingerprint = fingerprintOf(key),
 ): number {
-  let place = fingerprints.indexOf(fingerprint);
-  while (place !== -1 && page.compareKey(slots[place] as Slot, key) !== 0) {
-    place = fingerprints.indexOf(fingerprint, place + 1);
+  let index = fingerprints.indexOf(fingerprint);
+  while (index !== -1 && page.compareKey(slots[index] as Slot, key) !== 0) {
+    index = fingerprints.indexOf(fingerprint, index + 1);
   }
-  return place;
+  return index;
 }
 
 /** Index of the first item at or after the key. Checks the last item first, to speed up sequential inserts. */
-export function placeFrom({ page, slots }: LeafItems, key: ByteString): number {
+export function lowerBound({ page, slots }: LeafItems, key: ByteString): number {
   let low = 0;
   let high = slots.length;
   for (let middle = high - 1; low < high; middle = (low + high) >>> 1) {
@@ -65,39 +65,39 @@ export function placeFrom({ page, slots }: LeafItems, key: ByteString): number {
 
 export function insertItem(
   leaf: LeafItems,
-  place: number,
+  index: number,
   packed: PackedItem,
   fingerprint: string,
 ): void {
-  const slot = added(leaf, packed);
-  leaf.slots.splice(place, 0, slot);
-  leaf.fingerprints = spliced(leaf.fingerprints, place, place, fingerprint);
+  const slot = addToPage(leaf, packed);
+  leaf.slots.splice(index, 0, slot);
+  leaf.fingerprints = spliced(leaf.fingerprints, index, index, fingerprint);
 }
 
 /** The new item must have the same key. */
-export function replaceItem(leaf: LeafItems, place: number, packed: PackedItem): void {
-  if (leaf.page.overwrite(leaf.slots[place] as Slot, packed, leaf.owner)) return;
-  const slot = added(leaf, packed);
-  leaf.slots[place] = slot;
-  dropWaste(leaf);
+export function replaceItem(leaf: LeafItems, index: number, packed: PackedItem): void {
+  if (leaf.page.overwrite(leaf.slots[index] as Slot, packed, leaf.owner)) return;
+  const slot = addToPage(leaf, packed);
+  leaf.slots[index] = slot;
+  shrinkIfSparse(leaf);
 }
 
 /** The indexes must be in ascending order. */
-export function removeItems(leaf: LeafItems, places: readonly number[]): void {
+export function removeItems(leaf: LeafItems, indexes: readonly number[]): void {
   const kept: string[] = [];
   let from = 0;
-  for (const place of places) {
-    leaf.slots.splice(place - kept.length, 1);
-    kept.push(leaf.fingerprints.slice(from, place));
-    from = place + 1;
+  for (const index of indexes) {
+    leaf.slots.splice(index - kept.length, 1);
+    kept.push(leaf.fingerprints.slice(from, index));
+    from = index + 1;
   }
   kept.push(leaf.fingerprints.slice(from));
   leaf.fingerprints = kept.join('');
-  dropWaste(leaf);
+  shrinkIfSparse(leaf);
 }
 
 /** Builds a leaf's contents in an exactly sized page. The items must be sorted by key. */
-export function leafItemsOf(owner: Owner, items: readonly PackedItem[]): LeafItems {
+export function createLeafItems(owner: Owner, items: readonly PackedItem[]): LeafItems {
   const page = new Page(
     items.reduce((sum, packed) => sum + pageBytesOf(packed), 0),
     owner,
@@ -118,36 +118,36 @@ export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems 
   moveToNewPage(taken, 0);
   leaf.slots = slots.toSpliced(from, to - from);
   leaf.fingerprints = spliced(fingerprints, from, to, '');
-  dropWaste(leaf);
+  shrinkIfSparse(leaf);
   return taken;
 }
 
 /** Appends the items of `next`, which is not modified. */
 export function addItems(leaf: LeafItems, next: LeafItems): void {
-  makeRoom(leaf, bytesOfSlots(next.slots));
+  ensureCapacity(leaf, bytesOfSlots(next.slots));
   leaf.slots = leaf.slots.concat(leaf.page.addFrom(next.page, next.slots));
   leaf.fingerprints = spliced(next.fingerprints, 0, 0, leaf.fingerprints);
 }
 
-/** Compacts the live items into a new page with at least `roomBytes` of free space. */
-export function moveToNewPage(leaf: LeafItems, roomBytes: number, growth = 1): void {
-  const capacity = Math.floor(bytesOfSlots(leaf.slots) * growth) + roomBytes;
+/** Compacts the live items into a new page with at least `freeBytes` of free space. */
+export function moveToNewPage(leaf: LeafItems, freeBytes: number, growth = 1): void {
+  const capacity = Math.floor(bytesOfSlots(leaf.slots) * growth) + freeBytes;
   const page = capacity === 0 ? noPage : new Page(capacity, leaf.owner);
   leaf.slots = page.addFrom(leaf.page, leaf.slots);
   leaf.page = page;
 }
 
 /** Adds the item to the page. May reallocate the page and replace `leaf.slots`. */
-function added(leaf: LeafItems, packed: PackedItem): Slot {
-  makeRoom(leaf, pageBytesOf(packed));
+function addToPage(leaf: LeafItems, packed: PackedItem): Slot {
+  ensureCapacity(leaf, pageBytesOf(packed));
   return leaf.page.add(packed);
 }
 
-function makeRoom(leaf: LeafItems, bytes: number): void {
-  if (leaf.page.room < bytes) moveToNewPage(leaf, bytes, limits.growth);
+function ensureCapacity(leaf: LeafItems, bytes: number): void {
+  if (leaf.page.freeBytes < bytes) moveToNewPage(leaf, bytes, limits.growth);
 }
 
-function dropWaste(leaf: LeafItems): void {
+function shrinkIfSparse(leaf: LeafItems): void {
   const { page, slots } = leaf;
   if (page !== noPage && page.capacity > limits.wasteMax * bytesOfSlots(slots))
     moveToNewPage(leaf, 0, limits.shrunk);

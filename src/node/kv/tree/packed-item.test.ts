@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
-import { partOf, stringBytesMax, stringOf } from '../../../shared/keys/stored-bytes.ts';
-import { readStamp, stampField, stampOf } from '../stamp.ts';
+import { sliceStored, stringBytesMax, stringOf } from '../../../shared/keys/stored-bytes.ts';
+import { encodeStamp, readStamp, stampField } from '../stamp.ts';
 import {
   compareKey,
   compareKeyAt,
@@ -41,7 +41,7 @@ const records: fc.Arbitrary<KeyRecord> = fc.record(
     value: bytes,
     stamp: fc
       .tuple(positive, bytes.map(stringOf), bytes.map(stringOf))
-      .map(([timeMs, user, note]) => stampOf(timeMs, { user, note })),
+      .map(([timeMs, user, note]) => encodeStamp(timeMs, { user, note })),
     createRevision: positive,
     modRevision: positive,
     version: positive,
@@ -159,7 +159,7 @@ describe('a packed item', () => {
 });
 
 function stored(all: Buffer): Item['value'] {
-  return partOf(all, 0, all.length);
+  return sliceStored(all, 0, all.length);
 }
 
 function writtenOf(record: KeyRecord): Buffer {

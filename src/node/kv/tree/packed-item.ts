@@ -1,8 +1,8 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import {
-  copyOfPart,
-  partOf,
+  copySlice,
   type StoredBytes,
+  sliceStored,
   stringBytesMax,
   stringOf,
 } from '../../../shared/keys/stored-bytes.ts';
@@ -78,7 +78,7 @@ const scratch = Buffer.allocUnsafeSlow(stringBytesMax + overheadBytes);
 export function pack(key: ByteString, item: Item): PackedItem {
   const { value } = item;
   if (key.length + value.length <= stringBytesMax) {
-    return copyOfPart(scratch, 0, writeItem(scratch, key, item)) as PackedItem;
+    return copySlice(scratch, 0, writeItem(scratch, key, item)) as PackedItem;
   }
   const contentBytes = lengthDelimitedBytes(key.length) + lengthDelimitedBytes(value.length);
   const packed: StoredBytes = Buffer.allocUnsafeSlow(
@@ -138,20 +138,20 @@ let at = 0;
 
 export function unpack(packed: PackedItem): Item {
   skipKey(packed);
-  const value = takeBytes(packed, takeLength(packed));
+  const value = readBytes(packed, readLength(packed));
   const item: Item = {
     value,
-    stamp: takeStamp(packed, takeStampLength(packed)),
-    createRevision: takeNumber(packed, tags.createRevision),
-    modRevision: takeNumber(packed, tags.modRevision),
-    version: takeNumber(packed, tags.version),
-    expiresAtMs: takeNumber(packed, tags.expiresAtMs),
-    leaseId: takeNumber(packed, tags.leaseId),
+    stamp: readStampField(packed, readStampLength(packed)),
+    createRevision: readNumber(packed, tags.createRevision),
+    modRevision: readNumber(packed, tags.modRevision),
+    version: readNumber(packed, tags.version),
+    expiresAtMs: readNumber(packed, tags.expiresAtMs),
+    leaseId: readNumber(packed, tags.leaseId),
   };
-  const aliasLength = takeNumber(packed, tags.leaseAlias);
+  const aliasLength = readNumber(packed, tags.leaseAlias);
   return aliasLength === 0
     ? item
-    : { ...item, leaseAlias: stringOf(takeBytes(packed, aliasLength)) };
+    : { ...item, leaseAlias: stringOf(readBytes(packed, aliasLength)) };
 }
 
 /** A mokv.v1.SnapshotRecord holding either a key, or an event and the item it replaced. */
@@ -171,22 +171,22 @@ interface EventFields {
  * Reads the output of `pack` and `writeEventFields`. Returns undefined for other records, or if there is a lease alias.
  */
 export function readItemRecord(bytes: Buffer, start: number, end: number): ItemRecord | undefined {
-  const all = partOf(bytes, start, end) as PackedItem;
+  const all = sliceStored(bytes, start, end) as PackedItem;
   skipKey(all);
   if (byteAt(all, 0) !== tags.key || byteAt(all, at) !== tags.value) return undefined;
   const item = unpack(all);
   const itemBytes = at;
-  const eventRevision = takeNumber(all, tags.eventRevision);
-  const expired = takeNumber(all, tags.expired) !== 0;
-  const eventStamp = takeStamp(all, takeNumber(all, tags.eventStamp));
+  const eventRevision = readNumber(all, tags.eventRevision);
+  const expired = readNumber(all, tags.expired) !== 0;
+  const eventStamp = readStampField(all, readNumber(all, tags.eventStamp));
   if (at !== all.length || item.leaseAlias !== undefined) return undefined;
-  const packed = copyOfPart(bytes, start, start + itemBytes) as PackedItem;
+  const packed = copySlice(bytes, start, start + itemBytes) as PackedItem;
   return { packed, item, eventRevision, expired, eventStamp };
 }
 
 export function keyOf(packed: PackedItem): ByteString {
   at = 0;
-  return stringOf(takeBytes(packed, takeLength(packed)));
+  return stringOf(readBytes(packed, readLength(packed)));
 }
 
 /** Compares the item's key with `key` in byte order, without allocating a string. */
@@ -195,8 +195,8 @@ export function compareKey(packed: PackedItem, key: ByteString): number {
   const length = keyBytesOf(packed);
   const start = at;
   const shorter = Math.min(length, key.length);
-  for (let place = 0; place < shorter; place += 1) {
-    const difference = packed.charCodeAt(start + place) - key.charCodeAt(place);
+  for (let offset = 0; offset < shorter; offset += 1) {
+    const difference = packed.charCodeAt(start + offset) - key.charCodeAt(offset);
     if (difference !== 0) return difference;
   }
   return length - key.length;
@@ -208,8 +208,8 @@ export function compareKeyAt(page: Buffer, start: number, key: ByteString): numb
   const length = first < 128 ? first : (first & 127) | ((page[start + 2] as number) << 7);
   const keyStart = start + (first < 128 ? 2 : 3);
   const shorter = Math.min(length, key.length);
-  for (let place = 0; place < shorter; place += 1) {
-    const difference = (page[keyStart + place] as number) - key.charCodeAt(place);
+  for (let offset = 0; offset < shorter; offset += 1) {
+    const difference = (page[keyStart + offset] as number) - key.charCodeAt(offset);
     if (difference !== 0) return difference;
   }
   return length - key.length;
@@ -218,18 +218,19 @@ export function compareKeyAt(page: Buffer, start: number, key: ByteString): numb
 /** A one-character hash of a key. */
 export function fingerprintOf(key: ByteString): string {
   let hash = 0;
-  for (let place = 0; place < key.length; place += 1) hash = mixed(hash, key.charCodeAt(place));
+  for (let offset = 0; offset < key.length; offset += 1)
+    hash = mixByte(hash, key.charCodeAt(offset));
   return String.fromCharCode(hash >>> 24);
 }
 
 /** Like `fingerprintOf`, but reads from a buffer and returns a byte. */
 export function fingerprintOfBytes(bytes: Buffer, start: number, end: number): number {
   let hash = 0;
-  for (let place = start; place < end; place += 1) hash = mixed(hash, bytes[place] as number);
+  for (let offset = start; offset < end; offset += 1) hash = mixByte(hash, bytes[offset] as number);
   return hash >>> 24;
 }
 
-function mixed(hash: number, byte: number): number {
+function mixByte(hash: number, byte: number): number {
   return Math.imul(hash + byte, 0x9e3779b1);
 }
 
@@ -239,32 +240,32 @@ export function hasKey(packed: PackedItem, key: ByteString): boolean {
 
 export function keyBytesOf(packed: PackedItem): number {
   at = 0;
-  return takeLength(packed);
+  return readLength(packed);
 }
 
 /** The size of the key and the value together. */
 export function contentBytesOf(packed: PackedItem): number {
   const keyBytes = keyBytesOf(packed);
   at += keyBytes;
-  return keyBytes + takeLength(packed);
+  return keyBytes + readLength(packed);
 }
 
 /** Returns the encoded key and value fields. */
 export function contentFieldsOf(packed: PackedItem): StoredBytes {
   skipContent(packed);
-  return partOf(packed, 0, at);
+  return sliceStored(packed, 0, at);
 }
 
 /** Reads `expiresAtMs` without unpacking the item. */
 export function expiryOf(packed: PackedItem): number {
   skipRevisions(packed);
-  return takeNumber(packed, tags.expiresAtMs);
+  return readNumber(packed, tags.expiresAtMs);
 }
 
 export function leaseIdOf(packed: PackedItem): number {
   skipRevisions(packed);
   skipNumber(packed, tags.expiresAtMs);
-  return takeNumber(packed, tags.leaseId);
+  return readNumber(packed, tags.leaseId);
 }
 
 /** The item properties needed to compute subtree totals. */
@@ -277,23 +278,23 @@ export interface ItemShape extends Pick<Item, 'expiresAtMs' | 'leaseId'> {
 export function shapeOf(packed: PackedItem): ItemShape {
   const keyBytes = keyBytesOf(packed);
   at += keyBytes;
-  const valueBytes = takeLength(packed);
+  const valueBytes = readLength(packed);
   at += valueBytes;
-  const stampBytes = takeStampLength(packed);
+  const stampBytes = readStampLength(packed);
   const expiresAtMs = expiryOf(packed);
   return {
     keyBytes,
     valueBytes,
     stampBytes,
     expiresAtMs,
-    leaseId: takeNumber(packed, tags.leaseId),
+    leaseId: readNumber(packed, tags.leaseId),
   };
 }
 
 /** Skips the key, value, author metadata, revisions and version. */
 function skipRevisions(packed: PackedItem): void {
   skipContent(packed);
-  const stampBytes = takeStampLength(packed);
+  const stampBytes = readStampLength(packed);
   at += stampBytes;
   skipNumber(packed, tags.createRevision);
   skipNumber(packed, tags.modRevision);
@@ -302,7 +303,7 @@ function skipRevisions(packed: PackedItem): void {
 
 function skipContent(packed: PackedItem): void {
   skipKey(packed);
-  const valueBytes = takeLength(packed);
+  const valueBytes = readLength(packed);
   at += valueBytes;
 }
 
@@ -319,34 +320,34 @@ function skipKey(packed: PackedItem): void {
 }
 
 /** Skips a one-byte tag and reads the length that follows. */
-function takeLength(packed: PackedItem): number {
+function readLength(packed: PackedItem): number {
   at += 1;
-  return takeVarint(packed);
+  return readVarint(packed);
 }
 
-function takeStampLength(packed: PackedItem): number {
-  return at < packed.length && byteAt(packed, at) === tags.stamp ? takeLength(packed) : 0;
+function readStampLength(packed: PackedItem): number {
+  return at < packed.length && byteAt(packed, at) === tags.stamp ? readLength(packed) : 0;
 }
 
-function takeStamp(packed: PackedItem, length: number): Stamp | undefined {
-  return isStampSize(length) ? (takeBytes(packed, length) as Stamp) : undefined;
+function readStampField(packed: PackedItem, length: number): Stamp | undefined {
+  return isStampSize(length) ? (readBytes(packed, length) as Stamp) : undefined;
 }
 
-function takeBytes(packed: PackedItem, length: number): StoredBytes {
+function readBytes(packed: PackedItem, length: number): StoredBytes {
   at += length;
-  return partOf(packed, at - length, at);
+  return sliceStored(packed, at - length, at);
 }
 
 /** Returns 0 if the field is absent. */
-function takeNumber(packed: PackedItem, tag: number): number {
+function readNumber(packed: PackedItem, tag: number): number {
   if (at + 2 >= packed.length || byteAt(packed, at) !== tag) return 0;
   if (byteAt(packed, at + 1) !== tagEnd) return 0;
   at += 2;
-  return takeVarint(packed);
+  return readVarint(packed);
 }
 
 /** A truncated or oversized varint moves the read offset past the end. */
-function takeVarint(packed: PackedItem): number {
+function readVarint(packed: PackedItem): number {
   let number = 0;
   // Fast path: up to four bytes fit in a V8 small integer, which avoids a heap-allocated double.
   for (let shift = 0; shift < 28 && at < packed.length; shift += 7) {
@@ -355,10 +356,10 @@ function takeVarint(packed: PackedItem): number {
     number |= (byte & 127) << shift;
     if (byte < 128) return number;
   }
-  return takeLongVarint(packed, number);
+  return readLongVarint(packed, number);
 }
 
-function takeLongVarint(packed: PackedItem, low: number): number {
+function readLongVarint(packed: PackedItem, low: number): number {
   let number = low;
   for (let scale = 2 ** 28; at < packed.length && scale < 2 ** 53; scale *= 128) {
     const byte = byteAt(packed, at);
@@ -370,6 +371,6 @@ function takeLongVarint(packed: PackedItem, low: number): number {
   return 0;
 }
 
-function byteAt(packed: PackedItem, place: number): number {
-  return typeof packed === 'string' ? packed.charCodeAt(place) : (packed[place] as number);
+function byteAt(packed: PackedItem, offset: number): number {
+  return typeof packed === 'string' ? packed.charCodeAt(offset) : (packed[offset] as number);
 }

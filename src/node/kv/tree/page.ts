@@ -49,12 +49,12 @@ export class Page {
     return this.#bytes.length;
   }
 
-  get room(): number {
+  get freeBytes(): number {
     return this.#bytes.length - this.#used;
   }
 
   /** Returns a copy with no spare capacity. Existing slots remain valid. */
-  withoutRoom(): Page {
+  shrinkToFit(): Page {
     return Page.of(this.#bytes.subarray(0, this.#used), this.#owner);
   }
 
@@ -87,7 +87,7 @@ export class Page {
   add(packed: PackedItem): Slot {
     if (typeof packed !== 'string') return packed;
     this.#bytes.write(packed, this.#used, 'latin1');
-    return this.#take(packed.length);
+    return this.#allocate(packed.length);
   }
 
   /** Overwrites an item in place if the lengths match and `owner` owns the page. Returns whether it did. */
@@ -116,7 +116,7 @@ export class Page {
         from = startOf(slot);
       }
       to = startOf(slot) + lengthOf(slot);
-      return this.#take(lengthOf(slot));
+      return this.#allocate(lengthOf(slot));
     });
     buffer.copyWithin(end, from, to);
     buffer.copy(this.#bytes, start, source.capacity, end + to - from);
@@ -141,7 +141,7 @@ export class Page {
     return end;
   }
 
-  #take(length: number): number {
+  #allocate(length: number): number {
     const slot = slotAt(this.#used, length);
     this.#used += length;
     return slot;

@@ -46,26 +46,26 @@ const never = Number.POSITIVE_INFINITY;
 const none: never[] = [];
 
 /** If `summary` is given, it must match the items. Otherwise it is computed from them. */
-export function leafOf(items: LeafItems, summary?: Summary): TreeNode {
-  const leaf = nodeOf(summary ?? nothing, items, none, none);
+export function createLeaf(items: LeafItems, summary?: Summary): TreeNode {
+  const leaf = createNode(summary ?? emptySummary, items, none, none);
   if (summary !== undefined) return leaf;
-  for (let place = 0; place < leaf.slots.length; place += 1) {
-    add(leaf, summaryOf(itemAt(leaf, place)));
+  for (let index = 0; index < leaf.slots.length; index += 1) {
+    add(leaf, summaryOf(itemAt(leaf, index)));
   }
   return leaf;
 }
 
 export function emptyLeaf(owner: Owner): TreeNode {
-  return leafOf({ owner, page: noPage, slots: [], fingerprints: '' });
+  return createLeaf({ owner, page: noPage, slots: [], fingerprints: '' });
 }
 
-export function branchOf(
+export function createBranch(
   owner: Owner,
   children: TreeNode[],
   separators: readonly ByteString[],
 ): TreeNode {
   const noItems = { owner, page: noPage, slots: none, fingerprints: '' };
-  const branch = nodeOf(nothing, noItems, children, separators);
+  const branch = createNode(emptySummary, noItems, children, separators);
   for (const child of children) add(branch, child);
   return branch;
 }
@@ -75,11 +75,11 @@ export function owned(node: TreeNode, owner: Owner): TreeNode {
   if (node.owner === owner) return node;
   const { page, slots, fingerprints, children, separators } = node;
   return isLeaf(node)
-    ? leafOf({ owner, page, slots: slots.slice(), fingerprints }, node)
-    : nodeOf(node, { owner, page, slots, fingerprints }, children.slice(), separators);
+    ? createLeaf({ owner, page, slots: slots.slice(), fingerprints }, node)
+    : createNode(node, { owner, page, slots, fingerprints }, children.slice(), separators);
 }
 
-function nodeOf(
+function createNode(
   { size, bytes, memoryBytes, heapBytes, legacyBytes, leased, firstExpiryMs }: Summary,
   { owner, page, slots, fingerprints }: LeafItems,
   children: TreeNode[],
@@ -106,22 +106,22 @@ export function isLeaf(node: TreeNode): boolean {
   return node.children === none;
 }
 
-export function childAt({ children }: TreeNode, place: number): TreeNode {
-  const child = children[place];
+export function childAt({ children }: TreeNode, index: number): TreeNode {
+  const child = children[index];
   invariant(child !== undefined, 'a branch must have one more child than it has separators');
   return child;
 }
 
 /** Returns a writable child of a writable branch, copying the child if needed. */
-export function ownedChild(branch: TreeNode, place: number): TreeNode {
-  const child = childAt(branch, place);
+export function ownedChild(branch: TreeNode, index: number): TreeNode {
+  const child = childAt(branch, index);
   if (child.owner === branch.owner) return child;
   const copy = owned(child, branch.owner);
-  branch.children[place] = copy;
+  branch.children[index] = copy;
   return copy;
 }
 
-export const nothing: Readonly<Summary> = {
+export const emptySummary: Readonly<Summary> = {
   size: 0,
   bytes: 0,
   memoryBytes: 0,
@@ -197,30 +197,30 @@ export function isTooWide(node: TreeNode): boolean {
 }
 
 /** Splits a writable child in two. Set `isInOrder` if the child overflowed through an append. */
-export function splitChild(branch: TreeNode, place: number, isInOrder: boolean): void {
-  const left = childAt(branch, place);
+export function splitChild(branch: TreeNode, index: number, isInOrder: boolean): void {
+  const left = childAt(branch, index);
   const at = isInOrder ? limits.widthInOrder : limits.widthMax / 2;
   const [separator, right] = isLeaf(left) ? splitLeaf(left, at, isInOrder) : splitBranch(left, at);
   invariant(separator !== undefined, 'splitting an overfull node must produce a separator');
   subtract(left, right);
-  insertChild(branch, place, separator, right);
+  insertChild(branch, index, separator, right);
 }
 
-/** Inserts a child after the one at `place`. */
+/** Inserts a child after the one at `index`. */
 export function insertChild(
   branch: TreeNode,
-  place: number,
+  index: number,
   separator: ByteString,
   child: TreeNode,
 ): void {
-  branch.children.splice(place + 1, 0, child);
-  branch.separators = branch.separators.toSpliced(place, 0, copyOf(separator));
+  branch.children.splice(index + 1, 0, child);
+  branch.separators = branch.separators.toSpliced(index, 0, copyOf(separator));
 }
 
 type Split = readonly [separator: ByteString | undefined, right: TreeNode];
 
 function splitLeaf(leaf: TreeNode, at: number, isInOrder: boolean): Split {
-  const right = leafOf(takeItems(leaf, at, leaf.slots.length));
+  const right = createLeaf(takeItems(leaf, at, leaf.slots.length));
   // With sequential inserts the left leaf will not grow again, so drop its spare capacity.
   if (isInOrder) moveToNewPage(leaf, 0);
   return [keyOf(itemAt(right, 0)), right];
@@ -230,17 +230,17 @@ function splitBranch(branch: TreeNode, at: number): Split {
   const { children, separators } = branch;
   branch.children = children.slice(0, at);
   branch.separators = separators.slice(0, at - 1);
-  return [separators[at - 1], branchOf(branch.owner, children.slice(at), separators.slice(at))];
+  return [separators[at - 1], createBranch(branch.owner, children.slice(at), separators.slice(at))];
 }
 
 /** Removes an empty child, or merges an underfull child with a sibling. */
-export function tidyChild(branch: TreeNode, place: number): void {
-  const child = childAt(branch, place);
+export function rebalanceChild(branch: TreeNode, index: number): void {
+  const child = childAt(branch, index);
   if (child.size === 0) {
-    branch.children.splice(place, 1);
-    branch.separators = branch.separators.toSpliced(Math.max(place - 1, 0), 1);
-  } else if (widthOf(child) < limits.widthMin && !join(branch, place - 1)) {
-    join(branch, place);
+    branch.children.splice(index, 1);
+    branch.separators = branch.separators.toSpliced(Math.max(index - 1, 0), 1);
+  } else if (widthOf(child) < limits.widthMin && !join(branch, index - 1)) {
+    join(branch, index);
   }
 }
 
@@ -248,21 +248,21 @@ export function tidyChild(branch: TreeNode, place: number): void {
  * Merges a child with its right sibling. Returns false if either is missing or empty, or if they do not fit in one
  * node.
  */
-function join(branch: TreeNode, place: number): boolean {
-  const separator = place < 0 ? undefined : branch.separators[place];
+function join(branch: TreeNode, index: number): boolean {
+  const separator = index < 0 ? undefined : branch.separators[index];
   if (separator === undefined) return false;
-  const right = childAt(branch, place + 1);
-  const pair = [childAt(branch, place), right] as const;
+  const right = childAt(branch, index + 1);
+  const pair = [childAt(branch, index), right] as const;
   if (pair.some(({ size }) => size === 0)) return false;
   if (widthOf(pair[0]) + widthOf(pair[1]) > limits.widthMax) return false;
-  const left = ownedChild(branch, place);
+  const left = ownedChild(branch, index);
   if (isLeaf(left)) addItems(left, right);
   else {
     left.children = left.children.concat(right.children);
     left.separators = [...left.separators, separator, ...right.separators];
   }
   add(left, right);
-  branch.children.splice(place + 1, 1);
-  branch.separators = branch.separators.toSpliced(place, 1);
+  branch.children.splice(index + 1, 1);
+  branch.separators = branch.separators.toSpliced(index, 1);
   return true;
 }

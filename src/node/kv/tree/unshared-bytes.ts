@@ -1,6 +1,6 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import { leafFor } from './item-tree.ts';
-import { itemAt, placeOfItem } from './leaf-items.ts';
+import { findItemIndex, itemAt } from './leaf-items.ts';
 import { keyOf } from './packed-item.ts';
 import { isLeaf, type TreeNode } from './tree-node.ts';
 
@@ -91,7 +91,7 @@ function isShared(leaf: TreeNode, offset: number, roots: readonly TreeNode[]): b
     end += slot.length + costs.buffer;
     if (offset >= end) continue;
     const key = keyOf(slot);
-    return isInOther(key, (other) => other.slots[placeOfItem(other, key)] === slot);
+    return isInOther(key, (other) => other.slots[findItemIndex(other, key)] === slot);
   }
   const isInPage = offset < end + bytesOfPage(leaf);
   return isInOther(keyOf(itemAt(leaf, 0)), (other) =>

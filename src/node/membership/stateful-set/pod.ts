@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { scaled } from '../../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import type { AuditLog } from '../../audit/audit-log.ts';
 import type { GossipEvent } from '../../gossip/core/output.ts';
@@ -20,9 +20,9 @@ const limits = {
   /** Retry delay after a failed scaling step. */
   retryMs: 2000,
   /** How often a terminating pod asks the leader for permission to stop. */
-  askMs: 500,
+  queryIntervalMs: 500,
   /** How long to wait for the leader's response to a stop request. */
-  answerMs: 2000,
+  queryTimeoutMs: 2000,
   /**
    * After this long without a leader, a terminating pod assumes that quorum is already lost, and stops without the
    * leader's permission.
@@ -46,11 +46,11 @@ export interface PodOptions {
   readonly pool: Pick<GossipNode, 'members' | 'forceLeave' | 'query' | 'respond'>;
   readonly membership: Pick<MemberChanges, 'add' | 'remove' | 'transferLeadership'>;
   /** Bootstraps a single-node cluster. */
-  found(): void;
+  bootstrap(): void;
   /** Leaves the gossip pool. */
   leave(): Promise<void>;
   readonly log: Logger;
-  readonly audit: Pick<AuditLog, 'did'>;
+  readonly audit: Pick<AuditLog, 'recordNodeAction'>;
 }
 
 /**
@@ -67,7 +67,7 @@ export class Pod {
   readonly #busy = new Set<string>();
   /** ID of the latest gossip query asking the leader for permission to stop. */
   #queryId: number | undefined;
-  #answer: string | undefined;
+  #response: string | undefined;
   #scale: Scale | undefined;
   #readAt = Number.NEGATIVE_INFINITY;
   #loggedWait: string | undefined;
@@ -83,8 +83,9 @@ export class Pod {
     while (!this.#isClosed) {
       const status = raft();
       this.#permits.observe(status, performance.now());
-      if (status.role === 'leader') await this.#followScale();
-      else if (status.term === 0 && ordinalOf(id, statefulSet) === 0) await this.#foundInTime();
+      if (status.role === 'leader') await this.#reconcileScale();
+      else if (status.term === 0 && ordinalOf(id, statefulSet) === 0)
+        await this.#bootstrapWhenReady();
       await delay(limits.pollMs, undefined, { ref: false });
     }
   }
@@ -97,10 +98,10 @@ export class Pod {
   onEvent(event: GossipEvent): void {
     const { raft, pool } = this.#options;
     if (event.type === 'queryResponse' && event.id === this.#queryId) {
-      this.#answer = Buffer.from(event.payload).toString();
+      this.#response = Buffer.from(event.payload).toString();
     } else if (event.type === 'query' && event.name === stopQuery.name) {
       if (raft().role !== 'leader' || event.sourceNode === this.#options.id) return;
-      pool.respond(event.queryId, Buffer.from(this.#answerTo(event.sourceNode)));
+      pool.respond(event.queryId, Buffer.from(this.#handleStopRequest(event.sourceNode)));
     }
   }
 
@@ -108,24 +109,25 @@ export class Pod {
    * Resolves once this node is safe to stop or has failed. It keeps serving until then. Has no timeout, because the
    * kubelet enforces the pod's grace period.
    */
-  async awaitTurnToStop(hasFailed: () => boolean): Promise<void> {
+  async awaitSafeToStop(hasFailed: () => boolean): Promise<void> {
     const { id, readScale, raft, leave } = this.#options;
-    let ledAt = performance.now();
+    let leaderSeenAt = performance.now();
     while (!hasFailed()) {
       const scale = await readScale();
       if (scale?.replicas === 0) return;
       const status = raft();
-      if (status.leader !== undefined) ledAt = performance.now();
-      const isLeaderless = performance.now() - ledAt > scaled(limits.leaderlessMs, status);
+      if (status.leader !== undefined) leaderSeenAt = performance.now();
+      const isLeaderless =
+        performance.now() - leaderSeenAt > scaleTimeout(limits.leaderlessMs, status);
       const isScaledAway = scale !== undefined && isSurplus(id, scale);
       if (isScaledAway && this.#mayLeave(status)) return leave();
       if (!isScaledAway && (isLeaderless || (await this.#mayStop(status)))) return;
-      await delay(limits.askMs);
+      await delay(limits.queryIntervalMs);
     }
   }
 
   #mayLeave(status: RaftStatus): boolean {
-    if (!isCountedOn(this.#options.id, status)) return true;
+    if (!isNeededForQuorum(this.#options.id, status)) return true;
     this.#logWait({}, 'scaled away: waits to be removed from the cluster');
     return false;
   }
@@ -134,7 +136,7 @@ export class Pod {
     const { id } = this.#options;
     const canBeSpared = votersOf(configuration).length >= limits.votersMin;
     if (!isVoter(configuration, id) || !canBeSpared) return true;
-    const answer = role === 'leader' ? this.#answerTo(id) : await this.#askLeader();
+    const answer = role === 'leader' ? this.#handleStopRequest(id) : await this.#askLeader();
     if (answer === stopQuery.granted) return true;
     if (answer !== undefined) this.#logWait({ reason: answer }, 'waits for its turn to stop');
     return false;
@@ -142,28 +144,28 @@ export class Pod {
 
   /** Asks the leader for permission to stop. Discards any earlier response, because permission expires. */
   #askLeader(): Promise<string | undefined> {
-    this.#answer = undefined;
+    this.#response = undefined;
     this.#queryId = this.#options.pool.query({ name: stopQuery.name, payload: new Uint8Array() });
-    return poll(scaled(limits.answerMs, this.#options.raft()), () => this.#answer);
+    return poll(scaleTimeout(limits.queryTimeoutMs, this.#options.raft()), () => this.#response);
   }
 
-  #answerTo(id: string): string {
+  #handleStopRequest(id: string): string {
     const { ok, reason } = this.#permits.request(id, this.#options.raft(), performance.now());
     return ok ? stopQuery.granted : reason;
   }
 
-  async #foundInTime(): Promise<void> {
-    const { id, pool, found } = this.#options;
+  async #bootstrapWhenReady(): Promise<void> {
+    const { id, pool, bootstrap } = this.#options;
     const missing = await this.#decide(
       (scale) => missingFounders({ self: id, members: pool.members() }, scale),
       (pods) => pods?.length === 0,
     );
-    if (missing?.length === 0) found();
+    if (missing?.length === 0) bootstrap();
     else if (missing !== undefined)
       this.#logWait({ missing }, 'waits for all pods to found the cluster');
   }
 
-  async #followScale(): Promise<void> {
+  async #reconcileScale(): Promise<void> {
     const { id: self, raft, pool } = this.#options;
     const step = await this.#decide(
       (scale) => {
@@ -175,7 +177,7 @@ export class Pod {
       },
       (due) => due !== undefined,
     );
-    if (step !== undefined) void this.#take(step);
+    if (step !== undefined) void this.#runStep(step);
   }
 
   /**
@@ -194,12 +196,12 @@ export class Pod {
     return this.#scale === undefined || this.#isClosed ? undefined : decide(this.#scale);
   }
 
-  async #take(step: ScalingStep): Promise<void> {
+  async #runStep(step: ScalingStep): Promise<void> {
     const { log } = this.#options;
     const facts = { member: step.id, step: step.type };
     this.#busy.add(step.id);
     try {
-      await this.#carryOut(step);
+      await this.#applyStep(step);
       log.info(facts, 'membership follows the StatefulSet');
     } catch (error) {
       log.warn(
@@ -211,15 +213,15 @@ export class Pod {
     this.#busy.delete(step.id);
   }
 
-  async #carryOut(step: ScalingStep): Promise<void> {
+  async #applyStep(step: ScalingStep): Promise<void> {
     const { membership, pool, audit } = this.#options;
     switch (step.type) {
       case 'add':
         await membership.add({ id: step.id, address: step.address, nonVoter: false });
-        return audit.did('AddMember', { member: step.id, reason: 'scaled up' });
+        return audit.recordNodeAction('AddMember', { member: step.id, reason: 'scaled up' });
       case 'remove':
         await membership.remove(step.id);
-        return audit.did('RemoveMember', { member: step.id, reason: 'scaled down' });
+        return audit.recordNodeAction('RemoveMember', { member: step.id, reason: 'scaled down' });
       case 'handOver':
         return void (await membership.transferLeadership(undefined));
       case 'forget':
@@ -240,7 +242,7 @@ export class Pod {
  * true only for a voter with data. Such a voter would learn of its own removal when it starts an election, whereas
  * other nodes never would.
  */
-function isCountedOn(id: string, status: RaftStatus): boolean {
+function isNeededForQuorum(id: string, status: RaftStatus): boolean {
   const { configuration, configurationIndex, commitIndex, leader, isBlank, isRemoved } = status;
   if (isRemoved) return false;
   if (leader === undefined) return !isBlank && isVoter(configuration, id);

@@ -3,7 +3,7 @@ import type { Member } from '../../gossip/core/output.ts';
 import { isVoter, type ServerId } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
 import { voterStates } from '../../raft/voter-health.ts';
-import { gossipTags, joinTokenOf, knowsCluster } from '../reconcile-steps.ts';
+import { gossipTags, hasClusterData, joinTokenOf } from '../reconcile-steps.ts';
 import { isSurplus, isWanted, type Scale } from './stateful-set.ts';
 
 /** This node's view of the cluster. */
@@ -74,7 +74,7 @@ export function missingFounders(
   { name, replicas, pods }: Scale,
 ): readonly string[] | undefined {
   const others = members.filter((member) => member.name !== self);
-  if (replicas === 0 || others.some(knowsCluster)) return undefined;
+  if (replicas === 0 || others.some(hasClusterData)) return undefined;
   const present = others.filter(({ status }) => status === 'alive').map((member) => member.name);
   const all = Array.from({ length: Math.max(replicas, pods) }, (_, index) => `${name}-${index}`);
   return all.filter((id) => id !== self && !present.includes(id));

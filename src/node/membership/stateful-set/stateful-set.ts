@@ -8,7 +8,7 @@ const limits = {
    * stopping pod polls twice per second, so this is about 15 s. Briefer failures may just mean that the RBAC role is
    * being replaced.
    */
-  refusalsUntilGone: 30,
+  denialsUntilDeleted: 30,
 } as const;
 
 /** The size of a StatefulSet. Its pods are named after it, with an ordinal: kv-0, kv-1 and so on. */
@@ -37,7 +37,7 @@ interface StatefulSetObject {
 export function scaleReader(api: Pick<KubernetesApi, 'get'>, name: string, log: Logger): ReadScale {
   const gone = { name, replicas: 0, pods: 0 };
   let loggedReason: string | undefined;
-  let refusals = 0;
+  let denials = 0;
   const read = async (): Promise<Scale> => {
     const set = await api.get<StatefulSetObject>({
       apiVersion: 'apps/v1',
@@ -46,7 +46,7 @@ export function scaleReader(api: Pick<KubernetesApi, 'get'>, name: string, log: 
     });
     if (set === undefined) throw new MokvError('NOT_FOUND', `StatefulSet ${name} not found`);
     loggedReason = undefined;
-    refusals = 0;
+    denials = 0;
     if (set.metadata.deletionTimestamp !== undefined) return gone;
     return { name, replicas: set.spec.replicas, pods: set.status?.replicas ?? 0 };
   };
@@ -55,8 +55,8 @@ export function scaleReader(api: Pick<KubernetesApi, 'get'>, name: string, log: 
     if (reason !== loggedReason) log.warn({ reason }, 'the StatefulSet cannot be read');
     loggedReason = reason;
     const code = error instanceof MokvError ? error.code : undefined;
-    if (code === 'PERMISSION_DENIED') refusals += 1;
-    return code === 'NOT_FOUND' || refusals >= limits.refusalsUntilGone ? gone : undefined;
+    if (code === 'PERMISSION_DENIED') denials += 1;
+    return code === 'NOT_FOUND' || denials >= limits.denialsUntilDeleted ? gone : undefined;
   };
   return () => read().catch(failed);
 }

@@ -2,7 +2,7 @@ import { entryTypes } from '../entry.ts';
 import type { AppendEntries } from '../messages.ts';
 import type { RaftState } from '../state.ts';
 import { type Configuration, isVoter, type ServerId, votersOf } from './configuration.ts';
-import { displacedFrom } from './relocation.ts';
+import { relocatedFrom } from './relocation.ts';
 
 /**
  * Whether this node is "blank": it started with an empty disk and was not asked to bootstrap a cluster. It may be a
@@ -34,7 +34,7 @@ export function isBlank({ persistence }: RaftState): boolean {
 
 /** Whether this node may vote: its vote counts, and there is no risk of it voting twice in one term. */
 export function mayVote(state: RaftState): boolean {
-  return !isBlank(state) && displacedFrom(state) === undefined;
+  return !isBlank(state) && relocatedFrom(state) === undefined;
 }
 
 /**
@@ -47,17 +47,17 @@ export function withholdsSuccess(state: RaftState, request: AppendEntries): bool
 }
 
 /** Clears the `blank` flag if an accepted request proves one of the conditions listed at `isBlank`. */
-export function endBlankness(state: RaftState, request: AppendEntries): void {
+export function clearBlankIfSafe(state: RaftState, request: AppendEntries): void {
   if (!isBlank(state) || request.heartbeat) return;
   const known = committedConfiguration(state, request);
   if (known !== undefined && !isVoter(known, state.id)) {
-    end(state, `it is no voter in the configuration at entry ${request.leaderCommit}`);
-  } else if (known !== undefined && isPair(state, known, request.from)) {
-    end(state, `${request.from}, the only other voter, leads`);
-  } else if (known !== undefined && isNewcomer(state, request)) {
-    end(state, `${request.from} has just made it a voter`);
+    clearBlank(state, `it is no voter in the configuration at entry ${request.leaderCommit}`);
+  } else if (known !== undefined && isVoterPair(state, known, request.from)) {
+    clearBlank(state, `${request.from}, the only other voter, leads`);
+  } else if (known !== undefined && isNewlyAddedVoter(state, request)) {
+    clearBlank(state, `${request.from} has just made it a voter`);
   } else if (hasLaterCommit(state, request)) {
-    end(state, `entry ${state.commitIndex} was committed without it`);
+    clearBlank(state, `entry ${state.commitIndex} was committed without it`);
   }
 }
 
@@ -73,24 +73,29 @@ function committedConfiguration(
 ): Configuration | undefined {
   const { leaderCommit, term } = request;
   const isLate = leaderCommit < commitIndex;
-  if (isLate || !isExact(request) || log.termAt(leaderCommit) !== term) return undefined;
+  if (isLate || !hasExactCommitIndex(request) || log.termAt(leaderCommit) !== term)
+    return undefined;
   return membership.at(leaderCommit).configuration;
 }
 
 /** Whether the leader and this node are the only voters, with no configuration change pending. */
-function isPair({ id, membership }: RaftState, known: Configuration, leader: ServerId): boolean {
+function isVoterPair(
+  { id, membership }: RaftState,
+  known: Configuration,
+  leader: ServerId,
+): boolean {
   const isSettled = membership.configuration === known;
   return isSettled && votersOf(known).length === 2 && isVoter(known, id) && isVoter(known, leader);
 }
 
 /** Whether `leaderCommit` is the leader's actual commit index, and was not clamped to the request's last entry. */
-function isExact(request: AppendEntries): boolean {
+function hasExactCommitIndex(request: AppendEntries): boolean {
   const { entries, leaderCommit } = request;
   return leaderCommit < lastIndexOf(request) || entries.length === 0;
 }
 
 /** Whether this leader made the node a voter and no command has been committed since. */
-function isNewcomer({ id, log, membership }: RaftState, request: AppendEntries): boolean {
+function isNewlyAddedVoter({ id, log, membership }: RaftState, request: AppendEntries): boolean {
   const { leaderCommit, term, clusterId } = request;
   const since = membership.voterSince(id, leaderCommit);
   if (clusterId !== undefined || since === undefined || log.termAt(since) !== term) return false;
@@ -119,8 +124,8 @@ function hasLaterCommit(state: RaftState, request: AppendEntries): boolean {
   return false;
 }
 
-function end(state: RaftState, cause: string): void {
-  state.persistence.endBlankness();
+function clearBlank(state: RaftState, cause: string): void {
+  state.persistence.clearBlank();
   state.outbox.report({ type: 'blanknessEnded', cause });
 }
 

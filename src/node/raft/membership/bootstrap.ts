@@ -8,7 +8,11 @@ import { invariant } from '../../../shared/invariant.ts';
 import { appendToLog } from '../append.ts';
 import { type Entry, entryTypes, noBytes } from '../entry.ts';
 import type { RaftState } from '../state.ts';
-import { type Configuration, encodeConfiguration, faultOfConfiguration } from './configuration.ts';
+import {
+  type Configuration,
+  encodeConfiguration,
+  findConfigurationError,
+} from './configuration.ts';
 
 /**
  * Bootstraps a cluster from a configuration that includes this node. Does nothing and returns false if this node has
@@ -55,7 +59,7 @@ function clusterEntry(cluster: ClusterIdentity, { index, term }: Entry): Entry {
 }
 
 export function bootstrapEntry(configuration: Configuration, term: number): Entry {
-  const fault = faultOfConfiguration(configuration);
+  const fault = findConfigurationError(configuration);
   invariant(fault === undefined, `invalid bootstrap configuration: ${fault}`);
   return {
     index: 1,

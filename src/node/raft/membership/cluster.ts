@@ -6,7 +6,7 @@ import {
   identityAfter,
   newClusterId,
 } from '../../../shared/cluster/cluster-identity.ts';
-import { appendOwn } from '../append.ts';
+import { appendAsLeader } from '../append.ts';
 import { type Entry, entryTypes } from '../entry.ts';
 import {
   type AppendEntries,
@@ -21,7 +21,7 @@ const limits = {
   /**
    * How many reported foreign clusters are remembered. On overflow the set is cleared, so each may be reported again.
    */
-  metMax: 64,
+  reportedMax: 64,
 } as const;
 
 /**
@@ -41,13 +41,13 @@ export function reportForeign(state: RaftState, message: RaftMessage): void {
   const cluster = knownCluster(state);
   const { from, fromAddress, clusterId } = message;
   const { servers } = state.membership.configuration;
-  const isClaimed = isOfLeader(message) && servers.every(({ id }) => id === state.id);
-  const met = `${from} ${fromAddress} ${clusterId} ${isClaimed}`;
+  const isClaimed = isFromLeader(message) && servers.every(({ id }) => id === state.id);
+  const reportKey = `${from} ${fromAddress} ${clusterId} ${isClaimed}`;
   // A sender without an ID may be a member that was offline when the cluster ID was assigned.
-  if (clusterId === undefined && !isOfLeader(message)) return;
-  if (cluster === undefined || state.reportedClusters.has(met)) return;
-  if (state.reportedClusters.size >= limits.metMax) state.reportedClusters.clear();
-  state.reportedClusters.add(met);
+  if (clusterId === undefined && !isFromLeader(message)) return;
+  if (cluster === undefined || state.reportedClusters.has(reportKey)) return;
+  if (state.reportedClusters.size >= limits.reportedMax) state.reportedClusters.clear();
+  state.reportedClusters.add(reportKey);
   state.outbox.report({
     type: 'foreignCluster',
     peer: { id: from, address: fromAddress },
@@ -80,7 +80,7 @@ export function adoptCluster({ persistence }: RaftState, committed: readonly Ent
   }
 }
 
-function isOfLeader(message: RaftMessage): message is AppendEntries | InstallSnapshot {
+function isFromLeader(message: RaftMessage): message is AppendEntries | InstallSnapshot {
   return message.type === 'appendEntries' || message.type === 'installSnapshot';
 }
 
@@ -98,15 +98,15 @@ export function raiseClusterVersion(state: RaftState, leadership: Leadership): v
   if (servers.length === 1 && !leadership.hasCommands) return;
   // A peer's reported version counts only once the peer has acknowledged the latest configuration. Until then, it may
   // be a node started from a copy of a member's disk, running a newer mokv version than the real member.
-  const canFollow = ({ clusterVersion = 0, matchIndex }: Progress): boolean =>
+  const supportsNext = ({ clusterVersion = 0, matchIndex }: Progress): boolean =>
     clusterVersion >= next && matchIndex >= latest.configurationIndex;
   const others = servers.filter(({ id }) => id !== state.id);
   const peers = others.map(({ id }) => leadership.peers.get(id));
-  if (!peers.every((peer) => peer !== undefined && canFollow(peer))) return;
+  if (!peers.every((peer) => peer !== undefined && supportsNext(peer))) return;
   const id = leadership.cluster?.id ?? newClusterId(state.random);
   const cluster = { id, version: next };
   leadership.cluster = cluster;
-  appendOwn(state, leadership, [
+  appendAsLeader(state, leadership, [
     { type: entryTypes.cluster, data: encodeClusterIdentity(cluster) },
   ]);
 }

@@ -2,7 +2,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { raftConfiguration } from '../../../../test/support/transport/arbitrary-raft-messages.ts';
 import type { Configuration } from './configuration.ts';
-import { decodeConfiguration, encodeConfiguration, faultOfConfiguration } from './configuration.ts';
+import {
+  decodeConfiguration,
+  encodeConfiguration,
+  findConfigurationError,
+} from './configuration.ts';
 
 // The output of hashicorp/raft 1.7.3's EncodeConfiguration for these four servers.
 const goBytes =
@@ -54,7 +58,7 @@ describe('the configuration codec', () => {
       const bytes = encodeConfiguration(configuration);
       bytes[at % bytes.length] = byte;
       try {
-        expect(faultOfConfiguration(decodeConfiguration(bytes))).toBeUndefined();
+        expect(findConfigurationError(decodeConfiguration(bytes))).toBeUndefined();
       } catch (error) {
         expect(error).toMatchObject({ code: 'CORRUPT' });
       }

@@ -47,7 +47,7 @@ export function isOnlyVoter(configuration: Configuration, id: ServerId): boolean
  * Returns why a configuration is invalid, or undefined when it is valid (raft-wire §4). A Go peer
  * that appends an invalid one crashes.
  */
-export function faultOfConfiguration(configuration: Configuration): string | undefined {
+export function findConfigurationError(configuration: Configuration): string | undefined {
   const { servers } = configuration;
   if (servers.some((server) => server.id === '')) return 'a server has no ID';
   const withoutAddress = servers.find((server) => server.address === '');
@@ -75,7 +75,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
   const configuration = {
     servers: (decode(wireConfiguration, bytes).Servers ?? []).map(serverFrom),
   };
-  const fault = faultOfConfiguration(configuration);
+  const fault = findConfigurationError(configuration);
   if (fault !== undefined) throw new MokvError('CORRUPT', `malformed configuration: ${fault}`);
   return configuration;
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type Configuration,
-  faultOfConfiguration,
+  findConfigurationError,
   type Server,
   votersOf,
 } from './configuration.ts';
@@ -89,7 +89,7 @@ describe('configurationAfter', () => {
             (id) => !(before.has(id) && voters.has(id)),
           );
           expect(changed.length).toBeLessThanOrEqual(1);
-          expect(faultOfConfiguration(after.configuration)).toBeUndefined();
+          expect(findConfigurationError(after.configuration)).toBeUndefined();
           configuration = after.configuration;
         }
       }),

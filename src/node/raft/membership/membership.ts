@@ -1,10 +1,10 @@
 import { invariant } from '../../../shared/invariant.ts';
 import { type Entry, entryTypes } from '../entry.ts';
-import type { Refusal } from '../output.ts';
+import type { RaftRejection } from '../output.ts';
 import {
   type Configuration,
   decodeConfiguration,
-  faultOfConfiguration,
+  findConfigurationError,
   isVoter,
   type Server,
   type ServerId,
@@ -87,7 +87,10 @@ export class Membership {
   }
 
   resetTo({ configuration, configurationIndex }: IndexedConfiguration): void {
-    invariant(faultOfConfiguration(configuration) === undefined, 'a snapshot has a configuration');
+    invariant(
+      findConfigurationError(configuration) === undefined,
+      'a snapshot has a configuration',
+    );
     this.#history = [{ configuration, configurationIndex }];
   }
 
@@ -106,8 +109,9 @@ export class Membership {
 export function configurationAfter(
   current: Configuration,
   change: ConfigurationChange,
-): { readonly type: 'changed'; readonly configuration: Configuration } | Refusal {
-  if (change.type === 'moveServers') return checked(moved(current, change.addresses));
+): { readonly type: 'changed'; readonly configuration: Configuration } | RaftRejection {
+  if (change.type === 'moveServers')
+    return validateChange(withAddresses(current, change.addresses));
   const server = serverOf(current, change.id);
   if (server === undefined && (change.type === 'demoteVoter' || change.type === 'removeServer')) {
     return invalid(`${change.id} is not in the configuration`);
@@ -116,18 +120,21 @@ export function configurationAfter(
   if (server !== undefined && changed !== undefined && equal(server, changed)) {
     return invalid(`${change.id} is already a ${server.suffrage} at ${server.address}`);
   }
-  return checked({ servers: replaced(current.servers, change.id, changed) });
+  return validateChange({ servers: replaceServer(current.servers, change.id, changed) });
 }
 
-function checked(
+function validateChange(
   configuration: Configuration,
-): { readonly type: 'changed'; readonly configuration: Configuration } | Refusal {
-  const fault = faultOfConfiguration(configuration);
+): { readonly type: 'changed'; readonly configuration: Configuration } | RaftRejection {
+  const fault = findConfigurationError(configuration);
   return fault === undefined ? { type: 'changed', configuration } : invalid(fault);
 }
 
 /** Changes several addresses atomically, because two servers may have swapped addresses. */
-function moved({ servers }: Configuration, addresses: ReadonlyMap<string, string>): Configuration {
+function withAddresses(
+  { servers }: Configuration,
+  addresses: ReadonlyMap<string, string>,
+): Configuration {
   return {
     servers: servers.map((server) => ({
       ...server,
@@ -151,7 +158,7 @@ function serverAfter(server: Server | undefined, change: ServerChange): Server |
   }
 }
 
-function replaced(
+function replaceServer(
   servers: readonly Server[],
   id: string,
   changed: Server | undefined,
@@ -167,7 +174,7 @@ function equal(one: Server, other: Server): boolean {
   return one.address === other.address && one.suffrage === other.suffrage;
 }
 
-function invalid(reason: string): Refusal {
+function invalid(reason: string): RaftRejection {
   return { type: 'invalidChange', reason };
 }
 

@@ -25,7 +25,7 @@ const limits = {
  * The leader commits the new address of a node that has moved. Without a leader, the node treats its old address as its
  * own once probes to it have gone unanswered for a while (`onAddressProbed`).
  */
-export function displacedFrom({
+export function relocatedFrom({
   id,
   membership,
   commitIndex,
@@ -49,27 +49,27 @@ export function displacedFrom({
 export function addressToProbe(state: RaftState): string | undefined {
   const { ownAddresses, addressInRequest } = state;
   const isElsewhere = addressInRequest !== undefined && !ownAddresses.has(addressInRequest);
-  return displacedFrom(state) ?? (isElsewhere ? addressInRequest : undefined);
+  return relocatedFrom(state) ?? (isElsewhere ? addressInRequest : undefined);
 }
 
 /**
- * The result of probing `addressToProbe`: `underWay` while the probe is pending, `itself` if the address reaches this
+ * The result of probing `addressToProbe`: `pending` while the probe is pending, `itself` if the address reaches this
  * process, and `nobody` if no node with this name is there.
  */
-export type ProbeResult = 'underWay' | 'itself' | 'nobody';
+export type ProbeResult = 'pending' | 'itself' | 'nobody';
 
-export function onAddressProbed(state: RaftState, address: string, answer: ProbeResult): void {
+export function onAddressProbed(state: RaftState, address: string, result: ProbeResult): void {
   const { now, settings, leaderContactAt = Number.NEGATIVE_INFINITY } = state;
   // Do not restart the timer when the probed address changes. A node that has moved repeatedly may have several old
   // addresses in its log, which are probed one after another.
   state.probingSince ??= now;
-  if (answer === 'underWay') return;
+  if (result === 'pending') return;
   const since = state.probingSince;
   const { electionTimeoutMs } = settings;
-  const isForgotten =
+  const hasTimedOut =
     now - Math.max(since, leaderContactAt) >= limits.unansweredTimeouts * electionTimeoutMs ||
     now - since >= limits.uncommittedTimeouts * electionTimeoutMs;
   // A sole voter does not wait, since no other node could become leader and commit its new address.
-  if (answer === 'itself' || isOnlyVoter(state.membership.configuration, state.id) || isForgotten)
+  if (result === 'itself' || isOnlyVoter(state.membership.configuration, state.id) || hasTimedOut)
     state.ownAddresses.add(address);
 }

@@ -1,10 +1,10 @@
 import type { Client } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { until } from '../../../../test/support/poll.ts';
-import { codeOf } from '../../../../test/support/server/code-of-call.ts';
+import { codeOf } from '../../../../test/support/server/call-code.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import type { ClientIdentity } from '../../../../test/support/server/tls-identities.ts';
+import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { api } from '../../../api/gen/messages.js';
 import {
   accessService,
@@ -23,7 +23,7 @@ import { maintenanceMethods } from '../etcd/maintenance-service.ts';
 import { watchMethod } from '../etcd/watch-service.ts';
 import { reflectionRpcs } from '../grpc/reflection.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 const policy = `p, root, *, produce
 p, root, *, consume

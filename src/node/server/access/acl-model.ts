@@ -49,7 +49,7 @@ export function parseAclModel(text: string, file: string): AclModel {
   if (declaresRoles) expectValue(definitions, file, 'g', ['_, _']);
   const denies = policy === 'sub, obj, act, eft';
   if (denies !== (effect === denyOverride)) {
-    throw refused(
+    throw modelError(
       file,
       definitions.get('e'),
       `deny rules require both "p = sub, obj, act, eft" and "e = ${denyOverride}"`,
@@ -57,7 +57,7 @@ export function parseAclModel(text: string, file: string): AclModel {
   }
   const roles = parseMatcher(definitions, file);
   if (roles !== declaresRoles) {
-    throw refused(
+    throw modelError(
       file,
       definitions.get('m'),
       'roles need both "g = _, _" under [role_definition] and g(r.sub, p.sub) in the matcher',
@@ -76,7 +76,7 @@ function parseSections(text: string, file: string): Definitions {
       expected = sectionName(at, file);
     } else {
       const [name, value] = parseDefinition(at, file, expected);
-      if (definitions.has(name)) throw refused(file, at, `"${name}" is defined twice`);
+      if (definitions.has(name)) throw modelError(file, at, `"${name}" is defined twice`);
       definitions.set(name, { value, line: at.line });
     }
   }
@@ -86,7 +86,7 @@ function parseSections(text: string, file: string): Definitions {
 function sectionName(at: Definition, file: string): string {
   const section = /^\[(\w+)\]$/.exec(at.value)?.[1] ?? '';
   const name = Object.hasOwn(sections, section) ? sections[section] : undefined;
-  if (name === undefined) throw refused(file, at, `unknown section ${at.value}`);
+  if (name === undefined) throw modelError(file, at, `unknown section ${at.value}`);
   return name;
 }
 
@@ -95,10 +95,10 @@ function parseDefinition(
   file: string,
   expected: string | undefined,
 ): [name: string, value: string] {
-  if (expected === undefined) throw refused(file, at, 'expected a [section]');
+  if (expected === undefined) throw modelError(file, at, 'expected a [section]');
   const [, name, value] = /^(\w+)\s*=\s*(.+)$/.exec(at.value) ?? [];
   if (name !== expected || value === undefined) {
-    throw refused(file, at, `expected "${expected} = ..."`);
+    throw modelError(file, at, `expected "${expected} = ..."`);
   }
   return [name, value];
 }
@@ -110,9 +110,11 @@ function expectValue(
   allowed: readonly string[],
 ): string {
   const definition = required(definitions, file, name);
-  const value = allowed.find((candidate) => squeezed(candidate) === squeezed(definition.value));
+  const value = allowed.find(
+    (candidate) => stripWhitespace(candidate) === stripWhitespace(definition.value),
+  );
   if (value === undefined) {
-    throw refused(
+    throw modelError(
       file,
       definition,
       `"${name}" must be ${allowed.map((text) => `"${text}"`).join(' or ')}`,
@@ -125,23 +127,24 @@ function expectValue(
 function parseMatcher(definitions: Definitions, file: string): boolean {
   const definition = required(definitions, file, 'm');
   if (definition.value.length > limits.matcherCharsMax) {
-    throw refused(
+    throw modelError(
       file,
       definition,
       `the matcher is longer than ${limits.matcherCharsMax} characters`,
     );
   }
   const compared = new Map<string, string>();
-  for (const clause of conjunction(squeezed(definition.value), 0)) {
+  for (const clause of splitClauses(stripWhitespace(definition.value), 0)) {
     const field = comparedField(clause);
     if (field === undefined)
-      throw refused(file, definition, `the matcher may not contain "${clause}"`);
-    if (compared.has(field)) throw refused(file, definition, `the matcher compares ${field} twice`);
+      throw modelError(file, definition, `the matcher may not contain "${clause}"`);
+    if (compared.has(field))
+      throw modelError(file, definition, `the matcher compares ${field} twice`);
     compared.set(field, clause);
   }
   for (const field of ['sub', 'obj', 'act']) {
     if (!compared.has(field))
-      throw refused(file, definition, `the matcher never compares r.${field}`);
+      throw modelError(file, definition, `the matcher never compares r.${field}`);
   }
   return compared.get('sub') === 'g(r.sub,p.sub)';
 }
@@ -154,15 +157,17 @@ function comparedField(clause: string): string | undefined {
 }
 
 /** Splits an && expression into its clauses, removing redundant parentheses. */
-function conjunction(text: string, depth: number): string[] {
-  const parts = splitOutside(text);
-  if (parts.length > 1) return parts.flatMap((part) => conjunction(part, depth));
+function splitClauses(text: string, depth: number): string[] {
+  const parts = splitAtTopLevel(text);
+  if (parts.length > 1) return parts.flatMap((part) => splitClauses(part, depth));
   const inner = text.startsWith('(') && text.endsWith(')') ? text.slice(1, -1) : undefined;
-  return inner === undefined || depth >= limits.nestingMax ? [text] : conjunction(inner, depth + 1);
+  return inner === undefined || depth >= limits.nestingMax
+    ? [text]
+    : splitClauses(inner, depth + 1);
 }
 
 /** Splits at each && outside parentheses. */
-function splitOutside(text: string): string[] {
+function splitAtTopLevel(text: string): string[] {
   const parts: string[] = [];
   let depth = 0;
   let start = 0;
@@ -193,15 +198,15 @@ function canonicalModel(roles: boolean, denies: boolean): string {
 
 function required(definitions: Definitions, file: string, name: string): Definition {
   const definition = definitions.get(name);
-  if (definition === undefined) throw refused(file, undefined, `"${name} = ..." is missing`);
+  if (definition === undefined) throw modelError(file, undefined, `"${name} = ..." is missing`);
   return definition;
 }
 
-function squeezed(text: string): string {
+function stripWhitespace(text: string): string {
   return text.replace(/\s+/g, '');
 }
 
-function refused(
+function modelError(
   file: string,
   at: { readonly line: number } | undefined,
   reason: string,

@@ -41,7 +41,7 @@ type Identity =
  */
 export class Authentication {
   readonly #now: () => number;
-  readonly #known = new WeakMap<PeerCertificate, Identity>();
+  readonly #identityCache = new WeakMap<PeerCertificate, Identity>();
 
   /** @param now Unix milliseconds. */
   constructor(now: () => number) {
@@ -54,15 +54,15 @@ export class Authentication {
     if (refusal !== undefined) throw refusal;
     const owner = certificate && this.#ownerOf(certificate);
     const user = token?.user ?? owner;
-    if (user === undefined) throw unauthenticated('the connection has no client certificate');
+    if (user === undefined) throw unauthenticatedError('the connection has no client certificate');
     return user;
   }
 
   #ownerOf(certificate: PeerCertificate): string {
-    let identity = this.#known.get(certificate);
+    let identity = this.#identityCache.get(certificate);
     if (identity === undefined) {
-      identity = identityOf(certificate);
-      this.#known.set(certificate, identity);
+      identity = parseIdentity(certificate);
+      this.#identityCache.set(certificate, identity);
     }
     return checkedUser(identity, this.#now());
   }
@@ -73,26 +73,27 @@ export class Authentication {
  * @throws UNAUTHENTICATED
  */
 export function userOfCertificate(certificate: CallerCertificate, nowMs: number): string {
-  return checkedUser(identityOf(certificate), nowMs);
+  return checkedUser(parseIdentity(certificate), nowMs);
 }
 
 function checkedUser(identity: Identity, nowMs: number): string {
   if (identity.type === 'refused') throw identity.error;
   if (nowMs > identity.validToMs) {
-    throw unauthenticated(`the certificate of "${identity.user}" has expired`);
+    throw unauthenticatedError(`the certificate of "${identity.user}" has expired`);
   }
   if (nowMs < identity.validFromMs) {
-    throw unauthenticated(`the certificate of "${identity.user}" is not valid yet`);
+    throw unauthenticatedError(`the certificate of "${identity.user}" is not valid yet`);
   }
   return identity.user;
 }
 
-function identityOf(certificate: CallerCertificate): Identity {
+function parseIdentity(certificate: CallerCertificate): Identity {
   const name: unknown = certificate.subject.CN;
-  if (certificate.ca) return refused('a CA certificate cannot be used as a client certificate');
-  if (Array.isArray(name)) return refused('the certificate has more than one CN');
-  if (typeof name !== 'string') return refused('the certificate has no CN');
-  if (!isUserName(name)) return refused(`the CN ${quoted(name)} is not a valid user name`);
+  if (certificate.ca)
+    return invalidIdentity('a CA certificate cannot be used as a client certificate');
+  if (Array.isArray(name)) return invalidIdentity('the certificate has more than one CN');
+  if (typeof name !== 'string') return invalidIdentity('the certificate has no CN');
+  if (!isUserName(name)) return invalidIdentity(`the CN ${quoted(name)} is not a valid user name`);
   return {
     type: 'user',
     user: name,
@@ -101,11 +102,11 @@ function identityOf(certificate: CallerCertificate): Identity {
   };
 }
 
-function refused(reason: string): Identity {
-  return { type: 'refused', error: unauthenticated(reason) };
+function invalidIdentity(reason: string): Identity {
+  return { type: 'refused', error: unauthenticatedError(reason) };
 }
 
-function unauthenticated(reason: string): MokvError {
+function unauthenticatedError(reason: string): MokvError {
   return new MokvError('UNAUTHENTICATED', reason, {
     hint: `use a client certificate with the user name as its only CN: ${userNameRule}`,
   });

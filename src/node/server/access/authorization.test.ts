@@ -13,7 +13,7 @@ import {
   permissionDenied,
 } from './authorization.ts';
 
-const onlyFile = { subjects: new Map(), isInDoubt: () => false };
+const onlyFile = { subjects: new Map(), mayBeStaleFor: () => false };
 
 const modelWithAll = modelText
   .replace('\np = sub, obj, act', '\np = sub, obj, act, eft')
@@ -90,17 +90,17 @@ describe('openAuthorization', () => {
     const rules = ['p, root, cluster, admin', 'p, alice, a, consume'];
     await promises.writeFile(files.policyFile, rules.join('\n'));
     const opened = await open();
-    const { digest } = opened.inForce;
+    const { digest } = opened.activeRules;
     await promises.writeFile(
       files.policyFile,
       `# a comment\r\n${rules.toReversed().join('\r\n\r\n')}`,
     );
     await promises.appendFile(files.modelFile, '\n# a comment\n');
     await opened.reload();
-    expect(opened.inForce).toEqual({ digest, refusal: undefined, hasAdmin: true });
+    expect(opened.activeRules).toEqual({ digest, refusal: undefined, hasAdmin: true });
     await promises.appendFile(files.policyFile, '\np, bob, a, consume');
     await opened.reload();
-    expect(opened.inForce.digest).not.toBe(digest);
+    expect(opened.activeRules.digest).not.toBe(digest);
   });
 
   it.each([
@@ -114,18 +114,18 @@ describe('openAuthorization', () => {
     await promises.writeFile(files.modelFile, modelWithAll);
     await promises.writeFile(files.policyFile, 'p, ops, cluster, admin, allow\ng, alice, ops\n');
     const opened = await open();
-    const kept = opened.inForce;
+    const kept = opened.activeRules;
     await promises.writeFile(files.policyFile, next);
     await until('the refused reload', () => failures > 0 || undefined);
     const reason = `${files.policyFile} would leave the cluster without an admin`;
-    expect(opened.inForce).toEqual({ ...kept, refusal: reason });
+    expect(opened.activeRules).toEqual({ ...kept, refusal: reason });
     expect(opened.policy.mayCluster('alice', 'admin')).toBe(true);
     expect(log.lines.at(-1)).toMatchObject({
       facts: { reason, hint: expect.stringContaining('p, root, cluster, admin') },
     });
     await promises.writeFile(files.policyFile, 'p, alice, cluster, admin, allow\n');
     await opened.reload();
-    expect(opened.inForce.refusal).toBeUndefined();
+    expect(opened.activeRules.refusal).toBeUndefined();
   });
 
   it.each(['policyFile', 'modelFile'] as const)(
@@ -150,7 +150,7 @@ describe('openAuthorization', () => {
       });
       await opened.replace({ policy, model: modelWithAll }, 'root');
       expect(await promises.readFile(files[name], 'utf8')).toBe(whole);
-      expect(opened.inForce.refusal).toBeUndefined();
+      expect(opened.activeRules.refusal).toBeUndefined();
     },
   );
 
@@ -205,7 +205,7 @@ describe('openAuthorization', () => {
     await promises.writeFile(files.policyFile, `${policyOf('ops')}g, alice, ops\n`);
     await opened.reload();
     await opened.replace({ policy: policyOf('ops') }, 'ops');
-    expect(opened.inForce).toMatchObject({ hasAdmin: true, refusal: undefined });
+    expect(opened.activeRules).toMatchObject({ hasAdmin: true, refusal: undefined });
     await promises.writeFile(files.policyFile, `${policyOf('root')}g, alice, root\n`);
     await opened.reload();
     await promises.writeFile(files.policyFile, policyOf('root'));

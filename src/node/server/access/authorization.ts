@@ -5,8 +5,8 @@ import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
 import { watchFiles } from './file-watcher.ts';
 import type { Policy, PolicyText } from './policy.ts';
-import { hasAdmin, type Question } from './policy-explanation.ts';
-import { type Action, clusterObject, wordOf } from './policy-file.ts';
+import { type AccessQuery, hasAdmin } from './policy-explanation.ts';
+import { type Action, clusterObject, formatAction } from './policy-file.ts';
 import {
   compileRules,
   plannedChanges,
@@ -40,11 +40,11 @@ export interface NewRules {
   /** Undefined leaves the model file unchanged. */
   readonly model?: string | undefined;
   /** If set, `compile` also checks that the files are writable. */
-  readonly isToBeWritten?: boolean;
+  readonly checkWritable?: boolean;
 }
 
 /** Status of the active access rules. */
-export interface RulesInForce {
+export interface ActiveRules {
   /** Nodes with the same rules have the same digest. */
   readonly digest: string;
   /** Why the files on disk were rejected; undefined if they are active. */
@@ -56,7 +56,7 @@ export interface RulesInForce {
 export interface Authorization {
   /** The active policy. Do not cache it: revocations must take effect immediately. */
   readonly policy: Policy;
-  readonly inForce: RulesInForce;
+  readonly activeRules: ActiveRules;
   /** Reloads the files. On failure, rejects with CONFIG or FILE_PERMISSION and keeps the previous policy. */
   reload(): Promise<void>;
   /**
@@ -80,44 +80,44 @@ export interface Authorization {
  */
 export async function openAuthorization(options: AuthorizationOptions): Promise<Authorization> {
   const { files, log } = options;
-  const watcher = watchFiles([files.modelFile, files.policyFile], () => void followChange());
+  const watcher = watchFiles([files.modelFile, files.policyFile], () => void onFileChange());
   /** Names known to be users, even if a role has the same name. */
   const users = new Set(['root']);
   let rules = await readRules(files).catch((error: unknown) => {
     watcher.close();
     throw error;
   });
-  await record(options, rules);
+  await recordActivePolicy(options, rules);
   let refusal: string | undefined;
   let isAdministered = hasAdmin(rules.policy, users);
   if (!isAdministered) {
     log.warn(files, 'nobody may admin the cluster: its members and rules cannot be changed by RPC');
   }
-  const readSuccessor = async (): Promise<Rules> => {
+  const readNextRules = async (): Promise<Rules> => {
     const text = await readRuleFiles(files);
     if (isDeepStrictEqual(text, rules.text)) return rules;
     const next = await compileRules(text, rules.text.policy);
     if (!isAdministered || hasAdmin(next.policy, users, rules.policy)) return next;
-    throw withoutAdmin(files.policyFile);
+    throw noAdminError(files.policyFile);
   };
   /** Reloads the rules from disk. `written` is the new text if this node has just written the files itself. */
-  const readAgain = async (written?: PolicyText) => {
+  const reloadRules = async (written?: PolicyText) => {
     const before = rules;
-    rules = await readSuccessor().catch((error: unknown) => {
+    rules = await readNextRules().catch((error: unknown) => {
       refusal = messageOf(error);
       throw error;
     });
     refusal = undefined;
     isAdministered ||= hasAdmin(rules.policy, users, before.policy);
-    await record(options, rules);
+    await recordActivePolicy(options, rules);
     const known = written ?? before.text;
     if (!isDeepStrictEqual(rules.text, known)) options.onFilesChanged(rules.text, known);
     log.info(files, 'access control reloaded');
   };
-  const turn = <Result>(work: () => Promise<Result>) =>
+  const withFileLock = <Result>(work: () => Promise<Result>) =>
     withConfigurationFile(files.policyFile, work);
-  const reload = () => turn(() => readAgain());
-  const followChange = () =>
+  const reload = () => withFileLock(() => reloadRules());
+  const onFileChange = () =>
     reload().catch((error: unknown) => {
       options.onReloadFailed();
       const hint = error instanceof MokvError ? error.hint : undefined;
@@ -126,40 +126,40 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
         'access control not reloaded, the old policy stays',
       );
     });
-  const compile = async ({ policy, model, isToBeWritten }: NewRules): Promise<Rules> => {
+  const compile = async ({ policy, model, checkWritable }: NewRules): Promise<Rules> => {
     const text = { ...files, policy, model: model ?? (await readText(files.modelFile)) };
     // Attribute errors to the submitted policy, not to this node's policy file.
     const next = await compileRules({ ...text, policyFile: 'the new policy' }, rules.text.policy);
-    if (isToBeWritten) await plannedChanges(text);
+    if (checkWritable) await plannedChanges(text);
     return { ...next, text };
   };
   return {
     get policy() {
       return rules.policy;
     },
-    get inForce() {
+    get activeRules() {
       return { digest: rules.policy.digest, refusal, hasAdmin: isAdministered };
     },
     reload,
     files: () =>
-      turn(readSuccessor).then(
+      withFileLock(readNextRules).then(
         ({ text }) => text,
         (error: unknown) => ({ ...rules.text, refusal: messageOf(error) }),
       ),
-    compile: async (wanted) => (await turn(() => compile(wanted))).policy,
+    compile: async (wanted) => (await withFileLock(() => compile(wanted))).policy,
     replace: (wanted, author) =>
-      turn(async () => {
+      withFileLock(async () => {
         const { text } = await compile(wanted);
         await writeChanges(await plannedChanges(text));
         users.add(author);
-        await readAgain(text);
+        await reloadRules(text);
       }),
     close: () => watcher.close(),
   };
 }
 
 /** Logs policy warnings and saves a copy of the newly active policy. Never rejects. */
-async function record(
+async function recordActivePolicy(
   { log, copyFile }: AuthorizationOptions,
   { policy, text }: Rules,
 ): Promise<void> {
@@ -174,13 +174,13 @@ async function record(
  * The error for a policy without an admin. Such a policy is nearly always a mistake, and could only be corrected by
  * editing the file on each node.
  */
-function withoutAdmin(policyFile: string): MokvError {
+function noAdminError(policyFile: string): MokvError {
   return new MokvError('CONFIG', `${policyFile} would leave the cluster without an admin`, {
     hint: `add a line such as: p, root, ${clusterObject}, admin; this check is skipped at startup`,
   });
 }
 
-type Subjects = Pick<Policy, 'subjects' | 'isInDoubt'>;
+type Subjects = Pick<Policy, 'subjects' | 'mayBeStaleFor'>;
 
 /** Builds an error with the user, action and object, and a hint on how to grant the permission. */
 export function permissionDenied(
@@ -191,28 +191,28 @@ export function permissionDenied(
 ): MokvError {
   const isKey = action === 'produce' || action === 'consume';
   const what = isKey ? `key ${quoted(object)}` : `the ${object}`;
-  return denial(policy, { user, action, object }, what);
+  return denialError(policy, { user, action, object }, what);
 }
 
 /** Like `permissionDenied`, for a method that requires the permission on at least one key. */
 export function noKeyAllowed(policy: Subjects, user: string, action: Action): MokvError {
   const hint = `to grant all keys, add to the policy file: p, ${user}, *, ${action}`;
-  return denial(policy, { user, action, object: '' }, 'any key', hint);
+  return denialError(policy, { user, action, object: '' }, 'any key', hint);
 }
 
 /**
  * Builds a denial error. Uses `mokv user` terms (read, write) for cluster users and policy file terms (consume,
  * produce) for all others.
  */
-export function denial(
+export function denialError(
   policy: Subjects,
-  question: Question,
+  question: AccessQuery,
   what: string,
-  hintOfFile?: string,
+  policyFileHint?: string,
 ): MokvError {
   const { user, action, object } = question;
-  if (policy.isInDoubt(user)) {
-    const message = `this node is stale and cannot determine whether "${user}" may ${wordOf(action)} ${what}`;
+  if (policy.mayBeStaleFor(user)) {
+    const message = `this node is stale and cannot determine whether "${user}" may ${formatAction(action)} ${what}`;
     return new MokvError('UNAVAILABLE', message, {
       hint: 'try another server',
       metadata: { reason: 'behind' },
@@ -221,10 +221,11 @@ export function denial(
   const command = grantCommand(policy, question);
   const hint = command
     ? `to grant it: ${command}`
-    : (hintOfFile ?? `to grant it, add to the policy file: ${policyLine(user, action, object)}`);
+    : (policyFileHint ??
+      `to grant it, add to the policy file: ${policyLine(user, action, object)}`);
   return new MokvError(
     'PERMISSION_DENIED',
-    `user "${user}" may not ${command ? wordOf(action) : action} ${what}`,
+    `user "${user}" may not ${command ? formatAction(action) : action} ${what}`,
     { hint },
   );
 }
@@ -235,11 +236,11 @@ export function denial(
  */
 export function grantCommand(
   { subjects }: Subjects,
-  { user, action, object }: Question,
+  { user, action, object }: AccessQuery,
 ): string | undefined {
   const subject = subjects.get(user);
   if (subject === undefined || action === 'peer') return undefined;
-  const command = `mokv ${subject.isRole ? 'role' : 'user'} grant ${user} --${wordOf(action)}`;
+  const command = `mokv ${subject.isRole ? 'role' : 'user'} grant ${user} --${formatAction(action)}`;
   if (action === 'admin' || action === 'observe') return command;
   if (!/^(?:[\w/][\w./:@=+-]{0,127})?[\w*]$/.test(object)) return `${command} PREFIX/`;
   return `${command} ${object.endsWith('*') ? `'${object}'` : object}`;

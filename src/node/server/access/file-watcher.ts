@@ -8,7 +8,7 @@ const limits = {
   pollMs: 1000,
 } as const;
 
-export interface FollowFilesOptions {
+export interface FileReloaderOptions {
   readonly files: readonly string[];
   /** Description of the files for log messages, e.g. "server certificate". */
   readonly what: string;
@@ -17,14 +17,14 @@ export interface FollowFilesOptions {
   load(): Promise<void>;
 }
 
-export interface FollowedFiles {
+export interface FileReloader {
   /** Loads the files now. Rejects in the same cases as `load`. */
   reload(): Promise<void>;
   close(): void;
 }
 
 /** Reloads the files when they change. If they are invalid, the previous contents stay active. */
-export function followFiles({ files, what, log, load }: FollowFilesOptions): FollowedFiles {
+export function reloadOnChange({ files, what, log, load }: FileReloaderOptions): FileReloader {
   const [file = ''] = files;
   const reload = () =>
     withConfigurationFile(file, async () => {
@@ -51,12 +51,12 @@ export function watchFiles(
   changed: () => void,
   pollMs: number = limits.pollMs,
 ): FileWatcher {
-  let current = files.map(stateNow).join();
+  let current = files.map(readStateSync).join();
   let settling = current;
   let closed = false;
   const poll = async (): Promise<number> => {
     const states: string[] = [];
-    for (const file of files) states.push(await withConfigurationFile(file, () => stateOf(file)));
+    for (const file of files) states.push(await withConfigurationFile(file, () => readState(file)));
     const seen = states.join();
     if (!closed && seen !== current && seen === settling) {
       current = seen;
@@ -77,7 +77,7 @@ export function watchFiles(
 
 const missing = 'missing';
 
-function stateNow(file: string): string {
+function readStateSync(file: string): string {
   try {
     return stateText(statSync(file, { bigint: true }));
   } catch {
@@ -85,7 +85,7 @@ function stateNow(file: string): string {
   }
 }
 
-async function stateOf(file: string): Promise<string> {
+async function readState(file: string): Promise<string> {
   return promises.stat(file, { bigint: true }).then(stateText, () => missing);
 }
 

@@ -35,16 +35,16 @@ export async function allowAll(): Promise<Authorization> {
   const policy = await compilePolicy(text);
   return {
     policy,
-    inForce: { digest: policy.digest, refusal: undefined, hasAdmin: true },
+    activeRules: { digest: policy.digest, refusal: undefined, hasAdmin: true },
     reload: async () => undefined,
     files: async () => text,
-    compile: () => Promise.reject(noUsers()),
-    replace: () => Promise.reject(noUsers()),
+    compile: () => Promise.reject(insecureModeError()),
+    replace: () => Promise.reject(insecureModeError()),
     close: () => undefined,
   };
 }
 
-export function noUsers(): MokvError {
+export function insecureModeError(): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
     'this node runs with --insecure, so it has no users or permissions',

@@ -2,7 +2,7 @@ import type { Policy } from './policy.ts';
 import { type Action, clusterActions, type KeyAction, type Rule } from './policy-file.ts';
 
 /** An access check: may this user perform this action on a key or the cluster? */
-export interface Question {
+export interface AccessQuery {
   readonly user: string;
   readonly action: Action;
   readonly object: string;
@@ -21,22 +21,22 @@ export interface Explanation {
   readonly nearest: string | undefined;
 }
 
-export function explain(policy: Policy, question: Question): Explanation {
-  const own = rulesAbout(policy, question.user);
-  const matching = own.filter((rule) => answers(rule, question));
+export function explain(policy: Policy, query: AccessQuery): Explanation {
+  const own = orderedRulesFor(policy, query.user);
+  const matching = own.filter((rule) => matchesQuery(rule, query));
   return {
-    allowed: isAllowed(policy, question),
-    roles: policy.rolesOf(question.user),
-    rules: matching.map(ruleLine),
+    allowed: isAllowed(policy, query),
+    roles: policy.rolesOf(query.user),
+    rules: matching.map(formatRule),
     origins: matching.map(originOf),
-    nearest: matching.length > 0 ? undefined : nearestLine(own, question),
+    nearest: matching.length > 0 ? undefined : nearestLine(own, query),
   };
 }
 
 /** Returns all users, from the policy file or the cluster, who have the permission. */
-export function whoCan(policy: Policy, { action, object }: Omit<Question, 'user'>): string[] {
+export function whoCan(policy: Policy, { action, object }: Omit<AccessQuery, 'user'>): string[] {
   const { file, subjects } = policy;
-  const roleNames = new Set(rolesGiven(policy));
+  const roleNames = new Set(assignedRoles(policy));
   const isRole = (name: string): boolean => subjects.get(name)?.isRole ?? roleNames.has(name);
   const names = [
     ...file.rules.map(({ subject }) => subject),
@@ -49,8 +49,8 @@ export function whoCan(policy: Policy, { action, object }: Omit<Question, 'user'
 }
 
 /** Returns where the rules that grant the permission are defined. */
-export function originOfRight(policy: Policy, question: Question): Origin | 'both' {
-  const matching = policy.rulesOf(question.user).filter((rule) => answers(rule, question));
+export function permissionOrigin(policy: Policy, query: AccessQuery): Origin | 'both' {
+  const matching = policy.rulesOf(query.user).filter((rule) => matchesQuery(rule, query));
   const [origin = 'file', other] = new Set(matching.map(originOf));
   return other === undefined ? origin : 'both';
 }
@@ -61,7 +61,7 @@ export function originOfRight(policy: Policy, question: Question): Origin | 'bot
  */
 export function hasAdmin(policy: Policy, users: ReadonlySet<string>, before = policy): boolean {
   const { rules, roles } = policy.file;
-  const roleNames = new Set([...rolesGiven(policy), ...rolesGiven(before)]);
+  const roleNames = new Set([...assignedRoles(policy), ...assignedRoles(before)]);
   const named = rules.filter(({ action }) => action === 'admin').map(({ subject }) => subject);
   return [...new Set([...named, ...roles.keys()])].some(
     (name) => (users.has(name) || !roleNames.has(name)) && policy.mayCluster(name, 'admin'),
@@ -69,8 +69,8 @@ export function hasAdmin(policy: Policy, users: ReadonlySet<string>, before = po
 }
 
 /** Returns the policy lines that apply to the user, directly or through a role. */
-export function linesAbout(policy: Policy, user: string): string[] {
-  return rulesAbout(policy, user).map(ruleLine);
+export function policyLinesFor(policy: Policy, user: string): string[] {
+  return orderedRulesFor(policy, user).map(formatRule);
 }
 
 /** Returns the policy file lines that mention the user or role. */
@@ -79,33 +79,33 @@ export function fileLinesOf(policy: Policy, name: string): string[] {
   const { rules, roles } = policy.file;
   const links = [...roles].flatMap(([member, of]) => of.map((role) => [member, role]));
   return [
-    ...rules.filter(({ subject }) => subject === name).map(ruleLine),
+    ...rules.filter(({ subject }) => subject === name).map(formatRule),
     ...links.filter((link) => link.includes(name)).map((link) => `g, ${link.join(', ')}`),
   ];
 }
 
 /** Returns the user's rules: policy file rules first, in file order, then cluster rules. */
-function rulesAbout(policy: Policy, user: string): Rule[] {
+function orderedRulesFor(policy: Policy, user: string): Rule[] {
   const own = new Set(policy.rulesOf(user));
   return [...new Set([...policy.file.rules.filter((rule) => own.has(rule)), ...own])];
 }
 
-function originOf({ isOfCluster }: Rule): Origin {
-  return isOfCluster ? 'cluster' : 'file';
+function originOf({ isClusterRule }: Rule): Origin {
+  return isClusterRule ? 'cluster' : 'file';
 }
 
-function rolesGiven({ file }: Policy): string[] {
+function assignedRoles({ file }: Policy): string[] {
   return [...file.roles.values()].flat();
 }
 
-function isAllowed(policy: Policy, { user, action, object }: Question): boolean {
+function isAllowed(policy: Policy, { user, action, object }: AccessQuery): boolean {
   const cluster = clusterActions.find((candidate) => candidate === action);
   return cluster === undefined
     ? policy.mayKey(user, action as KeyAction, object)
     : policy.mayCluster(user, cluster);
 }
 
-function answers(rule: Rule, { action, object }: Question): boolean {
+function matchesQuery(rule: Rule, { action, object }: AccessQuery): boolean {
   if (rule.action !== action) return false;
   return rule.object.endsWith('*')
     ? object.startsWith(rule.object.slice(0, -1))
@@ -113,20 +113,20 @@ function answers(rule: Rule, { action, object }: Question): boolean {
 }
 
 /** Returns the user's closest rule to the query. A similar object outweighs a matching action. */
-function nearestLine(rules: readonly Rule[], { action, object }: Question): string | undefined {
+function nearestLine(rules: readonly Rule[], { action, object }: AccessQuery): string | undefined {
   const closeness = (rule: Rule): number =>
-    2 * sharedLength(rule.object, object) + (rule.action === action ? 1 : 0);
+    2 * commonPrefixLength(rule.object, object) + (rule.action === action ? 1 : 0);
   const [nearest] = rules.toSorted((a, b) => closeness(b) - closeness(a));
-  return nearest === undefined ? undefined : ruleLine(nearest);
+  return nearest === undefined ? undefined : formatRule(nearest);
 }
 
-function sharedLength(a: string, b: string): number {
+function commonPrefixLength(a: string, b: string): number {
   let length = 0;
   while (length < a.length && a[length] === b[length]) length += 1;
   return length;
 }
 
-function ruleLine({ subject, object, action, effect }: Rule): string {
+function formatRule({ subject, object, action, effect }: Rule): string {
   const fields = ['p', subject, object, action, ...(effect === 'deny' ? ['deny'] : [])];
   return fields.map((field) => (/[",]/.test(field) ? quotedField(field) : field)).join(', ');
 }

@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { withoutSecrets } from '../../../shared/text/secret-text.ts';
+import { redactSecrets } from '../../../shared/text/secret-text.ts';
 import type { AuditObject } from '../audit.ts';
 import type { AclModel } from './acl-model.ts';
 
@@ -26,12 +26,12 @@ export type ClusterAction = (typeof clusterActions)[number];
 export type Action = KeyAction | ClusterAction;
 
 /** Parses an action name. Also accepts the aliases `read` and `write`. */
-export function actionOf(word: string): Action | undefined {
-  return actions.find((action) => action === word || wordOf(action) === word);
+export function parseAction(word: string): Action | undefined {
+  return actions.find((action) => action === word || formatAction(action) === word);
 }
 
 /** Returns the action's name as shown by `mokv user`. */
-export function wordOf(action: Action): string {
+export function formatAction(action: Action): string {
   if (action === 'consume') return 'read';
   return action === 'produce' ? 'write' : action;
 }
@@ -44,7 +44,7 @@ export interface Rule {
   readonly action: Action;
   readonly effect: 'allow' | 'deny';
   /** Set if the rule is stored in the cluster rather than in the policy file. */
-  readonly isOfCluster?: true;
+  readonly isClusterRule?: true;
 }
 
 export interface PolicyFile {
@@ -83,25 +83,25 @@ export function parsePolicy(text: string, file: string, model: AclModel): Policy
       continue;
     }
     seen.set(fields.join('\0'), line.number);
-    if (seen.size > limits.rulesMax) throw refused(line, `more than ${limits.rulesMax} rules`);
+    if (seen.size > limits.rulesMax) throw policyError(line, `more than ${limits.rulesMax} rules`);
     const [section, ...rest] = fields;
     if (section === 'p') rules.push(parseRule(line, rest, model));
     else if (section === 'g') addRole(roles, line, rest, model);
-    else throw refused(line, sectionDefect(fields));
-    warnings.push(...doubtsAbout(fields).map((doubt) => `${file}:${line.number}: ${doubt}`));
+    else throw policyError(line, describeBadSection(fields));
+    warnings.push(...lintRule(fields).map((warning) => `${file}:${line.number}: ${warning}`));
   }
   checkRoles(roles, file);
   return { rules, roles, warnings };
 }
 
-function sectionDefect([section = '', ...rest]: readonly string[]): string {
+function describeBadSection([section = '', ...rest]: readonly string[]): string {
   return rest.length === 0 && /^[pg]\W/.test(section)
     ? 'fields must be separated by commas'
     : `unknown section ${quoted(section)}`;
 }
 
 /** Returns warnings for names that are probably mistakes. Names are always matched literally. */
-export function doubtsAbout(fields: readonly string[]): string[] {
+export function lintRule(fields: readonly string[]): string[] {
   const [section, , name = ''] = fields;
   if (section === 'p' && name.endsWith('/')) {
     return [`${quoted(name)} matches a single key; use ${quoted(`${name}*`)} to match the prefix`];
@@ -124,25 +124,25 @@ const expectedForm =
 function parseRule(line: Line, fields: readonly string[], model: AclModel): Rule {
   const expected = model.denies ? 4 : 3;
   if (fields.length !== expected) {
-    throw refused(line, `${fields.length} fields after "p", expected ${expected}`);
+    throw policyError(line, `${fields.length} fields after "p", expected ${expected}`);
   }
   const [subject = '', object = '', action = '', effect = 'allow'] = fields;
   checkSubject(line, subject);
-  const known = actionOf(action);
-  if (known === undefined) throw refused(line, `unknown action ${quoted(action)}`);
-  const defect = defectOfObject(object, known);
-  if (defect !== undefined) throw refused(line, defect);
+  const known = parseAction(action);
+  if (known === undefined) throw policyError(line, `unknown action ${quoted(action)}`);
+  const problem = validateRuleObject(object, known);
+  if (problem !== undefined) throw policyError(line, problem);
   if (effect !== 'allow' && effect !== 'deny') {
-    throw refused(line, `the effect must be allow or deny, not ${quoted(effect)}`);
+    throw policyError(line, `the effect must be allow or deny, not ${quoted(effect)}`);
   }
   return { subject, object, action: known, effect };
 }
 
 function checkSubject(line: Line, subject: string): void {
-  if (subject.includes('*')) throw refused(line, 'a user or role may not contain "*"');
+  if (subject.includes('*')) throw policyError(line, 'a user or role may not contain "*"');
 }
 
-export function defectOfObject(object: string, action: Action): string | undefined {
+export function validateRuleObject(object: string, action: Action): string | undefined {
   if (clusterActions.some((candidate) => candidate === action)) {
     return object === clusterObject
       ? undefined
@@ -159,8 +159,8 @@ function addRole(
   fields: readonly string[],
   model: AclModel,
 ): void {
-  if (!model.roles) throw refused(line, 'the model has no [role_definition]');
-  if (fields.length !== 2) throw refused(line, `${fields.length} fields after "g", expected 2`);
+  if (!model.roles) throw policyError(line, 'the model has no [role_definition]');
+  if (fields.length !== 2) throw policyError(line, `${fields.length} fields after "g", expected 2`);
   const [member = '', role = ''] = fields;
   checkSubject(line, member);
   checkSubject(line, role);
@@ -205,17 +205,17 @@ function parseFields(line: Line): string[] {
   const pattern = /(?:\s*"((?:[^"]|"")*)"\s*|([^",]*))(,|$)/y;
   for (let separator = ','; separator === ','; ) {
     const match = pattern.exec(line.text);
-    if (match === null) throw refused(line, 'unexpected quote');
+    if (match === null) throw policyError(line, 'unexpected quote');
     const field = match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '';
-    if (field === '') throw refused(line, `field ${fields.length + 1} is empty`);
-    if (field.length > limits.fieldCharsMax) throw refused(line, 'a field is too long');
+    if (field === '') throw policyError(line, `field ${fields.length + 1} is empty`);
+    if (field.length > limits.fieldCharsMax) throw policyError(line, 'a field is too long');
     fields.push(field);
     separator = match[3] ?? '';
   }
   return fields;
 }
 
-function refused(line: Line, reason: string): MokvError {
+function policyError(line: Line, reason: string): MokvError {
   return new MokvError('CONFIG', `${line.file}:${line.number}: ${reason}: ${quoted(line.text)}`, {
     hint: expectedForm,
   });
@@ -238,7 +238,7 @@ export function listedRules(name: string, rules: readonly string[]): AuditObject
   return {
     [name]: rules
       .slice(0, limits.linesMax)
-      .map((rule) => withoutSecrets(rule).slice(0, limits.lineCharsMax)),
+      .map((rule) => redactSecrets(rule).slice(0, limits.lineCharsMax)),
     ...(left > 0 ? { [`${name}_left_out`]: left } : {}),
   };
 }

@@ -14,11 +14,11 @@ import type { Subjects } from '../../kv/subjects.ts';
 import { type AclModel, parseAclModel } from './acl-model.ts';
 import {
   type Action,
-  actionOf,
   type ClusterAction,
   clusterObject,
   type KeyAction,
   type PolicyFile,
+  parseAction,
   parsePolicy,
   type Rule,
 } from './policy-file.ts';
@@ -69,32 +69,32 @@ export class Policy {
   /** Cluster users and roles, which apply in addition to the policy file. */
   readonly subjects: Subjects['byName'];
   readonly #compiled: Compiled;
-  readonly #whole: Policy | undefined;
-  readonly #handed: Assertion;
-  readonly #book = new RuleBook((user) => this.rulesOf(user));
+  readonly #fullPolicy: Policy | undefined;
+  readonly #casbinRules: Assertion;
+  readonly #indexCache = new RuleIndexCache((user) => this.rulesOf(user));
   #digest: string | undefined;
 
-  constructor(compiled: Compiled, subjects: Subjects['byName'], whole?: Policy) {
-    const handed = compiled.enforcer.getModel().model.get('p')?.get('p');
-    invariant(handed !== undefined, 'the Casbin model has no policy definition');
+  constructor(compiled: Compiled, subjects: Subjects['byName'], fullPolicy?: Policy) {
+    const casbinRules = compiled.enforcer.getModel().model.get('p')?.get('p');
+    invariant(casbinRules !== undefined, 'the Casbin model has no policy definition');
     this.#compiled = compiled;
-    this.#whole = whole;
-    this.#handed = handed;
+    this.#fullPolicy = fullPolicy;
+    this.#casbinRules = casbinRules;
     this.file = compiled.file;
     this.subjects = subjects;
   }
 
   /**
    * Combines this policy file with the given cluster users and roles, in O(1). A stale node omits some users and roles
-   * because they may be outdated, and passes the unfiltered policy as `whole`.
+   * because they may be outdated, and passes the unfiltered policy as `fullPolicy`.
    */
-  with(subjects: Subjects['byName'], whole?: Policy): Policy {
-    return new Policy(this.#compiled, subjects, whole);
+  with(subjects: Subjects['byName'], fullPolicy?: Policy): Policy {
+    return new Policy(this.#compiled, subjects, fullPolicy);
   }
 
   /** Whether the user may have cluster permissions that this policy omits because the node is stale. */
-  isInDoubt(user: string): boolean {
-    return this.#whole?.restsOnCluster(user) ?? false;
+  mayBeStaleFor(user: string): boolean {
+    return this.#fullPolicy?.dependsOnCluster(user) ?? false;
   }
 
   /** Digest of the policy file, excluding cluster users and roles. */
@@ -108,7 +108,7 @@ export class Policy {
   }
 
   /** Whether the user, or a role assigned to the user by the policy file, is defined in the cluster. */
-  restsOnCluster(user: string): boolean {
+  dependsOnCluster(user: string): boolean {
     if (this.subjects.size === 0) return false;
     if (this.subjects.has(user)) return true;
     return this.file.roles.has(user) && this.rolesOf(user).some((role) => this.subjects.has(role));
@@ -129,8 +129,8 @@ export class Policy {
     return [user, ...this.rolesOf(user)].flatMap((subject) => [
       ...(this.#compiled.rulesOf.get(subject) ?? []),
       ...(this.subjects.get(subject)?.rules ?? []).flatMap(({ action: word, object }): Rule[] => {
-        const action = actionOf(word);
-        return action ? [{ subject, object, action, effect: 'allow', isOfCluster: true }] : [];
+        const action = parseAction(word);
+        return action ? [{ subject, object, action, effect: 'allow', isClusterRule: true }] : [];
       }),
     ]);
   }
@@ -145,37 +145,37 @@ export class Policy {
 
   /** Whether at least one key might be allowed. If not, List is rejected instead of filtered. */
   maySomeKey(user: string, action: KeyAction): boolean {
-    return this.#book.of(user, action).some((rule) => rule.effect === 'allow');
+    return this.#indexCache.of(user, action).some((rule) => rule.effect === 'allow');
   }
 
   /** Whether a single rule allows every key in the range, as whole-range operations require. */
   mayRange(user: string, action: KeyAction, range: KeyRange): boolean {
-    return this.#book.of(user, action).ranges.allowsAllOf(range);
+    return this.#indexCache.of(user, action).ranges.allowsAllOf(range);
   }
 
   /** Whether at least one key in the range might be allowed. If not, a range read is rejected instead of filtered. */
   maySomeOf(user: string, action: KeyAction, range: KeyRange): boolean {
-    return this.#book.of(user, action).ranges.allowsSomeOf(range);
+    return this.#indexCache.of(user, action).ranges.allowsSomeOf(range);
   }
 
   /** Whether the policy grants the user anything. */
   hasGrant(user: string): boolean {
-    return this.#book.allows(user);
+    return this.#indexCache.allows(user);
   }
 
   #decide(user: string, action: Action, object: string): boolean {
-    const found = this.#book.of(user, action).matching(object);
+    const found = this.#indexCache.of(user, action).matching(object);
     if (found.rules.length === 0) return false;
-    found.allowed ??= this.#ask(found.rules, user, action, object);
+    found.allowed ??= this.#enforce(found.rules, user, action, object);
     return found.allowed;
   }
 
-  #ask(rules: readonly Rule[], user: string, action: Action, object: string): boolean {
+  #enforce(rules: readonly Rule[], user: string, action: Action, object: string): boolean {
     const { enforcer, model } = this.#compiled;
     // Casbin sees only the policy file's roles, and the model may not support roles at all. When cluster subjects are
     // involved, pass all rules as the user's own.
-    const own = this.restsOnCluster(user) ? user : undefined;
-    this.#handed.policy = rules.map((rule) => {
+    const own = this.dependsOnCluster(user) ? user : undefined;
+    this.#casbinRules.policy = rules.map((rule) => {
       const fields = [own ?? rule.subject, rule.object, rule.action];
       return model.denies ? [...fields, rule.effect] : fields;
     });
@@ -193,7 +193,7 @@ function rulesDigest({ rules, roles }: PolicyFile, model: AclModel): string {
 }
 
 /** Caches rule indexes for recent users. */
-class RuleBook {
+class RuleIndexCache {
   readonly #rules: (user: string) => Rule[];
   readonly #indexes = new Map<string, Map<Action, RuleIndex>>();
 
@@ -223,7 +223,7 @@ interface Matching {
   allowed: boolean | undefined;
 }
 
-const nothing: Matching = { rules: [], allowed: false };
+const noMatch: Matching = { rules: [], allowed: false };
 
 /** The rules of one user for one action, indexed by their objects. */
 class RuleIndex {
@@ -262,16 +262,18 @@ class RuleIndex {
   matching(object: string): Matching {
     // Skip hashing the key in the common case where the user has only prefix rules.
     const named = this.#byKey.size === 0 ? undefined : this.#byKey.get(object);
-    if (named !== undefined) return this.#remembered(this.#keys, object, named);
+    if (named !== undefined) return this.#cachedMatch(this.#keys, object, named);
     const prefix = this.#longestPrefix(object);
-    return prefix === undefined ? nothing : this.#remembered(this.#prefixes, prefix, nothing.rules);
+    return prefix === undefined
+      ? noMatch
+      : this.#cachedMatch(this.#prefixes, prefix, noMatch.rules);
   }
 
-  #remembered(memory: Map<string, Matching>, object: string, named: readonly Rule[]): Matching {
-    let matching = memory.get(object);
+  #cachedMatch(cache: Map<string, Matching>, object: string, named: readonly Rule[]): Matching {
+    let matching = cache.get(object);
     if (matching === undefined) {
       matching = { rules: [...named, ...this.#matchingPrefixes(object)], allowed: undefined };
-      memory.set(object, matching);
+      cache.set(object, matching);
     }
     return matching;
   }

@@ -60,7 +60,7 @@ export async function readText(file: string): Promise<string> {
 }
 
 /** Path to a copy of the active policy, for manual recovery if the policy file is lost. Never loaded at startup. */
-export function policyCopyIn(dataDir: string): string {
+export function policyCopyPath(dataDir: string): string {
   return join(dataDir, 'last-policy.csv');
 }
 
@@ -77,23 +77,23 @@ export async function plannedChanges(text: PolicyText): Promise<readonly FileCha
     { file: text.policyFile, content: text.policy },
   ]) {
     if ((await readText(change.file).catch(() => undefined)) === change.content) continue;
-    await refuseReadOnly(change.file);
+    await assertWritable(change.file);
     changes.push(change);
   }
   return changes;
 }
 
-async function refuseReadOnly(file: string): Promise<void> {
-  const refuse = (cause: unknown): never => {
+async function assertWritable(file: string): Promise<void> {
+  const fail = (cause: unknown): never => {
     throw new MokvError('FILE_PERMISSION', `${file} is read-only for the node`, {
       hint: 'edit the file at its source, such as a ConfigMap or Secret; the node reloads it automatically',
       cause,
     });
   };
-  await access(dirname(file), constants.W_OK).catch(refuse);
+  await access(dirname(file), constants.W_OK).catch(fail);
   // A bind-mounted file can be read-only in a writable directory. Only EROFS matters: rename ignores the file mode.
   await access(file, constants.W_OK).catch(
-    (error) => errnoCodeOf(error) === 'EROFS' && refuse(error),
+    (error) => errnoCodeOf(error) === 'EROFS' && fail(error),
   );
 }
 

@@ -4,29 +4,29 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { withoutSecrets } from '../../../shared/text/secret-text.ts';
+import { redactSecrets } from '../../../shared/text/secret-text.ts';
 import { type Authorization, grantCommand, policyLine } from '../access/authorization.ts';
 import type { Policy } from '../access/policy.ts';
 import {
+  type AccessQuery,
   explain,
   hasAdmin,
-  linesAbout,
-  originOfRight,
-  type Question,
+  permissionOrigin,
+  policyLinesFor,
   whoCan,
 } from '../access/policy-explanation.ts';
 import {
-  actionOf,
   actions,
   clusterActions,
   clusterObject,
+  formatAction,
+  parseAction,
   policyChange,
-  wordOf,
 } from '../access/policy-file.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
+import { invalid } from '../errors.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { invalid } from '../refusals.ts';
 import { subjectRpcs } from './subject-service.ts';
 
 const limits = { policyBytesMax: 3 * 1024 * 1024 } as const;
@@ -37,7 +37,7 @@ export function accessRpcs(
   authorization: Authorization,
   users: ClusterUsers | undefined,
 ): Rpc[] {
-  const inForce = users ?? authorization;
+  const policySource = users ?? authorization;
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   return [
     unary({
@@ -45,33 +45,33 @@ export function accessRpcs(
       requires: { type: 'authenticated' },
       handle: (_, { user, identity }) => {
         users?.check(user);
-        const { policy } = inForce;
+        const { policy } = policySource;
         return {
           user,
           roles: policy.rolesOf(user),
-          rules: linesAbout(policy, user),
+          rules: policyLinesFor(policy, user),
           nodeId: node.id,
           tokenId: identity.auth.token?.id ?? '',
-          takesTokens: users?.takesTokens ?? false,
+          takesTokens: users?.acceptsTokens ?? false,
         };
       },
     }),
     unary({
       method: accessService.explain,
       requires,
-      audit: { type: 'look' },
-      handle: (request) => explanation(inForce.policy, request),
+      audit: { type: 'unaudited' },
+      handle: (request) => explainAccess(policySource.policy, request),
     }),
     unary({
       method: accessService.whoCan,
       requires,
-      audit: { type: 'look' },
-      handle: (request) => usersWhoCan(inForce.policy, checked(request)),
+      audit: { type: 'unaudited' },
+      handle: (request) => usersWhoCan(policySource.policy, parseAccessQuery(request)),
     }),
     unary({
       method: accessService.getPolicy,
       requires,
-      audit: { type: 'look' },
+      audit: { type: 'unaudited' },
       handle: () => policyText(authorization),
     }),
     unary({
@@ -87,34 +87,34 @@ export function accessRpcs(
       },
       handle: async (request, call) => {
         const { policy } = await authorization.files();
-        const answer = await setPolicy(authorization, request, call.user, inForce.policy);
+        const response = await setPolicy(authorization, request, call.user, policySource.policy);
         call.auditDetail = policyChange(policy, request.policy);
-        return answer;
+        return response;
       },
     }),
     ...subjectRpcs(node, users),
   ];
 }
 
-function usersWhoCan(policy: Policy, question: Omit<Question, 'user'>): mokv.v1.IWhoCanResponse {
-  const users = whoCan(policy, question);
-  return { users, origins: users.map((user) => originOfRight(policy, { ...question, user })) };
+function usersWhoCan(policy: Policy, query: Omit<AccessQuery, 'user'>): mokv.v1.IWhoCanResponse {
+  const users = whoCan(policy, query);
+  return { users, origins: users.map((user) => permissionOrigin(policy, { ...query, user })) };
 }
 
-function explanation(policy: Policy, request: mokv.v1.ExplainRequest): mokv.v1.IExplainResponse {
+function explainAccess(policy: Policy, request: mokv.v1.ExplainRequest): mokv.v1.IExplainResponse {
   if (request.user === '') throw invalid('a user name is required');
-  const question = { ...checked(request), user: withoutSecrets(request.user) };
-  const { nearest = '', ...verdict } = explain(policy, question);
-  const grant = policyLine(question.user, question.action, question.object);
-  return { ...verdict, nearest, grant, grantCommand: grantCommand(policy, question) ?? '' };
+  const query = { ...parseAccessQuery(request), user: redactSecrets(request.user) };
+  const { nearest = '', ...verdict } = explain(policy, query);
+  const grant = policyLine(query.user, query.action, query.object);
+  return { ...verdict, nearest, grant, grantCommand: grantCommand(policy, query) ?? '' };
 }
 
-function checked(request: mokv.v1.WhoCanRequest): Omit<Question, 'user'> {
+function parseAccessQuery(request: mokv.v1.WhoCanRequest): Omit<AccessQuery, 'user'> {
   const { object } = request;
-  const action = actionOf(request.action);
+  const action = parseAction(request.action);
   if (action === undefined) {
     throw invalid(
-      `unknown action ${quoted(request.action)}: expected one of ${actions.map(wordOf).join(', ')}`,
+      `unknown action ${quoted(request.action)}: expected one of ${actions.map(formatAction).join(', ')}`,
     );
   }
   if (clusterActions.some((candidate) => candidate === action)) {
@@ -144,7 +144,7 @@ async function setPolicy(
     throw invalid(`the policy exceeds the limit of ${limits.policyBytesMax} bytes`);
   }
   // A dry run with an expected digest is followed by a real update, so it also checks that the files are writable.
-  const rules = { policy: text, model, isToBeWritten: !validateOnly || expectedDigest !== '' };
+  const rules = { policy: text, model, checkWritable: !validateOnly || expectedDigest !== '' };
   const compiled = await authorization.compile(rules).catch((error: unknown) => {
     if (!(error instanceof MokvError)) throw error;
     const code = error.code === 'FILE_PERMISSION' ? 'CONDITION_FAILED' : 'INVALID_ARGUMENT';

@@ -8,11 +8,11 @@ import { byteStringOf } from '../../../shared/keys/byte-string.ts';
 import type { StagedKey, StagedLease } from '../../kv/commands/command.ts';
 import { readStagedLease } from '../../kv/commands/command-message.ts';
 import { checkSizes, StagedRecordsWriter } from '../../kv/commands/staged-records.ts';
-import { decodeKept } from '../../kv/retention/kept-record.ts';
-import { faultOfFormat } from '../../kv/snapshot/snapshot-writer.ts';
+import { decodeRetained } from '../../kv/retention/retained-record.ts';
+import { validateSnapshotFormat } from '../../kv/snapshot/snapshot-writer.ts';
 import { readStamp } from '../../kv/stamp.ts';
 import {
-  bytesOfSubjects,
+  encodedSubjectsBytes,
   type RestoredSubjects,
   readSubjects,
   type Subject,
@@ -21,7 +21,7 @@ import {
 } from '../../kv/subjects.ts';
 import { KeyRecord } from '../../kv/tree/key-record.ts';
 import type { ItemShape } from '../../kv/tree/packed-item.ts';
-import { add, nothing, type Summary, summaryOfShape } from '../../kv/tree/tree-node.ts';
+import { add, emptySummary, type Summary, summaryOfShape } from '../../kv/tree/tree-node.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 
@@ -63,7 +63,7 @@ export interface BackupSummary {
  */
 export class BackupReader {
   /** Running totals for the keys read so far. */
-  readonly items: Summary = { ...nothing };
+  readonly items: Summary = { ...emptySummary };
   /** Whether batches may carry raw records. If not, each key is decoded, as older cluster versions require. */
   hasRecords = true;
   readonly #record = new KeyRecord();
@@ -87,18 +87,18 @@ export class BackupReader {
   /** IDs and aliases of the leases read so far. */
   readonly #leaseNames = new Set<number | string>();
   /** Leases referenced by keys but not read yet. If one is missing, its keys would never expire. */
-  readonly #awaited = new Set<number>();
+  readonly #missingLeases = new Set<number>();
 
   get hasFullBatch(): boolean {
     return this.#batchBytes >= limits.batchBytes || this.#batchRecords >= limits.batchRecords;
   }
 
-  push(piece: Uint8Array): void {
-    this.#digest.update(piece);
+  push(chunk: Uint8Array): void {
+    this.#digest.update(chunk);
     try {
-      this.#splitter.push(piece);
+      this.#splitter.push(chunk);
     } catch (error) {
-      throw malformed(messageOf(error));
+      throw malformedSnapshotError(messageOf(error));
     }
   }
 
@@ -112,15 +112,21 @@ export class BackupReader {
 
   finish(digest: Uint8Array): BackupSummary {
     if (!this.#digest.digest().equals(digest)) {
-      throw malformed('checksum mismatch: the data was corrupted in transit or on disk');
+      throw malformedSnapshotError(
+        'checksum mismatch: the data was corrupted in transit or on disk',
+      );
     }
-    if (!this.#header || !this.#splitter.isBetweenRecords) throw malformed('the data is truncated');
+    if (!this.#header || !this.#splitter.isBetweenRecords)
+      throw malformedSnapshotError('the data is truncated');
     const { clusterId, revision, keys, kept } = this.#header;
     if (keys !== this.items.size) {
-      throw malformed(`found ${this.items.size} keys, but the header declares ${keys}`);
+      throw malformedSnapshotError(
+        `found ${this.items.size} keys, but the header declares ${keys}`,
+      );
     }
-    if (this.#awaited.size > 0) throw malformed('a key references a missing lease');
-    if (kept !== this.#kept) throw malformed('retained versions are missing');
+    if (this.#missingLeases.size > 0)
+      throw malformedSnapshotError('a key references a missing lease');
+    if (kept !== this.#kept) throw malformedSnapshotError('retained versions are missing');
     const { subjects } = readSubjects(this.#header.subjects ?? {});
     return { clusterId, revision, keys, leases: this.#leases, kept, subjects };
   }
@@ -130,18 +136,18 @@ export class BackupReader {
     else if (record.kept) this.#acceptKept(record.kept);
     else if (record.stagedLease) this.#acceptLease(readStagedLease(record.stagedLease));
     else if (record.staged) this.#acceptLeased(new mokv.v1.StagedKey(record.staged));
-    else this.#acceptKey(keyOf(record));
+    else this.#acceptKey(toStagedKey(record));
   }
 
   #acceptHeader({ header }: mokv.v1.SnapshotRecord): void {
     if (!header) throw new RangeError('the snapshot header is missing');
     this.#header = new mokv.v1.SnapshotHeader(header);
-    const fault = faultOfFormat(this.#header.format);
+    const fault = validateSnapshotFormat(this.#header.format);
     if (fault !== undefined) throw new RangeError(fault);
   }
 
   #acceptKept(record: Uint8Array): void {
-    decodeKept(record);
+    decodeRetained(record);
     this.#kept += 1;
     this.#batch.kept.push(Buffer.from(record));
   }
@@ -152,7 +158,7 @@ export class BackupReader {
       if (this.#leaseNames.has(name)) throw new RangeError(`duplicate lease ${name}`);
       this.#leaseNames.add(name);
     }
-    this.#awaited.delete(id);
+    this.#missingLeases.delete(id);
     this.#leases += 1;
     this.#batch.leases.push(lease);
   }
@@ -163,8 +169,8 @@ export class BackupReader {
    */
   #acceptLeased(record: mokv.v1.StagedKey): void {
     const { leaseId, leaseAlias } = record;
-    if (!this.#leaseNames.has(leaseId)) this.#awaited.add(leaseId);
-    this.#acceptKey({ ...keyOf(record), leaseId, leaseAlias });
+    if (!this.#leaseNames.has(leaseId)) this.#missingLeases.add(leaseId);
+    this.#acceptKey({ ...toStagedKey(record), leaseId, leaseAlias });
   }
 
   #acceptKey(staged: StagedKey): void {
@@ -180,7 +186,7 @@ export class BackupReader {
   }
 }
 
-function keyOf(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
+function toStagedKey(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
   const { key, value, expiresAtMs, createRevision, version } = record;
   // Copy the value, because the record points into the received message.
   return {
@@ -199,13 +205,13 @@ export function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
   const restored = { subjects, loginKey: newLoginKey() };
   const { byName } = subjectsAt(0, restored);
   if (byName.size < subjects.length || byName.has(''))
-    throw malformed('a user or role has an empty or duplicate name');
-  if (bytesOfSubjects({ byName }) > subjectsBytesMax)
-    throw malformed('its users and roles are too large');
+    throw malformedSnapshotError('a user or role has an empty or duplicate name');
+  if (encodedSubjectsBytes({ byName }) > subjectsBytesMax)
+    throw malformedSnapshotError('its users and roles are too large');
   return restored;
 }
 
-export function malformed(reason: string): MokvError {
+export function malformedSnapshotError(reason: string): MokvError {
   return new MokvError('INVALID_ARGUMENT', `the snapshot cannot be restored: ${reason}`, {
     hint: "nothing was changed; check the file with 'mokv snapshot verify FILE'",
   });

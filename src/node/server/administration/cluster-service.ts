@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
-import { scaled } from '../../../shared/cluster/election-timeout.ts';
+import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
 import { commit, version } from '../../../shared/version.ts';
@@ -11,7 +11,7 @@ import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import type { ResourceUsage } from '../../observability/resource-usage.ts';
-import type { Currency, PeerStatus } from '../../raft/status.ts';
+import type { NodeFreshness, PeerStatus } from '../../raft/status.ts';
 import { memberState } from '../../raft/voter-health.ts';
 import type { Authorization } from '../access/authorization.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
@@ -33,7 +33,7 @@ export interface ClusterServiceOptions {
   readonly alarms: Alarms;
   readonly gossip: { keyFingerprints(): string[] };
   readonly ownElectionTimeoutMs: number;
-  readonly authorization: Pick<Authorization, 'inForce'>;
+  readonly authorization: Pick<Authorization, 'activeRules'>;
   readonly tls: () => TlsStatus;
   readonly usage: () => ResourceUsage;
   /** Returns the status of the node's CRLs, or undefined if it has none. */
@@ -72,7 +72,7 @@ async function relayedStatus(
   { identity }: ServedCall,
 ): Promise<mokv.v1.IStatusResponse | undefined> {
   if (leaderCalls === undefined) return undefined;
-  const call = { identity, repeatsItself: true };
+  const call = { identity, clientRetries: true };
   if (ofMember && ofMember !== node.id) {
     if (!isLeader(node)) return callLeader(leaderCalls, clusterService.status, { ofMember }, call);
     const member = node.status().raft.configuration.servers.find(({ id }) => id === ofMember);
@@ -81,7 +81,7 @@ async function relayedStatus(
   if (!ofLeader || isLeader(node)) return undefined;
   return Promise.race([
     callLeader(leaderCalls, clusterService.status, {}, call),
-    delay(scaled(limits.leaderStatusMs, node), undefined, { ref: false }),
+    delay(scaleTimeout(limits.leaderStatusMs, node), undefined, { ref: false }),
   ]);
 }
 
@@ -171,7 +171,7 @@ export async function transferLeadership(
 function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.v1.IStatusResponse {
   const { node, readiness, statistics } = options;
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
-  const { refusal = '', ...rules } = options.authorization.inForce;
+  const { refusal = '', ...rules } = options.authorization.activeRules;
   const state = readiness.state();
   return {
     nodeId: node.id,
@@ -207,7 +207,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     ...(raft.leaderContactMs === undefined
       ? {}
       : { leaderContactMs: Math.round(raft.leaderContactMs) }),
-    ...currencyOf(raft),
+    ...toLagFields(raft),
     ready: state.type === 'ready',
     notReadyReason: state.type === 'ready' ? null : state.code,
     gossipKeys: { fingerprints: options.gossip.keyFingerprints() },
@@ -215,7 +215,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     rssBytes: process.memoryUsage.rss(),
     storeBytesMax: node.quota.bytesMax,
     compactedRevision: node.history.compactedRevision,
-    operationsPerSecond: operationsIn(statistics.last(1)),
+    operationsPerSecond: countOperations(statistics.last(1)),
     clusterId: raft.cluster?.id ?? '',
     clusterVersion: raft.cluster?.version ?? clusterVersions.first,
     clusterVersionMax: clusterVersions.current,
@@ -229,7 +229,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
   };
 }
 
-function operationsIn(buckets: readonly StatisticsBucket[]): number {
+function countOperations(buckets: readonly StatisticsBucket[]): number {
   const counts = buckets.flatMap(({ operations }) => operations.map(({ count }) => count));
   return counts.reduce((sum, count) => sum + count, 0);
 }
@@ -246,14 +246,14 @@ function peerProgress(peer: PeerStatus): mokv.v1.IPeerProgress {
     inFlight: inflight,
     withholdsVote,
     ...contact,
-    ...currencyOf(peer),
+    ...toLagFields(peer),
   };
 }
 
-function currencyOf({
+function toLagFields({
   isCurrent,
   lagMs,
-}: Currency): Pick<mokv.v1.IPeerProgress, 'behind' | 'lagMs'> {
+}: NodeFreshness): Pick<mokv.v1.IPeerProgress, 'behind' | 'lagMs'> {
   return { behind: !isCurrent, ...(lagMs === undefined ? {} : { lagMs: Math.round(lagMs) }) };
 }
 

@@ -20,10 +20,10 @@ const keyBytes: readonly number[] = [16, 24, 32];
 
 /** Implements the mokv.v1.Gossip admin service. */
 export function gossipRpcs(gossip: GossipOperations): Rpc[] {
-  return [...observingRpcs(gossip), ...changingRpcs(gossip)];
+  return [...readOnlyRpcs(gossip), ...mutatingRpcs(gossip)];
 }
 
-function observingRpcs(gossip: GossipOperations): Rpc[] {
+function readOnlyRpcs(gossip: GossipOperations): Rpc[] {
   const requires = { type: 'cluster', actions: ['observe', 'admin'] } as const;
   let streams = 0;
   return [
@@ -65,7 +65,7 @@ function observingRpcs(gossip: GossipOperations): Rpc[] {
   ];
 }
 
-function changingRpcs(gossip: GossipOperations): Rpc[] {
+function mutatingRpcs(gossip: GossipOperations): Rpc[] {
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   return [
     unary({
@@ -139,16 +139,16 @@ async function relay<Message extends mokv.v1.IQueryAnswer | mokv.v1.IPoolEvent>(
   stream: ResponseStream<Message>,
   subscribe: (listener: PoolListener<Message>) => () => void,
 ): Promise<void> {
-  const over = Promise.withResolvers<void>();
+  const done = Promise.withResolvers<void>();
   const stop = subscribe({
     received: (message) => {
       if (stream.write(message, limits.eventBytes + (message.payload?.length ?? 0))) return;
-      over.reject(new MokvError('RESOURCE_EXHAUSTED', `the client is reading ${what} too slowly`));
+      done.reject(new MokvError('RESOURCE_EXHAUSTED', `the client is reading ${what} too slowly`));
     },
-    ended: () => over.resolve(),
+    ended: () => done.resolve(),
   });
   try {
-    await Promise.race([stream.whenCancelled(), over.promise]);
+    await Promise.race([stream.whenCancelled(), done.promise]);
   } finally {
     stop();
   }

@@ -44,13 +44,13 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
       method: clusterService.events,
       isEndless: true,
       requires,
-      handle: (request, stream) => events(node.id, journal, request, stream),
+      handle: (request, stream) => streamEvents(node.id, journal, request, stream),
     }),
     serverStream({
       method: clusterService.stats,
       isEndless: true,
       requires,
-      handle: (request, stream) => seconds(statistics, request, stream),
+      handle: (request, stream) => streamStatistics(statistics, request, stream),
     }),
     unary({
       method: clusterService.hash,
@@ -80,7 +80,7 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
   ];
 }
 
-function events(
+function streamEvents(
   nodeId: string,
   journal: Journal,
   { after, follow, last }: mokv.v1.ClusterEventsRequest,
@@ -91,7 +91,7 @@ function events(
     past: last === 0 ? past : past.slice(-last),
     follow,
     subscribe: (listener: (event: JournalEvent) => void) => journal.follow(listener),
-    responseOf: ({ cause, fields, ...event }: JournalEvent): mokv.v1.IClusterEvent => ({
+    toResponse: ({ cause, fields, ...event }: JournalEvent): mokv.v1.IClusterEvent => ({
       ...event,
       nodeId,
       cause: cause ?? '',
@@ -102,7 +102,7 @@ function events(
   return sendFeed(feed, stream);
 }
 
-function seconds(
+function streamStatistics(
   statistics: Statistics,
   request: mokv.v1.StatsRequest,
   stream: ResponseStream<mokv.v1.IStatsBucket>,
@@ -111,7 +111,7 @@ function seconds(
     past: statistics.last(request.seconds),
     follow: request.follow,
     subscribe: (listener: (bucket: StatisticsBucket) => void) => statistics.follow(listener),
-    responseOf: (bucket: StatisticsBucket): mokv.v1.IStatsBucket => bucket,
+    toResponse: (bucket: StatisticsBucket): mokv.v1.IStatsBucket => bucket,
     responseBytes: limits.bucketBytes,
   };
   return sendFeed(feed, stream);
@@ -124,7 +124,7 @@ async function hash(
 ): Promise<mokv.v1.IHashResponse> {
   if (index > 0) await inspection.whenApplied(index, limits.appliedMs);
   const view = node.view();
-  const asked = index === 0 ? view.appliedIndex : index;
+  const requestedIndex = index === 0 ? view.appliedIndex : index;
   const applied = index === 0 ? Number(view.appliedHash) : inspection.hashAt(index);
   if (applied === undefined) {
     throw new MokvError('CONDITION_FAILED', `the hash at index ${index} is no longer available`, {
@@ -133,7 +133,7 @@ async function hash(
   }
   return {
     nodeId: node.id,
-    index: asked,
+    index: requestedIndex,
     revision: view.revision,
     appliedHash: applied.toString(16).padStart(14, '0'),
     ...(contents
@@ -178,9 +178,9 @@ function logLinesFor(
   user: string,
   count: number,
 ): readonly string[] {
-  const mayKnow = authorization.policy.mayCluster(user, 'admin');
+  const isAdmin = authorization.policy.mayCluster(user, 'admin');
   const lines = administration.logLines(limits.logLinesMax);
-  const shown = lines.filter((line) => mayKnow || !line.startsWith('{"level":"debug"'));
+  const shown = lines.filter((line) => isAdmin || !line.startsWith('{"level":"debug"'));
   return shown.slice(Math.max(0, shown.length - count));
 }
 
@@ -215,7 +215,7 @@ export interface Feed<Item, Response> {
   readonly follow: boolean;
   /** Calls the listener with each new item until the returned function is called. */
   subscribe(listener: (item: Item) => void): () => void;
-  responseOf(item: Item): Response;
+  toResponse(item: Item): Response;
   /** The approximate size of a response. */
   readonly responseBytes: number;
 }
@@ -249,12 +249,12 @@ async function sendFeed<Item, Response>(
 
 async function send<Item, Response>(
   waiting: Item[],
-  { responseOf, responseBytes, past }: Feed<Item, Response>,
+  { toResponse, responseBytes, past }: Feed<Item, Response>,
   stream: ResponseStream<Response>,
 ): Promise<void> {
   for (const item of waiting.splice(0)) {
     if (stream.cancelled) return;
-    if (!stream.write(responseOf(item), responseBytes)) await stream.drained();
+    if (!stream.write(toResponse(item), responseBytes)) await stream.drained();
     if (waiting.length > Math.max(limits.waitingMax, past.length)) {
       throw new MokvError('RESOURCE_EXHAUSTED', 'the client is reading the stream too slowly');
     }

@@ -1,10 +1,10 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService, method } from '../../../api/services.ts';
-import { notLeader } from '../../../shared/cluster/leader-errors.ts';
+import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { Command } from '../../kv/commands/command.ts';
-import { loggedCommand, messageOfCommand } from '../../kv/commands/command-message.ts';
+import { parseCommandMessage, toCommandMessage } from '../../kv/commands/command-message.ts';
 import { callLeader, isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -21,17 +21,17 @@ const stepMethod = method(
 /**
  * The node serving the call parses the snapshot. A follower forwards each command to the leader on the caller's behalf.
  */
-export function restoreStepOf(node: LocalNode, call: ServedCall): RestoreStep {
-  const { leaderCalls, identity, repeatsItself } = call;
+export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreStep {
+  const { leaderCalls, identity, clientRetries } = call;
   return async (command) => {
     if (leaderCalls === undefined || isLeader(node)) return apply(node, command);
     // Omit the call's deadline: staged keys must still be dropped after it expires.
-    const options = { identity, repeatsItself };
-    const step = callLeader(leaderCalls, stepMethod, messageOfCommand(command), options);
+    const options = { identity, clientRetries: clientRetries };
+    const step = callLeader(leaderCalls, stepMethod, toCommandMessage(command), options);
     const { revision } = await step.catch((error: unknown) => {
       // A 0.2.0 leader does not support forwarded restore steps.
       const isOld = error instanceof MokvError && error.code === 'UNIMPLEMENTED';
-      throw isOld ? notLeader(node.leader) : error;
+      throw isOld ? notLeaderError(node.leader) : error;
     });
     return revision;
   };
@@ -49,7 +49,7 @@ export function restoreStepRpc(node: LocalNode): Rpc {
           ? { keys: finishRestore.keys ?? 0, ...(finishRestore.subjects && { with_users: true }) }
           : undefined,
     },
-    handle: async (message) => ({ revision: await apply(node, commandOf(message)) }),
+    handle: async (message) => ({ revision: await apply(node, parseRestoreCommand(message)) }),
   });
 }
 
@@ -58,8 +58,8 @@ async function apply(node: LocalNode, command: Command): Promise<number> {
   return outcome.type === 'restored' ? outcome.revision : 0;
 }
 
-function commandOf(message: mokv.v1.ICommand): Command {
-  const command = loggedCommand(message);
+function parseRestoreCommand(message: mokv.v1.ICommand): Command {
+  const command = parseCommandMessage(message);
   if (command.type === 'finishRestore') return command;
   if (command.type === 'stageRestore') {
     const keys = command.keys.map((staged) => ({ ...staged, value: bytesOf(staged.value) }));

@@ -6,9 +6,9 @@ import { Retention } from '../../kv/retention/retention.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { BackupData } from '../backup-data.ts';
+import { checkNotDiverged } from '../errors.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { LocalNode } from '../local-node.ts';
-import { checkContents } from '../refusals.ts';
 
 /** Streams a consistent view of all keys, respecting client backpressure. */
 export async function saveSnapshot(
@@ -17,7 +17,7 @@ export async function saveSnapshot(
   stream: ResponseStream<mokv.v1.ISnapshotPart>,
 ): Promise<void> {
   await node.readBarrier();
-  checkContents(node);
+  checkNotDiverged(node);
   const { term } = node.status().raft;
   const source = { nodeId: node.id, version, term, timeMs: Date.now() };
   const slices = node.pacer.slices('bulk');

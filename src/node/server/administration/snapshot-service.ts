@@ -2,29 +2,34 @@ import { randomUUID } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
-import { leaderChange, notYet } from '../../../shared/cluster/leader-errors.ts';
+import { clusterVersionError, leaderChange } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { BackupSize, ItemTotals } from '../../../shared/keys/backup-size.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
-import { leastFootprintOf, together, withLeases } from '../../kv/footprint.ts';
+import { addFootprints, estimateMinFootprint, withLeases } from '../../kv/footprint.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { RestoredSubjects } from '../../kv/subjects.ts';
 import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
-import type { Held } from '../../memory/store-quota.ts';
+import type { StoreSize } from '../../memory/store-quota.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Slices } from '../../pacer/pacer.ts';
 import { clientStream, type Rpc, type ServedCall, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { BackupReader, type BackupSummary, malformed, subjectsToRestore } from './backup-reader.ts';
-import { type RestoreStep, restoreStepOf } from './restore-steps.ts';
+import {
+  BackupReader,
+  type BackupSummary,
+  malformedSnapshotError,
+  subjectsToRestore,
+} from './backup-reader.ts';
+import { createRestoreStep, type RestoreStep } from './restore-steps.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
   /** Messages are parsed in chunks of this size, checking for a full batch after each chunk. */
-  pieceBytes: 4096,
+  chunkBytes: 4096,
 } as const;
 
 export interface SnapshotServiceOptions {
@@ -71,7 +76,7 @@ async function restoreSnapshot(
   requests: AsyncIterable<mokv.v1.RestoreSnapshotRequest>,
 ): Promise<mokv.v1.IRestoreSnapshotResponse> {
   try {
-    for await (const request of requests) await restore.take(request);
+    for await (const request of requests) await restore.receive(request);
     return await restore.finish();
   } catch (error) {
     await restore.abandon();
@@ -96,17 +101,17 @@ class Restore {
   #staging: Promise<unknown> | undefined;
   /** The term in which staging began. A leader in a later term drops the staged keys. */
   #stagedTerm: number | undefined;
-  readonly #taken = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0, legacyBytes: 0 } };
+  readonly #totals = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0, legacyBytes: 0 } };
   #discardsStore = false;
 
   constructor(node: LocalNode, call: ServedCall) {
     this.#node = node;
     this.#slices = node.pacer.slices('bulk');
-    this.#step = restoreStepOf(node, call);
+    this.#step = createRestoreStep(node, call);
     this.#call = call;
   }
 
-  async take({
+  async receive({
     start,
     startWithUsers,
     data,
@@ -114,15 +119,18 @@ class Restore {
   }: mokv.v1.RestoreSnapshotRequest): Promise<void> {
     if (start) return this.#begin(start, false);
     if (startWithUsers) return this.#begin(startWithUsers, true);
-    if (this.isDryRun === undefined) throw malformed('it does not begin with its start');
-    if (this.#expectedDigest !== undefined) throw malformed('unexpected data after the digest');
+    if (this.isDryRun === undefined)
+      throw malformedSnapshotError('it does not begin with its start');
+    if (this.#expectedDigest !== undefined)
+      throw malformedSnapshotError('unexpected data after the digest');
     if (digest) this.#expectedDigest = Buffer.from(digest);
-    else if (data) await this.#takeData(data);
-    else throw malformed('unknown message type in the stream');
+    else if (data) await this.#receiveData(data);
+    else throw malformedSnapshotError('unknown message type in the stream');
   }
 
   async finish(): Promise<mokv.v1.IRestoreSnapshotResponse> {
-    if (this.#expectedDigest === undefined) throw malformed('the stream ended before the digest');
+    if (this.#expectedDigest === undefined)
+      throw malformedSnapshotError('the stream ended before the digest');
     const backup = this.#backup.finish(this.#expectedDigest);
     const subjects = this.withUsers ? subjectsToRestore(backup.subjects) : undefined;
     const { keys: keysBefore, revision } = this.#node.status();
@@ -135,7 +143,7 @@ class Restore {
 
   async #begin(start: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
     const { dryRun, size, discardExisting } = start;
-    if (this.isDryRun !== undefined) throw malformed('duplicate start message');
+    if (this.isDryRun !== undefined) throw malformedSnapshotError('duplicate start message');
     const node = this.#node;
     this.isDryRun = dryRun ?? false;
     this.withUsers = withUsers;
@@ -152,11 +160,12 @@ class Restore {
     const isAlone = node.status().raft.configuration.servers.length === 1;
     this.#version = isAlone ? clusterVersions.current : node.clusterVersion;
     this.#backup.hasRecords = this.#version >= clusterVersions.records;
-    if (withUsers && this.#version < clusterVersions.users) throw notYet('users and roles');
+    if (withUsers && this.#version < clusterVersions.users)
+      throw clusterVersionError('users and roles');
     if (size)
       this.#checkQuota({
         bytes: size.storeBytes ?? 0,
-        footprint: leastFootprintOf(readSize(size)),
+        footprint: estimateMinFootprint(readSize(size)),
       });
     if (discardExisting && !dryRun) await this.#discardStore();
   }
@@ -183,7 +192,7 @@ class Restore {
    * Returns the store revision to continue from after the restore, chosen so that no revision number is reused.
    * Undefined if no jump is needed, because the backup is from this cluster's own history.
    */
-  #jumpFor(backup: BackupSummary): number | undefined {
+  #targetRevision(backup: BackupSummary): number | undefined {
     const { cluster, revision } = this.#node.view();
     if (backup.clusterId === cluster?.id && backup.revision <= revision) return undefined;
     return unusedRevision(Math.max(backup.revision, revision), Date.now());
@@ -195,7 +204,7 @@ class Restore {
    */
   #finishRestore(backup: BackupSummary, subjects: RestoredSubjects | undefined): Promise<number> {
     const { keys, leases, kept } = backup;
-    const revision = this.#jumpFor(backup) ?? 0;
+    const revision = this.#targetRevision(backup) ?? 0;
     const lastLeaseId = this.#keepsVersions ? revision : 0;
     const finish = {
       restoreId: this.#id,
@@ -208,7 +217,9 @@ class Restore {
     };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
       if (!(error instanceof MokvError) || error.code !== 'INVALID_ARGUMENT') throw error;
-      throw this.#hasLeaderChanged ? interrupted('the leader changed') : overtaken(error);
+      throw this.#hasLeaderChanged
+        ? interruptedError('the leader changed')
+        : supersededError(error);
     });
   }
 
@@ -221,9 +232,9 @@ class Restore {
     await this.#step(dropStaged).catch(() => undefined);
   }
 
-  async #takeData(data: Uint8Array): Promise<void> {
-    for (let at = 0; at < data.length; at += limits.pieceBytes) {
-      this.#backup.push(data.subarray(at, at + limits.pieceBytes));
+  async #receiveData(data: Uint8Array): Promise<void> {
+    for (let at = 0; at < data.length; at += limits.chunkBytes) {
+      this.#backup.push(data.subarray(at, at + limits.chunkBytes));
       if (!this.#backup.hasFullBatch) continue;
       await this.#stage();
       await this.#slices.next();
@@ -234,23 +245,23 @@ class Restore {
    * Throws if the staged data exceeds the store quota. Works on followers too, because every node has all members'
    * memory budgets.
    */
-  #checkQuota(staged: Held): void {
-    const refusal = this.#node.quota.refusalToRestore(staged, this.#discardsStore);
+  #checkQuota(staged: StoreSize): void {
+    const refusal = this.#node.quota.checkRestore(staged, this.#discardsStore);
     if (refusal !== undefined) throw refusal;
   }
 
   /** Adds a batch to the running totals and returns the total size. */
-  #count({ leases, kept }: ReturnType<BackupReader['takeBatch']>): Held {
-    const taken = this.#taken;
-    taken.leases += leases.length;
+  #count({ leases, kept }: ReturnType<BackupReader['takeBatch']>): StoreSize {
+    const totals = this.#totals;
+    totals.leases += leases.length;
     const retention = new Retention();
     for (const record of kept) retention.load(record);
-    taken.keptBytes += retention.kept.bytes;
-    taken.kept = together(taken.kept, retention.kept.footprint);
+    totals.keptBytes += retention.kept.bytes;
+    totals.kept = addFootprints(totals.kept, retention.kept.footprint);
     const { items } = this.#backup;
     return {
-      bytes: items.bytes + taken.keptBytes,
-      footprint: withLeases(together(footprintOfSummary(items), taken.kept), taken.leases),
+      bytes: items.bytes + totals.keptBytes,
+      footprint: withLeases(addFootprints(footprintOfSummary(items), totals.kept), totals.leases),
     };
   }
 
@@ -258,9 +269,9 @@ class Restore {
     const batch = this.#backup.takeBatch();
     this.#checkQuota(this.#count(batch));
     if (this.isDryRun) return;
-    const keys = batch.keys.map((key) => knownIn(this.#version, key));
+    const keys = batch.keys.map((key) => downgradeKey(this.#version, key));
     await this.#staging;
-    if (this.#hasLeaderChanged) throw interrupted('the leader changed');
+    if (this.#hasLeaderChanged) throw interruptedError('the leader changed');
     this.#staging = this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys }).then(
       () => {
         this.#stagedTerm ??= this.#node.term;
@@ -269,7 +280,7 @@ class Restore {
         // Report an unknown outcome as a retryable failure: staged keys are not visible to clients, so the store is
         // unchanged either way.
         const isUnknown = error instanceof MokvError && error.code === 'OUTCOME_UNKNOWN';
-        throw isUnknown ? interrupted('the leader did not respond') : error;
+        throw isUnknown ? interruptedError('the leader did not respond') : error;
       },
     );
     // Prevent an unhandled rejection if staging fails before it is awaited.
@@ -284,7 +295,7 @@ function readSize({ shortItems, longItems, storeBytes }: mokv.v1.IBackupSize): B
 }
 
 /** Strips the key metadata that the cluster version cannot restore. */
-function knownIn(clusterVersion: number, staged: StagedKey): StagedKey {
+function downgradeKey(clusterVersion: number, staged: StagedKey): StagedKey {
   if (clusterVersion >= clusterVersions.authors) return staged;
   const { stamp: _, ...withVersion } = staged;
   const { createRevision: __, version: ___, ...plain } = withVersion;
@@ -292,14 +303,14 @@ function knownIn(clusterVersion: number, staged: StagedKey): StagedKey {
 }
 
 /** The retryable error for a restore that was interrupted before it changed the store. */
-function interrupted(cause: string): MokvError {
+function interruptedError(cause: string): MokvError {
   return new MokvError('UNAVAILABLE', `the restore was interrupted: ${cause}`, {
     hint: 'nothing was changed; restore the snapshot again',
     metadata: { reason: leaderChange },
   });
 }
 
-function overtaken(cause: MokvError): MokvError {
+function supersededError(cause: MokvError): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
     'the restore was interrupted by another restore or a leader change',

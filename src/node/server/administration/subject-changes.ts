@@ -6,8 +6,8 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { Subject, Subjects } from '../../kv/subjects.ts';
 import { anonymousUser } from '../access/insecure-access.ts';
 import type { Policy } from '../access/policy.ts';
-import { actionOf, defectOfObject, wordOf } from '../access/policy-file.ts';
-import { invalid } from '../refusals.ts';
+import { formatAction, parseAction, validateRuleObject } from '../access/policy-file.ts';
+import { invalid } from '../errors.ts';
 
 const limits = {
   /** Maximum number of rule and role changes per request. */
@@ -18,7 +18,7 @@ type SubjectRule = Subject['rules'][number];
 type Named = Pick<Subject, 'name' | 'isRole'>;
 
 /** The current state against which a change is validated. */
-export interface Present {
+export interface AccessState {
   readonly subjects: Subjects;
   readonly policy: Pick<Policy, 'isInFile'>;
   /** Unix milliseconds. */
@@ -29,37 +29,45 @@ export interface Present {
  * Returns the user or role with the requested changes applied, except for any password change.
  * @throws INVALID_ARGUMENT, NOT_FOUND or CONDITION_FAILED
  */
-export function changedSubject(present: Present, request: mokv.v1.ChangeSubjectRequest): Subject {
+export function applySubjectChange(
+  state: AccessState,
+  request: mokv.v1.ChangeSubjectRequest,
+): Subject {
   const { grant, revoke, grantRoles, revokeRoles, password, certificate } = request;
   if (grant.length + revoke.length + grantRoles.length + revokeRoles.length > limits.changesMax) {
     throw invalid(`cannot change more than ${limits.changesMax} rules and roles in one request`);
   }
-  const before = request.add ? newSubject(present, request) : subjectOf(present, request);
+  const before = request.add ? newSubject(state, request) : requireSubject(state, request);
   if (before.isRole && (grantRoles.length > 0 || password || certificate)) {
     throw invalid('a role cannot have roles, a password or a certificate');
   }
   for (const name of grantRoles) {
-    if (!present.policy.isInFile(name)) subjectOf(present, { name, isRole: true });
+    if (!state.policy.isInFile(name)) requireSubject(state, { name, isRole: true });
   }
   const certificates = [
     ...before.certificates,
-    ...(certificate ? [certificateOf(certificate)] : []),
+    ...(certificate ? [parseIssuedCertificate(certificate)] : []),
   ];
   return {
     ...before,
-    rules: changedList(before, before.rules, [grant.map(ruleOf), revoke.map(ruleOf)], ruleText),
-    roles: changedList(before, before.roles, [grantRoles, revokeRoles], (role) => `role ${role}`),
-    certificates: certificates.filter(({ expiresMs }) => expiresMs > present.timeMs),
+    rules: applyGrants(
+      before,
+      before.rules,
+      [grant.map(parseRule), revoke.map(parseRule)],
+      ruleText,
+    ),
+    roles: applyGrants(before, before.roles, [grantRoles, revokeRoles], (role) => `role ${role}`),
+    certificates: certificates.filter(({ expiresMs }) => expiresMs > state.timeMs),
   };
 }
 
 /** Looks up a cluster user or role. @throws NOT_FOUND */
-export function subjectOf({ subjects, policy }: Present, named: Named): Subject {
+export function requireSubject({ subjects, policy }: AccessState, named: Named): Subject {
   checkName(named);
   const subject = subjects.byName.get(named.name);
   if (subject?.isRole === named.isRole) return subject;
   const kind = kindOf(named);
-  throw new MokvError('NOT_FOUND', `${textOf(named)} not found`, {
+  throw new MokvError('NOT_FOUND', `${describeSubject(named)} not found`, {
     hint: policy.isInFile(named.name)
       ? `this name is defined in the policy file; edit it with 'mokv acl policy', or use 'mokv ${kind} add' with a different name`
       : `list ${kind}s with 'mokv ${kind} list', or create one with 'mokv ${kind} add'`,
@@ -71,35 +79,35 @@ export function subjectOf({ subjects, policy }: Present, named: Named): Subject 
  * any user or role created later with the same name.
  * @throws CONDITION_FAILED
  */
-export function checkUnused({ subjects }: Present, name: string): void {
+export function checkUnused({ subjects }: AccessState, name: string): void {
   const holder = [...subjects.byName.values()].find(
     (one) => one.name !== name && one.roles.includes(name),
   );
   if (holder === undefined) return;
-  throw new MokvError('CONDITION_FAILED', `${textOf(holder)} has the role "${name}"`, {
+  throw new MokvError('CONDITION_FAILED', `${describeSubject(holder)} has the role "${name}"`, {
     hint: `revoke the role first: mokv user revoke ${holder.name} --role ${name}`,
   });
 }
 
-function newSubject(present: Present, { name, isRole }: Named): Subject {
+function newSubject(state: AccessState, { name, isRole }: Named): Subject {
   checkName({ name, isRole });
   if (name === anonymousUser) {
     throw invalid(`"${name}" is reserved for clients of nodes without TLS: choose another name`);
   }
-  const taken = present.subjects.byName.get(name);
-  if (taken !== undefined) {
-    throw new MokvError('CONDITION_FAILED', `${textOf(taken)} already exists`, {
-      hint: `choose another name, or add permissions with 'mokv ${kindOf(taken)} grant ${name}'`,
+  const existing = state.subjects.byName.get(name);
+  if (existing !== undefined) {
+    throw new MokvError('CONDITION_FAILED', `${describeSubject(existing)} already exists`, {
+      hint: `choose another name, or add permissions with 'mokv ${kindOf(existing)} grant ${name}'`,
     });
   }
-  if (present.policy.isInFile(name)) {
+  if (state.policy.isInFile(name)) {
     throw new MokvError('CONDITION_FAILED', `"${name}" is already defined in the policy file`, {
       hint: "choose another name, or remove its policy lines first with 'mokv acl policy set'",
     });
   }
-  if (!isRole) checkUnused(present, name);
+  if (!isRole) checkUnused(state, name);
   const empty = { rules: [], roles: [], passwordHash: '', tokens: [], certificates: [] };
-  return { name, isRole, ...empty, createdMs: present.timeMs };
+  return { name, isRole, ...empty, createdMs: state.timeMs };
 }
 
 /** Validates a user or role name. The error omits the name, in case it is a token pasted by mistake. */
@@ -108,7 +116,7 @@ function checkName(named: Named): void {
     throw invalid(`invalid ${kindOf(named)} name: expected ${userNameRule}`);
 }
 
-function changedList<Item>(
+function applyGrants<Item>(
   owner: Named,
   before: readonly Item[],
   [granted, revoked]: readonly [readonly Item[], readonly Item[]],
@@ -117,7 +125,7 @@ function changedList<Item>(
   const items = new Map(before.map((item) => [nameOf(item), item]));
   for (const name of new Set(revoked.map(nameOf))) {
     if (items.delete(name)) continue;
-    throw new MokvError('NOT_FOUND', `${textOf(owner)} was not granted ${quoted(name)}`, {
+    throw new MokvError('NOT_FOUND', `${describeSubject(owner)} was not granted ${quoted(name)}`, {
       hint: `list current grants with 'mokv ${kindOf(owner)} show ${owner.name}'`,
     });
   }
@@ -125,8 +133,8 @@ function changedList<Item>(
   return [...items.values()];
 }
 
-function ruleOf(rule: mokv.v1.IAccessRule): SubjectRule {
-  const [action, object] = [actionOf(rule.action ?? ''), rule.object ?? ''];
+function parseRule(rule: mokv.v1.IAccessRule): SubjectRule {
+  const [action, object] = [parseAction(rule.action ?? ''), rule.object ?? ''];
   if (action === undefined || action === 'peer') {
     throw invalid(
       `invalid permission ${quoted(rule.action ?? '')}: expected read, write, admin or observe`,
@@ -137,14 +145,14 @@ function ruleOf(rule: mokv.v1.IAccessRule): SubjectRule {
       `a rule requires a key or prefix of 1 to ${sharedLimits.keyBytesMax} bytes, or * for all keys`,
     );
   }
-  const defect = /\p{Cc}/u.test(object)
+  const problem = /\p{Cc}/u.test(object)
     ? 'a rule must not contain control characters'
-    : defectOfObject(object, action);
-  if (defect !== undefined) throw invalid(`${defect}: ${quoted(object)}`);
-  return { action: wordOf(action), object };
+    : validateRuleObject(object, action);
+  if (problem !== undefined) throw invalid(`${problem}: ${quoted(object)}`);
+  return { action: formatAction(action), object };
 }
 
-function certificateOf({
+function parseIssuedCertificate({
   serial,
   expiresMs,
 }: mokv.v1.IIssuedCertificate): Subject['certificates'][number] {
@@ -169,6 +177,6 @@ export function kindOf({ isRole }: Named): 'role' | 'user' {
   return isRole ? 'role' : 'user';
 }
 
-function textOf(named: Named): string {
+function describeSubject(named: Named): string {
   return `${kindOf(named)} "${named.name}"`;
 }

@@ -2,36 +2,36 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
 import { serialQueue } from '../../../shared/async/serial-queue.ts';
-import { notLeader } from '../../../shared/cluster/leader-errors.ts';
+import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { rangeOfName } from '../../kv/key-range.ts';
+import { resolveRangeSpec } from '../../kv/key-range.ts';
 import {
-  bytesOfSubjects,
+  encodedSubjectsBytes,
   type Subject,
-  subjectsAfter,
   subjectsBytesMax,
   type Token,
+  withSubjectChange,
 } from '../../kv/subjects.ts';
-import { noUsers } from '../access/insecure-access.ts';
+import { insecureModeError } from '../access/insecure-access.ts';
 import { fileLinesOf } from '../access/policy-explanation.ts';
-import { clusterObject, doubtsAbout, listedRules } from '../access/policy-file.ts';
+import { clusterObject, lintRule, listedRules } from '../access/policy-file.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { isTokenId, newLoginKey, newToken } from '../access/users/secrets.ts';
 import type { AuditObject } from '../audit.ts';
+import { checkNotDiverged, invalid } from '../errors.ts';
 import { isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { checkContents, invalid } from '../refusals.ts';
 import {
-  changedSubject,
+  type AccessState,
+  applySubjectChange,
   checkUnused,
   kindOf,
-  type Present,
+  requireSubject,
   ruleText,
-  subjectOf,
 } from './subject-changes.ts';
 
 const limits = {
@@ -41,16 +41,16 @@ const limits = {
   noteBytesMax: 200,
   ttlMsMax: 100 * 365 * 24 * 3600_000,
   /** Poll interval while waiting for a user or role change to reach the followers. */
-  spreadLookMs: 10,
+  propagationPollMs: 10,
   /** Stop waiting for the followers this long before the call's deadline, to leave time to respond. */
-  answerMs: 250,
+  responseMarginMs: 250,
 } as const;
 
 /** The mokv.v1.Access methods that manage cluster users and roles. `users` is undefined on a node without TLS. */
 export function subjectRpcs(node: LocalNode, users: ClusterUsers | undefined): Rpc[] {
   const service = users && new SubjectService(node, users);
-  const served = (): SubjectService => {
-    if (service === undefined) throw noUsers();
+  const requireService = (): SubjectService => {
+    if (service === undefined) throw insecureModeError();
     return service;
   };
   const requires = { type: 'cluster', actions: ['admin'] } as const;
@@ -60,20 +60,20 @@ export function subjectRpcs(node: LocalNode, users: ClusterUsers | undefined): R
       method: accessService.listSubjects,
       requires,
       awaitsLog: () => true,
-      audit: { type: 'look' },
-      handle: () => served().list(),
+      audit: { type: 'unaudited' },
+      handle: () => requireService().list(),
     }),
     unary({
       ...change,
       method: accessService.changeSubject,
       audit: { type: 'admin', objectOf: auditedChange },
-      handle: (request, call) => served().change(request, call),
+      handle: (request, call) => requireService().change(request, call),
     }),
     unary({
       ...change,
       method: accessService.removeSubject,
       audit: { type: 'admin', objectOf: auditedName },
-      handle: (request, call) => served().remove(request, call),
+      handle: (request, call) => requireService().remove(request, call),
     }),
     unary({
       ...change,
@@ -85,13 +85,13 @@ export function subjectRpcs(node: LocalNode, users: ClusterUsers | undefined): R
           ttl_ms: ttlMs,
         }),
       },
-      handle: (request, call) => served().createToken(request, call),
+      handle: (request, call) => requireService().createToken(request, call),
     }),
     unary({
       ...change,
       method: accessService.revokeToken,
       audit: { type: 'admin', objectOf: ({ id }) => (isTokenId(id) ? { token: id } : {}) },
-      handle: (request, call) => served().revokeToken(request, call),
+      handle: (request, call) => requireService().revokeToken(request, call),
     }),
   ];
 }
@@ -105,7 +105,7 @@ interface Decision {
 class SubjectService {
   readonly #node: LocalNode;
   readonly #users: ClusterUsers;
-  readonly #inTurn = serialQueue();
+  readonly #runSerially = serialQueue();
 
   constructor(node: LocalNode, users: ClusterUsers) {
     this.#node = node;
@@ -113,9 +113,9 @@ class SubjectService {
   }
 
   async list(): Promise<mokv.v1.IListSubjectsResponse> {
-    const { byName } = (await this.#present()).subjects;
+    const { byName } = (await this.#readState()).subjects;
     const sorted = [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-    return { subjects: sorted.map((subject) => this.#shown(subject)) };
+    return { subjects: sorted.map((subject) => this.#toMessage(subject)) };
   }
 
   async change(
@@ -127,30 +127,30 @@ class SubjectService {
       throw invalid(`the password exceeds the limit of ${limits.passwordBytesMax} bytes`);
     }
     const hash = password && (await this.#users.passwords.newHash(password, call));
-    const { subject, warnings } = await this.#write(call, (present) => {
-      const changed = changedSubject(present, request);
+    const { subject, warnings } = await this.#write(call, (state) => {
+      const changed = applySubjectChange(state, request);
       return { subject: { ...changed, passwordHash: hash ?? changed.passwordHash } };
     });
-    warnings.push(...request.grant.flatMap((rule) => this.#warningsOfRule(subject.name, rule)));
-    if (password) warnings.push(...this.#warningsOfSecret());
+    warnings.push(...request.grant.flatMap((rule) => this.#ruleWarnings(subject.name, rule)));
+    if (password) warnings.push(...this.#tokenAuthWarnings());
     if (password && password.length < limits.passwordCharsMin) {
       warnings.push(
         `passwords shorter than ${limits.passwordCharsMin} characters are easy to guess`,
       );
     }
-    return { subject: this.#shown(subject), warnings: [...new Set(warnings)] };
+    return { subject: this.#toMessage(subject), warnings: [...new Set(warnings)] };
   }
 
   async remove(
     request: mokv.v1.RemoveSubjectRequest,
     call: ServedCall,
   ): Promise<mokv.v1.ISubjectResponse> {
-    const { subject, warnings } = await this.#write(call, (present) => {
-      const removed = subjectOf(present, request);
-      if (removed.isRole) checkUnused(present, removed.name);
+    const { subject, warnings } = await this.#write(call, (state) => {
+      const removed = requireSubject(state, request);
+      if (removed.isRole) checkUnused(state, removed.name);
       return { subject: removed, isRemoved: true };
     });
-    return { subject: this.#shown(subject), warnings };
+    return { subject: this.#toMessage(subject), warnings };
   }
 
   async createToken(
@@ -167,17 +167,17 @@ class SubjectService {
     const createdMs = Date.now();
     const token = { id, hash, note, createdMs, expiresMs: ttlMs && createdMs + ttlMs };
     call.auditDetail = { token: id };
-    const { warnings } = await this.#write(call, (present) => {
-      const owner = subjectOf(present, { name: user, isRole: false });
+    const { warnings } = await this.#write(call, (state) => {
+      const owner = requireSubject(state, { name: user, isRole: false });
       const valid = owner.tokens.filter(
         ({ expiresMs }) => expiresMs === 0 || expiresMs > createdMs,
       );
       return { subject: { ...owner, tokens: [...valid, token] } };
     });
     return {
-      token: shownToken(user, token),
+      token: toTokenMessage(user, token),
       secret,
-      warnings: [...warnings, ...this.#warningsOfSecret()],
+      warnings: [...warnings, ...this.#tokenAuthWarnings()],
     };
   }
 
@@ -202,7 +202,7 @@ class SubjectService {
       throw new MokvError('NOT_FOUND', `token ${id} not found`, { hint });
     });
     call.auditDetail = { user: subject.name };
-    return { token: shownToken(subject.name, revoked), warnings };
+    return { token: toTokenMessage(subject.name, revoked), warnings };
   }
 
   /**
@@ -211,35 +211,35 @@ class SubjectService {
    */
   async #write<Result extends Decision>(
     call: ServedCall,
-    decide: (present: Present) => Result,
+    decide: (state: AccessState) => Result,
   ): Promise<Result & { readonly warnings: string[] }> {
     const node = this.#node;
-    if (!isLeader(node)) throw notLeader(node.leader);
-    const result = await this.#inTurn(async () => {
+    if (!isLeader(node)) throw notLeaderError(node.leader);
+    const result = await this.#runSerially(async () => {
       if (call.cancelled)
         throw new MokvError(
           'DEADLINE_EXCEEDED',
           'the request was canceled before the change was applied',
         );
-      const present = await this.#present();
-      const decision = decide(present);
+      const state = await this.#readState();
+      const decision = decide(state);
       const change = {
-        version: present.subjects.version,
+        version: state.subjects.version,
         name: decision.subject.name,
         subject: decision.isRemoved ? undefined : decision.subject,
-        loginKey: present.subjects.loginKey ? '' : newLoginKey(),
+        loginKey: state.subjects.loginKey ? '' : newLoginKey(),
       };
-      this.#checkResult(subjectsAfter(present.subjects, change), call.user);
+      this.#checkResult(withSubjectChange(state.subjects, change), call.user);
       const outcome = await node.propose({ type: 'setSubject', ...change });
       if (outcome.type === 'done') return decision;
       throw new MokvError('UNAVAILABLE', 'users or roles were modified concurrently', {
         hint: 'nothing was changed; try again',
       });
     });
-    return { ...result, warnings: await untilFollowersKnow(node, call) };
+    return { ...result, warnings: await waitForPropagation(node, call) };
   }
 
-  #checkResult(after: Present['subjects'], author: string): void {
+  #checkResult(after: AccessState['subjects'], author: string): void {
     if (!this.#users.policy.with(after.byName).mayCluster(author, 'admin')) {
       throw new MokvError(
         'CONDITION_FAILED',
@@ -249,7 +249,7 @@ class SubjectService {
         },
       );
     }
-    if (bytesOfSubjects(after) <= subjectsBytesMax) return;
+    if (encodedSubjectsBytes(after) <= subjectsBytesMax) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
       `users, roles and tokens would exceed their combined limit of ${subjectsBytesMax} bytes`,
@@ -259,35 +259,35 @@ class SubjectService {
     );
   }
 
-  async #present(): Promise<Present> {
+  async #readState(): Promise<AccessState> {
     await this.#node.readBarrier();
-    checkContents(this.#node);
+    checkNotDiverged(this.#node);
     return { subjects: this.#node.subjects, policy: this.#users.policy, timeMs: Date.now() };
   }
 
-  #shown({ passwordHash, tokens, ...subject }: Subject): mokv.v1.ISubject {
+  #toMessage({ passwordHash, tokens, ...subject }: Subject): mokv.v1.ISubject {
     return {
       ...subject,
       hasPassword: passwordHash !== '',
-      tokens: tokens.map((token) => shownToken(subject.name, token)),
+      tokens: tokens.map((token) => toTokenMessage(subject.name, token)),
       fileRules: fileLinesOf(this.#users.policy, subject.name),
     };
   }
 
-  #warningsOfRule(name: string, rule: mokv.v1.IAccessRule): string[] {
+  #ruleWarnings(name: string, rule: mokv.v1.IAccessRule): string[] {
     const object = rule.object ?? '';
-    const { start, end } = rangeOfName({ prefix: `${object}/` });
+    const { start, end } = resolveRangeSpec({ prefix: `${object}/` });
     const view = this.#node.view();
     const isFolder =
       object !== clusterObject && !view.get(byteStringOfText(object)) && view.count(start, end) > 0;
-    if (!isFolder) return doubtsAbout(['p', name, object]);
+    if (!isFolder) return lintRule(['p', name, object]);
     return [
       `key ${quoted(object)} does not exist; use ${quoted(`${object}/*`)} to match the keys under it`,
     ];
   }
 
-  #warningsOfSecret(): string[] {
-    if (this.#users.takesTokens) return [];
+  #tokenAuthWarnings(): string[] {
+    if (this.#users.acceptsTokens) return [];
     return [
       `${this.#node.id} does not accept tokens or passwords: start the nodes with client-auth: [certificate, token]`,
     ];
@@ -299,25 +299,25 @@ class SubjectService {
  * been contacted since the commit, or fallen behind and stopped trusting its copy. Near the deadline, resolves with a
  * warning for each follower that is still pending.
  */
-async function untilFollowersKnow(node: LocalNode, { deadline }: ServedCall): Promise<string[]> {
-  const toldAtMs = performance.now() + limits.spreadLookMs;
+async function waitForPropagation(node: LocalNode, { deadline }: ServedCall): Promise<string[]> {
+  const notifiedAtMs = performance.now() + limits.propagationPollMs;
   const { appliedIndex } = node.status();
   for (;;) {
-    const toldMs = performance.now() - toldAtMs;
-    const unaware = node
+    const sinceNotifiedMs = performance.now() - notifiedAtMs;
+    const pending = node
       .status()
       .raft.peers.filter(
         ({ isCurrent, matchIndex, lastContactMs = 0 }) =>
-          isCurrent && (matchIndex < appliedIndex || lastContactMs >= toldMs),
+          isCurrent && (matchIndex < appliedIndex || lastContactMs >= sinceNotifiedMs),
       );
-    if (unaware.length === 0 || Date.now() >= deadline - limits.answerMs) {
-      return unaware.map(({ id }) => `this change may take a few more seconds to reach ${id}`);
+    if (pending.length === 0 || Date.now() >= deadline - limits.responseMarginMs) {
+      return pending.map(({ id }) => `this change may take a few more seconds to reach ${id}`);
     }
-    await pause(limits.spreadLookMs);
+    await pause(limits.propagationPollMs);
   }
 }
 
-function shownToken(user: string, { id, createdMs, expiresMs, note }: Token): mokv.v1.IToken {
+function toTokenMessage(user: string, { id, createdMs, expiresMs, note }: Token): mokv.v1.IToken {
   return { id, user, createdMs, expiresMs, note };
 }
 

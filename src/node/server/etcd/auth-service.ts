@@ -8,13 +8,13 @@ import { etcdMethod } from './method.ts';
 
 const path = '/etcdserverpb.Auth';
 /** Defines a stub method. Its request is not decoded, because AuthRequest has only Authenticate's fields. */
-const methodOf = (name: string) => ({
+const stubMethod = (name: string) => ({
   ...etcdMethod(`${path}/${name}`, pb.AuthRequest, pb.AuthResponse),
   requestDeserialize: () => new pb.AuthRequest(),
 });
 
 /** The mokv equivalent of each unsupported method, for error hints. */
-const ways = {
+const alternatives = {
   AuthEnable: "client-auth: [certificate, token] in each node's config file",
   AuthDisable: "client-auth: [certificate] in each node's config file",
   UserAdd: "'mokv user add NAME'",
@@ -37,16 +37,16 @@ export const authMethods = {
   status: etcdMethod(`${path}/AuthStatus`, pb.AuthRequest, pb.AuthStatusResponse),
   authenticate: etcdMethod(`${path}/Authenticate`, pb.AuthRequest, pb.AuthResponse),
   /** With token auth disabled, these methods respond like an etcd with no users or roles. */
-  withoutEffect: withoutEffect.map(methodOf),
-  refused: Object.keys(ways)
+  withoutEffect: withoutEffect.map(stubMethod),
+  refused: Object.keys(alternatives)
     .filter((name) => !withoutEffect.includes(name))
-    .map(methodOf),
+    .map(stubMethod),
 };
 
 /** Implements etcd's Auth service for login only. Users are managed through mokv's own API. */
 export function authRpcs({ member, users }: EtcdContext): Rpc[] {
-  const enabled = users?.takesTokens === true;
-  const requires = { type: 'anybody' } as const;
+  const enabled = users?.acceptsTokens === true;
+  const requires = { type: 'public' } as const;
   return [
     unary({
       method: authMethods.status,
@@ -68,16 +68,16 @@ export function authRpcs({ member, users }: EtcdContext): Rpc[] {
         });
       },
     }),
-    ...Object.entries(ways).map(([name, way]) =>
+    ...Object.entries(alternatives).map(([name, alternative]) =>
       unary({
-        method: methodOf(name),
+        method: stubMethod(name),
         requires: { type: 'authenticated' },
         handle: () => {
           if (!enabled && withoutEffect.includes(name)) return { header: member.header() };
           throw new MokvError(
             'UNIMPLEMENTED',
             "users and roles are not managed through etcd's API",
-            { hint: `use ${way}` },
+            { hint: `use ${alternative}` },
           );
         },
       }),

@@ -58,7 +58,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
       ...change,
       method: clusterMethods.remove,
       handle: async ({ ID }, call) => {
-        await membership.remove(changedServer(node, ID, call).id, true);
+        await membership.remove(resolveTarget(node, ID, call).id, true);
         return memberList(context);
       },
     }),
@@ -66,10 +66,10 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
       ...change,
       method: clusterMethods.update,
       handle: async ({ ID, peerURLs }, call) => {
-        const { id, suffrage } = changedServer(node, ID, call);
-        const { address } = peerOf(peerURLs);
+        const { id, suffrage } = resolveTarget(node, ID, call);
+        const { address } = parsePeerUrls(peerURLs);
         call.auditDetail = { member: id, address };
-        refuseTaken(node, address, id);
+        checkAddressUnused(node, address, id);
         await membership.add({ id, address, nonVoter: suffrage !== 'voter' });
         return memberList(context);
       },
@@ -78,7 +78,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
       ...change,
       method: clusterMethods.promote,
       handle: async ({ ID }, call) => {
-        const { id, suffrage } = changedServer(node, ID, call);
+        const { id, suffrage } = resolveTarget(node, ID, call);
         if (suffrage === 'voter') {
           throw etcdError('CONDITION_FAILED', 'can only promote a learner member');
         }
@@ -89,7 +89,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
   ];
 }
 
-export function serverOfMember(node: LocalNode, memberId: bigint): Server | undefined {
+export function findServerByMemberId(node: LocalNode, memberId: bigint): Server | undefined {
   return serversOf(node).find(({ id }) => memberIdOf(id) === memberId);
 }
 
@@ -116,9 +116,9 @@ async function add(
   call: ServedCall,
 ): Promise<pb.IMemberAddResponse> {
   const { node, membership, scheme } = context;
-  const { id, address } = peerOf(peerURLs);
+  const { id, address } = parsePeerUrls(peerURLs);
   call.auditDetail = { member: id, address, non_voter: nonVoter };
-  refuseTaken(node, address);
+  checkAddressUnused(node, address);
   if (id === '') {
     throw new MokvError(
       'CONDITION_FAILED',
@@ -128,7 +128,7 @@ async function add(
       },
     );
   }
-  if (serverOfMember(node, memberIdOf(id)) !== undefined) {
+  if (findServerByMemberId(node, memberIdOf(id)) !== undefined) {
     throw etcdError('CONDITION_FAILED', 'member ID already exist');
   }
   await membership.add({ id, address, nonVoter });
@@ -137,15 +137,15 @@ async function add(
 }
 
 /** Looks up the member and adds it to the call's audit record. */
-function changedServer(node: LocalNode, memberId: bigint, call: ServedCall): Server {
-  const server = serverOfMember(node, memberId);
+function resolveTarget(node: LocalNode, memberId: bigint, call: ServedCall): Server {
+  const server = findServerByMemberId(node, memberId);
   if (server === undefined) throw etcdError('NOT_FOUND', 'member not found');
   call.auditDetail = { member: server.id };
   return server;
 }
 
 /** Parses the peer URL. The node ID is the URL's user part, or empty if there is none. */
-function peerOf([url = '', ...others]: readonly string[]): Pick<Server, 'id' | 'address'> {
+function parsePeerUrls([url = '', ...others]: readonly string[]): Pick<Server, 'id' | 'address'> {
   const [, id = '', address] =
     /^https?:\/\/(?:([^@/:]{1,255})@)?([^@/]{1,255}:\d{1,5})$/.exec(url) ?? [];
   if (address === undefined) throw etcdError('INVALID_ARGUMENT', 'given member URLs are invalid');
@@ -155,7 +155,7 @@ function peerOf([url = '', ...others]: readonly string[]): Pick<Server, 'id' | '
   });
 }
 
-function refuseTaken(node: LocalNode, address: string, ownId?: string): void {
+function checkAddressUnused(node: LocalNode, address: string, ownId?: string): void {
   if (serversOf(node).some((server) => server.address === address && server.id !== ownId)) {
     throw etcdError('CONDITION_FAILED', 'Peer URLs already exists');
   }

@@ -1,5 +1,5 @@
+import { type CallStatus, errorFromCallStatus } from '../../../api/error-status.ts';
 import { statusCodes } from '../../../api/status.ts';
-import { type CallStatus, errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { leaderChange } from '../../../shared/cluster/leader-errors.ts';
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
@@ -24,7 +24,7 @@ export function noRevision(why: 'compacted' | 'future'): MokvError {
 }
 
 /** Returns the outcome if it has the expected type, and otherwise throws the matching etcd error. */
-export function accepted<Type extends CommandOutcome['type']>(
+export function expectEtcdOutcome<Type extends CommandOutcome['type']>(
   outcome: CommandOutcome,
   type: Type,
 ): Extract<CommandOutcome, { type: Type }> {
@@ -36,22 +36,22 @@ export function accepted<Type extends CommandOutcome['type']>(
 }
 
 /** Maps errors from the shared layers to etcd errors. Errors with no etcd equivalent keep mokv's message. */
-export function translate(failure: CallStatus): CallStatus {
-  const error = errorOfCallStatus(failure);
-  const text = etcdTextOf(error);
-  const status = statusOfReason[error.metadata.reason ?? ''] ?? failure.code;
-  if (text === undefined) return { code: status, details: wordsOf(error) };
+export function toEtcdStatus(failure: CallStatus): CallStatus {
+  const error = errorFromCallStatus(failure);
+  const text = toEtcdMessage(error);
+  const status = statusByReason[error.metadata.reason ?? ''] ?? failure.code;
+  if (text === undefined) return { code: status, details: formatWithHint(error) };
   // UNAVAILABLE is safe here: etcd clients do not take it to mean that the write was not applied.
   const code = error.code === 'OUTCOME_UNKNOWN' ? statusCodes.UNAVAILABLE : status;
   return { code, details: `etcdserver: ${text}` };
 }
 
 /** Appends the hint to the message, because etcd clients display only one string. */
-export function wordsOf({ message, hint }: MokvError): string {
+export function formatWithHint({ message, hint }: MokvError): string {
   return hint === undefined ? message : `${message}; ${hint}`;
 }
 
-function etcdTextOf({ code, metadata }: MokvError): string | undefined {
+function toEtcdMessage({ code, metadata }: MokvError): string | undefined {
   switch (code) {
     case 'PERMISSION_DENIED':
       return 'permission denied';
@@ -62,11 +62,11 @@ function etcdTextOf({ code, metadata }: MokvError): string | undefined {
     case 'OUTCOME_UNKNOWN':
       return 'request timed out';
     default:
-      return textOfReason[metadata.reason ?? ''];
+      return messageByReason[metadata.reason ?? ''];
   }
 }
 
-const textOfReason: Readonly<Record<string, string>> = {
+const messageByReason: Readonly<Record<string, string>> = {
   [leaderChange]: 'leader changed',
   'store-full': 'mvcc: database space exceeded',
   'no-lease': 'requested lease not found',
@@ -76,7 +76,7 @@ const textOfReason: Readonly<Record<string, string>> = {
   [credentialReasons.password]: 'authentication failed, invalid user ID or password',
 };
 
-const statusOfReason: Readonly<Record<string, CallStatus['code']>> = {
+const statusByReason: Readonly<Record<string, CallStatus['code']>> = {
   recipe: statusCodes.UNKNOWN,
   [credentialReasons.none]: statusCodes.INVALID_ARGUMENT,
   [credentialReasons.password]: statusCodes.INVALID_ARGUMENT,

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { anyItems } from '../../../../test/support/kv/any-items.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
-import { encodeKeyValues, keyValueOf } from './key-values.ts';
+import { encodeKeyValues, toKeyValue } from './key-values.ts';
 
 it('encodes keys and values as the generated code does', () => {
   const { KEY, VALUE } = pb.RangeRequest.SortTarget;
@@ -11,7 +11,7 @@ it('encodes keys and values as the generated code does', () => {
   fc.assert(
     fc.property(anyItems, requests, (items, request) => {
       const kvs = [...items.entries()].map(([key, item]) => ({
-        ...keyValueOf(bytesOf(key), item),
+        ...toKeyValue(bytesOf(key), item),
         ...(request.keysOnly && { value: null }),
         ...(request.keysOnly && request.sortTarget === KEY && { lease: null }),
       }));

@@ -8,7 +8,7 @@ import type { Item } from '../../kv/tree/items.ts';
 /** Protobuf field tags of mvccpb.KeyValue. */
 const tags = { createRevision: 0x10, modRevision: 0x18, version: 0x20, value: 0x2a };
 
-export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
+export function toKeyValue(key: Uint8Array, item: Item): mvccpb.IKeyValue {
   const { createRevision, modRevision, version } = item;
   const value = item.value === '' ? null : bytesOf(item.value);
   const lease = item.leaseId === 0 ? null : wideLeaseId(item);
@@ -37,7 +37,7 @@ export function encodeKeyValues(
       continue;
     }
     const [key, leased] = item.entryAt();
-    const message = keyValueOf(bytesOf(key), leased);
+    const message = toKeyValue(bytesOf(key), leased);
     if (keysOnly) message.value = null;
     writer.lengthDelimited(tag, mvccpb.KeyValue.encode(message).finish());
   }

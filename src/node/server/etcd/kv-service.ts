@@ -11,20 +11,26 @@ import { usesKeys } from '../grpc/call-audit.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
-import { unanswered } from '../memory/call-memory.ts';
+import { throwResponseLost } from '../memory/call-memory.ts';
 import { onlyKeyOf } from '../store/store-reads.ts';
-import { accepted } from './errors.ts';
-import { keyValueOf } from './key-values.ts';
+import { expectEtcdOutcome } from './errors.ts';
+import { toKeyValue } from './key-values.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
-import { deletionOf, exact, rangeOf, setOf, transactionOf } from './operations.ts';
+import {
+  clampToSafeInteger,
+  toDeleteWrite,
+  toRangeRead,
+  toSetWrite,
+  toTransaction,
+} from './operations.ts';
 import { hasFilter, type Selection, select } from './range.ts';
-import { ResponseRoom } from './response-room.ts';
-import { partAt, ResponseEncoder, type Result, streamedPart } from './responses.ts';
+import { ResponseMemory } from './response-memory.ts';
+import { encodeStreamPart, partAt, ResponseEncoder, type Result } from './responses.ts';
 
 const limits = {
   /** A streamed range with more keys than this counts toward the user's limit on concurrent lists. */
-  fewKeysMax: 50_000,
+  smallRangeKeysMax: 50_000,
 } as const;
 
 export const kvMethods = {
@@ -55,13 +61,13 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       onLeader: 'ifNeeded',
       relay,
       ...usesKeys('list'),
-      awaitsLog: (requestRange) => !isSerializable(requestRange) || member.lacksRelayed,
+      awaitsLog: (requestRange) => !isSerializable(requestRange) || member.isBehindRelayed,
       handle: (requestRange, call) => {
-        const range = rangeOf(requestRange);
+        const range = toRangeRead(requestRange);
         if (!(isGet(requestRange) && member.isReady))
-          return answer(context, call, { requestRange }, range);
+          return respond(context, call, { requestRange }, range);
         return store.lookUp(call, range.start).then(({ item, revision }) => {
-          const kvs = item ? [keyValueOf(requestRange.key, item)] : [];
+          const kvs = item ? [toKeyValue(requestRange.key, item)] : [];
           return { header: member.header(revision), kvs, more: false, count: kvs.length };
         });
       },
@@ -77,7 +83,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       onLeader: true,
       relay,
       ...usesKeys('set'),
-      handle: (requestPut, call) => answer(context, call, { requestPut }, setOf(requestPut)),
+      handle: (requestPut, call) => respond(context, call, { requestPut }, toSetWrite(requestPut)),
     }),
     unary({
       method: kvMethods.deleteRange,
@@ -85,18 +91,18 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       relay,
       ...usesKeys('deleteRange'),
       handle: (request, call) =>
-        answer(context, call, { requestDeleteRange: request }, deletionOf(request)),
+        respond(context, call, { requestDeleteRange: request }, toDeleteWrite(request)),
     }),
     unary({
       method: kvMethods.txn,
       onLeader: (requestTxn) => !readsOnly({ requestTxn }, () => true),
       awaitsLog: (requestTxn) =>
         readsOnly({ requestTxn }, () => true) &&
-        (!readsOnly({ requestTxn }, isSerializable) || member.lacksRelayed),
+        (!readsOnly({ requestTxn }, isSerializable) || member.isBehindRelayed),
       relay,
       ...usesKeys('txn'),
       handle: (requestTxn, call) =>
-        answer(context, call, { requestTxn }, transactionOf(requestTxn)),
+        respond(context, call, { requestTxn }, toTransaction(requestTxn)),
     }),
     unary({
       method: kvMethods.compact,
@@ -109,32 +115,32 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
         const outcome: CommandOutcome =
           revision < 0
             ? { type: 'noRevision', why: 'compacted' }
-            : await store.compact(call, exact(revision));
-        return { header: member.header(accepted(outcome, 'done').revision) };
+            : await store.compact(call, clampToSafeInteger(revision));
+        return { header: member.header(expectEtcdOutcome(outcome, 'done').revision) };
       },
     }),
   ];
 }
 
-async function answer(
+async function respond(
   context: EtcdContext,
   call: ServedCall,
   request: pb.IRequestOp,
   operation: Operation,
 ): Promise<MessageParts> {
   const result = await execute(context, call, request, operation);
-  const query = queryOf(operation);
-  using room =
-    query && onlyKeyOf(query) ? undefined : new ResponseRoom(call, { views: context.node.views });
+  const query = toQuery(operation);
+  using memory =
+    query && onlyKeyOf(query) ? undefined : new ResponseMemory(call, { views: context.node.views });
   try {
-    return await new ResponseEncoder(room, context.node.pacer).encode(
+    return await new ResponseEncoder(memory, context.node.pacer).encode(
       request,
       result,
       context.member.header(result.revision),
     );
   } catch (error) {
     if (query !== undefined) throw error;
-    return unanswered(error);
+    return throwResponseLost(error);
   }
 }
 
@@ -144,17 +150,17 @@ async function streamRange(
   request: pb.RangeRequest,
   stream: ResponseStream<Buffer>,
 ): Promise<void> {
-  const result = await execute(context, call, { requestRange: request }, rangeOf(request));
+  const result = await execute(context, call, { requestRange: request }, toRangeRead(request));
   invariant(result.type === 'range', 'expected a range result');
   const found = result.entries();
   using _view = context.node.views.read([found], stream.reader);
   const slices = context.node.pacer.slices('bulk');
-  let place: Disposable | undefined;
-  using _place = { [Symbol.dispose]: () => place?.[Symbol.dispose]() };
+  let slot: Disposable | undefined;
+  using _slot = { [Symbol.dispose]: () => slot?.[Symbol.dispose]() };
   const selected = async (): Promise<Selection> => {
-    using sorting = new ResponseRoom(call);
+    using sorting = new ResponseMemory(call);
     return await select(request, found, slices, (held, bytes) => {
-      if (held > limits.fewKeysMax) place ??= context.store.lists.take(call.user);
+      if (held > limits.smallRangeKeysMax) slot ??= context.store.lists.take(call.user);
       return sorting.expect(bytes);
     });
   };
@@ -163,10 +169,13 @@ async function streamRange(
   let sent = 0;
   do {
     const next = partAt(entries, sent, request);
-    await stream.room(next.bytes);
+    await stream.waitForCapacity(next.bytes);
     sent += next.part.length;
     // Send the summary with the last keys, because Kubernetes stops reading once it reaches its limit.
-    stream.write(streamedPart(next, request, sent === entries.length ? summary : {}), next.bytes);
+    stream.write(
+      encodeStreamPart(next, request, sent === entries.length ? summary : {}),
+      next.bytes,
+    );
     await stream.drained();
     await slices.next();
   } while (sent < entries.length && !stream.cancelled);
@@ -179,10 +188,10 @@ async function execute(
   operation: Operation,
 ): Promise<Result> {
   if (!member.isReady) await store.prepare(call, operation, () => member.ready(call));
-  const query = queryOf(operation);
+  const query = toQuery(operation);
   if (query === undefined) {
     invariant(operation.type !== 'range', 'a range must be executed as a query');
-    return accepted(await store.write(call, operation), operation.type);
+    return expectEtcdOutcome(await store.write(call, operation), operation.type);
   }
   const revisions = operationsOf(query).flatMap((each) =>
     each.type === 'range' ? each.revision : [],
@@ -192,7 +201,7 @@ async function execute(
   const consistency = mayBeStale
     ? await store.prepare(call, query, () => member.serializable(Math.max(...revisions)))
     : {};
-  const outcome = accepted(await store.query(call, query, consistency), 'txn');
+  const outcome = expectEtcdOutcome(await store.query(call, query, consistency), 'txn');
   const [first] = outcome.results;
   return operation.type === 'range' && first?.type === 'range' ? first : outcome;
 }
@@ -215,7 +224,7 @@ function isSerializable({ serializable }: pb.IRangeRequest): boolean {
 }
 
 /** Converts the operation to a read-only query. Returns undefined if it may write. */
-function queryOf(operation: Operation): Query | undefined {
+function toQuery(operation: Operation): Query | undefined {
   if (operation.type === 'range')
     return { type: 'txn', compares: [], success: [operation], failure: [] };
   return operation.type === 'txn' && isQuery(operation) ? operation : undefined;

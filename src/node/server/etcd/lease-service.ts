@@ -9,10 +9,10 @@ import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import { leaseNotFound } from '../store/outcomes.ts';
 import { revocation } from '../store/store-leases.ts';
-import { accepted, etcdError } from './errors.ts';
+import { etcdError, expectEtcdOutcome } from './errors.ts';
 import { type EtcdContext, timeToLiveMethod } from './member.ts';
 import { etcdMethod } from './method.ts';
-import { leaseNameOf } from './operations.ts';
+import { toLeaseIdOrAlias } from './operations.ts';
 import { SharedRenewals } from './shared-renewals.ts';
 
 const limits = {
@@ -108,12 +108,12 @@ async function grant(
   if (request.TTL > limits.ttlMax) throw etcdError('COMPACTED', 'too large lease TTL');
   await member.ready(call);
   const TTL = Math.max(request.TTL, limits.ttlMin);
-  const chosen = leaseNameOf(request.ID);
+  const chosen = toLeaseIdOrAlias(request.ID);
   const name =
     typeof chosen === 'string'
       ? { leaseId: randomId(), leaseAlias: chosen }
       : { leaseId: chosen || randomId() };
-  const { revision } = accepted(
+  const { revision } = expectEtcdOutcome(
     await store.leases.grant(call, { ttlMs: TTL * 1000, ...name }),
     'lease',
   );
@@ -132,7 +132,7 @@ async function find(
   id: bigint,
 ): Promise<Lease | undefined> {
   await member.ready(call);
-  const name = leaseNameOf(id);
+  const name = toLeaseIdOrAlias(id);
   // A lookup by alias always needs a read barrier, because the alias may have been reassigned to another lease.
   if (typeof name === 'string' || node.lease(name) === undefined) await store.reads.barrier();
   return node.lease(name);
@@ -144,7 +144,7 @@ async function timeToLive(
   { ID, keys }: pb.LeaseTimeToLiveRequest,
 ): Promise<pb.ILeaseTimeToLiveResponse> {
   await member.ready(call);
-  const lease = await leases.find(call, leaseNameOf(ID));
+  const lease = await leases.find(call, toLeaseIdOrAlias(ID));
   const header = member.header();
   if (lease === undefined) return { header, ID, TTL: -1 };
   // Subtract 1 because the current millisecond has partly elapsed.
@@ -153,8 +153,8 @@ async function timeToLive(
   return {
     header,
     ID,
-    TTL: secondsOf(leftMs),
-    grantedTTL: secondsOf(lease.ttlMs),
+    TTL: toSeconds(leftMs),
+    grantedTTL: toSeconds(lease.ttlMs),
     keys: attached.map(bytesOf),
   };
 }
@@ -168,28 +168,28 @@ async function keepAlive(
 ): Promise<void> {
   const failed = Promise.withResolvers<never>();
   const renewals = new SharedRenewals((id) => renew(context, call, id));
-  const answerAll = async (): Promise<void> => {
-    let answered = Promise.resolve();
+  const respondToAll = async (): Promise<void> => {
+    let responded = Promise.resolve();
     let count = 0;
     for await (const { ID } of requests) {
-      answered = Promise.all([renewals.renew(ID), answered]).then(([TTL]) => {
+      responded = Promise.all([renewals.renew(ID), responded]).then(([TTL]) => {
         stream.write({ header: context.member.header(), ID, TTL }, responseBytes);
         return stream.drained();
       });
-      answered.catch(failed.reject);
+      responded.catch(failed.reject);
       count += 1;
-      if (count % limits.renewalsMax === 0) await answered;
+      if (count % limits.renewalsMax === 0) await responded;
     }
-    await answered;
+    await responded;
   };
-  await Promise.race([answerAll(), failed.promise]);
+  await Promise.race([respondToAll(), failed.promise]);
 }
 
 const responseBytes = 64;
 
 /** Renews a lease and returns its TTL in seconds, or 0 if it does not exist. Safe to retry. */
 async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promise<number> {
-  const name = leaseNameOf(id);
+  const name = toLeaseIdOrAlias(id);
   // While the local store is unavailable (loading a snapshot), skip the lookup for a numeric ID, which the leader
   // validates anyway. An alias must still be resolved locally.
   const skipsLookup = typeof name === 'number' && !context.node.hasStore;
@@ -204,13 +204,13 @@ async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promis
       request,
       options,
     );
-    return secondsOf(ttlMs);
+    return toSeconds(ttlMs);
   } catch (error) {
     if (error instanceof MokvError && error.code === 'NOT_FOUND') return 0;
     throw error;
   }
 }
 
-function secondsOf(ms: number): number {
+function toSeconds(ms: number): number {
   return Math.max(0, Math.floor(ms / 1000));
 }

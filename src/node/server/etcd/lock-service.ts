@@ -68,7 +68,7 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
   const rules = usesKeys('lock');
   const queue = serialQueue();
   let contenders = 0;
-  const as = (call: ServedCall): Contender => {
+  const contenderFor = (call: ServedCall): Contender => {
     contenders += 1;
     const lane = `${contenders % limits.transactionsMax} ${call.user}`;
     return new Contender(context, call, (work) => queue(work, lane));
@@ -78,25 +78,28 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
       method: lockMethods.lock,
       ...rules,
       handle: async (request, call) => {
-        const { header, leader } = await as(call).campaign(request);
+        const { header, leader } = await contenderFor(call).campaign(request);
         return { header, key: leader.key };
       },
     }),
     unary({
       method: lockMethods.unlock,
       ...rules,
-      handle: ({ key }, call) => as(call).transact({ success: [{ requestDeleteRange: { key } }] }),
+      handle: ({ key }, call) =>
+        contenderFor(call).transact({ success: [{ requestDeleteRange: { key } }] }),
     }),
     unary({
       method: lockMethods.campaign,
       ...rules,
-      handle: (request, call) => as(call).campaign(request),
+      handle: (request, call) => contenderFor(call).campaign(request),
     }),
     unary({
       method: lockMethods.proclaim,
       ...rules,
       handle: async ({ leader, value }, call) => {
-        const response = await as(call).ifQueued(leader, { requestPut: { ...leader, value } });
+        const response = await contenderFor(call).ifQueued(leader, {
+          requestPut: { ...leader, value },
+        });
         if (!response.succeeded) throw recipeError('election: not leader');
         return response;
       },
@@ -105,7 +108,7 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
       method: lockMethods.leader,
       ...rules,
       handle: async ({ name }, call) => {
-        const response = await as(call).first(name);
+        const response = await contenderFor(call).first(name);
         if (response.kv === null) throw recipeError('election: no leader');
         return response;
       },
@@ -114,22 +117,22 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
       method: lockMethods.observe,
       isEndless: true,
       ...rules,
-      handle: ({ name }, stream, call) => as(call).observe(name, stream),
+      handle: ({ name }, stream, call) => contenderFor(call).observe(name, stream),
     }),
     unary({
       method: lockMethods.resign,
       ...rules,
       handle: ({ leader }, call) =>
-        as(call).ifQueued(leader, { requestDeleteRange: { ...leader } }),
+        contenderFor(call).ifQueued(leader, { requestDeleteRange: { ...leader } }),
     }),
   ];
 }
 
-type InTurn = (work: () => Promise<pb.TxnResponse>) => Promise<pb.TxnResponse>;
+type SerialRunner = (work: () => Promise<pb.TxnResponse>) => Promise<pb.TxnResponse>;
 
-type Place = election.ILeaderKey | null | undefined;
+type QueueEntry = election.ILeaderKey | null | undefined;
 
-interface Answer {
+interface TxnResult {
   readonly header: pb.IResponseHeader;
   readonly succeeded: boolean;
   /** The first key returned by the last operation, if it was a range. */
@@ -144,10 +147,10 @@ interface Answer {
 class Contender {
   readonly #context: EtcdContext;
   readonly #call: ServedCall;
-  readonly #inTurn: InTurn;
+  readonly #runSerially: SerialRunner;
 
-  constructor(context: EtcdContext, call: ServedCall, inTurn: InTurn) {
-    this.#inTurn = inTurn;
+  constructor(context: EtcdContext, call: ServedCall, runSerially: SerialRunner) {
+    this.#runSerially = runSerially;
     this.#context = context;
     this.#call = call;
   }
@@ -158,7 +161,7 @@ class Contender {
   ): Promise<{ header: pb.IResponseHeader; leader: election.LeaderKey }> {
     const { leaderCalls, store } = this.#context;
     using _watch = store.clients.addWatch(this.#call.user);
-    this.#call.countAsLasting('watch');
+    this.#call.markLongLived('watch');
     const { name, value = null } = request;
     const lease =
       request.lease ||
@@ -172,12 +175,12 @@ class Contender {
       return { header: await this.#untilFirst(leader), leader };
     } catch (error) {
       // Best effort: if cleanup fails, the key is deleted when its lease expires.
-      await Promise.allSettled([this.transact(withdrawalOf(leader, kv?.modRevision ?? 0))]);
+      await Promise.allSettled([this.transact(buildWithdrawal(leader, kv?.modRevision ?? 0))]);
       throw error;
     }
   }
 
-  first(name: Uint8Array): Promise<Answer> {
+  first(name: Uint8Array): Promise<TxnResult> {
     return this.transact({
       success: [{ requestRange: { ...byAge(name), sortOrder: SortOrder.ASCEND } }],
     });
@@ -193,25 +196,25 @@ class Contender {
       if (kv !== null && kv.modRevision !== sent)
         stream.write({ header, kv }, kv.value?.length ?? 0);
       sent = kv?.modRevision;
-      await stream.room();
-      const range = kv?.key ? rangeOfKey(byteStringOf(kv.key)) : queueOf(name);
+      await stream.waitForCapacity();
+      const range = kv?.key ? rangeOfKey(byteStringOf(kv.key)) : queueRange(name);
       await this.#untilChanged(range, header, () => this.#context.member.checkLeader(this.#call));
     }
   }
 
   /** Runs the operation only if the contender's key still exists with the same create revision. */
-  ifQueued(place: Place, operation: pb.IRequestOp): Promise<Answer> {
-    if (!place) throw recipeError('"leader" field must be provided');
-    const { key = null, rev: createRevision = null } = place;
+  ifQueued(entry: QueueEntry, operation: pb.IRequestOp): Promise<TxnResult> {
+    if (!entry) throw recipeError('"leader" field must be provided');
+    const { key = null, rev: createRevision = null } = entry;
     return this.transact({
       compare: [{ key, target: pb.Compare.CompareTarget.CREATE, createRevision }],
       success: [operation],
     });
   }
 
-  async transact(request: pb.ITxnRequest): Promise<Answer> {
+  async transact(request: pb.ITxnRequest): Promise<TxnResult> {
     const { leaderCalls, member } = this.#context;
-    const { header, succeeded, responses } = await this.#inTurn(() =>
+    const { header, succeeded, responses } = await this.#runSerially(() =>
       callLeader(leaderCalls, kvMethods.txn, request, { identity: this.#call.identity }),
     );
     const kv = responses.at(-1)?.responseRange?.kvs?.[0] ?? null;
@@ -219,14 +222,14 @@ class Contender {
   }
 
   /** Watches only the preceding key in the queue, so that a release wakes a single contender. */
-  async #untilFirst(place: election.LeaderKey): Promise<pb.IResponseHeader> {
+  async #untilFirst(entry: election.LeaderKey): Promise<pb.IResponseHeader> {
     const before = {
-      ...byAge(place.name),
+      ...byAge(entry.name),
       sortOrder: SortOrder.DESCEND,
-      maxCreateRevision: place.rev - 1,
+      maxCreateRevision: entry.rev - 1,
     };
     for (;;) {
-      const { header, succeeded, kv } = await this.ifQueued(place, { requestRange: before });
+      const { header, succeeded, kv } = await this.ifQueued(entry, { requestRange: before });
       if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the client canceled the request');
       if (!succeeded) throw recipeError('mutex: session is expired');
       if (!kv?.key) return header;
@@ -245,10 +248,10 @@ class Contender {
   ): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     using _watch = this.#context.store.watchHub.open(range, (revision ?? 0) + 1, {
-      room: () => undefined,
+      waitForCapacity: () => undefined,
       isStalled: () => false,
       send: ({ events }) => events.length > 0 && resolve(),
-      look: () => (this.#call.cancelled ? resolve() : check?.()),
+      poll: () => (this.#call.cancelled ? resolve() : check?.()),
       end: (reason) => (isCompacted(reason) ? resolve() : reject(reason)),
     });
     await promise;
@@ -259,7 +262,10 @@ class Contender {
  * Builds a transaction that deletes the key that a failed call wrote at `modRevision`. The key is kept if another call
  * with the same lease depends on it: a later call, or an earlier one that may hold the lock.
  */
-function withdrawalOf({ name, key, rev }: election.LeaderKey, modRevision: number): pb.ITxnRequest {
+function buildWithdrawal(
+  { name, key, rev }: election.LeaderKey,
+  modRevision: number,
+): pb.ITxnRequest {
   const { CompareResult, CompareTarget } = pb.Compare;
   const deletion = [{ requestDeleteRange: { key } }];
   const isFirst = {
@@ -275,12 +281,12 @@ function withdrawalOf({ name, key, rev }: election.LeaderKey, modRevision: numbe
   };
 }
 
-function queueOf(name: Uint8Array): KeyRange {
+function queueRange(name: Uint8Array): KeyRange {
   return rangeOfPrefix(byteStringOf(Buffer.concat([name, Buffer.from('/')])));
 }
 
 /** Builds a request for the oldest or newest key in the lock queue. The caller sets the sort order. */
 function byAge(name: Uint8Array): pb.IRangeRequest {
-  const { start, end = start } = queueOf(name);
+  const { start, end = start } = queueRange(name);
   return { key: bytesOf(start), rangeEnd: bytesOf(end), sortTarget: SortTarget.CREATE, limit: 1 };
 }

@@ -9,7 +9,7 @@ import { type Authorization, permissionDenied } from '../access/authorization.ts
 import { clusterObject } from '../access/policy-file.ts';
 import { transferLeadership } from '../administration/cluster-service.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
-import { type ClusterContext, serverOfMember } from './cluster-service.ts';
+import { type ClusterContext, findServerByMemberId } from './cluster-service.ts';
 import { etcdError, noRevision } from './errors.ts';
 import { memberIdOf } from './member.ts';
 import { etcdMethod, etcdVersion } from './method.ts';
@@ -87,7 +87,7 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
     }),
     // Defragment is a no-op: the store is in memory, and the log reclaims space automatically.
     unary({ ...administration, method: maintenanceMethods.defragment, handle: () => ({}) }),
-    unary({ ...administration, method: maintenanceMethods.downgrade, handle: refuseDowngrade }),
+    unary({ ...administration, method: maintenanceMethods.downgrade, handle: rejectDowngrade }),
   ];
 }
 
@@ -132,7 +132,7 @@ async function status(context: MaintenanceContext, call: ServedCall): Promise<pb
     raftIndex: raft.commitIndex,
     raftTerm: raft.term,
     raftAppliedIndex: appliedIndex,
-    isLearner: serverOfMember(node, member.id)?.suffrage !== 'voter',
+    isLearner: findServerByMemberId(node, member.id)?.suffrage !== 'voter',
     errors,
     downgradeInfo: {},
   };
@@ -145,7 +145,7 @@ async function alarm(
   user: string,
 ): Promise<pb.IAlarmResponse> {
   const { node, member, authorization, store } = context;
-  if (!node.isOutvoted) await store.reads.barrier();
+  if (!node.isDiverged) await store.reads.barrier();
   const alarms = raisedAlarms(context).filter((one) => !type || one.alarm === type);
   const header = member.header();
   if (action === AlarmAction.GET) return { header, alarms };
@@ -164,7 +164,7 @@ async function alarm(
     });
   }
   throw new MokvError('CONDITION_FAILED', 'the store is still full', {
-    hint: `${node.quota.remedy}; the alarm then clears automatically`,
+    hint: `${node.quota.fix}; the alarm then clears automatically`,
   });
 }
 
@@ -184,12 +184,12 @@ async function hashAt(
     header: member.header(),
     compactRevision: node.history.compaction || -1,
     hashRevision: view.revision,
-    hash: await hashOf(view, node, call),
+    hash: await hashView(view, node, call),
   };
 }
 
 /** Hashes the keys at one revision without their history, so compaction does not affect the result. */
-async function hashOf(
+async function hashView(
   view: StoreView,
   { pacer, views }: MaintenanceContext['node'],
   call: ServedCall,
@@ -212,7 +212,7 @@ async function moveLeader(
   memberId: bigint,
   call: ServedCall,
 ): Promise<pb.IMoveLeaderResponse> {
-  const target = serverOfMember(context.node, memberId);
+  const target = findServerByMemberId(context.node, memberId);
   call.auditDetail = { member: target?.id ?? memberId.toString(16) };
   if (target?.suffrage !== 'voter') throw etcdError('CONDITION_FAILED', 'bad leader transferee');
   if (target.id === context.node.leader?.id) return {};
@@ -221,7 +221,7 @@ async function moveLeader(
   throw etcdError('UNAVAILABLE', 'leader changed');
 }
 
-function refuseDowngrade(): never {
+function rejectDowngrade(): never {
   throw new MokvError('UNIMPLEMENTED', 'mokv does not support the etcd downgrade API', {
     hint: "to downgrade mokv, restore a backup from 'mokv snapshot save' into a new cluster",
   });

@@ -1,8 +1,8 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
-import { scaled } from '../../../shared/cluster/election-timeout.ts';
-import { notLeader } from '../../../shared/cluster/leader-errors.ts';
+import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
+import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { poll } from '../../runtime/poll.ts';
@@ -70,7 +70,7 @@ export class Member {
   }
 
   /** Whether this node has relayed a response with a revision that it has not applied yet. */
-  get lacksRelayed(): boolean {
+  get isBehindRelayed(): boolean {
     return this.#relayedRevision > this.#context.node.revision;
   }
 
@@ -89,7 +89,7 @@ export class Member {
   async serializable(revision: number): Promise<Consistency> {
     if (revision > this.#context.node.revision) return {};
     // Match etcd, where a member has always applied the writes that it acknowledged.
-    if (this.lacksRelayed) await this.catchUp();
+    if (this.isBehindRelayed) await this.catchUp();
     return { isStale: true };
   }
 
@@ -104,18 +104,18 @@ export class Member {
    * Returns the current revision for a watcher, covering every write acknowledged before the call. A stale node
    * responds immediately, as an etcd member does, and covers only the writes that it acknowledged itself.
    */
-  async presentRevision(): Promise<number> {
+  async currentRevision(): Promise<number> {
     const { node, store } = this.#context;
     const relayed = this.#relayedRevision;
-    await Promise.allSettled([store.watchHub.whileInTouch(() => store.reads.barrier())]);
+    await Promise.allSettled([store.watchHub.waitUnlessStale(() => store.reads.barrier())]);
     return Math.max(node.revision, relayed);
   }
 
   /** @throws NO_LEADER if the caller requires a leader and this node has none or is stale. */
   checkLeader(call: ServedCall): void {
-    const { leader, currency } = this.#context.node;
+    const { leader, freshness } = this.#context.node;
     call.checkLeader();
-    if (call.requiresLeader && leader && currency.isOutOfTouch) throw notLeader(undefined);
+    if (call.requiresLeader && leader && freshness.isStale) throw notLeaderError(undefined);
   }
 
   header(revision: number = this.#context.node.revision): pb.IResponseHeader {
@@ -143,7 +143,7 @@ export class Member {
     if (node.status().raft.configuration.servers.length === 1) return;
     if (
       await poll(
-        scaled(limits.versionMs, node),
+        scaleTimeout(limits.versionMs, node),
         () => node.clusterVersion >= clusterVersions.etcd || undefined,
       )
     )

@@ -2,7 +2,7 @@ import { type MessageType, type Method, method } from '../../../api/services.ts'
 import { bufferOf } from '../../../shared/keys/byte-string.ts';
 import { withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import type { Dialect } from '../grpc/transport-call.ts';
-import { etcdError, translate } from './errors.ts';
+import { etcdError, toEtcdStatus } from './errors.ts';
 
 export const messageLimits = {
   /** etcd's default `--max-request-bytes`, plus overhead so that a value of that size fits. */
@@ -13,7 +13,10 @@ export const messageLimits = {
   responseBytesMax: 256 * 1024 * 1024,
 } as const;
 
-const dialect: Dialect = { responseBytesMax: messageLimits.responseBytesMax, translate };
+const dialect: Dialect = {
+  responseBytesMax: messageLimits.responseBytesMax,
+  translate: toEtcdStatus,
+};
 
 /** Defines an etcd API method. Its handler may return a pre-encoded response. */
 export function etcdMethod<RequestShape, Request, ResponseShape, Response>(

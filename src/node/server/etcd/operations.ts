@@ -32,22 +32,26 @@ const noBytes = Buffer.alloc(0);
 
 type Bytes = Uint8Array | null | undefined;
 
-export function rangeOf(request: pb.IRangeRequest): RangeRead {
-  const { start, end } = keysOf(keyOf(request.key), request.rangeEnd);
+export function toRangeRead(request: pb.IRangeRequest): RangeRead {
+  const { start, end } = toKeyRange(parseKey(request.key), request.rangeEnd);
   const { SortOrder, SortTarget } = pb.RangeRequest;
   if (!(SortOrder[request.sortOrder ?? 0] && SortTarget[request.sortTarget ?? 0]))
     throw invalid('invalid sort option');
-  return { type: 'range', start, end, revision: exact(request.revision ?? 0) };
+  return { type: 'range', start, end, revision: clampToSafeInteger(request.revision ?? 0) };
 }
 
-export function setOf(request: pb.IPutRequest): SetWrite {
+export function toSetWrite(request: pb.IPutRequest): SetWrite {
   const { lease, prevKv, ignoreValue, ignoreLease } = request;
-  const set: SetWrite = { type: 'set', key: keyOf(request.key), value: request.value ?? noBytes };
+  const set: SetWrite = {
+    type: 'set',
+    key: parseKey(request.key),
+    value: request.value ?? noBytes,
+  };
   if (set.value.length > sizes.valueBytesMax) throw invalid('request is too large');
   if (!(lease || prevKv || ignoreValue || ignoreLease)) return set;
   if (ignoreValue && set.value.length > 0) throw invalid('value is provided');
   if (ignoreLease && lease) throw invalid('lease is provided');
-  const name = leaseNameOf(lease ?? 0n);
+  const name = toLeaseIdOrAlias(lease ?? 0n);
   return {
     ...set,
     ...(typeof name === 'string' ? { leaseAlias: name } : name > 0 && { leaseId: name }),
@@ -57,36 +61,36 @@ export function setOf(request: pb.IPutRequest): SetWrite {
   };
 }
 
-export function deletionOf(request: pb.IDeleteRangeRequest): DeleteWrite | DeleteRangeWrite {
-  const key = keyOf(request.key);
+export function toDeleteWrite(request: pb.IDeleteRangeRequest): DeleteWrite | DeleteRangeWrite {
+  const key = parseKey(request.key);
   const returnPrevious = request.prevKv ?? false;
   if (!request.rangeEnd?.length) return { type: 'delete', key, returnPrevious };
   return {
     type: 'deleteRange',
     start: key,
-    end: keysOf(key, request.rangeEnd).end,
+    end: toKeyRange(key, request.rangeEnd).end,
     returnPrevious,
   };
 }
 
-export function transactionOf(request: pb.ITxnRequest): Transaction {
-  const transaction = nested(request, sizes.shortTxnListMax, 1);
+export function toTransaction(request: pb.ITxnRequest): Transaction {
+  const transaction = convertTransaction(request, sizes.shortTxnListMax, 1);
   const parts = operationsOf(transaction).reduce(
     (sum, each) => sum + 1 + (each.type === 'txn' ? each.compares.length : 0),
     0,
   );
   if (parts > limits.partsMax) throw tooManyOperations();
-  if (parts > 1) writesOf(transaction);
+  if (parts > 1) collectWrites(transaction);
   return transaction;
 }
 
 /** Returns the lease ID as a number if it is a non-negative safe integer, and otherwise as a string alias. */
-export function leaseNameOf(id: bigint): number | string {
+export function toLeaseIdOrAlias(id: bigint): number | string {
   return id >= 0n && id <= Number.MAX_SAFE_INTEGER ? Number(id) : `${id}`;
 }
 
 /** As in etcd, an empty `rangeEnd` selects only `key`, and "\0" selects all keys >= `key`. */
-export function keysOf(key: ByteString, rangeEnd: Bytes): KeyRange {
+export function toKeyRange(key: ByteString, rangeEnd: Bytes): KeyRange {
   if (!rangeEnd?.length) return rangeOfKey(key);
   // Truncating is safe: bytes beyond the maximum key length cannot affect the range.
   const end = byteStringOf(rangeEnd.subarray(0, sizes.keyBytesMax + 1));
@@ -94,11 +98,11 @@ export function keysOf(key: ByteString, rangeEnd: Bytes): KeyRange {
 }
 
 /** Clamps a number to the range that the log can store, which covers every revision and version. */
-export function exact(number: number): number {
+export function clampToSafeInteger(number: number): number {
   return Math.min(Math.max(number, 0), Number.MAX_SAFE_INTEGER);
 }
 
-export function keyOf(key: Bytes): ByteString {
+export function parseKey(key: Bytes): ByteString {
   if (!key?.length) throw invalid('key is not provided');
   checkKeySize(key);
   return byteStringOf(key);
@@ -108,7 +112,7 @@ export function keyOf(key: Bytes): ByteString {
  * Converts a transaction recursively. `listMax` limits the length of its compare, success and failure lists. A nested
  * transaction's limit is its parent's limit minus the length of the parent's longest list.
  */
-function nested(request: pb.ITxnRequest, listMax: number, depth: number): Transaction {
+function convertTransaction(request: pb.ITxnRequest, listMax: number, depth: number): Transaction {
   const [compare, success, failure] = [
     request.compare ?? [],
     request.success ?? [],
@@ -116,18 +120,19 @@ function nested(request: pb.ITxnRequest, listMax: number, depth: number): Transa
   ];
   const longest = Math.max(compare.length, success.length, failure.length);
   if (longest > listMax || depth > limits.depthMax) throw tooManyOperations();
-  const operationOf = (operation: pb.IRequestOp): TransactionOperation => {
-    if (operation.requestRange) return rangeOf(operation.requestRange);
-    if (operation.requestPut) return setOf(operation.requestPut);
-    if (operation.requestDeleteRange) return deletionOf(operation.requestDeleteRange);
-    if (operation.requestTxn) return nested(operation.requestTxn, listMax - longest, depth + 1);
+  const toOperation = (operation: pb.IRequestOp): TransactionOperation => {
+    if (operation.requestRange) return toRangeRead(operation.requestRange);
+    if (operation.requestPut) return toSetWrite(operation.requestPut);
+    if (operation.requestDeleteRange) return toDeleteWrite(operation.requestDeleteRange);
+    if (operation.requestTxn)
+      return convertTransaction(operation.requestTxn, listMax - longest, depth + 1);
     throw invalid('key not found');
   };
   return {
     type: 'txn',
-    compares: compare.flatMap(comparesOf),
-    success: success.map(operationOf),
-    failure: failure.map(operationOf),
+    compares: compare.flatMap(toCompares),
+    success: success.map(toOperation),
+    failure: failure.map(toOperation),
   };
 }
 
@@ -139,33 +144,33 @@ const relations: Readonly<Record<number, number>> = {
 };
 
 /** Converts an etcd comparison to an equivalent list of store comparisons, all of which must hold. */
-function comparesOf(compare: pb.ICompare): Compare[] {
-  const key = keyOf(compare.key);
-  const range = keysOf(key, compare.rangeEnd);
+function toCompares(compare: pb.ICompare): Compare[] {
+  const key = parseKey(compare.key);
+  const range = toKeyRange(key, compare.rangeEnd);
   const end = compare.rangeEnd?.length ? bytesOf(range.end ?? byteStringOf(noBytes)) : null;
   const relation = relations[compare.result ?? 0];
   if (relation === undefined) throw unknownComparison();
-  const ofNumber = (target: 'version' | 'createRevision' | 'modRevision'): Compare[] => {
+  const compareNumber = (target: 'version' | 'createRevision' | 'modRevision'): Compare[] => {
     const number = compare[target] ?? 0;
-    if (number >= 0) return [{ key, end, relation, [target]: exact(number) }];
+    if (number >= 0) return [{ key, end, relation, [target]: clampToSafeInteger(number) }];
     // Versions and revisions are never negative, so this comparison is always true or always false.
     const holds = relation === Relation.GREATER || relation === Relation.NOT_EQUAL;
     return holds ? [] : [{ key, end, relation: Relation.LESS, version: 0 }];
   };
   switch (compare.target ?? CompareTarget.VERSION) {
     case CompareTarget.VERSION:
-      return ofNumber('version');
+      return compareNumber('version');
     case CompareTarget.CREATE:
-      return ofNumber('createRevision');
+      return compareNumber('createRevision');
     case CompareTarget.MOD:
-      return ofNumber('modRevision');
+      return compareNumber('modRevision');
     case CompareTarget.LEASE:
       return [{ key, end, relation, lease: `${compare.lease ?? 0}` }];
     case CompareTarget.VALUE: {
-      const ofValue = { key, end, relation, value: compare.value ?? noBytes };
+      const valueCompare = { key, end, relation, value: compare.value ?? noBytes };
       // In etcd, a value comparison on a missing key is always false, even with NOT_EQUAL.
       const exists = { key, end, relation: Relation.GREATER, version: 0 };
-      return relation === Relation.NOT_EQUAL ? [exists, ofValue] : [ofValue];
+      return relation === Relation.NOT_EQUAL ? [exists, valueCompare] : [valueCompare];
     }
     default:
       throw unknownComparison();
@@ -181,7 +186,7 @@ interface Writes {
  * Collects the keys that an operation may set or delete.
  * @throws if a key could be set twice, or both set and deleted.
  */
-function writesOf(operation: TransactionOperation): Writes {
+function collectWrites(operation: TransactionOperation): Writes {
   switch (operation.type) {
     case 'set':
       return { set: [operation.key], deleted: [] };
@@ -190,7 +195,10 @@ function writesOf(operation: TransactionOperation): Writes {
     case 'deleteRange':
       return { set: [], deleted: [operation] };
     case 'txn': {
-      const [one, other] = [writesOfAll(operation.success), writesOfAll(operation.failure)];
+      const [one, other] = [
+        collectBranchWrites(operation.success),
+        collectBranchWrites(operation.failure),
+      ];
       return { set: one.set.concat(other.set), deleted: one.deleted.concat(other.deleted) };
     }
     default:
@@ -198,12 +206,12 @@ function writesOf(operation: TransactionOperation): Writes {
   }
 }
 
-function writesOfAll(operations: readonly TransactionOperation[]): Writes {
+function collectBranchWrites(operations: readonly TransactionOperation[]): Writes {
   const all: Writes = { set: [], deleted: [] };
   const set = new Set<ByteString>();
   const deletesSet = (one: Writes, other: Writes): boolean =>
     one.deleted.some((range) => other.set.some((key) => contains(range, key)));
-  for (const writes of operations.map(writesOf)) {
+  for (const writes of operations.map(collectWrites)) {
     if (
       writes.set.some((key) => set.has(key)) ||
       deletesSet(all, writes) ||

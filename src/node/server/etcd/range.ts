@@ -9,11 +9,11 @@ const limits = {
   /** The sort buffer is trimmed to the request's limit whenever it exceeds twice that limit plus this many entries. */
   unsortedMax: 1024,
   /** Memory per entry in the sort buffer, excluding any copy of its value. */
-  heldEntryBytes: 96,
+  sortEntryBytes: 96,
 } as const;
 
 /** Called at each yield with the sort buffer's entry count and size. */
-type Paused = (entries: number, bytes: number) => Promise<void> | undefined;
+type YieldCallback = (entries: number, bytes: number) => Promise<void> | undefined;
 
 export interface Selection {
   readonly entries: ItemRange;
@@ -28,7 +28,7 @@ export function select(
   request: pb.IRangeRequest,
   range: ItemRange,
   slices: Slices,
-  paused: Paused,
+  onYield: YieldCallback,
 ): Selection | Promise<Selection> {
   const count = range.length;
   if (request.countOnly) return { entries: range.slice(0, 0), more: false, count };
@@ -36,7 +36,7 @@ export function select(
   const isReversed = !request.sortTarget && request.sortOrder === SortOrder.DESCEND;
   const byKey = isReversed ? range.reversed() : range;
   if (request.sortTarget || hasFilter(request))
-    return collect({ ...request, limit }, byKey, slices, paused);
+    return collect({ ...request, limit }, byKey, slices, onYield);
   return { entries: byKey.slice(0, limit), more: count > limit, count };
 }
 
@@ -44,18 +44,18 @@ async function collect(
   request: pb.IRangeRequest & { readonly limit: number },
   range: ItemRange,
   slices: Slices,
-  paused: Paused,
+  onYield: YieldCallback,
 ): Promise<Selection> {
   const { limit, sortTarget, sortOrder } = request;
   const targetOf = targets[sortTarget ?? SortTarget.KEY];
   const order = sortOrder === SortOrder.DESCEND ? descending : ascending;
   const item = range.cursor();
-  let held: Held[] = [];
+  let held: SortEntry[] = [];
   let heldBytes = 0;
   let passed = 0;
   for (let position = 0; position < range.length; position += 1) {
-    if (slices.isOver()) await Promise.all([slices.next('call'), paused(held.length, heldBytes)]);
-    if (!passes(request, item.moveTo(position))) continue;
+    if (slices.isOver()) await Promise.all([slices.next('call'), onYield(held.length, heldBytes)]);
+    if (!matchesFilters(request, item.moveTo(position))) continue;
     passed += 1;
     if (!sortTarget && passed > limit) break;
     const entry = { position, target: targetOf(item) };
@@ -75,7 +75,10 @@ export function hasFilter(request: pb.IRangeRequest): boolean {
   return Boolean(minModRevision || maxModRevision || minCreateRevision || maxCreateRevision);
 }
 
-function passes(request: pb.IRangeRequest, { modRevision, createRevision }: ItemCursor): boolean {
+function matchesFilters(
+  request: pb.IRangeRequest,
+  { modRevision, createRevision }: ItemCursor,
+): boolean {
   return (
     modRevision >= (request.minModRevision ?? 0) &&
     modRevision <= (request.maxModRevision || modRevision) &&
@@ -85,7 +88,7 @@ function passes(request: pb.IRangeRequest, { modRevision, createRevision }: Item
 }
 
 /** A range entry and its sort key. Ties keep their original order. */
-interface Held {
+interface SortEntry {
   readonly position: number;
   readonly target: number | StoredBytes;
 }
@@ -94,24 +97,25 @@ interface Held {
  * Estimates a sort entry's memory. Short values (strings) are copies and are counted; long values are shared with the
  * store.
  */
-function bytesOf({ target }: Held): number {
-  return limits.heldEntryBytes + (typeof target === 'string' ? target.length : 0);
+function bytesOf({ target }: SortEntry): number {
+  return limits.sortEntryBytes + (typeof target === 'string' ? target.length : 0);
 }
 
-const targets: Readonly<Record<pb.RangeRequest.SortTarget, (item: ItemCursor) => Held['target']>> =
-  {
-    [SortTarget.KEY]: () => 0,
-    [SortTarget.VERSION]: (item) => item.version,
-    [SortTarget.CREATE]: (item) => item.createRevision,
-    [SortTarget.MOD]: (item) => item.modRevision,
-    [SortTarget.VALUE]: (item) => item.value(),
-  };
+const targets: Readonly<
+  Record<pb.RangeRequest.SortTarget, (item: ItemCursor) => SortEntry['target']>
+> = {
+  [SortTarget.KEY]: () => 0,
+  [SortTarget.VERSION]: (item) => item.version,
+  [SortTarget.CREATE]: (item) => item.createRevision,
+  [SortTarget.MOD]: (item) => item.modRevision,
+  [SortTarget.VALUE]: (item) => item.value(),
+};
 
-function ascending({ target: one }: Held, { target: other }: Held): number {
+function ascending({ target: one }: SortEntry, { target: other }: SortEntry): number {
   if (typeof one === 'number' || typeof other === 'number') return Number(one) - Number(other);
   return compareStored(one, other);
 }
 
-function descending(one: Held, other: Held): number {
+function descending(one: SortEntry, other: SortEntry): number {
   return ascending(other, one);
 }

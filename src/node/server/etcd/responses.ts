@@ -6,9 +6,9 @@ import type { ItemRange } from '../../kv/tree/item-range.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import type { Pacer, Slices } from '../../pacer/pacer.ts';
 import { type MessageParts, sizeOfParts } from '../grpc/message-frames.ts';
-import { encodeKeyValues, keyValueOf } from './key-values.ts';
+import { encodeKeyValues, toKeyValue } from './key-values.ts';
 import { select } from './range.ts';
-import type { ResponseRoom } from './response-room.ts';
+import type { ResponseMemory } from './response-memory.ts';
 
 // A response can hold a million keys, so it is encoded in parts, yielding to other calls in between. Protobuf decodes
 // concatenated messages as one. The gateway requires the keys to be contiguous, with no other field between them.
@@ -55,7 +55,7 @@ export function partAt(
 }
 
 /** Encodes a RangeStreamResponse with the part's keys and the fields in `rest`. */
-export function streamedPart(
+export function encodeStreamPart(
   { part, bytes }: ReturnType<typeof partAt>,
   request: pb.IRangeRequest,
   rest: pb.IRangeResponse,
@@ -72,13 +72,13 @@ export function streamedPart(
 
 /** Encodes the response to one KV call. */
 export class ResponseEncoder {
-  readonly #room: ResponseRoom | undefined;
+  readonly #memory: ResponseMemory | undefined;
   readonly #slices: Slices;
 
-  /** @param room reserves memory as the response grows; undefined if the caller has already waited for memory */
-  constructor(room: ResponseRoom | undefined, pacer: Pacer) {
+  /** @param memory reserves memory as the response grows; undefined if the caller has already waited for memory */
+  constructor(memory: ResponseMemory | undefined, pacer: Pacer) {
     this.#slices = pacer.slices('call');
-    this.#room = room;
+    this.#memory = memory;
   }
 
   /** Rejects with RESOURCE_EXHAUSTED when the response is too large. */
@@ -90,12 +90,12 @@ export class ResponseEncoder {
     switch (result.type) {
       case 'set': {
         const [prevKv = null] = previousOf(request.requestPut, result.previous);
-        if (result.previous) await this.#room?.grow(result.previous.value.length);
+        if (result.previous) await this.#memory?.grow(result.previous.value.length);
         return [pb.PutResponse.encode({ header, prevKv }).finish()];
       }
       case 'delete': {
         const prevKvs = previousOf(request.requestDeleteRange, result.previous);
-        if (result.previous) await this.#room?.grow(result.previous.value.length);
+        if (result.previous) await this.#memory?.grow(result.previous.value.length);
         return [
           pb.DeleteRangeResponse.encode({
             header,
@@ -113,9 +113,9 @@ export class ResponseEncoder {
       case 'range': {
         const range = request.requestRange ?? {};
         const found = result.entries();
-        this.#room?.sources.push(found);
+        this.#memory?.sources.push(found);
         const { entries, more, count } = await select(range, found, this.#slices, (_, bytes) =>
-          this.#room?.expect(bytes),
+          this.#memory?.expect(bytes),
         );
         const head = pb.RangeResponse.encode({ header, more, count }).finish();
         return await this.#withKeys(head, keyTags.kvs, entries, range);
@@ -148,7 +148,7 @@ export class ResponseEncoder {
         result,
         result.type === 'txn' ? {} : { revision: result.revision },
       );
-      parts.push(headOfOperation(tags[result.type], sizeOfParts(response)), ...response);
+      parts.push(encodeOperationPrefix(tags[result.type], sizeOfParts(response)), ...response);
     }
     return parts;
   }
@@ -163,7 +163,7 @@ export class ResponseEncoder {
     for (let from = 0; from < entries.length; ) {
       const { part, bytes } = partAt(entries, from, request);
       from += part.length;
-      const wait = this.#room?.grow(bytes);
+      const wait = this.#memory?.grow(bytes);
       if (wait !== undefined) await wait;
       encoded.push(encodeKeyValues(tag, part, bytes, request));
       if (bytes >= limits.partBytesMin) await this.#slices.next();
@@ -173,7 +173,7 @@ export class ResponseEncoder {
 }
 
 /** Encodes the tags and lengths that precede an operation's response of size `bytes` in a TxnResponse. */
-function headOfOperation(tag: number, bytes: number): Buffer {
+function encodeOperationPrefix(tag: number, bytes: number): Buffer {
   const fieldBytes = lengthDelimitedBytes(bytes);
   const writer = new FieldWriter(lengthDelimitedBytes(fieldBytes) - bytes);
   writer.number(tags.responses, fieldBytes);
@@ -185,5 +185,5 @@ function previousOf(
   request: pb.IPutRequest | null | undefined,
   previous: Item | undefined,
 ): mvccpb.IKeyValue[] {
-  return previous && request?.key ? [keyValueOf(request.key, previous)] : [];
+  return previous && request?.key ? [toKeyValue(request.key, previous)] : [];
 }

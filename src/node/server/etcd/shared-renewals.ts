@@ -5,20 +5,20 @@
  */
 export class SharedRenewals {
   readonly #renew: (id: bigint) => Promise<number>;
-  readonly #underWay = new Map<bigint, { readonly ttl: Promise<number>; next?: Promise<number> }>();
+  readonly #inFlight = new Map<bigint, { readonly ttl: Promise<number>; next?: Promise<number> }>();
 
   constructor(renew: (id: bigint) => Promise<number>) {
     this.#renew = renew;
   }
 
   renew(id: bigint): Promise<number> {
-    const earlier = this.#underWay.get(id);
+    const earlier = this.#inFlight.get(id);
     if (earlier !== undefined) {
       earlier.next ??= earlier.ttl.then(() => this.renew(id));
       return earlier.next;
     }
-    const ttl = this.#renew(id).finally(() => this.#underWay.delete(id));
-    this.#underWay.set(id, { ttl });
+    const ttl = this.#renew(id).finally(() => this.#inFlight.delete(id));
+    this.#inFlight.set(id, { ttl });
     return ttl;
   }
 }

@@ -2,9 +2,9 @@ import { mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { bufferOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';
-import { keyValueOf } from './key-values.ts';
+import { toKeyValue } from './key-values.ts';
 import { messageLimits } from './method.ts';
-import { ResponseRoom } from './response-room.ts';
+import { ResponseMemory } from './response-memory.ts';
 
 const { FilterType } = pb.WatchCreateRequest;
 
@@ -22,7 +22,7 @@ export function eventEncoder({
   const encode = (batch: EventBatch): Buffer => {
     const events = batch.events
       .filter(({ item }) => (item === undefined ? wantsDeletes : wantsPuts))
-      .map((event) => eventOf(event, prevKv === true));
+      .map((event) => toEtcdEvent(event, prevKv === true));
     return bufferOf(pb.WatchResponse.encode({ events }).finish());
   };
   return (batch) => batch.encoded(name, encode);
@@ -35,13 +35,13 @@ export function eventEncoder({
 export class UnfinishedResponse implements Disposable {
   readonly watchId: bigint;
   readonly pieces: Buffer[] = [];
-  readonly #memory: ResponseRoom;
+  readonly #memory: ResponseMemory;
   readonly #done = Promise.withResolvers<void>();
   #bytes = 0;
 
   constructor(watchId: bigint, call: ServedCall) {
     this.watchId = watchId;
-    this.#memory = new ResponseRoom(call, {
+    this.#memory = new ResponseMemory(call, {
       fix: 'watch without prev_kv, delete fewer keys at a time',
     });
   }
@@ -53,7 +53,7 @@ export class UnfinishedResponse implements Disposable {
   }
 
   /** Returns a promise if the given watch must wait before sending its next batch. */
-  room(watchId: bigint): Promise<void> | undefined {
+  waitForCapacity(watchId: bigint): Promise<void> | undefined {
     return watchId === this.watchId ? this.#memory.expect(this.#bytes) : this.#done.promise;
   }
 
@@ -67,7 +67,7 @@ export class UnfinishedResponse implements Disposable {
  * Groups encoded events into response fragments no larger than the request size limit. Only a single oversized event
  * can exceed it.
  */
-export function fragmentsOf(pieces: readonly Buffer[]): Buffer[][] {
+export function splitIntoFragments(pieces: readonly Buffer[]): Buffer[][] {
   const fragments: Buffer[][] = [];
   let bytes = Number.POSITIVE_INFINITY;
   for (const piece of pieces) {
@@ -81,11 +81,11 @@ export function fragmentsOf(pieces: readonly Buffer[]): Buffer[][] {
   return fragments;
 }
 
-function eventOf(event: WatchedEvent, wantsPrevious: boolean): mvccpb.IEvent {
+function toEtcdEvent(event: WatchedEvent, wantsPrevious: boolean): mvccpb.IEvent {
   const { item, previous, revision } = event;
   const key = bytesOf(event.key);
-  const prevKv = wantsPrevious && previous ? keyValueOf(key, previous) : null;
+  const prevKv = wantsPrevious && previous ? toKeyValue(key, previous) : null;
   return item
-    ? { type: null, kv: keyValueOf(key, item), prevKv }
+    ? { type: null, kv: toKeyValue(key, item), prevKv }
     : { type: mvccpb.Event.EventType.DELETE, kv: { key, modRevision: revision }, prevKv };
 }

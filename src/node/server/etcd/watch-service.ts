@@ -1,20 +1,20 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { isForLeader } from '../../../shared/cluster/leader-errors.ts';
+import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isEmpty } from '../../kv/key-range.ts';
+import { checkNotDiverged, invalid } from '../errors.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
-import { checkContents, invalid } from '../refusals.ts';
 import type { WatchPermit } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch } from '../watch/watch.ts';
-import { isCompacted, noRevision, wordsOf } from './errors.ts';
+import { formatWithHint, isCompacted, noRevision } from './errors.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
-import { keyOf, keysOf } from './operations.ts';
-import { eventEncoder, fragmentsOf, UnfinishedResponse } from './watch-responses.ts';
+import { parseKey, toKeyRange } from './operations.ts';
+import { eventEncoder, splitIntoFragments, UnfinishedResponse } from './watch-responses.ts';
 
 const limits = {
   /** How often a watch stream rechecks that the node has a leader and that the user still has permission. */
@@ -50,7 +50,7 @@ interface OpenWatch {
   readonly watch: Watch;
   readonly permit: WatchPermit;
   readonly encode: (batch: EventBatch) => Buffer;
-  quietTicks: number;
+  idleTicks: number;
   /** The revision from which the client would resume on another node. */
   knownRevision: number;
 }
@@ -66,8 +66,8 @@ class WatchStream {
   readonly #ended = Promise.withResolvers<void>();
   #unfinished: UnfinishedResponse | undefined;
   #nextId = 0n;
-  #owesProgress = false;
-  #hasAllRequests = false;
+  #isProgressRequested = false;
+  #isHalfClosed = false;
   #isEnded = false;
 
   constructor(context: EtcdContext, call: ServedCall, stream: ResponseStream<Uint8Array>) {
@@ -80,7 +80,7 @@ class WatchStream {
   async run(requests: AsyncIterable<pb.WatchRequest>): Promise<void> {
     this.#context.member.checkLeader(this.#call);
     const timer = setInterval(() => this.#tick(), limits.tickMs).unref();
-    this.#stream.beforeBreakOff(() => this.#handOver());
+    this.#stream.beforeTerminate(() => this.#sendFinalProgress());
     this.#serve(requests).catch(this.#ended.reject);
     try {
       await Promise.race([this.#ended.promise, this.#stream.whenCancelled()]);
@@ -98,37 +98,41 @@ class WatchStream {
       await member
         .ready(this.#call)
         .catch((error: unknown) =>
-          isForLeader(error) ? delay(limits.retryMs) : Promise.reject(error),
+          isNotLeaderError(error) ? delay(limits.retryMs) : Promise.reject(error),
         );
     }
     for await (const { createRequest, cancelRequest, progressRequest } of requests) {
-      checkContents(node);
-      const asksForPresent = progressRequest || createRequest?.startRevision === 0;
-      const present = asksForPresent ? await member.presentRevision() : 0;
-      await this.#stream.room();
+      checkNotDiverged(node);
+      const needsCurrentRevision = progressRequest || createRequest?.startRevision === 0;
+      const currentRevision = needsCurrentRevision ? await member.currentRevision() : 0;
+      await this.#stream.waitForCapacity();
       if (this.#isEnded) return;
-      if (createRequest) this.#create(createRequest, Math.max(present, node.revision));
+      if (createRequest) this.#create(createRequest, Math.max(currentRevision, node.revision));
       else if (cancelRequest) this.#cancel(cancelRequest.watchId ?? 0n, {});
-      else if (progressRequest) this.#owesProgress = true;
-      this.#payProgress();
+      else if (progressRequest) this.#isProgressRequested = true;
+      this.#flushProgress();
     }
-    this.#hasAllRequests = true;
+    this.#isHalfClosed = true;
     this.#endIfDone();
   }
 
-  #create(request: pb.IWatchCreateRequest, present: number): void {
+  #create(request: pb.IWatchCreateRequest, currentRevision: number): void {
     try {
-      const open = this.#openWatch(request, this.#permit(request), present);
+      const open = this.#openWatch(request, this.#permit(request), currentRevision);
       this.#open.set(open.id, open);
-      this.#send({ header: this.#context.member.header(present), watchId: open.id, created: true });
+      this.#send({
+        header: this.#context.member.header(currentRevision),
+        watchId: open.id,
+        created: true,
+      });
     } catch (error) {
-      const cancelReason = reasonOf(error);
+      const cancelReason = formatCancelReason(error);
       this.#send({ watchId: noWatch, created: true, canceled: true, cancelReason });
     }
   }
 
   #permit({ key, rangeEnd, startRevision, watchId }: pb.IWatchCreateRequest): WatchPermit {
-    const range = keysOf(keyOf(key?.length ? key : Buffer.of(0)), rangeEnd);
+    const range = toKeyRange(parseKey(key?.length ? key : Buffer.of(0)), rangeEnd);
     if ((startRevision ?? 0) < 0) throw noRevision('compacted');
     if (isEmpty(range)) throw invalid('mvcc: watcher range is empty');
     if (watchId && this.#open.has(watchId))
@@ -136,24 +140,34 @@ class WatchStream {
     return this.#context.store.watch(this.#call, range, 'refuse');
   }
 
-  #openWatch(request: pb.IWatchCreateRequest, permit: WatchPermit, present: number): OpenWatch {
+  #openWatch(
+    request: pb.IWatchCreateRequest,
+    permit: WatchPermit,
+    currentRevision: number,
+  ): OpenWatch {
     const { store } = this.#context;
     const open: OpenWatch = {
       request,
       permit,
       id: request.watchId || this.#freeId(),
       encode: eventEncoder(request),
-      quietTicks: 0,
-      knownRevision: request.startRevision || present,
-      watch: store.watchHub.open(permit.right.range, request.startRevision || present + 1, {
-        room: (bytes) =>
-          this.#unfinished ? this.#unfinished.room(open.id) : this.#stream.room(bytes),
-        isStalled: () => this.#stream.isStalled(),
-        send: (batch) => this.#deliver(open, batch),
-        // No per-watch check: `#tick` checks the node for the whole stream, even when it has no watches.
-        look: () => {},
-        end: (reason) => this.#watchEnded(open, reason),
-      }),
+      idleTicks: 0,
+      knownRevision: request.startRevision || currentRevision,
+      watch: store.watchHub.open(
+        permit.permission.range,
+        request.startRevision || currentRevision + 1,
+        {
+          waitForCapacity: (bytes) =>
+            this.#unfinished
+              ? this.#unfinished.waitForCapacity(open.id)
+              : this.#stream.waitForCapacity(bytes),
+          isStalled: () => this.#stream.isStalled(),
+          send: (batch) => this.#deliver(open, batch),
+          // No per-watch check: `#tick` checks the node for the whole stream, even when it has no watches.
+          poll: () => {},
+          end: (reason) => this.#watchEnded(open, reason),
+        },
+      ),
     };
     return open;
   }
@@ -176,7 +190,7 @@ class WatchStream {
     const pieces = [...(this.#unfinished?.pieces ?? []), piece].filter(({ length }) => length > 0);
     if (pieces.length > 0) this.#sendEvents(open, batch.lastRevision, pieces);
     this.#dropUnfinished(open);
-    this.#payProgress();
+    this.#flushProgress();
   }
 
   #dropUnfinished({ id }: OpenWatch): void {
@@ -186,10 +200,10 @@ class WatchStream {
   }
 
   #sendEvents(open: OpenWatch, revision: number, pieces: Buffer[]): void {
-    open.quietTicks = 0;
+    open.idleTicks = 0;
     open.knownRevision = revision;
     const header = this.#context.member.header(revision);
-    const parts = open.request.fragment ? fragmentsOf(pieces) : [pieces];
+    const parts = open.request.fragment ? splitIntoFragments(pieces) : [pieces];
     for (const part of parts) {
       this.#send({ header, watchId: open.id, fragment: part !== parts.at(-1) }, part);
     }
@@ -200,7 +214,7 @@ class WatchStream {
     const compactRevision = node.history.compactedRevision + 1;
     if (isCompacted(reason)) this.#cancel(id, { header: member.header(0), compactRevision });
     else this.#ended.reject(reason);
-    this.#payProgress();
+    this.#flushProgress();
   }
 
   #cancel(watchId: bigint, why: pb.IWatchResponse): void {
@@ -220,22 +234,22 @@ class WatchStream {
 
   /** Ends the stream once the client has half-closed it and no watches remain. Some clients never cancel the stream. */
   #endIfDone(): void {
-    if (this.#hasAllRequests && this.#open.size === 0) this.#ended.resolve();
+    if (this.#isHalfClosed && this.#open.size === 0) this.#ended.resolve();
   }
 
   /** Responds to a pending progress request once all outstanding events have been sent. */
-  #payProgress(): void {
-    if (!this.#owesProgress) return;
+  #flushProgress(): void {
+    if (!this.#isProgressRequested) return;
     for (const { watch } of this.#open.values()) if (watch.isDue) return;
-    if (!this.#context.store.watchHub.mayTellProgress) return;
-    this.#owesProgress = false;
+    if (!this.#context.store.watchHub.canReportProgress) return;
+    this.#isProgressRequested = false;
     this.#sendProgress();
   }
 
   /** Sends a stream-wide progress notification if every watch has caught up to the current revision. */
   #sendProgress(): void {
     const all = [...this.#open.values()];
-    if (all.length > 0 && all.every(({ watch }) => watch.isAtPresent))
+    if (all.length > 0 && all.every(({ watch }) => watch.isCaughtUp))
       this.#send({ watchId: noWatch });
   }
 
@@ -243,10 +257,10 @@ class WatchStream {
    * Sends unsolicited progress before the stream is aborted, so that the client does not resume from a compacted
    * revision on another node.
    */
-  #handOver(): void {
+  #sendFinalProgress(): void {
     const { node, store } = this.#context;
     // Do not require a known leader: a stopping node has just transferred leadership and may not know its successor.
-    if (node.currency.isOutOfTouch || node.isOutvoted) return;
+    if (node.freshness.isStale || node.isDiverged) return;
     if (
       [...this.#open.values()].some(({ knownRevision }) =>
         store.watchHub.needsProgress(knownRevision),
@@ -260,7 +274,7 @@ class WatchStream {
     try {
       // If the stream has no watches, check here whether this node can still serve them. Otherwise the watch hub
       // terminates the open watches itself, which is cheaper.
-      const end = this.#open.size === 0 ? store.watchHub.endOfWatches() : undefined;
+      const end = this.#open.size === 0 ? store.watchHub.terminalError() : undefined;
       if (end !== undefined) throw end;
       member.checkLeader(this.#call);
       for (const open of this.#open.values()) this.#recheck(open);
@@ -268,17 +282,17 @@ class WatchStream {
       this.#ended.reject(error);
       return;
     }
-    this.#payProgress();
-    this.#notifyQuiet();
+    this.#flushProgress();
+    this.#notifyIdleWatches();
   }
 
-  #notifyQuiet(): void {
+  #notifyIdleWatches(): void {
     const { node, store } = this.#context;
-    const mayTell = store.watchHub.mayTellProgress && this.#stream.isReady;
+    const canNotify = store.watchHub.canReportProgress && this.#stream.isReady;
     for (const [watchId, open] of this.#open) {
-      open.quietTicks += 1;
-      if (!(open.request.progressNotify && mayTell && open.watch.isAtPresent)) continue;
-      const isTime = open.quietTicks % limits.progressTicks === 0;
+      open.idleTicks += 1;
+      if (!(open.request.progressNotify && canNotify && open.watch.isCaughtUp)) continue;
+      const isTime = open.idleTicks % limits.progressTicks === 0;
       if (!(isTime || store.watchHub.needsProgress(open.knownRevision))) continue;
       this.#send({ watchId });
       open.knownRevision = node.revision;
@@ -288,10 +302,10 @@ class WatchStream {
   /** Cancels the watch if the user's permission was revoked. */
   #recheck({ id, permit }: OpenWatch): void {
     try {
-      permit.right.check();
+      permit.permission.check();
     } catch (error) {
       permit.failed(error);
-      this.#cancel(id, { cancelReason: reasonOf(error) });
+      this.#cancel(id, { cancelReason: formatCancelReason(error) });
     }
   }
 
@@ -303,8 +317,8 @@ class WatchStream {
   }
 }
 
-function reasonOf(error: unknown): string {
+function formatCancelReason(error: unknown): string {
   if (!(error instanceof MokvError)) throw error;
-  if (error.code !== 'PERMISSION_DENIED') return wordsOf(error);
+  if (error.code !== 'PERMISSION_DENIED') return formatWithHint(error);
   return 'rpc error: code = PermissionDenied desc = etcdserver: permission denied';
 }

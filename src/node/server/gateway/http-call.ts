@@ -1,10 +1,10 @@
-import { frameOf, MessageSplitter } from '../../../api/message-frame.ts';
+import type { CallStatus } from '../../../api/error-status.ts';
+import { encodeMessageFrame, MessageSplitter } from '../../../api/message-frame.ts';
 import { statusCodes } from '../../../api/status.ts';
-import type { CallStatus } from '../../../api/status-of-error.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
 import type { CallStream } from '../grpc/call-stream.ts';
 import type { HttpExchange } from '../grpc/http-exchange.ts';
-import { errorOf, type RequestReader } from '../grpc/request-reader.ts';
+import { type RequestReader, toRequestError } from '../grpc/request-reader.ts';
 import type { RequestBody } from './request-body.ts';
 
 const limits = {
@@ -32,19 +32,19 @@ export interface Reply {
 }
 
 /** Maps an RPC method to HTTP requests and responses. */
-export interface HttpForm {
+export interface HttpBinding {
   /** The path under which the method is registered. */
   readonly method: string;
   readonly responseStream: boolean;
   /**
-   * Splits the body into requests. Errors from this and `requestOf` go through the interceptor, like gRPC decoding
+   * Splits the body into requests. Errors from this and `toRequest` go through the interceptor, like gRPC decoding
    * errors.
    */
-  partsOf(body: RequestBody): AsyncIterable<Buffer>;
-  requestOf(part: Buffer): Uint8Array;
-  replyOf(response: Buffer): Reply;
+  splitBody(body: RequestBody): AsyncIterable<Buffer>;
+  toRequest(part: Buffer): Uint8Array;
+  toReply(response: Buffer): Reply;
   /** Return undefined to abort the response, so that the client cannot mistake a partial body for a complete one. */
-  replyOfFailure(failure: CallStatus): Reply | undefined;
+  toFailureReply(failure: CallStatus): Reply | undefined;
   /** The reply to send when the stream is idle, possibly before the first response. */
   keepAlive?(): Reply | undefined;
 }
@@ -55,9 +55,9 @@ export class HttpCall implements CallStream {
   readonly responseCopies = 4;
   readonly #exchange: HttpExchange;
   readonly #body: RequestBody;
-  readonly #form: HttpForm;
+  readonly #binding: HttpBinding;
   readonly #pacer: Pacer;
-  readonly #messages = new MessageSplitter((message) => this.#answer(message));
+  readonly #messages = new MessageSplitter((message) => this.#respond(message));
   #reader: RequestReader | undefined;
   #unreadBytes = 0;
   #allRead: (() => void) | undefined;
@@ -69,26 +69,26 @@ export class HttpCall implements CallStream {
   isOver = false;
   sentBytes = 0;
 
-  constructor(exchange: HttpExchange, body: RequestBody, form: HttpForm, pacer: Pacer) {
+  constructor(exchange: HttpExchange, body: RequestBody, binding: HttpBinding, pacer: Pacer) {
     this.#pacer = pacer;
     this.#exchange = exchange;
     this.#body = body;
-    this.#form = form;
+    this.#binding = binding;
   }
 
-  readBy(reader: RequestReader): void {
+  setReader(reader: RequestReader): void {
     this.#reader = reader;
-    if (this.#form.keepAlive)
+    if (this.#binding.keepAlive)
       this.#keepAlive = setInterval(() => this.#sendKeepAlive(), limits.keepAliveMs);
     this.#body.limitTo(reader.bytesMax);
-    this.#body.callerLeft = () => {
+    this.#body.onDisconnect = () => {
       if (this.isOver) return;
       this.#stop();
       reader.aborted();
     };
-    this.#passRequests(reader).then(
+    this.#forwardRequests(reader).then(
       () => reader.ended(),
-      (error: unknown) => reader.fail(errorOf(error)),
+      (error: unknown) => reader.fail(toRequestError(error)),
     );
   }
 
@@ -108,7 +108,7 @@ export class HttpCall implements CallStream {
 
   sendEnd(failure: CallStatus | undefined): void {
     this.#stop();
-    const reply = failure && this.#form.replyOfFailure(failure);
+    const reply = failure && this.#binding.toFailureReply(failure);
     if (reply) this.#queue(reply);
     void this.#sending.then(() => {
       if (!this.#hasHead) this.#exchange.sendHead(200, {});
@@ -121,9 +121,9 @@ export class HttpCall implements CallStream {
     this.#exchange.giveUp();
   }
 
-  #answer(message: Buffer): void {
+  #respond(message: Buffer): void {
     if (this.isOver) return;
-    const reply = this.#form.replyOf(message);
+    const reply = this.#binding.toReply(message);
     this.#queue(reply);
     if (!reply.isLast) return;
     this.sendEnd(undefined);
@@ -133,7 +133,7 @@ export class HttpCall implements CallStream {
 
   /** Sends a keep-alive unless replies are pending, so that keep-alives do not pile up for a stalled client. */
   #sendKeepAlive(): void {
-    const reply = this.#unsentReplies === 0 && this.#form.keepAlive?.();
+    const reply = this.#unsentReplies === 0 && this.#binding.keepAlive?.();
     if (reply) this.#queue(reply);
   }
 
@@ -144,11 +144,11 @@ export class HttpCall implements CallStream {
     this.#allRead?.();
   }
 
-  async #passRequests(reader: RequestReader): Promise<void> {
+  async #forwardRequests(reader: RequestReader): Promise<void> {
     await undefined; // yield first, so that a call rejected on its headers never requests the body
     const slices = this.#pacer.slices('call');
-    for await (const part of this.#form.partsOf(this.#body)) {
-      const frame = frameOf(this.#form.requestOf(part));
+    for await (const part of this.#binding.splitBody(this.#body)) {
+      const frame = encodeMessageFrame(this.#binding.toRequest(part));
       this.#unreadBytes = frame.length;
       await new Promise<void>((resolve) => {
         this.#allRead = resolve;
@@ -170,7 +170,7 @@ export class HttpCall implements CallStream {
   async #send(reply: Reply): Promise<void> {
     if (Buffer.isBuffer(reply.body)) return this.#sendRest(reply, reply.body);
     const slices = this.#pacer.slices('call');
-    const chunkBytes = this.#form.responseStream ? limits.chunkBytes : limits.singleChunkBytes;
+    const chunkBytes = this.#binding.responseStream ? limits.chunkBytes : limits.singleChunkBytes;
     const parts: Buffer[] = [];
     let heldBytes = 0;
     let text = '';
@@ -193,7 +193,7 @@ export class HttpCall implements CallStream {
   }
 
   async #sendRest(reply: Reply, bytes: Buffer): Promise<void> {
-    if (this.#form.responseStream) return this.#sendChunk(reply, bytes);
+    if (this.#binding.responseStream) return this.#sendChunk(reply, bytes);
     const hasLength = reply.status !== 204 && reply.status !== 304;
     this.#sendHead(reply, hasLength ? { 'content-length': `${bytes.length}` } : {});
     for (let at = 0; at < bytes.length; at += limits.singleChunkBytes)

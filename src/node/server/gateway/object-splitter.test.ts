@@ -22,7 +22,7 @@ it('finds objects regardless of chunk boundaries', () => {
           for (let one = splitter.take(); one !== undefined; one = splitter.take()) found.push(one);
         }
         expect(found.map(String)).toEqual(objects);
-        expect(splitter.heldBytes).toBe(0);
+        expect(splitter.bufferedBytes).toBe(0);
       },
     ),
   );

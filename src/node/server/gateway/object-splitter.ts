@@ -28,13 +28,13 @@ export class ObjectSplitter {
   #openString = '';
 
   /** Bytes received but not yet consumed. */
-  get heldBytes(): number {
+  get bufferedBytes(): number {
     return this.#end - this.#start;
   }
 
   push(piece: Buffer): void {
     if (this.#end + piece.length > this.#bytes.length) {
-      const grown = Buffer.allocUnsafe(2 * this.heldBytes + piece.length);
+      const grown = Buffer.allocUnsafe(2 * this.bufferedBytes + piece.length);
       this.#end = this.#bytes.subarray(this.#start, this.#end).copy(grown);
       this.#scanned -= this.#start;
       this.#start = 0;
@@ -106,7 +106,7 @@ export class ObjectSplitter {
     this.#start = this.#scanned;
     this.#parts = 0;
     this.#strings = 0;
-    if (this.heldBytes === 0) this.#bytes = Buffer.alloc(0); // free the buffer: streams can idle for days
+    if (this.bufferedBytes === 0) this.#bytes = Buffer.alloc(0); // free the buffer: streams can idle for days
     return object;
   }
 }

@@ -3,12 +3,18 @@ import { messageOf } from '../../../shared/errors.ts';
 import { type Metrics, processMetrics } from '../../observability/metrics.ts';
 import { lagText } from '../../observability/progress-alarms.ts';
 import type { Readiness } from '../../observability/readiness.ts';
-import { serverOfMember } from '../etcd/cluster-service.ts';
+import { findServerByMemberId } from '../etcd/cluster-service.ts';
 import { corruptMembers, type MaintenanceContext } from '../etcd/maintenance-service.ts';
 import { memberIdOf } from '../etcd/member.ts';
 import { etcdVersion } from '../etcd/method.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
-import { etcdFailureReply, type HttpForm, jsonReply, type Reply, textReply } from './http-call.ts';
+import {
+  etcdFailureReply,
+  type HttpBinding,
+  jsonReply,
+  type Reply,
+  textReply,
+} from './http-call.ts';
 
 export interface ProbeOptions extends Pick<MaintenanceContext, 'node' | 'store' | 'alarms'> {
   readonly readiness: Pick<Readiness, 'state'>;
@@ -26,13 +32,13 @@ const liveChecks: Checks = { serializable_read: ({ failure }) => failure() };
 const readyChecks: Checks = {
   ...liveChecks,
   data_corruption: ({ node, failure }) =>
-    node.isOutvoted ? 'alarm activated: CORRUPT' : failure(),
+    node.isDiverged ? 'alarm activated: CORRUPT' : failure(),
   linearizable_read: (options) => {
     const state = options.readiness.state();
-    return state.type === 'ready' ? failureToRead(options) : state.reason;
+    return state.type === 'ready' ? checkLinearizableRead(options) : state.reason;
   },
   non_learner: ({ node }) =>
-    serverOfMember(node, memberIdOf(node.id))?.suffrage === 'voter'
+    findServerByMemberId(node, memberIdOf(node.id))?.suffrage === 'voter'
       ? undefined
       : 'the node has no vote',
 };
@@ -64,7 +70,7 @@ export function probeRpcs(options: ProbeOptions): Rpc[] {
       requires:
         name === 'metrics'
           ? { type: 'cluster', actions: ['observe', 'admin'] }
-          : { type: 'anybody' },
+          : { type: 'public' },
       handle: (url: URL) => probe(options, url),
     }),
   );
@@ -75,14 +81,14 @@ export function probeMethodAt(target: string): string | undefined {
   return Object.hasOwn(probes, name) ? `GET /${name}` : undefined;
 }
 
-export function probeForm(method: string, target: string): HttpForm {
+export function probeBinding(method: string, target: string): HttpBinding {
   return {
     method,
     responseStream: false,
-    partsOf: (body) => body.only(),
-    replyOfFailure: etcdFailureReply,
-    requestOf: () => Buffer.from(target),
-    replyOf: (response) => JSON.parse(response.toString()),
+    splitBody: (body) => body.only(),
+    toFailureReply: etcdFailureReply,
+    toRequest: () => Buffer.from(target),
+    toReply: (response) => JSON.parse(response.toString()),
   };
 }
 
@@ -92,12 +98,12 @@ function version(): Reply {
 }
 
 async function health(options: ProbeOptions, { searchParams }: URL): Promise<Reply> {
-  const reason = await illnessOf(options, searchParams);
+  const reason = await unhealthyReason(options, searchParams);
   const json = JSON.stringify({ health: `${reason === undefined}`, reason: reason ?? '' });
   return reason === undefined ? textReply(200, json) : textReply(503, `${json}\n`);
 }
 
-async function illnessOf(
+async function unhealthyReason(
   options: ProbeOptions,
   query: URLSearchParams,
 ): Promise<string | undefined> {
@@ -105,7 +111,7 @@ async function illnessOf(
   if (mayBeCorrupt(options) && !query.has('exclude', 'CORRUPT')) return 'ALARM CORRUPT';
   const isLocal = query.get('serializable') === 'true';
   if (!isLocal && options.node.leader === undefined) return 'RAFT NO LEADER';
-  const failure = isLocal ? options.failure() : await failureToRead(options);
+  const failure = isLocal ? options.failure() : await checkLinearizableRead(options);
   return failure && `RANGE ERROR:${failure}`;
 }
 
@@ -118,7 +124,10 @@ function mayBeCorrupt(options: ProbeOptions): boolean {
 }
 
 /** Tries a linearizable read. Fails fast on a node that is behind, where the read could block for a long time. */
-function failureToRead({ node, store }: ProbeOptions): Promise<string | undefined> | string {
+function checkLinearizableRead({
+  node,
+  store,
+}: ProbeOptions): Promise<string | undefined> | string {
   const { raft } = node.status();
   if (raft.lagMs !== undefined && !raft.isCurrent) return `behind: ${lagText(raft)}`;
   return store.reads.barrier().then(() => undefined, messageOf);

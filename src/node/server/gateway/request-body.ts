@@ -1,14 +1,14 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { StreamReader } from '../../http2/server-stream.ts';
 import type { HttpExchange } from '../grpc/http-exchange.ts';
-import { type ConnectionMemory, sizes, stalledRequest } from '../memory/call-memory.ts';
+import { type ConnectionMemory, sizes, stalledRequestError } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';
 import { ObjectSplitter, objectBytesMax } from './object-splitter.ts';
 
 const limits = {
   /** Timeout for receiving a unary request's body, or each streamed request, measured from its first byte. */
-  arrivalMs: 60_000,
+  receiveTimeoutMs: 60_000,
   /** Read-ahead size once an object's memory is reserved. */
   aheadBytes: 64 * 1024,
 } as const;
@@ -17,7 +17,7 @@ const limits = {
 export class RequestBody implements StreamReader, Transfer {
   movedBytes = 0;
   /** Called if the client disconnects before the response is complete. */
-  callerLeft: (() => void) | undefined;
+  onDisconnect: (() => void) | undefined;
   readonly #exchange: HttpExchange;
   readonly #memory: ConnectionMemory;
   /** Buffers the body and splits it into JSON objects. Undefined after `drop`. */
@@ -37,13 +37,13 @@ export class RequestBody implements StreamReader, Transfer {
     this.#exchange = exchange;
     this.#memory = memory;
     this.#awaitsContinue = exchange.head.headers.expect?.toLowerCase() === '100-continue';
-    exchange.readBy(this);
+    exchange.setReader(this);
   }
 
   received(bytes: Buffer): void {
     this.movedBytes += bytes.length;
     this.#unreadBytes += bytes.length;
-    if (this.#objects === undefined) this.#askForMore();
+    if (this.#objects === undefined) this.#requestMore();
     else this.#objects.push(bytes);
     this.#wake?.();
   }
@@ -55,7 +55,7 @@ export class RequestBody implements StreamReader, Transfer {
 
   aborted(): void {
     this.drop();
-    this.callerLeft?.();
+    this.onDisconnect?.();
   }
 
   giveUp(): void {
@@ -79,7 +79,7 @@ export class RequestBody implements StreamReader, Transfer {
   drop(): void {
     this.#objects = undefined;
     this.takeReservation()?.[Symbol.dispose]();
-    this.#askForMore();
+    this.#requestMore();
     this.#wake?.();
   }
 
@@ -88,7 +88,7 @@ export class RequestBody implements StreamReader, Transfer {
    * means `{}`.
    */
   async *only(): AsyncGenerator<Buffer, void, void> {
-    const objects = await this.#whole();
+    const objects = await this.#readAll();
     if (objects === undefined) return;
     const object = objects.take();
     if (object === undefined) objects.end();
@@ -99,35 +99,37 @@ export class RequestBody implements StreamReader, Transfer {
   async *raw(bytesMax: number): AsyncGenerator<Buffer, void, void> {
     this.limitTo(bytesMax);
     this.#checkSize(Number(this.#exchange.head.contentLength ?? 0));
-    const objects = await this.#whole();
+    const objects = await this.#readAll();
     if (objects !== undefined) yield objects.takeRaw();
   }
 
   /** Yields each object as soon as it is complete. */
   async *each(): AsyncGenerator<Buffer, void, void> {
-    let dueMs: number | undefined;
+    let deadlineMs: number | undefined;
     while (this.#objects !== undefined) {
       const object = this.#objects.take();
       if (object !== undefined) {
-        dueMs = undefined;
+        deadlineMs = undefined;
         yield object;
       } else if (this.#hasEnded) {
         this.#objects.end();
         this.drop();
       } else {
-        if (this.#objects.heldBytes > 0) dueMs ??= performance.now() + limits.arrivalMs;
-        await this.#more(this.#objects, dueMs);
+        if (this.#objects.bufferedBytes > 0)
+          deadlineMs ??= performance.now() + limits.receiveTimeoutMs;
+        await this.#waitForData(this.#objects, deadlineMs);
       }
     }
   }
 
   /** Waits for the whole body. Resolves with undefined if it was dropped. */
-  async #whole(): Promise<ObjectSplitter | undefined> {
-    const dueMs = performance.now() + limits.arrivalMs;
-    while (this.#objects !== undefined && !this.#hasEnded) await this.#more(this.#objects, dueMs);
+  async #readAll(): Promise<ObjectSplitter | undefined> {
+    const deadlineMs = performance.now() + limits.receiveTimeoutMs;
+    while (this.#objects !== undefined && !this.#hasEnded)
+      await this.#waitForData(this.#objects, deadlineMs);
     const objects = this.#objects;
     this.#objects = undefined;
-    this.#checkSize(objects?.heldBytes ?? 0);
+    this.#checkSize(objects?.bufferedBytes ?? 0);
     return objects;
   }
 
@@ -140,19 +142,19 @@ export class RequestBody implements StreamReader, Transfer {
     );
   }
 
-  async #more(objects: ObjectSplitter, dueMs: number | undefined): Promise<void> {
-    this.#checkSize(objects.heldBytes);
+  async #waitForData(objects: ObjectSplitter, deadlineMs: number | undefined): Promise<void> {
+    this.#checkSize(objects.bufferedBytes);
     if (this.#awaitsContinue) this.#exchange.sendContinue();
     this.#awaitsContinue = false;
-    if (this.#hasStalled) throw stalledRequest();
-    if (objects.heldBytes <= sizes.freeBytes) this.#askForMore();
-    else this.#askInTurn(objects.heldBytes);
+    if (this.#hasStalled) throw stalledRequestError();
+    if (objects.bufferedBytes <= sizes.freeBytes) this.#requestMore();
+    else this.#reserveAndRead(objects.bufferedBytes);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.#wake = resolve;
-    if (dueMs === undefined) return promise;
-    const leftMs = dueMs - performance.now();
-    if (leftMs <= 0) throw late();
-    const timer = setTimeout(() => reject(late()), leftMs);
+    if (deadlineMs === undefined) return promise;
+    const leftMs = deadlineMs - performance.now();
+    if (leftMs <= 0) throw receiveTimeoutError();
+    const timer = setTimeout(() => reject(receiveTimeoutError()), leftMs);
     await promise;
     clearTimeout(timer);
   }
@@ -161,16 +163,16 @@ export class RequestBody implements StreamReader, Transfer {
    * Reserves memory before reading more. Without a Content-Length, reserves the maximum size.
    * @throws RESOURCE_EXHAUSTED
    */
-  #askInTurn(heldBytes: number): void {
+  #reserveAndRead(heldBytes: number): void {
     const bytes = Math.min(
       Number(this.#exchange.head.contentLength) || this.#bytesMax,
       this.#bytesMax,
     );
     if (this.#reservation === undefined) {
       this.#reservation = this.#memory.forRequest(bytes).reserve(bytes);
-      void this.#reservation.turn?.then(() => this.#wake?.());
+      void this.#reservation.granted?.then(() => this.#wake?.());
     }
-    if (this.#reservation.turn !== undefined) {
+    if (this.#reservation.granted !== undefined) {
       this.#backlog = this.#memory.addBacklog(
         heldBytes - (this.#backlog?.bytes ?? 0),
         this.#backlog,
@@ -179,17 +181,17 @@ export class RequestBody implements StreamReader, Transfer {
     }
     this.#backlog?.resize(0);
     this.#reservation.dependOn(this);
-    this.#askForMore(limits.aheadBytes);
+    this.#requestMore(limits.aheadBytes);
   }
 
-  #askForMore(aheadBytes = 0): void {
+  #requestMore(aheadBytes = 0): void {
     const bytes = Math.max(this.#unreadBytes + aheadBytes, 0);
     this.#unreadBytes -= bytes;
     this.#exchange.read(bytes);
   }
 }
 
-function late(): MokvError {
-  const message = `the request did not arrive within ${limits.arrivalMs / 1000} s`;
+function receiveTimeoutError(): MokvError {
+  const message = `the request did not arrive within ${limits.receiveTimeoutMs / 1000} s`;
   return new MokvError('DEADLINE_EXCEEDED', message);
 }

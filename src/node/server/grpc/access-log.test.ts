@@ -7,7 +7,7 @@ import { permissionDenied } from '../access/authorization.ts';
 import { accessLog, denialJournal } from './access-log.ts';
 import type { CallRecord } from './call-context.ts';
 
-const onlyFile = { subjects: new Map(), isInDoubt: () => false };
+const onlyFile = { subjects: new Map(), mayBeStaleFor: () => false };
 
 const served: CallRecord = {
   method: '/api.KV/Get',

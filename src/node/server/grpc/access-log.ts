@@ -1,4 +1,4 @@
-import { nameOfStatus } from '../../../api/status.ts';
+import { statusCodeName } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { RateLimit } from '../../http2/abuse-limits.ts';
@@ -34,7 +34,7 @@ export function accessLog(log: Logger): (call: CallRecord) => void {
       method,
       user,
       peer,
-      code: nameOfStatus(code),
+      code: statusCodeName(code),
       ms,
       ...(suppressed > 0 && { suppressed }),
     };

@@ -13,7 +13,7 @@ export type AuditRule<Request> =
       readonly objectOf?: (request: Request) => AuditObject | undefined;
     }
   /** Requires the `admin` permission, but is read-only and not audited. */
-  | { readonly type: 'look' }
+  | { readonly type: 'unaudited' }
   /**
    * Key access is audited by the store service. Calls rejected by the interceptor never reach it, so they are audited
    * using `usesOf`. `request` is undefined for streams and undecodable requests.
@@ -33,7 +33,7 @@ interface CallResult {
 export type CallAudit<Request> = (
   context: CallContext,
   request: Request | MokvError | undefined,
-  ending: CallResult,
+  result: CallResult,
 ) => void;
 
 /** Returns undefined if the method is never audited, which avoids any per-call overhead. */
@@ -42,10 +42,10 @@ export function callAudit<Request>(
   method: string,
   rule: AuditRule<Request> | undefined,
 ): CallAudit<Request> | undefined {
-  if (rule === undefined || rule.type === 'look') return undefined;
+  if (rule === undefined || rule.type === 'unaudited') return undefined;
   if (rule.type === 'admin') {
     return (context, request, { response, error }) => {
-      const known = isKnown(request) && rule.objectOf ? rule.objectOf(request) : {};
+      const known = isDecoded(request) && rule.objectOf ? rule.objectOf(request) : {};
       if (known === undefined) return;
       const object = { ...known, ...context.auditDetail };
       const end = { outcome: outcomeOf(error), revision: revisionOf(response) };
@@ -55,13 +55,18 @@ export function callAudit<Request>(
   if (!auditsKeys(audit)) return undefined;
   return (context, request, { error }) => {
     if (context.isAdmitted) return;
-    recordUses(audit, context, rule.usesOf(isKnown(request) ? request : undefined, context.user), {
-      error,
-    });
+    recordUses(
+      audit,
+      context,
+      rule.usesOf(isDecoded(request) ? request : undefined, context.user),
+      {
+        error,
+      },
+    );
   };
 }
 
-function isKnown<Request>(request: Request | MokvError | undefined): request is Request {
+function isDecoded<Request>(request: Request | MokvError | undefined): request is Request {
   return request !== undefined && !(request instanceof MokvError);
 }
 

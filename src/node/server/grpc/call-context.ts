@@ -1,9 +1,9 @@
 import { clusterHeader, clusterReasons } from '../../../api/cluster-header.ts';
+import { type CallStatus, toCallStatus } from '../../../api/error-status.ts';
 import { statusCodes } from '../../../api/status.ts';
-import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { isClusterId } from '../../../shared/cluster/cluster-identity.ts';
-import { scaled } from '../../../shared/cluster/election-timeout.ts';
-import { notLeader } from '../../../shared/cluster/leader-errors.ts';
+import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
+import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -19,7 +19,7 @@ import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
-import type { LastingKind } from '../memory/client-memory.ts';
+import type { LongLivedKind } from '../memory/client-memory.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
 
@@ -47,7 +47,7 @@ export type UserRequirement =
   /** Allows any user with a valid certificate or token, even if not listed in the policy. */
   | { readonly type: 'authenticated' }
   /** Also allows unauthenticated clients when token auth is enabled. */
-  | { readonly type: 'anybody' };
+  | { readonly type: 'public' };
 
 /** A completed call, for the access log and metrics. */
 export interface CallRecord {
@@ -68,10 +68,10 @@ export interface CallRecord {
 }
 
 /** Dependencies for authenticating, authorizing and recording every call. */
-export interface Gate {
+export interface Interceptor {
   readonly node: Pick<
     LocalNode,
-    'id' | 'pacer' | 'clusterId' | 'leader' | 'isHeldUp' | 'status' | 'electionTimeoutMs'
+    'id' | 'pacer' | 'clusterId' | 'leader' | 'isTooSlowForReads' | 'status' | 'electionTimeoutMs'
   > &
     ClientAddresses;
   /** When the node started serving, from performance.now(). */
@@ -99,7 +99,7 @@ interface Call {
   /** See the `TransportCall` method of the same name. Undefined for calls forwarded by another node. */
   keepRequest?(): Disposable | undefined;
   /** See the `TransportCall` method of the same name. Undefined for calls forwarded by another node. */
-  countAsLasting?(kind: LastingKind): void;
+  markLongLived?(kind: LongLivedKind): void;
   trackLogin?(login: Promise<string | undefined>): void;
   sendClusterId(id: string): void;
   getDeadline(): number;
@@ -117,7 +117,7 @@ export interface UnaryCall extends Call {
 /** Per-call state, from authentication through access logging. */
 export class CallContext {
   readonly #startedMs = performance.now();
-  readonly #gate: Gate;
+  readonly #interceptor: Interceptor;
   readonly method: string;
   readonly #call: Call;
   #user: string | undefined;
@@ -128,8 +128,8 @@ export class CallContext {
   /** Extra fields that the handler adds to the call's audit record. */
   auditDetail: AuditObject | undefined;
 
-  constructor(gate: Gate, method: string, call: Call) {
-    this.#gate = gate;
+  constructor(interceptor: Interceptor, method: string, call: Call) {
+    this.#interceptor = interceptor;
     this.method = method;
     this.#call = call;
   }
@@ -153,23 +153,23 @@ export class CallContext {
    * client does so, and requests forwarding only when it cannot reach the leader.
    */
   get leaderCalls(): LeaderCalls | undefined {
-    return this.#findsLeader ? undefined : this.#gate.leaderCalls;
+    return this.#clientRoutesToLeader ? undefined : this.#interceptor.leaderCalls;
   }
 
-  get #findsLeader(): boolean {
-    return this.repeatsItself && !this.#call.asksToForward && !this.#mustForward;
+  get #clientRoutesToLeader(): boolean {
+    return this.clientRetries && !this.#call.asksToForward && !this.#mustForward;
   }
 
   /**
    * Forwards the rest of the call to the leader, even if the client normally routes there itself. Needed once a call is
    * partly applied, because the client can no longer safely retry it.
    */
-  forwardFromNow(): void {
+  forceForwarding(): void {
     this.#mustForward = true;
   }
 
   /** Whether the client retries when no leader accepts the call. True for mokv clients, which send a cluster ID. */
-  get repeatsItself(): boolean {
+  get clientRetries(): boolean {
     return this.#call.clusterId !== undefined;
   }
 
@@ -185,11 +185,11 @@ export class CallContext {
 
   /** @throws NO_LEADER if the caller requires a leader, and this node has had none for longer than an election takes. */
   checkLeader(): void {
-    const { node, startedMs } = this.#gate;
+    const { node, startedMs } = this.#interceptor;
     if (!this.#call.requiresLeader || node.leader !== undefined) return;
     const { raft } = node.status();
     const { leaderContactMs = performance.now() - startedMs } = raft;
-    if (leaderContactMs >= scaled(electionMs, raft)) throw notLeader(undefined);
+    if (leaderContactMs >= scaleTimeout(electionMs, raft)) throw notLeaderError(undefined);
   }
 
   /** Whether the client asked to fail fast when the node has no leader. */
@@ -201,8 +201,8 @@ export class CallContext {
    * Marks the call as long-lived, so that it does not use up the streams available to short requests.
    * @throws RESOURCE_EXHAUSTED
    */
-  countAsLasting(kind: LastingKind): void {
-    this.#call.countAsLasting?.(kind);
+  markLongLived(kind: LongLivedKind): void {
+    this.#call.markLongLived?.(kind);
   }
 
   /** See AccessChecks.trackLogin. */
@@ -236,18 +236,18 @@ export class CallContext {
   admit<Request>(
     requirement: Requirement<Request>,
     request: Request | MokvError,
-    isHeldUp = false,
+    isTooSlowForReads = false,
   ): Request {
     const user = this.#authenticate(requirement.type);
     if (request instanceof MokvError) throw request;
     if (requirement.type === 'checkedByStore') this.#key = requirement.keyOf?.(request);
-    else checkUser(this.#gate, user, requirement);
+    else checkUser(this.#interceptor, user, requirement);
     this.#checkDeadline();
     this.checkLeader();
     // Do not reveal the leader to users with no permissions.
-    const { node, authorization } = this.#gate;
-    if (isHeldUp && this.#findsLeader && authorization.policy.hasGrant(user))
-      throw notLeader(node.leader);
+    const { node, authorization } = this.#interceptor;
+    if (isTooSlowForReads && this.#clientRoutesToLeader && authorization.policy.hasGrant(user))
+      throw notLeaderError(node.leader);
     this.#isAdmitted = true;
     return request;
   }
@@ -267,19 +267,20 @@ export class CallContext {
   }
 
   /** Records the failure and returns the status to send. */
-  failed(error: unknown): ReturnType<typeof statusOf> {
+  failed(error: unknown): ReturnType<typeof toCallStatus> {
     if (error instanceof InvariantViolation) throw error;
-    const { node } = this.#gate;
-    const answer = statusOf(withoutCluster(error, node) ?? withClientAddress(error, node));
-    this.#record(answer.code, error);
-    return answer;
+    const { node } = this.#interceptor;
+    const status = toCallStatus(notJoinedError(error, node) ?? withClientAddress(error, node));
+    this.#record(status.code, error);
+    return status;
   }
 
   #authenticate(subject: Requirement<never>['type']): string {
-    if (subject === 'anybody' && this.#call.getAuthContext().isUnauthenticated) return '';
-    this.#user = this.#gate.authentication.userOf(this.#call);
-    checkCluster(this.#gate.node, this.#call, subject);
-    if (subject !== 'anybody' && subject !== 'authenticated') this.#gate.users?.check(this.#user);
+    if (subject === 'public' && this.#call.getAuthContext().isUnauthenticated) return '';
+    this.#user = this.#interceptor.authentication.userOf(this.#call);
+    checkCluster(this.#interceptor.node, this.#call, subject);
+    if (subject !== 'public' && subject !== 'authenticated')
+      this.#interceptor.users?.check(this.#user);
     return this.#user;
   }
 
@@ -290,11 +291,11 @@ export class CallContext {
   }
 
   #record(code: number, error: unknown): void {
-    this.#gate.record({
+    this.#interceptor.record({
       method: this.method,
       user: this.#user,
       peer: this.peer,
-      code: this.#call.cancelled ? this.#endedEarly() : code,
+      code: this.#call.cancelled ? this.#cancellationCode() : code,
       durationMs: performance.now() - this.#startedMs,
       error,
       key: this.#key,
@@ -304,7 +305,7 @@ export class CallContext {
   }
 
   /** Returns the gRPC status code for a call that timed out or whose client disconnected. */
-  #endedEarly(): number {
+  #cancellationCode(): number {
     return this.#isPastDeadline() ? statusCodes.DEADLINE_EXCEEDED : statusCodes.CANCELLED;
   }
 
@@ -319,20 +320,20 @@ export class CallContext {
  * clients that request it.
  */
 function checkCluster(
-  { id, clusterId }: Gate['node'],
+  { id, clusterId }: Interceptor['node'],
   call: Call,
   subject: Requirement<never>['type'],
 ): void {
-  const meant = call.clusterId;
-  if (meant === undefined || meant === clusterId) return;
-  if (meant === clusterHeader.unknown) {
+  const expected = call.clusterId;
+  if (expected === undefined || expected === clusterId) return;
+  if (expected === clusterHeader.unknown) {
     if (clusterId !== undefined) call.sendClusterId(clusterId);
-  } else if (!isClusterId(meant)) {
-    throw new MokvError('INVALID_ARGUMENT', `invalid cluster ID ${quoted(meant)}`);
+  } else if (!isClusterId(expected)) {
+    throw new MokvError('INVALID_ARGUMENT', `invalid cluster ID ${quoted(expected)}`);
   } else if (clusterId !== undefined) {
     throw new MokvError(
       'UNAVAILABLE',
-      `${id} belongs to cluster ${clusterId}, but the client expects cluster ${meant}`,
+      `${id} belongs to cluster ${clusterId}, but the client expects cluster ${expected}`,
       {
         hint: 'correct the endpoints, or restart the client to use this cluster',
         metadata: { reason: clusterReasons.other, cluster_id: clusterId },
@@ -347,7 +348,7 @@ function checkCluster(
 }
 
 function checkUser(
-  { authorization: { policy } }: Gate,
+  { authorization: { policy } }: Interceptor,
   user: string,
   requirement: UserRequirement,
 ): void {
@@ -373,13 +374,13 @@ function checkUser(
       }
       return;
     case 'authenticated':
-    case 'anybody':
+    case 'public':
       return;
   }
 }
 
 /** Rewords NO_LEADER for a node that has never joined a cluster, so that it does not suggest a lost quorum. */
-function withoutCluster(error: unknown, node: Gate['node']): MokvError | undefined {
+function notJoinedError(error: unknown, node: Interceptor['node']): MokvError | undefined {
   if (!(error instanceof MokvError) || error.code !== 'NO_LEADER') return undefined;
   if (node.status().raft.configuration.servers.length > 0) return undefined;
   return new MokvError(

@@ -12,8 +12,8 @@ import { call, TestServer } from '../../../../test/support/server/test-server.ts
 import type { api } from '../../../api/gen/messages.js';
 import { clusterService, kvService, type Method } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { timeoutMsOf } from './call-server.ts';
-import { answerFrameOf } from './message-frames.ts';
+import { parseGrpcTimeout } from './call-server.ts';
+import { frameResponse } from './message-frames.ts';
 import type { ResponseStream } from './response-stream.ts';
 import { bidiStream, clientStream, type Rpc, unary } from './rpc.ts';
 
@@ -98,7 +98,7 @@ describe('CallServer', () => {
       ':path': deaf.path,
       'content-type': 'application/grpc',
     });
-    const request = answerFrameOf(deaf.requestSerialize({ key: 'x'.repeat(16 * 1024) }));
+    const request = frameResponse(deaf.requestSerialize({ key: 'x'.repeat(16 * 1024) }));
     let sentBytes = 0;
     const send = (): unknown =>
       stream.write(request, (error) => {
@@ -171,7 +171,7 @@ describe('CallServer', () => {
       'content-type': 'application/grpc',
       'grpc-timeout': timeout,
     });
-    stream.end(answerFrameOf(never.requestSerialize({ key: 'a' })));
+    stream.end(frameResponse(never.requestSerialize({ key: 'a' })));
     const answer = await statusIn(stream);
     session.destroy();
     expect(answer).toBe(`${code}`);
@@ -278,7 +278,7 @@ async function httpStatus(
   return answer[':status'];
 }
 
-describe('timeoutMsOf', () => {
+describe('parseGrpcTimeout', () => {
   it.each([
     ['2H', 7_200_000],
     ['3M', 180_000],
@@ -289,17 +289,17 @@ describe('timeoutMsOf', () => {
     ['0m', 0],
     ['99999999S', 99_999_999_000],
   ])('reads %s', (header, timeoutMs) => {
-    expect(timeoutMsOf(header)).toBeCloseTo(timeoutMs);
+    expect(parseGrpcTimeout(header)).toBeCloseTo(timeoutMs);
   });
 
   it('returns Infinity without a header', () => {
-    expect(timeoutMsOf(undefined)).toBe(Number.POSITIVE_INFINITY);
+    expect(parseGrpcTimeout(undefined)).toBe(Number.POSITIVE_INFINITY);
   });
 
   it.each(['', '5', 'S', '-1S', '1.5S', '123456789S', '5 S', '5x', '5S, 6S'])(
     'rejects the malformed %j',
     (header) => {
-      expect(() => timeoutMsOf(header)).toThrow(expect.objectContaining({ code: 'INTERNAL' }));
+      expect(() => parseGrpcTimeout(header)).toThrow(expect.objectContaining({ code: 'INTERNAL' }));
     },
   );
 });

@@ -12,13 +12,13 @@ import { Interval } from '../../runtime/interval.ts';
 import { onRetired } from '../../runtime/retired-connection.ts';
 import { ConnectionUsers } from '../access/users/connection-users.ts';
 import { type CallMemory, sizes } from '../memory/call-memory.ts';
-import type { Gate, UnaryCall } from './call-context.ts';
+import type { Interceptor, UnaryCall } from './call-context.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
-import { ConnectionAccess, closeIn, noUser } from './connection-access.ts';
+import { ConnectionAccess, destroyAfter, noUser } from './connection-access.ts';
 import { type HttpExchange, http2Exchange } from './http-exchange.ts';
 import { Http1Socket } from './http1-socket.ts';
-import { LastingCalls } from './lasting-calls.ts';
-import { errorOf } from './request-reader.ts';
+import { LongLivedCalls } from './long-lived-calls.ts';
+import { toRequestError } from './request-reader.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
 import { type Connection, type Dialect, TransportCall } from './transport-call.ts';
 import { UnauthenticatedConnections } from './unauthenticated-connections.ts';
@@ -26,23 +26,23 @@ import { UnauthenticatedConnections } from './unauthenticated-connections.ts';
 const limits = {
   /**
    * Maximum canceled calls per connection whose handlers are still running. Mitigates rapid reset attacks
-   * (CVE-2023-44487, CVE-2025-8671). Long-lived calls are excluded, because they hold a slot in `LastingCalls` until
+   * (CVE-2023-44487, CVE-2025-8671). Long-lived calls are excluded, because they hold a slot in `LongLivedCalls` until
    * they finish.
    */
   abandonedCallsMax: 1000,
   /** How long a rejected client stays connected, so that it can read the error. */
-  refusedMs: 5000,
+  rejectedLingerMs: 5000,
   /** How often connections are checked for credentials that have become invalid. */
   accessPollMs: 500,
   /** Delay before rejecting a stream with an invalid token, because python-etcd3 retries forever without backoff. */
-  refusedStreamMs: 200,
+  streamRejectionDelayMs: 200,
 } as const;
 
 /** A method handler, by streaming type. */
 export type Handler<Request, Response> =
   | {
       readonly type: 'unary';
-      readonly isForAnybody?: boolean;
+      readonly allowsUnauthenticated?: boolean;
       /** `message` is the request, or an error if none could be read. */
       handle(call: UnaryCall, message: Buffer | MokvError): Promise<void>;
     }
@@ -67,7 +67,7 @@ export type Handler<Request, Response> =
  * Fails a call before it reaches a handler, e.g. for an unknown method or invalid headers. Unlike in grpc-js, these
  * calls appear in the access log and metrics.
  */
-export type Refuse = (call: TransportCall, method: string, error: MokvError) => void;
+export type RejectCall = (call: TransportCall, method: string, error: MokvError) => void;
 
 /** Handles a non-gRPC request, either directly or by opening a call for it. */
 export type ServeHttp = (
@@ -95,8 +95,8 @@ interface Method {
   readonly dialect: Dialect | undefined;
   /** Memory per call, excluding its messages. */
   readonly callBytes: number;
-  readonly isForAnybody: boolean;
-  readonly isRefusedLate: boolean;
+  readonly allowsUnauthenticated: boolean;
+  readonly delaysRejection: boolean;
   readonly accept: Accept;
 }
 
@@ -110,27 +110,27 @@ const unknownMethod = 'unknown';
  */
 export class CallServer {
   readonly pacer: Pacer;
-  readonly #refuse: Refuse;
+  readonly #reject: RejectCall;
   readonly #serveHttp: ServeHttp;
   readonly #methods = new Map<string, Method>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
   readonly #unauthenticated: UnauthenticatedConnections;
   readonly #memory: CallMemory;
-  readonly #users: Gate['users'];
+  readonly #users: Interceptor['users'];
   readonly #accessTimer = new Interval(() => this.#pollAccess(), limits.accessPollMs).unref();
   #isClosed = false;
 
-  constructor(refuse: Refuse, serveHttp: ServeHttp, gate: Gate) {
-    this.pacer = gate.node.pacer;
+  constructor(reject: RejectCall, serveHttp: ServeHttp, interceptor: Interceptor) {
+    this.pacer = interceptor.node.pacer;
     this.#unauthenticated = new UnauthenticatedConnections(
-      this.pacer.crowd,
-      gate.memory.openBacklog(),
+      this.pacer.connectionScheduler,
+      interceptor.memory.openBacklog(),
     );
-    gate.memory.clients.evictable = this.#unauthenticated;
-    this.#memory = gate.memory;
-    this.#users = gate.users;
+    interceptor.memory.clients.evictable = this.#unauthenticated;
+    this.#memory = interceptor.memory;
+    this.#users = interceptor.users;
     this.#serveHttp = serveHttp;
-    this.#refuse = refuse;
+    this.#reject = reject;
   }
 
   register<Request, Response>(
@@ -141,9 +141,9 @@ export class CallServer {
     this.#methods.set(path, {
       dialect: codec.dialect,
       callBytes: handler.type === 'unary' ? sizes.unaryCallBytes : clientCosts.streamBytes,
-      isForAnybody: handler.type === 'unary' && handler.isForAnybody === true,
-      isRefusedLate: handler.type === 'bidi' && handler.isEndless === true,
-      accept: this.#acceptorOf(codec, handler),
+      allowsUnauthenticated: handler.type === 'unary' && handler.allowsUnauthenticated === true,
+      delaysRejection: handler.type === 'bidi' && handler.isEndless === true,
+      accept: this.#createAcceptor(codec, handler),
     });
   }
 
@@ -161,7 +161,7 @@ export class CallServer {
       socket.destroy();
       return;
     }
-    if (auth.refusal !== undefined) closeIn(socket, limits.refusedMs);
+    if (auth.refusal !== undefined) destroyAfter(socket, limits.rejectedLingerMs);
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     // HTTP/1.1 has no PING, so assume that the client is alive.
     const probe = (): boolean => served instanceof Http1Socket || served.probe();
@@ -172,7 +172,7 @@ export class CallServer {
       memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN ?? noUser}`, probe),
       unauthenticated: undefined,
       tokenCalls: undefined,
-      lastingCalls: undefined,
+      longLivedCalls: undefined,
       abandonedCalls: 0,
       endless: new Map(),
     };
@@ -211,21 +211,21 @@ export class CallServer {
   }
 
   #serveHttp2(socket: Socket, connection: Connection, settled?: () => void): Http2Socket {
-    const served = new Http2Socket(socket, this.pacer.crowd, {
+    const served = new Http2Socket(socket, this.pacer.connectionScheduler, {
       opened: (stream, fields) => this.#openHttp2(stream, fields, connection),
-      unaskedBytesMax: this.#memory.unaskedBytesMax,
+      unrequestedBytesMax: this.#memory.unaskedBytesMax,
       settingsReceived: () => settled?.(),
     });
-    connection.lastingCalls = new LastingCalls(served, this.#memory.clients);
+    connection.longLivedCalls = new LongLivedCalls(served, this.#memory.clients);
     return served;
   }
 
   #openHttp2(stream: ServerStream, fields: RequestFields, connection: Connection): void {
-    const refusal = httpRefusalOf(fields);
-    countIfUnauthenticated(connection, fields.token, refusal === undefined ? 'gRPC' : 'HTTP');
-    if (refusal === undefined) this.open(new GrpcStream(stream), fields, connection);
+    const httpStatus = nonGrpcStatus(fields);
+    countIfUnauthenticated(connection, fields.token, httpStatus === undefined ? 'gRPC' : 'HTTP');
+    if (httpStatus === undefined) this.open(new GrpcStream(stream), fields, connection);
     else if (this.#methods.has(fields.path ?? ''))
-      stream.sendEnd(encodeHeaderBlock([[':status', refusal]]));
+      stream.sendEnd(encodeHeaderBlock([[':status', httpStatus]]));
     else this.#serveHttp(http2Exchange(stream, fields), connection, this);
   }
 
@@ -236,37 +236,39 @@ export class CallServer {
 
   /** Starts a call to the method at `fields.path`. */
   open(stream: CallStream, fields: CallHead, connection: Connection): void {
-    const auth = connection.access?.authOf(fields.token) ?? connection.auth;
+    const auth = connection.access?.authenticate(fields.token) ?? connection.auth;
     const { unauthenticated } = connection;
     const isUnauthenticated = auth.isUnauthenticated || unauthenticated !== undefined;
     const call = new TransportCall(stream, fields, connection, auth);
     const path = fields.path ?? '';
     const method = this.#methods.get(path);
-    if (unauthenticated !== undefined && !method?.isForAnybody) unauthenticated.noteRejectedCall();
+    if (unauthenticated !== undefined && !method?.allowsUnauthenticated)
+      unauthenticated.noteRejectedCall();
     if (method === undefined) {
       const error = new MokvError('UNIMPLEMENTED', `the server has no method ${quoted(path)}`);
-      this.#refuse(call, unknownMethod, error);
+      this.#reject(call, unknownMethod, error);
       return;
     }
     try {
-      if (fields.isTooLarge) throw tooLargeHeaders();
+      if (fields.isTooLarge) throw headersTooLargeError();
       if (connection.abandonedCalls >= limits.abandonedCallsMax) throw tooManyAbandoned();
-      if (fields.timeout !== undefined) call.expireIn(timeoutMsOf(fields.timeout));
+      if (fields.timeout !== undefined) call.expireIn(parseGrpcTimeout(fields.timeout));
       call.dialect = method.dialect;
       // Reject unauthenticated clients before reading the request body.
-      if (isUnauthenticated && !method.isForAnybody && !method.isRefusedLate) throw auth.refusal;
+      if (isUnauthenticated && !method.allowsUnauthenticated && !method.delaysRejection)
+        throw auth.refusal;
       call.count(method.callBytes);
     } catch (error) {
-      this.#refuse(call, path, errorOf(error));
+      this.#reject(call, path, toRequestError(error));
       return;
     }
-    if (isUnauthenticated && method.isRefusedLate) {
-      const refuse = (): void => this.#refuse(call, path, errorOf(auth.refusal));
-      call.servedUntil(delay(limits.refusedStreamMs).then(refuse));
+    if (isUnauthenticated && method.delaysRejection) {
+      const reject = (): void => this.#reject(call, path, toRequestError(auth.refusal));
+      call.servedUntil(delay(limits.streamRejectionDelayMs).then(reject));
     } else method.accept(call, connection);
   }
 
-  #acceptorOf<Request, Response>(
+  #createAcceptor<Request, Response>(
     codec: MessageCodec<Request, Response>,
     handler: Handler<Request, Response>,
   ): Accept {
@@ -283,7 +285,7 @@ export class CallServer {
             const served = handler.handle(call, request);
             transport.servedUntil(served);
             if (!handler.isEndless) return;
-            this.#untilClosed(connection, transport, served, (reason) => call.breakOff(reason));
+            this.#untilClosed(connection, transport, served, (reason) => call.terminate(reason));
           });
         };
       case 'clientStream':
@@ -299,7 +301,7 @@ export class CallServer {
           // When the connection is closing, terminate open-ended streams. Other streams stop reading, but still respond
           // to the requests already received.
           this.#untilClosed(connection, transport, served, (reason) =>
-            handler.isEndless ? call.breakOff(reason) : transport.endRequests(),
+            handler.isEndless ? call.terminate(reason) : transport.endRequests(),
           );
         };
     }
@@ -327,7 +329,7 @@ function countIfUnauthenticated(
   protocol: 'gRPC' | 'HTTP',
 ): void {
   if (connection.unauthenticated === undefined) return;
-  connection.access?.authOf(token);
+  connection.access?.authenticate(token);
   connection.unauthenticated?.countCall(protocol);
 }
 
@@ -337,7 +339,7 @@ function endCalls({ endless }: Connection, reason: string): void {
   for (const end of endless.values()) end(reason);
 }
 
-function tooLargeHeaders(): MokvError {
+function headersTooLargeError(): MokvError {
   const message = `the request headers (metadata) are larger than ${listBytesMax} bytes`;
   return new MokvError('RESOURCE_EXHAUSTED', message);
 }
@@ -352,7 +354,7 @@ function tooManyAbandoned(): MokvError {
 }
 
 /** Returns the HTTP error status for a non-gRPC request, or undefined for gRPC (gRPC over HTTP2, "Requests"). */
-function httpRefusalOf({ method, contentType = '' }: RequestFields): '405' | '415' | undefined {
+function nonGrpcStatus({ method, contentType = '' }: RequestFields): '405' | '415' | undefined {
   if (method !== 'POST') return '405';
   const isGrpc = contentType === 'application/grpc' || /^application\/grpc[+;]/.test(contentType);
   return isGrpc ? undefined : '415';
@@ -371,7 +373,7 @@ const unitMs: Readonly<Record<string, number>> = {
  * Parses a `grpc-timeout` header into milliseconds, or Infinity if absent.
  * @throws INTERNAL if it is malformed.
  */
-export function timeoutMsOf(header: string | undefined): number {
+export function parseGrpcTimeout(header: string | undefined): number {
   if (header === undefined) return Number.POSITIVE_INFINITY;
   const [, count, unit = ''] = /^(\d{1,8})([HMSmun])$/.exec(header) ?? [];
   const ms = unitMs[unit];

@@ -1,5 +1,5 @@
 import { clusterHeader } from '../../../api/cluster-header.ts';
-import type { CallStatus } from '../../../api/status-of-error.ts';
+import type { CallStatus } from '../../../api/error-status.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
 import { acceptedEncodings } from './message-frames.ts';
@@ -14,7 +14,7 @@ export interface CallStream {
   /** Memory multiplier for responses that are transcoded before being sent. */
   readonly responseCopies?: number;
   /** Attaches the request reader. No data is delivered before this returns. */
-  readBy(reader: RequestReader): void;
+  setReader(reader: RequestReader): void;
   /** Allows `bytes` more request bytes to be delivered, whether or not they have arrived yet. */
   read(bytes: number): void;
   /**
@@ -43,7 +43,7 @@ const responseFields: readonly Field[] = [
 const responseHead = encodeHeaderBlock(responseFields);
 const succeededFields: readonly Field[] = [['grpc-status', '0']];
 const succeeded = encodeHeaderBlock(succeededFields);
-const succeededAtOnce = encodeHeaderBlock([...responseFields, ...succeededFields]);
+const trailersOnlySuccess = encodeHeaderBlock([...responseFields, ...succeededFields]);
 
 /** gRPC on an HTTP/2 stream. */
 export class GrpcStream implements CallStream {
@@ -63,7 +63,7 @@ export class GrpcStream implements CallStream {
     return this.#stream.send.sentBytes;
   }
 
-  readBy(reader: RequestReader): void {
+  setReader(reader: RequestReader): void {
     this.#stream.reader = reader;
   }
 
@@ -97,15 +97,15 @@ export class GrpcStream implements CallStream {
 
   sendEnd(failure: CallStatus | undefined): void {
     if (failure === undefined) {
-      this.#stream.sendEnd(this.#hasHead ? succeeded : succeededAtOnce);
+      this.#stream.sendEnd(this.#hasHead ? succeeded : trailersOnlySuccess);
       return;
     }
     const head = this.#hasHead ? [] : this.#fields;
-    this.#stream.sendEnd(encodeHeaderBlock([...head, ...trailersOf(failure)]));
+    this.#stream.sendEnd(encodeHeaderBlock([...head, ...toTrailers(failure)]));
   }
 }
 
-function trailersOf({ code, details, trailers = [] }: CallStatus): Field[] {
+function toTrailers({ code, details, trailers = [] }: CallStatus): Field[] {
   const message = encodeURI(details.toWellFormed());
   return [['grpc-status', `${code}`], ['grpc-message', message], ...trailers];
 }

@@ -69,7 +69,7 @@ describe('concurrent logins', () => {
   });
 
   it('close their connection only after too many failures', async () => {
-    vi.spyOn(server.users.passwords, 'isRight').mockResolvedValue(false);
+    vi.spyOn(server.users.passwords, 'verify').mockResolvedValue(false);
     const client = await server.connectWith();
     expect(await logIn(client, limits.failedLoginsMax - 1, String)).toEqual(['INVALID_ARGUMENT']);
     await logIn(client, 1, String);
@@ -101,7 +101,7 @@ describe('behind a pooling proxy', () => {
     }
     await expect.poll(() => server.node.listeners.size).toBeGreaterThan(0);
     await eve.revoke();
-    vi.spyOn(server.users.passwords, 'isRight').mockResolvedValue(false);
+    vi.spyOn(server.users.passwords, 'verify').mockResolvedValue(false);
     await logIn(proxy, 2 * limits.failedLoginsMax, String);
     await expect
       .poll(() => seen)

@@ -40,9 +40,9 @@ export class ConnectionAccess implements AccessChecks {
     if (!users.isAuthenticated) this.#restrict();
   }
 
-  authOf(token: string | undefined): AuthContext {
+  authenticate(token: string | undefined): AuthContext {
     const connection = this.#connection;
-    const auth = this.#users.authOf(token);
+    const auth = this.#users.authenticate(token);
     if (connection.unauthenticated !== undefined && auth.token !== undefined) {
       connection.unauthenticated.release();
       connection.unauthenticated = undefined;
@@ -59,7 +59,7 @@ export class ConnectionAccess implements AccessChecks {
       (token) => {
         if (token === undefined) unauthenticated.loginFailed('wrong password');
         // Verify the new token, because a password change during the login would have invalidated it.
-        else if (this.#socket.destroyed || this.authOf(token).token === undefined)
+        else if (this.#socket.destroyed || this.authenticate(token).token === undefined)
           unauthenticated.loginFailed('unavailable');
       },
       () => unauthenticated.loginFailed('unavailable'),
@@ -82,7 +82,7 @@ export class ConnectionAccess implements AccessChecks {
     if (reason !== undefined) {
       this.#isRetired = true;
       retireConnection(this.#socket, reason);
-      closeIn(this.#socket, limits.graceMs);
+      destroyAfter(this.#socket, limits.graceMs);
       return;
     }
     const reasons = this.#users.takeInvalidTokens();
@@ -122,7 +122,7 @@ export class ConnectionAccess implements AccessChecks {
   }
 }
 
-export function closeIn(socket: Socket, ms: number): void {
+export function destroyAfter(socket: Socket, ms: number): void {
   const timer = setTimeout(() => socket.destroy(), ms).unref();
   socket.on('close', () => clearTimeout(timer));
 }

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { drain, type Grace } from './drain.ts';
+import { drain, type GracePeriod } from './drain.ts';
 
 beforeEach(
   () => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] }),
@@ -9,7 +9,7 @@ beforeEach(
 afterEach(() => void vi.useRealTimers());
 
 /** Returns the second at which the drain destroys a connection that sends `bytesAt(second)` bytes each second. */
-async function lifetime(bytesAt: (second: number) => number, grace: Partial<Grace> = {}) {
+async function lifetime(bytesAt: (second: number) => number, grace: Partial<GracePeriod> = {}) {
   const socket = Object.assign(new EventEmitter(), {
     bytesRead: 0,
     bytesWritten: 0,
@@ -18,7 +18,7 @@ async function lifetime(bytesAt: (second: number) => number, grace: Partial<Grac
   const begunMs = performance.now();
   const drained = drain({ close: () => undefined }, new Set([socket as unknown as Socket]), {
     idleMs: 3000,
-    isSpent: () => performance.now() - begunMs >= 20_500,
+    isExpired: () => performance.now() - begunMs >= 20_500,
     ...grace,
   });
   for (let second = 0; second < 60; second += 1) {
@@ -44,5 +44,5 @@ it('keeps a silent connection while writes wait for the cluster', async () => {
 });
 
 it('grants the idle timeout even when the time is up', async () => {
-  expect(await lifetime(() => 2000, { idleMs: 2500, isSpent: () => true })).toBe(2);
+  expect(await lifetime(() => 2000, { idleMs: 2500, isExpired: () => true })).toBe(2);
 });

@@ -8,30 +8,30 @@ const limits = {
 } as const;
 
 /** How long calls may continue after the server has stopped accepting new ones. */
-export interface Grace {
+export interface GracePeriod {
   /** A connection is destroyed after this time without progress. */
   readonly idleMs: number;
   /** Whether calls are waiting on the cluster, in which case idle connections are kept open. */
   isBusy?(): boolean;
   /** Whether the grace period has expired. If so, all connections are destroyed, but no sooner than `idleMs`. */
-  isSpent?(): boolean;
+  isExpired?(): boolean;
 }
 
 /** Resolves when all connections are closed. */
 export async function drain(
   server: Pick<CallServer, 'close'>,
   sockets: ReadonlySet<Socket>,
-  { idleMs, isBusy, isSpent }: Grace,
+  { idleMs, isBusy, isExpired }: GracePeriod,
 ): Promise<void> {
   // This does not use events.once, which rejects if the client resets its connection.
-  const gone = [...sockets].map(
+  const closed = [...sockets].map(
     (socket) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
   );
-  const begunMs = performance.now();
+  const startedMs = performance.now();
   const progress = new Map<Socket, { readonly bytes: number; readonly atMs: number }>();
   const destroyIdle = (): void => {
     const nowMs = performance.now();
-    const isOver = nowMs - begunMs >= idleMs && isSpent?.();
+    const isOver = nowMs - startedMs >= idleMs && isExpired?.();
     const mayBeWaiting = isBusy?.();
     for (const socket of sockets) {
       const bytes = socket.bytesRead + socket.bytesWritten;
@@ -44,6 +44,6 @@ export async function drain(
   };
   const timer = setInterval(destroyIdle, limits.pollMs);
   server.close();
-  await Promise.all(gone);
+  await Promise.all(closed);
   clearInterval(timer);
 }

@@ -1,11 +1,16 @@
+import { errorFromCallStatus } from '../../../api/error-status.ts';
 import { statusCodes } from '../../../api/status.ts';
-import { errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { unanswered } from '../memory/call-memory.ts';
+import { throwResponseLost } from '../memory/call-memory.ts';
 import type { CallContext, UnaryCall } from './call-context.ts';
-import { type CallEnding, isConclusive, isRefusal, type RetrySafety } from './leader-calls.ts';
+import {
+  isConclusive,
+  isNotLeaderFailure,
+  type LeaderCallResult,
+  type RetrySafety,
+} from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
-import { errorOf } from './request-reader.ts';
+import { toRequestError } from './request-reader.ts';
 
 export interface ForwardedExchange {
   readonly relay: ((response: Buffer) => MessageParts) | undefined;
@@ -14,7 +19,7 @@ export interface ForwardedExchange {
   readonly message: Buffer | MokvError;
   readonly retrySafety: () => RetrySafety;
   /** Set for a read forwarded only because this node is slow. It can still be served locally. */
-  readonly isHeldUp?: boolean;
+  readonly isTooSlowForReads?: boolean;
   /** This node proposed the write while it was the leader, and does not know the outcome. */
   readonly mayBeApplied?: boolean;
 }
@@ -27,17 +32,17 @@ export async function tryToForward(exchange: ForwardedExchange): Promise<boolean
   try {
     context.admitUser({ type: 'authenticated' });
     if (message instanceof MokvError) throw message;
-    const ending = await leaderCalls.execute({
+    const result = await leaderCalls.execute({
       method: context.method,
       request: message,
       caller: context.identity,
       deadline: call.getDeadline(),
-      repeatsItself: context.repeatsItself,
+      clientRetries: context.clientRetries,
       retrySafety,
       isCancelled: () => call.cancelled,
     });
-    if (ending.type === 'refused' || (mayBeApplied && !isConclusive(ending))) return false;
-    return await relayEnding(exchange, ending);
+    if (result.type === 'refused' || (mayBeApplied && !isConclusive(result))) return false;
+    return await relayResult(exchange, result);
   } catch (error) {
     if (mayBeApplied) return false;
     call.sendStatus(context.failed(error));
@@ -45,20 +50,25 @@ export async function tryToForward(exchange: ForwardedExchange): Promise<boolean
   }
 }
 
-async function relayEnding(exchange: ForwardedExchange, ending: CallEnding): Promise<boolean> {
+async function relayResult(
+  exchange: ForwardedExchange,
+  result: LeaderCallResult,
+): Promise<boolean> {
   const { context, call, relay } = exchange;
-  if (ending.type === 'failure') {
+  if (result.type === 'failure') {
     // Throw so that this node logs the failure, because no leader executed or logged the call.
-    if (isRefusal(ending)) throw errorOfCallStatus(ending.status);
-    call.sendStatus(ending.status);
-    context.forwarded(ending.status.code);
+    if (isNotLeaderFailure(result)) throw errorFromCallStatus(result.status);
+    call.sendStatus(result.status);
+    context.forwarded(result.status.code);
     return true;
   }
-  const { response } = ending;
+  const { response } = result;
   // Apply backpressure here, because the leader cannot see whether the client is reading.
-  const refusal = await context.memory.roomFor(response.length, response.length)?.catch(errorOf);
-  if (refusal && exchange.isHeldUp) return false;
-  if (refusal) unanswered(refusal);
+  const memoryError = await context.memory
+    .reserveForResponse(response.length, response.length)
+    ?.catch(toRequestError);
+  if (memoryError && exchange.isTooSlowForReads) return false;
+  if (memoryError) throwResponseLost(memoryError);
   call.sendOnly(relay?.(response) ?? [response]);
   context.forwarded(statusCodes.OK);
   return true;

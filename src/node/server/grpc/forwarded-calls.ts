@@ -1,18 +1,18 @@
+import type { CallStatus } from '../../../api/error-status.ts';
 import { clusterService } from '../../../api/services.ts';
-import type { CallStatus } from '../../../api/status-of-error.ts';
-import { notLeader } from '../../../shared/cluster/leader-errors.ts';
+import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { AuthContext } from '../access/authentication.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
-import type { Gate, UnaryCall } from './call-context.ts';
+import type { Interceptor, UnaryCall } from './call-context.ts';
 import type { Handler } from './call-server.ts';
 import {
-  type CallEnding,
   type ForwardedCall,
-  failureOf,
   isLeader,
+  type LeaderCallResult,
   type Leadership,
+  toFailureResult,
 } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
 import type { Rpc } from './rpc.ts';
@@ -25,14 +25,14 @@ export class ForwardedCalls {
   readonly #ownMemory: ConnectionMemory;
   readonly #methods = new Map<string, (call: UnaryCall, message: Buffer) => Promise<void>>();
 
-  constructor(rpcs: readonly Rpc[], gate: Gate) {
-    this.memory = gate.memory;
-    this.#node = gate.node;
-    this.#ownMemory = gate.memory.connect(`node ${gate.node.id}`);
-    const userOf: Gate['authentication']['userOf'] = (call) =>
-      userOfForwarded(call.getAuthContext(), gate);
+  constructor(rpcs: readonly Rpc[], interceptor: Interceptor) {
+    this.memory = interceptor.memory;
+    this.#node = interceptor.node;
+    this.#ownMemory = interceptor.memory.connect(`node ${interceptor.node.id}`);
+    const userOf: Interceptor['authentication']['userOf'] = (call) =>
+      authenticateForwarded(call.getAuthContext(), interceptor);
     // Clear `leaderCalls` so that a call is never forwarded twice.
-    const own = { ...gate, authentication: { userOf }, leaderCalls: undefined };
+    const own = { ...interceptor, authentication: { userOf }, leaderCalls: undefined };
     for (const rpc of rpcs) rpc.register(this, own);
   }
 
@@ -52,14 +52,14 @@ export class ForwardedCalls {
     call: ForwardedCall,
     clusterId: string | undefined,
     memory = this.#ownMemory,
-  ): Promise<CallEnding> {
+  ): Promise<LeaderCallResult> {
     if (!isLeader(this.#node) && call.method !== clusterService.status.path) {
-      return Promise.resolve(failureOf(notLeader(this.#node.leader)));
+      return Promise.resolve(toFailureResult(notLeaderError(this.#node.leader)));
     }
     const handle = this.#methods.get(call.method);
     if (handle === undefined) {
       const message = `the leader has no method ${quoted(call.method)}`;
-      return Promise.resolve(failureOf(new MokvError('UNIMPLEMENTED', message)));
+      return Promise.resolve(toFailureResult(new MokvError('UNIMPLEMENTED', message)));
     }
     return new Promise((resolve) => {
       void handle(new ExecutedCall(call, clusterId, memory, resolve), call.request);
@@ -67,12 +67,12 @@ export class ForwardedCalls {
   }
 }
 
-function userOfForwarded({ forwarded }: AuthContext, { users }: Gate): string {
+function authenticateForwarded({ forwarded }: AuthContext, { users }: Interceptor): string {
   const { user, auth } = forwarded ?? {};
   if (user === undefined) throw new MokvError('UNAUTHENTICATED', 'the forwarded call has no user');
   // The follower accepted a token that is unknown here. Either the follower has not applied its revocation yet, or this
   // new leader has not applied its creation. Both are temporary, so return a retryable error.
-  if (auth?.token && !users?.knows(auth.token.hash)) {
+  if (auth?.token && !users?.hasCredential(auth.token.hash)) {
     throw new MokvError('UNAVAILABLE', 'the leader does not recognize the token', {
       hint: 'nothing was changed; the token may have just been revoked',
     });
@@ -85,13 +85,13 @@ class ExecutedCall implements UnaryCall {
   readonly memory: ConnectionMemory;
   readonly #call: ForwardedCall;
   readonly #auth: AuthContext;
-  readonly #end: (ending: CallEnding) => void;
+  readonly #end: (result: LeaderCallResult) => void;
 
   constructor(
     call: ForwardedCall,
     clusterId: string | undefined,
     memory: ConnectionMemory,
-    end: (ending: CallEnding) => void,
+    end: (result: LeaderCallResult) => void,
   ) {
     this.clusterId = clusterId;
     this.memory = memory;

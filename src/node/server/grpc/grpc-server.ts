@@ -3,14 +3,14 @@ import { Socket } from 'node:net';
 import { createServer, type TLSSocket, type TlsOptions } from 'node:tls';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
-import { defectOf } from '../../../shared/net/certificate-validity.ts';
+import { describeVerifyError } from '../../../shared/net/certificate-validity.ts';
 import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
-import type { Gate } from './call-context.ts';
+import type { Interceptor } from './call-context.ts';
 import { CallServer, type ServeHttp } from './call-server.ts';
-import { drain, type Grace } from './drain.ts';
-import { type Shown, ShownCertificates } from './listener/shown-certificates.ts';
-import { type Rpc, refuseBy } from './rpc.ts';
+import { drain, type GracePeriod } from './drain.ts';
+import { type ClientChain, ClientChainCache } from './listener/client-chain-cache.ts';
+import { createRejecter, type Rpc } from './rpc.ts';
 import type { ConnectionHandler } from './rpc-listener.ts';
 
 const limits = {
@@ -27,7 +27,7 @@ export interface PlainGrpcServerOptions {
   readonly probes?: readonly Rpc[];
   /** Serves the requests that are not gRPC. */
   readonly gateway: ServeHttp;
-  readonly gate: Gate;
+  readonly interceptor: Interceptor;
   readonly log: Logger;
 }
 
@@ -37,14 +37,14 @@ export interface GrpcServerOptions extends PlainGrpcServerOptions {
    * Returns an error to reject a verified certificate, e.g. because it was revoked. Every call on the connection then
    * fails with that error.
    */
-  readonly refusalOf?: (socket: TLSSocket, shown: Shown) => MokvError | undefined;
+  readonly checkCertificate?: (socket: TLSSocket, presented: ClientChain) => MokvError | undefined;
 }
 
 export interface PlainGrpcServer {
   /** Serves a connection from which nothing has been read yet. */
   readonly accept: ConnectionHandler;
   /** Waits for the calls in flight as long as `grace` allows, then closes the remaining connections. */
-  close(grace: Grace): Promise<void>;
+  close(grace: GracePeriod): Promise<void>;
 }
 
 export interface GrpcServer extends PlainGrpcServer {
@@ -58,22 +58,25 @@ export interface GrpcServer extends PlainGrpcServer {
  */
 export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   const { log } = options;
-  const server = callServerOf(options);
+  const server = createCallServer(options);
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
-  const refuse = certificateRefusal(log);
+  const reject = certificateRejecter(log);
   const sockets = new Set<TLSSocket>();
   const handshakes = new Map<string, { established(): void; refusal: MokvError | undefined }>();
-  const certificates = new ShownCertificates();
-  const callers = new WeakMap<TLSSocket, { peer: string | undefined; shown: Shown | undefined }>();
+  const certificates = new ClientChainCache();
+  const callers = new WeakMap<
+    TLSSocket,
+    { peer: string | undefined; presented: ClientChain | undefined }
+  >();
   const listening: TlsOptions = {
     ...tlsOptions(options.credentials),
     requestCert: true,
-    rejectUnauthorized: !options.gate.users?.takesTokens,
+    rejectUnauthorized: !options.interceptor.users?.acceptsTokens,
     // This is the only hook where Node exposes the socket before the handshake completes. Afterwards, a rejected socket
     // no longer has its certificate or remote address, and an accepted one has lost its CA chain.
     ALPNCallback(this: TLSSocket, { protocols }) {
       this.prependOnceListener('secure', () =>
-        callers.set(this, { peer: this.remoteAddress, shown: certificates.of(this) }),
+        callers.set(this, { peer: this.remoteAddress, presented: certificates.of(this) }),
       );
       return ['h2', 'http/1.1'].find((protocol) => protocols.includes(protocol));
     },
@@ -82,26 +85,27 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ reason: messageOf(error) }, 'connection failed'));
-    const shown = callers.get(socket)?.shown ?? certificates.of(socket);
+    const presented = callers.get(socket)?.presented ?? certificates.of(socket);
     // With token auth the client certificate is optional, but an invalid one is always rejected.
-    if (shown && !socket.authorized) return refuse(socket, socket.remoteAddress, shown);
+    if (presented && !socket.authorized) return reject(socket, socket.remoteAddress, presented);
     const name = remoteName(socket);
     const handshake = handshakes.get(name);
     handshakes.delete(name);
     handshake?.established();
 
-    const auth = shown ? { sslPeerCertificate: shown.fields } : {};
-    const refusal = (shown && options.refusalOf?.(socket, shown)) ?? handshake?.refusal;
+    const auth = presented ? { sslPeerCertificate: presented.fields } : {};
+    const refusal =
+      (presented && options.checkCertificate?.(socket, presented)) ?? handshake?.refusal;
     const protocol = socket.alpnProtocol === 'h2' ? 'h2' : 'http/1.1';
     server.accept(socket, protocol, { ...auth, refusal });
   });
   tls.on('tlsClientError', (error, socket) => {
-    const { peer = socket.remoteAddress, shown } = callers.get(socket) ?? {};
-    if (socket.authorizationError) refuse(socket, peer, shown);
+    const { peer = socket.remoteAddress, presented } = callers.get(socket) ?? {};
+    if (socket.authorizationError) reject(socket, peer, presented);
     // Resets are routine: the CLI disconnects mid-handshake when another node responds first.
     else if (errnoCodeOf(error) === 'ECONNRESET')
       log.debug({ peer, reason: messageOf(error) }, 'connection failed');
-    else warn({ peer, reason: messageOf(error) }, refused);
+    else warn({ peer, reason: messageOf(error) }, handshakeRefusedMessage);
     socket.destroy();
   });
   return {
@@ -116,17 +120,24 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   };
 }
 
-const refused = 'TLS handshake refused';
+const handshakeRefusedMessage = 'TLS handshake refused';
 
 /** Rejects a certificate. The warning has its own rate limit, so that port scans cannot suppress it. */
-function certificateRefusal(
+function certificateRejecter(
   log: Logger,
-): (socket: TLSSocket, peer?: string, shown?: Shown) => void {
+): (socket: TLSSocket, peer?: string, presented?: ClientChain) => void {
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
-  return (socket, peer, shown) => {
+  return (socket, peer, presented) => {
     warn(
-      { peer, reason: defectOf(shown?.fields ?? {}, `${socket.authorizationError}`, Date.now()) },
-      refused,
+      {
+        peer,
+        reason: describeVerifyError(
+          presented?.fields ?? {},
+          `${socket.authorizationError}`,
+          Date.now(),
+        ),
+      },
+      handshakeRefusedMessage,
     );
     socket.destroy();
   };
@@ -162,13 +173,13 @@ function remoteName(socket: Socket): string {
 
 /** Serves plaintext connections. HTTP/2 clients must use prior knowledge (RFC 9113 §3.3). */
 export function startPlainGrpcServer(options: PlainGrpcServerOptions): PlainGrpcServer {
-  const server = callServerOf(options);
+  const server = createCallServer(options);
   const sockets = new Set<Socket>();
   return {
     accept: (socket, established, refusal) => {
       sockets.add(socket);
       socket.on('close', () => sockets.delete(socket));
-      whenProtocolKnown(socket, (protocol) =>
+      detectProtocol(socket, (protocol) =>
         server.accept(socket, protocol, { refusal }, established),
       );
     },
@@ -180,21 +191,21 @@ export function startPlainGrpcServer(options: PlainGrpcServerOptions): PlainGrpc
  * Peeks at two bytes to detect the protocol. HTTP/2 starts with "PRI", and no supported HTTP/1.1 method starts with
  * "PR".
  */
-function whenProtocolKnown(socket: Socket, known: (protocol: 'h2' | 'http/1.1') => void): void {
-  const look = (): void => {
+function detectProtocol(socket: Socket, onDetected: (protocol: 'h2' | 'http/1.1') => void): void {
+  const peek = (): void => {
     const start: Buffer | null = socket.read(2);
     if (start === null) return;
-    socket.off('readable', look);
+    socket.off('readable', peek);
     socket.unshift(start);
-    known(start.toString() === 'PR' ? 'h2' : 'http/1.1');
+    onDetected(start.toString() === 'PR' ? 'h2' : 'http/1.1');
   };
-  socket.on('readable', look);
-  look();
+  socket.on('readable', peek);
+  peek();
 }
 
-function callServerOf(options: PlainGrpcServerOptions): CallServer {
-  const { rpcs, probes = [], gate, gateway } = options;
-  const server = new CallServer(refuseBy(gate), gateway, gate);
-  for (const rpc of [...rpcs, ...probes]) rpc.register(server, gate);
+function createCallServer(options: PlainGrpcServerOptions): CallServer {
+  const { rpcs, probes = [], interceptor, gateway } = options;
+  const server = new CallServer(createRejecter(interceptor), gateway, interceptor);
+  for (const rpc of [...rpcs, ...probes]) rpc.register(server, interceptor);
   return server;
 }

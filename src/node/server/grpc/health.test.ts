@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { messagesOf, openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
+import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { clusterService, healthService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { version } from '../../../shared/version.ts';
 
-patientClockForFile();
+stallProofClockForFile();
 
 const [serviceUnknown, serving, notServing] = [3, 1, 2];
 

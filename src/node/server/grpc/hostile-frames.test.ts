@@ -14,7 +14,7 @@ import {
 import { keysService, kvService } from '../../../api/services.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { flag, frameType, setting as settingId } from '../../http2/protocol.ts';
-import { answerFrameOf } from './message-frames.ts';
+import { frameResponse } from './message-frames.ts';
 
 const cancel = number(8);
 
@@ -56,7 +56,7 @@ describe('hostile HTTP/2 frames', () => {
       ...then,
       frame(frameType.rstStream, 0, id, cancel),
     ];
-    const empty = answerFrameOf(Buffer.alloc(0));
+    const empty = frameResponse(Buffer.alloc(0));
     socket.write(
       Buffer.concat([
         greeting,
@@ -78,7 +78,7 @@ describe('hostile HTTP/2 frames', () => {
   });
 
   it('grant no flow-control window for their responses', async () => {
-    const empty = answerFrameOf(Buffer.alloc(0));
+    const empty = frameResponse(Buffer.alloc(0));
     const calls = Array.from({ length: 300 }, (_, index) => [
       requestHeaders(2 * index + 1, { ':path': kvService.list.path }),
       data(2 * index + 1, empty, flag.endStream),

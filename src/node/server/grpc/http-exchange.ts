@@ -22,7 +22,7 @@ export interface HttpExchange {
   readonly head: RequestHead;
   readonly isClosed: boolean;
   /** Must be called in the same event loop tick in which the request starts. */
-  readBy(reader: StreamReader): void;
+  setReader(reader: StreamReader): void;
   /** See the `CallStream` method of the same name. */
   read(bytes: number): void;
   /** See the `CallStream` method of the same name. */
@@ -57,7 +57,7 @@ export function http2Exchange(stream: ServerStream, fields: RequestFields): Http
     get isClosed() {
       return stream.isClosed;
     },
-    readBy: (reader) => {
+    setReader: (reader) => {
       stream.reader = reader;
     },
     read: (bytes) => stream.read(bytes),

@@ -38,10 +38,10 @@ export class Http1Socket {
     socket.once('close', () => clearTimeout(this.#idle));
     // Disable Node's automatic responses, which would bypass our limits.
     const options = { requireHostHeader: false, keepAliveTimeout: 0, maxHeaderSize: listBytesMax };
-    const take = (_: IncomingMessage, response: ServerResponse): void => this.#take(response);
-    createServer(options, take)
-      .on('checkContinue', take)
-      .on('checkExpectation', take)
+    const enqueue = (_: IncomingMessage, response: ServerResponse): void => this.#enqueue(response);
+    createServer(options, enqueue)
+      .on('checkContinue', enqueue)
+      .on('checkExpectation', enqueue)
       .emit('connection', socket);
     socket.resume();
   }
@@ -76,7 +76,7 @@ export class Http1Socket {
     if (this.#responses.length === 0) this.#socket.destroySoon();
   }
 
-  #take(response: ServerResponse): void {
+  #enqueue(response: ServerResponse): void {
     const waiting = this.#responses.push(response);
     const { unauthenticated } = this.#connection;
     if (waiting > (unauthenticated ? limits.unauthenticatedPipelinedMax : limits.pipelinedMax))
@@ -133,7 +133,7 @@ class Http1Exchange implements HttpExchange {
     this.#response = response;
   }
 
-  readBy(reader: StreamReader): void {
+  setReader(reader: StreamReader): void {
     this.#request.on('data', (bytes: Buffer) => {
       this.#unreadBytes += bytes.length;
       if (this.#unreadBytes > 0) this.#request.pause();

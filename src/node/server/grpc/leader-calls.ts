@@ -1,8 +1,12 @@
+import { type CallStatus, errorFromCallStatus, toCallStatus } from '../../../api/error-status.ts';
 import type { Method } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
-import { type CallStatus, errorOfCallStatus, statusOf } from '../../../api/status-of-error.ts';
-import { scaled } from '../../../shared/cluster/election-timeout.ts';
-import { isForLeader, isVerdict, leaderLost } from '../../../shared/cluster/leader-errors.ts';
+import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
+import {
+  isDefinitiveFailure,
+  isNotLeaderError,
+  leaderLost,
+} from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Leader } from '../../raft/output.ts';
 import type { AuditedCaller } from '../audit.ts';
@@ -16,16 +20,19 @@ export const leaderWait = {
   /** Delay between retries. */
   pauseMs: 20,
   /** Stop waiting this long before the deadline, so that the client gets a "no leader" error instead of a timeout. */
-  answerMs: 100,
+  responseMarginMs: 100,
 } as const;
 
 /** Returns when a call starting now should stop waiting for a leader, in Unix milliseconds. */
-export function endOfLeaderWait(
-  { deadline, repeatsItself }: Pick<ForwardedCall, 'deadline' | 'repeatsItself'>,
+export function leaderWaitDeadline(
+  { deadline, clientRetries }: Pick<ForwardedCall, 'deadline' | 'clientRetries'>,
   node: Pick<LocalNode, 'electionTimeoutMs'>,
 ): number {
-  if (repeatsItself) return Date.now();
-  return Math.min(deadline - leaderWait.answerMs, Date.now() + scaled(leaderWait.totalMs, node));
+  if (clientRetries) return Date.now();
+  return Math.min(
+    deadline - leaderWait.responseMarginMs,
+    Date.now() + scaleTimeout(leaderWait.totalMs, node),
+  );
 }
 
 /** Whether a possibly executed call is safe to resend: always, only by request ID deduplication, or never. */
@@ -40,7 +47,7 @@ export interface ForwardedCall {
   /** Unix milliseconds; Infinity if there is none. */
   readonly deadline: number;
   /** Set if the client retries on its own, possibly on another node. The call then does not wait for a leader. */
-  readonly repeatsItself?: boolean | undefined;
+  readonly clientRetries?: boolean | undefined;
   /**
    * Returns whether the call is safe to resend; the default is `never`. Called only when the leader is lost, because it
    * has to decode the request.
@@ -55,7 +62,7 @@ export interface ForwardedCall {
 }
 
 /** The result of a call executed by the leader. */
-export type CallEnding =
+export type LeaderCallResult =
   | { readonly type: 'response'; readonly response: Buffer }
   | { readonly type: 'failure'; readonly status: CallStatus };
 
@@ -68,7 +75,7 @@ export interface LeaderCalls {
    */
   execute(
     call: ForwardedCall,
-  ): Promise<CallEnding | { readonly type: 'refused'; readonly error: MokvError }>;
+  ): Promise<LeaderCallResult | { readonly type: 'refused'; readonly error: MokvError }>;
 }
 
 export type Leadership = Pick<LocalNode, 'id' | 'leader'>;
@@ -81,7 +88,7 @@ interface LeaderCallOptions extends Pick<ForwardedCall, 'retrySafety' | 'onResen
   readonly identity: AuditedCaller;
   /** Unix milliseconds. */
   readonly deadline?: number | undefined;
-  readonly repeatsItself?: boolean | undefined;
+  readonly clientRetries?: boolean | undefined;
   /** Whether the original call was canceled. Checked before each attempt. */
   readonly cancelled?: boolean | undefined;
 }
@@ -91,11 +98,11 @@ export function withRetry(
   call: LeaderCallOptions,
   retry: Pick<ForwardedCall, 'retrySafety' | 'onResend'>,
 ): LeaderCallOptions {
-  const { identity, deadline, repeatsItself } = call;
+  const { identity, deadline, clientRetries } = call;
   return {
     identity,
     deadline,
-    repeatsItself,
+    clientRetries,
     get cancelled() {
       return call.cancelled;
     },
@@ -113,34 +120,36 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
   request: RequestShape,
   options: LeaderCallOptions,
 ): Promise<Response> {
-  const ending = await leaderCalls.execute({
+  const result = await leaderCalls.execute({
     method: method.path,
     request: method.requestSerialize(request),
     caller: options.identity,
     deadline: options.deadline ?? Number.POSITIVE_INFINITY,
-    repeatsItself: options.repeatsItself,
+    clientRetries: options.clientRetries,
     isCancelled: () => options.cancelled ?? false,
     retrySafety: options.retrySafety,
     onResend: options.onResend,
     member: options.member,
   });
-  switch (ending.type) {
+  switch (result.type) {
     case 'response':
-      return method.responseDeserialize(ending.response);
+      return method.responseDeserialize(result.response);
     case 'failure':
-      throw errorOfCallStatus(ending.status);
+      throw errorFromCallStatus(result.status);
     case 'refused':
-      throw ending.error;
+      throw result.error;
   }
 }
 
-export function failureOf(error: MokvError): CallEnding {
-  return { type: 'failure', status: statusOf(error) };
+export function toFailureResult(error: MokvError): LeaderCallResult {
+  return { type: 'failure', status: toCallStatus(error) };
 }
 
 /** Whether the call was rejected because the target node is not the leader. */
-export function isRefusal({ status }: CallEnding & { readonly type: 'failure' }): boolean {
-  return status.code === statusCodes.UNAVAILABLE && isForLeader(errorOfCallStatus(status));
+export function isNotLeaderFailure({
+  status,
+}: LeaderCallResult & { readonly type: 'failure' }): boolean {
+  return status.code === statusCodes.UNAVAILABLE && isNotLeaderError(errorFromCallStatus(status));
 }
 
 /** Whether the leader was lost before responding, so the call may have been executed. */
@@ -152,7 +161,7 @@ export function isLeaderLost(error: unknown): boolean {
  * Whether the result of a resent write also determines the earlier attempt's outcome. An error raised before the write
  * reached the log does not.
  */
-export function isConclusive(ending: Awaited<ReturnType<LeaderCalls['execute']>>): boolean {
-  if (ending.type !== 'failure') return ending.type === 'response';
-  return isVerdict(errorOfCallStatus(ending.status).code);
+export function isConclusive(result: Awaited<ReturnType<LeaderCalls['execute']>>): boolean {
+  if (result.type !== 'failure') return result.type === 'response';
+  return isDefinitiveFailure(errorFromCallStatus(result.status).code);
 }

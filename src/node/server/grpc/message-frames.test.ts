@@ -2,7 +2,7 @@ import { deflateSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MokvError } from '../../../shared/errors.ts';
-import { answerFrameOf, decompressed, type Frame, FrameReader } from './message-frames.ts';
+import { decompressMessage, type Frame, FrameReader, frameResponse } from './message-frames.ts';
 
 const messageBytesMax = 100;
 
@@ -12,7 +12,7 @@ describe('FrameReader', () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 50 });
     fc.assert(
       fc.property(fc.array(message, { maxLength: 5 }), cuts, (messages, lengths) => {
-        const bytes = Buffer.concat(messages.map((one) => answerFrameOf(one)));
+        const bytes = Buffer.concat(messages.map((one) => frameResponse(one)));
         const found = readInPieces(bytes, lengths);
         expect(found).toEqual(
           messages.map((one) => ({ isCompressed: false, bytes: Buffer.from(one) })),
@@ -43,7 +43,7 @@ describe('FrameReader', () => {
 
   it('does not overwrite earlier messages when more data arrives', () => {
     const reader = new FrameReader(messageBytesMax);
-    const [a, b] = [answerFrameOf(Buffer.from('aaaa')), answerFrameOf(Buffer.from('bbbb'))];
+    const [a, b] = [frameResponse(Buffer.from('aaaa')), frameResponse(Buffer.from('bbbb'))];
     for (const byte of a.subarray(0, 6)) reader.push(Buffer.of(byte));
     reader.push(Buffer.concat([a.subarray(6), b.subarray(0, 3)]));
     const first = reader.take();
@@ -54,7 +54,7 @@ describe('FrameReader', () => {
 
   it('buffers at most twice the size of a message sent one byte at a time', () => {
     const reader = new FrameReader();
-    const message = answerFrameOf(Buffer.alloc(1024 * 1024, 7));
+    const message = frameResponse(Buffer.alloc(1024 * 1024, 7));
     const before = process.memoryUsage().arrayBuffers;
     for (let at = 0; at < message.length - 1; at += 1) {
       reader.push(message.subarray(at, at + 1));
@@ -67,7 +67,7 @@ describe('FrameReader', () => {
 
   it('is empty when nothing is left of a message', () => {
     const reader = new FrameReader(messageBytesMax);
-    const [first = 0, ...rest] = answerFrameOf(Buffer.from('a'));
+    const [first = 0, ...rest] = frameResponse(Buffer.from('a'));
     expect(reader.isEmpty).toBe(true);
     reader.push(Buffer.of(first));
     expect(reader.take()).toBeUndefined();
@@ -78,20 +78,20 @@ describe('FrameReader', () => {
   });
 });
 
-describe('answerFrameOf', () => {
+describe('frameResponse', () => {
   it('rejects a response above the client size limit', () => {
-    expect(() => answerFrameOf(Buffer.alloc(5 * 1024 * 1024))).toThrow(
+    expect(() => frameResponse(Buffer.alloc(5 * 1024 * 1024))).toThrow(
       new MokvError('RESOURCE_EXHAUSTED', 'the response is larger than 4259840 bytes'),
     );
   });
 });
 
-describe('decompressed', () => {
+describe('decompressMessage', () => {
   const text = Buffer.from('a'.repeat(50));
 
   it('reads gzip and deflate', async () => {
-    expect(await decompressed(gzipSync(text), 'gzip', messageBytesMax)).toEqual(text);
-    expect(await decompressed(deflateSync(text), 'deflate', messageBytesMax)).toEqual(text);
+    expect(await decompressMessage(gzipSync(text), 'gzip', messageBytesMax)).toEqual(text);
+    expect(await decompressMessage(deflateSync(text), 'deflate', messageBytesMax)).toEqual(text);
   });
 
   it.each([
@@ -101,12 +101,14 @@ describe('decompressed', () => {
     ['damaged bytes', 'gzip', text, 'INTERNAL'],
     ['what grows too large', 'gzip', gzipSync(Buffer.alloc(101)), 'RESOURCE_EXHAUSTED'],
   ])('refuses %s', async (_, encoding, bytes, code) => {
-    await expect(decompressed(bytes, encoding, messageBytesMax)).rejects.toMatchObject({ code });
+    await expect(decompressMessage(bytes, encoding, messageBytesMax)).rejects.toMatchObject({
+      code,
+    });
   });
 });
 
 function frameWithFlags(flags: number): Buffer {
-  const frame = answerFrameOf(Buffer.from('a'));
+  const frame = frameResponse(Buffer.from('a'));
   frame.writeUInt8(flags, 0);
   return frame;
 }

@@ -1,5 +1,5 @@
 import { gunzip, inflate } from 'node:zlib';
-import { frameOf, prefixBytes } from '../../../api/message-frame.ts';
+import { encodeMessageFrame, prefixBytes } from '../../../api/message-frame.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { bufferOf } from '../../../shared/keys/byte-string.ts';
 
@@ -12,22 +12,22 @@ export const limits = {
 const compressedFlag = 1;
 /** DEFLATE's maximum compression ratio: two bits can encode 258 bytes. */
 const deflateRatioMax = 1032;
-const nothing = Buffer.alloc(0);
+const emptyBuffer = Buffer.alloc(0);
 
 /** Compression encodings accepted from clients. */
 export const acceptedEncodings = 'identity,gzip,deflate';
 
 /** @throws RESOURCE_EXHAUSTED when the message is larger than callers accept. */
-export function answerFrameOf(
+export function frameResponse(
   message: Uint8Array,
   messageBytesMax: number = limits.messageBytesMax,
 ): Buffer {
-  checkAnswerSize(message.length, messageBytesMax);
-  return frameOf(message);
+  checkResponseSize(message.length, messageBytesMax);
+  return encodeMessageFrame(message);
 }
 
 /** @throws RESOURCE_EXHAUSTED if the response exceeds `bytesMax` */
-export function checkAnswerSize(bytes: number, bytesMax: number = limits.messageBytesMax): void {
+export function checkResponseSize(bytes: number, bytesMax: number = limits.messageBytesMax): void {
   if (bytes > bytesMax) throw tooLarge('the response', bytesMax);
 }
 
@@ -72,11 +72,11 @@ export interface Frame {
  */
 export class FrameReader {
   readonly #messageBytesMax: number;
-  #bytes: Buffer = nothing;
+  #bytes: Buffer = emptyBuffer;
   #start = 0;
   #end = 0;
   /** Whether this reader owns the buffer. If not, it is a received chunk and must not be appended to. */
-  #isOwn = false;
+  #ownsBuffer = false;
 
   constructor(messageBytesMax: number = limits.messageBytesMax) {
     this.#messageBytesMax = messageBytesMax;
@@ -88,7 +88,7 @@ export class FrameReader {
   }
 
   /** Bytes received but not yet consumed. */
-  get heldBytes(): number {
+  get bufferedBytes(): number {
     return this.#end - this.#start;
   }
 
@@ -97,10 +97,11 @@ export class FrameReader {
       this.#bytes = chunk;
       this.#start = 0;
       this.#end = chunk.length;
-      this.#isOwn = false;
+      this.#ownsBuffer = false;
       return;
     }
-    if (!this.#isOwn || this.#end + chunk.length > this.#bytes.length) this.#grow(chunk.length);
+    if (!this.#ownsBuffer || this.#end + chunk.length > this.#bytes.length)
+      this.#grow(chunk.length);
     this.#end += chunk.copy(this.#bytes, this.#end);
   }
 
@@ -109,7 +110,7 @@ export class FrameReader {
    * @throws RESOURCE_EXHAUSTED if the message is too large, INTERNAL if the prefix is invalid.
    */
   get nextBytes(): number | undefined {
-    if (this.heldBytes < prefixBytes) return undefined;
+    if (this.bufferedBytes < prefixBytes) return undefined;
     const flags = this.#bytes.readUInt8(this.#start);
     if (flags > compressedFlag) throw new MokvError('INTERNAL', `invalid message flags ${flags}`);
     const messageBytes = this.#bytes.readUInt32BE(this.#start + 1);
@@ -127,25 +128,25 @@ export class FrameReader {
   /** Returns the next message if it is complete. Throws the same errors as `nextBytes`. */
   take(): Frame | undefined {
     const frameBytes = this.nextBytes;
-    if (frameBytes === undefined || this.heldBytes < frameBytes) return undefined;
+    if (frameBytes === undefined || this.bufferedBytes < frameBytes) return undefined;
     const isCompressed = this.#bytes[this.#start] === compressedFlag;
     const from = this.#start + prefixBytes;
     this.#start += frameBytes;
     const bytes = this.#bytes.subarray(from, this.#start);
-    if (this.isEmpty) this.#bytes = nothing; // free the buffer: streams can idle for days
+    if (this.isEmpty) this.#bytes = emptyBuffer; // free the buffer: streams can idle for days
     return { isCompressed, bytes };
   }
 
   /** Releases a mostly unused buffer by copying out the remaining bytes. */
   shrink(): void {
-    if (this.isEmpty || this.#bytes.buffer.byteLength <= 2 * this.heldBytes) return;
+    if (this.isEmpty || this.#bytes.buffer.byteLength <= 2 * this.bufferedBytes) return;
     const held = copyOf(this.#bytes.subarray(this.#start, this.#end));
     this.clear();
     this.push(held);
   }
 
   clear(): void {
-    this.#bytes = nothing;
+    this.#bytes = emptyBuffer;
     this.#start = this.#end;
   }
 
@@ -163,7 +164,7 @@ export class FrameReader {
     this.#bytes = grown;
     this.#start = 0;
     this.#end = length;
-    this.#isOwn = true;
+    this.#ownsBuffer = true;
   }
 }
 
@@ -171,7 +172,7 @@ export class FrameReader {
  * Decompresses a message. Following the gRPC compression spec, rejects with RESOURCE_EXHAUSTED if the result is too
  * large, UNIMPLEMENTED for an unsupported encoding, and INTERNAL for corrupt data or a missing grpc-encoding.
  */
-export function decompressed(
+export function decompressMessage(
   bytes: Buffer,
   encoding: string | undefined,
   messageBytesMax: number = limits.messageBytesMax,

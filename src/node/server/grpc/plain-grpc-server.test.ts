@@ -9,7 +9,7 @@ import { HttpClient } from '../../../../test/support/server/http-client.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { closeOf } from '../../../../test/support/transport/test-transport.ts';
 import { kvService } from '../../../api/services.ts';
-import { Crowd } from '../../pacer/crowd.ts';
+import { ConnectionScheduler } from '../../pacer/connection-scheduler.ts';
 import { lazyGateway } from '../gateway/lazy-gateway.ts';
 import { type PlainGrpcServer, startPlainGrpcServer } from './grpc-server.ts';
 import { listenRpc, type RpcListener } from './rpc-listener.ts';
@@ -28,7 +28,7 @@ beforeEach(async () => {
     rpcs,
     log,
     gateway: lazyGateway(new CapturedLog()),
-    gate: {
+    interceptor: {
       startedMs: 0,
       memory: callMemory(),
       node: testServer.node,
@@ -39,7 +39,7 @@ beforeEach(async () => {
     },
   });
   listener = await listenRpc({
-    crowd: new Crowd(),
+    scheduler: new ConnectionScheduler(),
     host: '127.0.0.1',
     port: 0,
     log,

@@ -29,11 +29,11 @@ export async function reflectionRpcs(others: readonly Pick<Rpc, 'path'>[]): Prom
     bidiStream({
       method,
       requires: { type: 'cluster', actions: ['admin'] },
-      audit: { type: 'look' },
+      audit: { type: 'unaudited' },
       handle: async (requests, stream) => {
         for await (const request of requests) {
-          const answer = answerTo(request, services, files);
-          const response = { validHost: request.host, originalRequest: request, ...answer };
+          const result = handleRequest(request, services, files);
+          const response = { validHost: request.host, originalRequest: request, ...result };
           stream.write(response, method.responseSerialize(response).length);
           await stream.drained();
         }
@@ -42,7 +42,11 @@ export async function reflectionRpcs(others: readonly Pick<Rpc, 'path'>[]): Prom
   );
 }
 
-function answerTo(request: Request, services: readonly string[], files: FileDescriptors): Response {
+function handleRequest(
+  request: Request,
+  services: readonly string[],
+  files: FileDescriptors,
+): Response {
   const { fileByFilename, fileContainingSymbol, allExtensionNumbersOfType } = request;
   const name = fileByFilename ?? fileContainingSymbol ?? allExtensionNumbersOfType ?? '';
   const unknown = failure(statusCodes.NOT_FOUND, `file or symbol ${quoted(name)} not found`);

@@ -2,13 +2,13 @@ import { prefixBytes } from '../../../api/message-frame.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
-import { type ConnectionMemory, sizes, stalledRequest } from '../memory/call-memory.ts';
+import { type ConnectionMemory, sizes, stalledRequestError } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';
-import { copyOf, decompressed, type Frame, FrameReader } from './message-frames.ts';
+import { copyOf, decompressMessage, type Frame, FrameReader } from './message-frames.ts';
 
 /** Approximate memory overhead per buffered chunk. */
-const pieceBytes = 128;
+const chunkOverheadBytes = 128;
 
 /**
  * Reads one call's request messages. Memory is reserved as soon as a message's length prefix arrives, and only then
@@ -21,14 +21,14 @@ export class RequestReader implements StreamReader, Transfer {
   readonly #stream: Pick<ServerStream, 'read'>;
   readonly #encoding: string | undefined;
   readonly #memory: ConnectionMemory;
-  readonly #callerLeft: () => void;
+  readonly #onDisconnect: () => void;
   readonly #frames: FrameReader;
   /** Callback for the next message. Called with undefined at the end of the stream. */
-  #wanted: ((message: Buffer | MokvError | undefined) => void) | undefined;
+  #onMessage: ((message: Buffer | MokvError | undefined) => void) | undefined;
   /** The reservation for the message being received or handled. Tiny messages need none. */
   #reservation: Reservation | undefined;
   /** Whether the flow-control window has been opened for the whole next message. */
-  #isAsked = false;
+  #isWindowOpen = false;
   /** Chunks that arrived before they were requested. They follow the data in `#frames`. */
   #early: Buffer[] | undefined;
   #earlyBytes = 0;
@@ -43,14 +43,14 @@ export class RequestReader implements StreamReader, Transfer {
     stream: Pick<ServerStream, 'read'>,
     { encoding, bytesMax }: { readonly encoding: string | undefined; readonly bytesMax: number },
     memory: ConnectionMemory,
-    callerLeft: () => void,
+    onDisconnect: () => void,
   ) {
     this.#stream = stream;
     this.#encoding = encoding;
     this.bytesMax = bytesMax;
     this.#frames = new FrameReader(bytesMax);
     this.#memory = memory;
-    this.#callerLeft = callerLeft;
+    this.#onDisconnect = onDisconnect;
   }
 
   get mayHoldMemory(): boolean {
@@ -63,19 +63,19 @@ export class RequestReader implements StreamReader, Transfer {
       this.#stream.read(bytes.length);
       return;
     }
-    const isEarly = this.#wanted === undefined || this.#reservation?.turn !== undefined;
+    const isEarly = this.#onMessage === undefined || this.#reservation?.granted !== undefined;
     if (isEarly || this.#early !== undefined) {
       this.#early ??= [];
       // Copy, because a slice would pin the socket's entire read buffer.
       this.#early.push(copyOf(bytes));
-      this.#earlyBytes += bytes.length + pieceBytes;
+      this.#earlyBytes += bytes.length + chunkOverheadBytes;
     } else this.#frames.push(bytes);
     this.#advance();
   }
 
   /** Receives a complete message, along with its memory reservation if it already has one. */
   receivedWith(frame: Buffer, reservation: Reservation | undefined): void {
-    if (this.#wanted !== undefined && reservation?.turn === undefined) {
+    if (this.#onMessage !== undefined && reservation?.granted === undefined) {
       this.#reservation = reservation;
       reservation?.resize(frame.length);
     } else reservation?.[Symbol.dispose]();
@@ -89,30 +89,30 @@ export class RequestReader implements StreamReader, Transfer {
 
   aborted(): void {
     this.stop();
-    this.#callerLeft();
+    this.#onDisconnect();
   }
 
   giveUp(): void {
-    this.fail(stalledRequest());
+    this.fail(stalledRequestError());
   }
 
   /** Fails the pending read and all later reads with this error. */
   fail(error: MokvError): void {
     this.#failure = error;
     this.#drop();
-    this.#hand(error);
+    this.#deliver(error);
   }
 
   /** Stops reading and discards any further data. */
   stop(): void {
     this.#isStopped = true;
     this.#drop();
-    this.#hand(undefined);
+    this.#deliver(undefined);
   }
 
   /** Transfers the current message's memory reservation to the caller. */
   takeReservation(): Reservation | undefined {
-    if (this.#wanted !== undefined) return undefined;
+    if (this.#onMessage !== undefined) return undefined;
     const reservation = this.#reservation;
     this.#reservation = undefined;
     return reservation;
@@ -123,7 +123,7 @@ export class RequestReader implements StreamReader, Transfer {
     this.takeReservation()?.[Symbol.dispose]();
     if (this.#isStopped || this.#failure !== undefined) return Promise.resolve(this.#failure);
     return new Promise((resolve) => {
-      this.#wanted = resolve;
+      this.#onMessage = resolve;
       this.#advance();
     });
   }
@@ -131,25 +131,25 @@ export class RequestReader implements StreamReader, Transfer {
   /** See TransportCall.onlyMessage. It must be called before anything arrives. */
   onlyMessage(done: (message: Buffer | MokvError) => void): void {
     this.#isSingle = true;
-    this.#wanted = (message) => {
-      if (!this.#isStopped) done(message ?? notOneMessage());
+    this.#onMessage = (message) => {
+      if (!this.#isStopped) done(message ?? messageCountError());
     };
   }
 
   #advance(): void {
     let frame: Frame | undefined;
     try {
-      frame = this.#wanted && this.#nextFrame();
+      frame = this.#onMessage && this.#nextFrame();
       this.#countBacklog();
     } catch (error) {
-      this.fail(errorOf(error));
+      this.fail(toRequestError(error));
       return;
     }
     if (frame?.isCompressed) void this.#inflate(frame.bytes);
-    else if (frame !== undefined) this.#hand(frame.bytes);
-    else if (this.#hasEnded && this.#wanted && this.#reservation?.turn === undefined) {
-      if (this.#frames.isEmpty) this.#hand(undefined);
-      else this.fail(cutOff());
+    else if (frame !== undefined) this.#deliver(frame.bytes);
+    else if (this.#hasEnded && this.#onMessage && this.#reservation?.granted === undefined) {
+      if (this.#frames.isEmpty) this.#deliver(undefined);
+      else this.fail(truncatedError());
     }
   }
 
@@ -158,43 +158,45 @@ export class RequestReader implements StreamReader, Transfer {
     const frames = this.#frames;
     this.#feed(prefixBytes);
     const frameBytes = frames.nextBytes;
-    if (frameBytes === undefined || !(this.#isAsked || this.#ask(frameBytes))) return undefined;
+    if (frameBytes === undefined || !(this.#isWindowOpen || this.#openWindow(frameBytes)))
+      return undefined;
     this.#feed(frameBytes);
-    if (this.#isSingle && (frames.heldBytes > frameBytes || this.#early)) throw notOneMessage();
-    if (frames.heldBytes < frameBytes || (this.#isSingle && !this.#hasEnded)) return undefined;
-    this.#isAsked = false;
+    if (this.#isSingle && (frames.bufferedBytes > frameBytes || this.#early))
+      throw messageCountError();
+    if (frames.bufferedBytes < frameBytes || (this.#isSingle && !this.#hasEnded)) return undefined;
+    this.#isWindowOpen = false;
     this.#reservation?.dependOn(undefined);
     return frames.take();
   }
 
   /** Moves early chunks into `#frames` until it holds at least `bytes`. */
   #feed(bytes: number): void {
-    while (this.#early !== undefined && this.#frames.heldBytes < bytes) {
-      const piece = this.#early.shift();
-      invariant(piece !== undefined, 'the early chunk list must not be empty');
+    while (this.#early !== undefined && this.#frames.bufferedBytes < bytes) {
+      const chunk = this.#early.shift();
+      invariant(chunk !== undefined, 'the early chunk list must not be empty');
       if (this.#early.length === 0) this.#early = undefined;
-      this.#earlyBytes -= piece.length + pieceBytes;
-      this.#frames.push(piece);
+      this.#earlyBytes -= chunk.length + chunkOverheadBytes;
+      this.#frames.push(chunk);
     }
   }
 
   /** Opens the flow-control window for the next message. Returns false if it must wait for memory. */
-  #ask(frameBytes: number): boolean {
+  #openWindow(frameBytes: number): boolean {
     const bytes = this.#frames.contentBytesMax;
     if (this.#reservation === undefined && bytes > sizes.freeBytes) {
       this.#reservation = this.#memory.forRequest(bytes).reserve(bytes);
-      void this.#reservation.turn?.then(() => this.#advance());
+      void this.#reservation.granted?.then(() => this.#advance());
     }
-    if (this.#reservation?.turn !== undefined) return false;
+    if (this.#reservation?.granted !== undefined) return false;
     this.#reservation?.dependOn(this);
-    this.#isAsked = true;
+    this.#isWindowOpen = true;
     this.#stream.read(frameBytes);
     return true;
   }
 
   /** Charges the connection for buffered bytes that have no memory reservation yet. @throws RESOURCE_EXHAUSTED */
   #countBacklog(): void {
-    const bytes = this.#isAsked ? 0 : this.#frames.heldBytes + this.#earlyBytes;
+    const bytes = this.#isWindowOpen ? 0 : this.#frames.bufferedBytes + this.#earlyBytes;
     if (bytes > 0) this.#frames.shrink();
     const more = bytes - (this.#backlog?.bytes ?? 0);
     if (more > 0 && bytes > sizes.freeBytes)
@@ -203,23 +205,25 @@ export class RequestReader implements StreamReader, Transfer {
   }
 
   async #inflate(bytes: Buffer): Promise<void> {
-    const wanted = this.#wanted;
-    this.#wanted = undefined;
-    const message = await decompressed(bytes, this.#encoding, this.bytesMax).catch(errorOf);
+    const onMessage = this.#onMessage;
+    this.#onMessage = undefined;
+    const message = await decompressMessage(bytes, this.#encoding, this.bytesMax).catch(
+      toRequestError,
+    );
     const isServed = Buffer.isBuffer(message) && !this.#isStopped;
     this.#reservation?.resize(isServed ? message.length : 0);
-    wanted?.(this.#isStopped ? undefined : message);
+    onMessage?.(this.#isStopped ? undefined : message);
   }
 
-  #hand(message: Buffer | MokvError | undefined): void {
-    const wanted = this.#wanted;
-    this.#wanted = undefined;
-    wanted?.(message);
+  #deliver(message: Buffer | MokvError | undefined): void {
+    const onMessage = this.#onMessage;
+    this.#onMessage = undefined;
+    onMessage?.(message);
   }
 
   /** Discards buffered data. A message that is already being handled keeps its reservation. */
   #drop(): void {
-    if (this.#wanted !== undefined) this.#reservation?.[Symbol.dispose]();
+    if (this.#onMessage !== undefined) this.#reservation?.[Symbol.dispose]();
     this.#backlog?.[Symbol.dispose]();
     this.#early = undefined;
     this.#earlyBytes = 0;
@@ -228,15 +232,15 @@ export class RequestReader implements StreamReader, Transfer {
 }
 
 /** Converts an error to a MokvError. Other error types are assumed to be decoding failures. */
-export function errorOf(error: unknown): MokvError {
+export function toRequestError(error: unknown): MokvError {
   if (error instanceof MokvError) return error;
   return new MokvError('INTERNAL', 'cannot decode the request', { cause: error });
 }
 
-function notOneMessage(): MokvError {
+function messageCountError(): MokvError {
   return new MokvError('UNIMPLEMENTED', 'this method expects exactly one message');
 }
 
-function cutOff(): MokvError {
+function truncatedError(): MokvError {
   return new MokvError('INTERNAL', 'the last message is truncated');
 }

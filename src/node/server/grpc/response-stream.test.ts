@@ -65,27 +65,27 @@ describe('ResponseStream', () => {
     vi.useFakeTimers();
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);
-    expect(stream.room()).toBeUndefined();
+    expect(stream.waitForCapacity()).toBeUndefined();
     stream.write(chunk, 1024 * 1024);
-    const waits = [stream.room(), stream.room()];
+    const waits = [stream.waitForCapacity(), stream.waitForCapacity()];
     await vi.advanceTimersByTimeAsync(60_000);
     expect(stream.isStalled()).toBe(true);
     call.readOne();
     await Promise.all(waits);
-    expect(stream.room()).toBeUndefined();
+    expect(stream.waitForCapacity()).toBeUndefined();
   });
 
   it('allows only small responses under memory pressure', async () => {
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);
     const others = call.transport.memory.forResponse(100_000).take(2 ** 40);
-    const room = stream.room(100_000);
-    expect(stream.room(5000)).toBeUndefined();
+    const room = stream.waitForCapacity(100_000);
+    expect(stream.waitForCapacity(5000)).toBeUndefined();
     others[Symbol.dispose]();
     await expect(room).resolves.toBeUndefined();
     call.transport.memory.forResponse(100_000).take(2 ** 40);
-    expect(stream.room(100_000)).toBeUndefined();
-    expect(stream.room(100_000)).toBeInstanceOf(Promise);
+    expect(stream.waitForCapacity(100_000)).toBeUndefined();
+    expect(stream.waitForCapacity(100_000)).toBeInstanceOf(Promise);
   });
 
   it('stops waiting when the client disconnects', async () => {

@@ -1,4 +1,4 @@
-import { statusOf } from '../../../api/status-of-error.ts';
+import { toCallStatus } from '../../../api/error-status.ts';
 import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Reader } from '../../memory/pinned-views.ts';
@@ -42,10 +42,10 @@ export class ResponseStream<Response> {
   #unreadResponses = 0;
   /** Memory reserved for responses that the client has not read yet. */
   #unread: Reservation | undefined;
-  /** Memory reserved by `room` for the next response. */
+  /** Memory reserved by `waitForCapacity` for the next response. */
   #next: Reservation | undefined;
   #read: PromiseWithResolvers<true> | undefined;
-  #room: Promise<void> | undefined;
+  #capacityWait: Promise<void> | undefined;
 
   constructor(call: StreamingCall<Response>) {
     this.#call = call;
@@ -64,7 +64,7 @@ export class ResponseStream<Response> {
   /** Adapts the call to `Reader`, so that it can be canceled if its store view pins too much memory. */
   get reader(): Reader {
     return {
-      cancel: (error) => this.#call.transport.cutOff(statusOf(error)),
+      cancel: (error) => this.#call.transport.cutOff(toCallStatus(error)),
       isStalled: () => (this.#unread?.idleMs ?? 0) >= limits.stalledReaderMs,
     };
   }
@@ -82,7 +82,7 @@ export class ResponseStream<Response> {
    * Calls the listener before the server terminates an open-ended call. It can send one last response if no other is in
    * flight.
    */
-  beforeBreakOff(listener: () => void): void {
+  beforeTerminate(listener: () => void): void {
     this.#call.once('terminate', listener);
   }
 
@@ -92,7 +92,9 @@ export class ResponseStream<Response> {
    */
   get isReady(): boolean {
     if (this.#unreadBytes >= limits.unreadBytesMax) return false;
-    return this.#unreadBytes <= pacing.smallBytesMax || this.#unread?.share.hasRoom(0) !== false;
+    return (
+      this.#unreadBytes <= pacing.smallBytesMax || this.#unread?.share.hasCapacity(0) !== false
+    );
   }
 
   /** Whether responses are pending and the client has read nothing for 30 seconds. */
@@ -107,7 +109,7 @@ export class ResponseStream<Response> {
       sizeBytes > sizes.largeBytesMax
         ? transport.memory.forResponse(sizeBytes).take(sizeBytes).dependOn(transport)
         : undefined;
-    this.#takeRoom();
+    this.#consumeReservation();
     this.#count(sizeBytes, 1);
     this.#call.write(response, () => {
       huge?.[Symbol.dispose]();
@@ -136,32 +138,36 @@ export class ResponseStream<Response> {
    * Like `drained`, but with no timeout, and also waits for memory for a response of size `bytes`. Returns undefined if
    * the call can write now.
    */
-  room(bytes = 0): Promise<void> | undefined {
+  waitForCapacity(bytes = 0): Promise<void> | undefined {
     if (this.cancelled || (this.isReady && this.#hasMemory(bytes))) return undefined;
-    this.#room ??= this.#untilRoom(bytes).finally(() => {
-      this.#room = undefined;
+    this.#capacityWait ??= this.#reserveNext(bytes).finally(() => {
+      this.#capacityWait = undefined;
     });
-    return this.#room;
+    return this.#capacityWait;
   }
 
-  async #untilRoom(bytes: number): Promise<void> {
+  async #reserveNext(bytes: number): Promise<void> {
     while (!this.cancelled && !this.isReady) await this.#nextRead();
     if (this.cancelled || bytes <= sizes.freeBytes) return;
-    this.#takeRoom();
+    this.#consumeReservation();
     const next = this.#shareFor(bytes).reserve(bytes * this.#call.transport.responseCopies);
     this.#next = next;
-    await next.turn;
+    await next.granted;
     setTimeout(() => next[Symbol.dispose](), limits.unusedMs).unref();
   }
 
   #hasMemory(bytes: number): boolean {
-    return bytes <= sizes.freeBytes || this.#takeRoom() || this.#shareFor(bytes).hasRoom(bytes);
+    return (
+      bytes <= sizes.freeBytes ||
+      this.#consumeReservation() ||
+      this.#shareFor(bytes).hasCapacity(bytes)
+    );
   }
 
-  /** Releases the reservation made by `room`. Returns whether it had been granted and was still held. */
-  #takeRoom(): boolean {
+  /** Releases the reservation made by `waitForCapacity`. Returns whether it had been granted and was still held. */
+  #consumeReservation(): boolean {
     const next = this.#next;
-    if (next === undefined || next.turn !== undefined) return false;
+    if (next === undefined || next.granted !== undefined) return false;
     const isHeld = next.bytes > 0;
     next[Symbol.dispose]();
     this.#next = undefined;

@@ -6,7 +6,7 @@ import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { kvService } from '../../../api/services.ts';
-import { Crowd } from '../../pacer/crowd.ts';
+import { ConnectionScheduler } from '../../pacer/connection-scheduler.ts';
 import { listenRpc, type RpcListener } from './rpc-listener.ts';
 
 const limits = { connectionsMax: 40, connectionsPerAddressMax: 32 };
@@ -20,7 +20,7 @@ describe('listenRpc', () => {
     log.lines.length = 0;
     raft.length = 0;
     listener = await listenRpc({
-      crowd: new Crowd(),
+      scheduler: new ConnectionScheduler(),
       host: '127.0.0.1',
       port: 0,
       limits,
@@ -75,7 +75,7 @@ describe('listenRpc', () => {
   it('reports an address that is already in use', async () => {
     await expect(
       listenRpc({
-        crowd: new Crowd(),
+        scheduler: new ConnectionScheduler(),
         host: '127.0.0.1',
         port: listener.port,
         limits,
@@ -87,7 +87,14 @@ describe('listenRpc', () => {
       message: `cannot listen on 127.0.0.1:${listener.port}: address already in use`,
     });
     await expect(
-      listenRpc({ crowd: new Crowd(), host: '192.0.2.1', port: 0, limits, log, tls: () => {} }),
+      listenRpc({
+        scheduler: new ConnectionScheduler(),
+        host: '192.0.2.1',
+        port: 0,
+        limits,
+        log,
+        tls: () => {},
+      }),
     ).rejects.toMatchObject({
       code: 'CONFIG',
       message: 'cannot listen on 192.0.2.1:0: address not available on this machine',
@@ -144,7 +151,7 @@ describe('the handshake deadline', () => {
     const timeouts = () =>
       log.lines.filter(({ message }) => message.includes('no handshake in time'));
     const listener = await listenRpc({
-      crowd: new Crowd(),
+      scheduler: new ConnectionScheduler(),
       host: '127.0.0.1',
       port: 0,
       limits,

@@ -1,14 +1,14 @@
 import { createServer, type Socket } from 'node:net';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { listenOn } from '../../../shared/net/listen.ts';
-import type { Crowd } from '../../pacer/crowd.ts';
+import type { ConnectionScheduler } from '../../pacer/connection-scheduler.ts';
 import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
 import {
   type ConnectionLimits,
-  ConnectionPlaces,
-  type ConnectionUse,
+  ConnectionSlots,
+  type ConnectionUsage,
   tooManyConnections,
-} from './listener/connection-places.ts';
+} from './listener/connection-slots.ts';
 import { type Handshake, HandshakeQueue } from './listener/handshake-queue.ts';
 
 const limits = {
@@ -49,7 +49,7 @@ export interface RpcListenerOptions {
   readonly port: number;
   readonly log: Logger;
   readonly limits: ConnectionLimits;
-  readonly crowd: Crowd;
+  readonly scheduler: ConnectionScheduler;
   /** Handles connections that start with a TLS ClientHello, which is left unread. Undefined on a node without TLS. */
   readonly tls?: ConnectionHandler;
   /** Handles plaintext HTTP connections on a node without TLS. No bytes have been consumed. */
@@ -60,7 +60,7 @@ export interface RpcListenerOptions {
 
 export interface RpcListener {
   readonly port: number;
-  connections(): ConnectionUse[];
+  connections(): ConnectionUsage[];
   /** Stops accepting connections. Established connections stay open. */
   close(): Promise<void>;
 }
@@ -71,15 +71,15 @@ export interface RpcListener {
  * @throws CONFIG if the address cannot be bound, FILE_PERMISSION if the port needs privileges.
  */
 export async function listenRpc(options: RpcListenerOptions): Promise<RpcListener> {
-  const { host, port, log, crowd } = options;
+  const { host, port, log, scheduler } = options;
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
-  const places = await ConnectionPlaces.within(options.limits, log);
-  const entrance: Entrance = {
+  const slots = await ConnectionSlots.create(options.limits, log);
+  const listener: ListenerState = {
     ...options,
     warn,
-    places,
-    handshakes: new HandshakeQueue(crowd),
-    unproven: new Set(),
+    slots,
+    handshakes: new HandshakeQueue(scheduler),
+    pending: new Set(),
   };
   const server = createServer({
     noDelay: true,
@@ -91,40 +91,40 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
     socket.on('error', (error) =>
       log.debug({ peer, reason: messageOf(error) }, 'connection failed'),
     );
-    crowd.noteAccepted();
-    new Arrival(entrance, socket).route(places.take(socket, peer));
+    scheduler.noteAccepted();
+    new PendingConnection(listener, socket).route(slots.take(socket, peer));
   });
   const bound = await listenOn(server, { host, port, backlog: limits.backlog });
   server.on('error', (error) => warn({ reason: messageOf(error) }, 'connection not accepted'));
   return {
     port: bound,
-    connections: () => places.use(),
+    connections: () => slots.usage(),
     close: async () => {
-      for (const socket of entrance.unproven) socket.destroy();
+      for (const socket of listener.pending) socket.destroy();
       server.close();
     },
   };
 }
 
 /** State shared by a listener's pending connections. */
-interface Entrance extends Pick<RpcListenerOptions, 'tls' | 'http' | 'raft'> {
+interface ListenerState extends Pick<RpcListenerOptions, 'tls' | 'http' | 'raft'> {
   readonly warn: Logger['warn'];
-  readonly places: ConnectionPlaces;
+  readonly slots: ConnectionSlots;
   readonly handshakes: HandshakeQueue;
-  readonly unproven: Set<Socket>;
+  readonly pending: Set<Socket>;
 }
 
 /** A connection that has not completed its handshake. */
-class Arrival {
-  readonly #entrance: Entrance;
+class PendingConnection {
+  readonly #listener: ListenerState;
   readonly #socket: Socket;
   readonly #deadline: NodeJS.Timeout;
   #handshake: Handshake | undefined;
 
-  constructor(entrance: Entrance, socket: Socket) {
-    this.#entrance = entrance;
+  constructor(listener: ListenerState, socket: Socket) {
+    this.#listener = listener;
     this.#socket = socket;
-    entrance.unproven.add(socket);
+    listener.pending.add(socket);
     socket.on('close', this.#end);
     this.#deadline = setTimeout(
       () => this.#close('connection closed: no handshake in time'),
@@ -132,9 +132,9 @@ class Arrival {
     ).unref();
   }
 
-  /** Routes the connection by its first byte. `met` is the connection limit that it exceeds, if any. */
-  route(met: ConnectionUse | undefined): void {
-    const { tls, http, raft, places } = this.#entrance;
+  /** Routes the connection by its first byte. `limitReached` is the connection limit that it exceeds, if any. */
+  route(limitReached: ConnectionUsage | undefined): void {
+    const { tls, http, raft, slots } = this.#listener;
     const socket = this.#socket;
     socket.once('readable', () => {
       const byte: Buffer | null = socket.read(1);
@@ -142,35 +142,37 @@ class Arrival {
       if (byte === null || first === undefined) {
         socket.destroy(); // the connection ended before it sent anything
       } else if (first === firstByte.tls && tls !== undefined) {
-        this.#admit(met, (refusal) => this.#inTurn(byte, () => tls(socket, this.#end, refusal)));
+        this.#admit(limitReached, (refusal) =>
+          this.#queueHandshake(byte, () => tls(socket, this.#end, refusal)),
+        );
       } else if (firstBytesOfHttp.includes(first) && http !== undefined) {
         socket.unshift(byte);
-        this.#admit(met, (refusal) => http(socket, this.#end, refusal));
+        this.#admit(limitReached, (refusal) => http(socket, this.#end, refusal));
       } else if (first === firstByte.raft && raft !== undefined) {
-        places.leaveSpare(socket); // the Raft transport enforces its own limits
+        slots.releaseSpare(socket); // the Raft transport enforces its own limits
         raft(socket, this.#end);
       } else {
-        this.#close(refusalOf(first, tls !== undefined), { first });
+        this.#close(wrongProtocolMessage(first, tls !== undefined), { first });
       }
     });
   }
 
-  #admit(met: ConnectionUse | undefined, serve: (refusal?: MokvError) => void): void {
-    if (met === undefined) {
+  #admit(limitReached: ConnectionUsage | undefined, serve: (refusal?: MokvError) => void): void {
+    if (limitReached === undefined) {
       serve();
       return;
     }
-    const { warn, places } = this.#entrance;
+    const { warn, slots } = this.#listener;
     const socket = this.#socket;
-    const whose = met.limit === 'connections-max' ? '' : ' from one address';
-    const facts = { peer: socket.remoteAddress, limit: met.limit };
-    if (places.takeByEviction(socket, socket.remoteAddress ?? '')) {
-      warn(facts, `unauthenticated connection evicted: too many connections${whose}`);
+    const scope = limitReached.limit === 'connections-max' ? '' : ' from one address';
+    const logFields = { peer: socket.remoteAddress, limit: limitReached.limit };
+    if (slots.takeByEviction(socket, socket.remoteAddress ?? '')) {
+      warn(logFields, `unauthenticated connection evicted: too many connections${scope}`);
       setTimeout(() => socket.destroyed || serve(), limits.afterEvictionMs).unref();
       return;
     }
-    warn(facts, `connection refused: too many connections${whose}`);
-    if (places.keepForRefusal(socket, performance.now())) serve(tooManyConnections(met));
+    warn(logFields, `connection refused: too many connections${scope}`);
+    if (slots.holdForRejection(socket, performance.now())) serve(tooManyConnections(limitReached));
     else socket.destroy();
   }
 
@@ -178,7 +180,7 @@ class Arrival {
    * Queues the TLS handshake. Keeps reading in the meantime, because a socket with unread data does not report a
    * disconnect.
    */
-  #inTurn(firstOfHello: Buffer, shakeHands: () => void): void {
+  #queueHandshake(firstOfHello: Buffer, startHandshake: () => void): void {
     const socket = this.#socket;
     let hello = firstOfHello;
     const read = (): void => {
@@ -191,26 +193,26 @@ class Arrival {
       start: () => {
         if (!socket.readable) return; // the client has disconnected
         socket.off('readable', read).unshift(hello);
-        shakeHands();
+        startHandshake();
       },
     };
-    this.#entrance.handshakes.add(this.#handshake);
+    this.#listener.handshakes.add(this.#handshake);
   }
 
-  #close(message: string, facts: object = {}): void {
-    this.#entrance.warn({ peer: this.#socket.remoteAddress, ...facts }, message);
+  #close(message: string, logFields: object = {}): void {
+    this.#listener.warn({ peer: this.#socket.remoteAddress, ...logFields }, message);
     this.#socket.destroy();
   }
 
   readonly #end = (): void => {
     clearTimeout(this.#deadline);
     this.#socket.off('close', this.#end);
-    this.#entrance.unproven.delete(this.#socket);
-    if (this.#handshake !== undefined) this.#entrance.handshakes.remove(this.#handshake);
+    this.#listener.pending.delete(this.#socket);
+    if (this.#handshake !== undefined) this.#listener.handshakes.remove(this.#handshake);
   };
 }
 
-function refusalOf(first: number, requiresTls: boolean): string {
+function wrongProtocolMessage(first: number, requiresTls: boolean): string {
   if (requiresTls) {
     return firstBytesOfHttp.includes(first)
       ? 'connection closed: it speaks HTTP in plain text, and this node requires TLS'

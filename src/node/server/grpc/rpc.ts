@@ -1,24 +1,24 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Method } from '../../../api/services.ts';
-import { isForLeader } from '../../../shared/cluster/leader-errors.ts';
+import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { poll } from '../../runtime/poll.ts';
-import type { LastingKind } from '../memory/client-memory.ts';
+import type { LongLivedKind } from '../memory/client-memory.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
   CallContext,
-  type Gate,
+  type Interceptor,
   type Requirement,
   type UnaryCall,
   type UserRequirement,
 } from './call-context.ts';
-import type { CallServer, Handler, Refuse } from './call-server.ts';
+import type { CallServer, Handler, RejectCall } from './call-server.ts';
 import { type ForwardedExchange, tryToForward } from './forward-call.ts';
 import {
-  endOfLeaderWait,
   isLeader,
   isLeaderLost,
   leaderWait,
+  leaderWaitDeadline,
   type RetrySafety,
 } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
@@ -28,7 +28,7 @@ import type { MessageCodec, StreamingCall } from './streaming-call.ts';
 /** An RPC method, ready to be registered with a server. */
 export interface Rpc extends Omit<Declaration<never, never>, 'method'> {
   readonly path: string;
-  register(server: Pick<CallServer, 'register'>, gate: Gate): void;
+  register(server: Pick<CallServer, 'register'>, interceptor: Interceptor): void;
 }
 
 /** The full names of the services that these methods belong to. */
@@ -77,12 +77,12 @@ interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
 
 /** Defines a unary method. */
 export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc {
-  return declared(rpc, (gate, audit) => {
-    const served = servedUnary(gate, rpc, audit);
-    const isForAnybody = rpc.requires.type === 'anybody';
+  return defineRpc(rpc, (interceptor, audit) => {
+    const served = servedUnary(interceptor, rpc, audit);
+    const allowsUnauthenticated = rpc.requires.type === 'public';
     return {
       type: 'unary',
-      isForAnybody,
+      allowsUnauthenticated,
       handle: (call, message) => serveUnary(served, call, message),
     };
   });
@@ -102,18 +102,22 @@ interface ServerStreamRpc<Request, Response> extends Declaration<Request, Respon
 
 /** Defines a server-streaming method. */
 export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Response>): Rpc {
-  return declared(rpc, (gate, audit) => ({
+  return defineRpc(rpc, (interceptor, audit) => ({
     type: 'serverStream',
     isEndless: rpc.isEndless === true,
     handle: (call, received) =>
-      serveStream({ gate, rpc, audit, call, received }, async (context) => {
-        const isHeldUp =
-          gate.node.isHeldUp && !(received instanceof MokvError) && rpc.awaitsLog?.(received);
-        const request = context.admit(rpc.requires, received, isHeldUp);
-        if (rpc.isEndless) context.countAsLasting('watch');
+      serveStream({ interceptor, rpc, audit, call, received }, async (context) => {
+        const isTooSlowForReads =
+          interceptor.node.isTooSlowForReads &&
+          !(received instanceof MokvError) &&
+          rpc.awaitsLog?.(received);
+        const request = context.admit(rpc.requires, received, isTooSlowForReads);
+        if (rpc.isEndless) context.markLongLived('watch');
         const stream = new ResponseStream(call);
         const serve = (): Promise<void> => rpc.handle(request, stream, context);
-        await (rpc.awaitsLog?.(request) ? acrossElection(gate, context, serve) : serve());
+        await (rpc.awaitsLog?.(request)
+          ? retryAcrossElection(interceptor, context, serve)
+          : serve());
         call.end();
       }),
   }));
@@ -123,21 +127,21 @@ export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Re
  * Retries under the next leader if a stream's read barrier fails, as forwarded unary reads do. This is safe because the
  * barrier precedes the first response.
  */
-async function acrossElection(
-  { node }: Gate,
+async function retryAcrossElection(
+  { node }: Interceptor,
   context: CallContext,
   serve: () => Promise<void>,
 ): Promise<void> {
-  let giveUpMs: number | undefined;
+  let deadlineMs: number | undefined;
   for (;;) {
     try {
       return await serve();
     } catch (error) {
-      if (!isForLeader(error) || context.leaderCalls === undefined) throw error;
-      giveUpMs ??= endOfLeaderWait(context, node);
-      if (Date.now() >= giveUpMs) throw error;
+      if (!isNotLeaderError(error) || context.leaderCalls === undefined) throw error;
+      deadlineMs ??= leaderWaitDeadline(context, node);
+      if (Date.now() >= deadlineMs) throw error;
       await delay(leaderWait.pauseMs);
-      await poll(giveUpMs - Date.now(), () => node.leader ?? (context.cancelled || undefined));
+      await poll(deadlineMs - Date.now(), () => node.leader ?? (context.cancelled || undefined));
       if (node.leader === undefined || context.cancelled) throw error;
     }
   }
@@ -151,10 +155,10 @@ interface ClientStreamRpc<Request, Response> extends Declaration<Request, Respon
 
 /** Defines a client-streaming method. */
 export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Response>): Rpc {
-  return declared(rpc, (gate, audit) => ({
+  return defineRpc(rpc, (interceptor, audit) => ({
     type: 'clientStream',
     handle: (call) =>
-      serveStream({ gate, rpc, audit, call }, async (context) => {
+      serveStream({ interceptor, rpc, audit, call }, async (context) => {
         context.admitUser(rpc.requires);
         const response = await rpc.handle(call.requests(), context);
         call.transport.sendOnly([rpc.method.responseSerialize(response)]);
@@ -166,7 +170,7 @@ export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Re
 interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response> {
   readonly requires: UserRequirement;
   /** Marks the call as a long-lived stream of this kind, which the server terminates with an error on shutdown. */
-  readonly endlessAs?: LastingKind;
+  readonly endlessAs?: LongLivedKind;
   /** Like `ClientStreamRpc.handle`. Resolves when all responses have been written. */
   handle(
     requests: AsyncIterable<Request>,
@@ -177,13 +181,13 @@ interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response
 
 /** Defines a bidirectional streaming method. */
 export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Response>): Rpc {
-  return declared(rpc, (gate, audit) => ({
+  return defineRpc(rpc, (interceptor, audit) => ({
     type: 'bidi',
     isEndless: rpc.endlessAs !== undefined,
     handle: (call) =>
-      serveStream({ gate, rpc, audit, call }, async (context) => {
+      serveStream({ interceptor, rpc, audit, call }, async (context) => {
         context.admitUser(rpc.requires);
-        if (rpc.endlessAs) context.countAsLasting(rpc.endlessAs);
+        if (rpc.endlessAs) context.markLongLived(rpc.endlessAs);
         call.sendHead(); // some clients wait for headers before sending
         await rpc.handle(call.requests(), new ResponseStream(call), context);
         call.end();
@@ -192,29 +196,36 @@ export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Respon
 }
 
 /** Returns a function that rejects calls. Rejected calls are still authenticated first and logged as usual. */
-export function refuseBy(gate: Gate): Refuse {
-  return (call, method, refusal) => {
-    const context = new CallContext(gate, method, call);
+export function createRejecter(interceptor: Interceptor): RejectCall {
+  return (call, method, rejection) => {
+    const context = new CallContext(interceptor, method, call);
     try {
       context.admitUser({ type: 'authenticated' });
-      throw refusal;
+      throw rejection;
     } catch (error) {
       call.sendStatus(context.failed(error));
     }
   };
 }
 
-function declared<Request, Response>(
+function defineRpc<Request, Response>(
   { method, requires, audit }: Declaration<Request, Response>,
-  handlerOf: (gate: Gate, audit: CallAudit<Request> | undefined) => Handler<Request, Response>,
+  createHandler: (
+    interceptor: Interceptor,
+    audit: CallAudit<Request> | undefined,
+  ) => Handler<Request, Response>,
 ): Rpc {
   const { path } = method;
   return {
     path,
     requires,
     audit,
-    register: (server, gate) =>
-      server.register(path, codecOf(method), handlerOf(gate, callAudit(gate.audit, path, audit))),
+    register: (server, interceptor) =>
+      server.register(
+        path,
+        codecOf(method),
+        createHandler(interceptor, callAudit(interceptor.audit, path, audit)),
+      ),
   };
 }
 
@@ -234,14 +245,14 @@ type ServedUnary<Request, Response> = ReturnType<typeof servedUnary<Request, Res
 
 /** Copies the method's fields into an object of fixed shape, which keeps V8's property access monomorphic. */
 function servedUnary<Request, Response>(
-  gate: Gate,
+  interceptor: Interceptor,
   rpc: UnaryRpc<Request, Response>,
   audit: CallAudit<Request> | undefined,
 ) {
   const { method, requires, onLeader, isIdempotent, awaitsLog, relay, handle } = rpc;
   const codec = codecOf(method);
   return {
-    gate,
+    gate: interceptor,
     path: method.path,
     codec,
     requires,
@@ -259,17 +270,20 @@ async function serveUnary<Request, Response>(
   call: UnaryCall,
   message: Buffer | MokvError,
 ): Promise<void> {
-  const { gate, codec, audit } = rpc;
-  const context = new CallContext(gate, rpc.path, call);
+  const { gate: interceptor, codec, audit } = rpc;
+  const context = new CallContext(interceptor, rpc.path, call);
   const isRead = message instanceof Uint8Array;
-  if (isRead) gate.node.pacer.noteCall(message.length);
-  if (isRead && codec.isHeavy?.(message)) await gate.node.pacer.heavyStep(context.peer);
-  const isHeldUp = gate.node.isHeldUp && holdsOf(rpc.awaitsLog, codec, message);
-  const isElsewhere = isHeldUp || (!isLeader(gate.node) && holdsOf(rpc.onLeader, codec, message));
-  if (isElsewhere && (await forward(rpc, { context, call, message, isHeldUp }))) return;
+  if (isRead) interceptor.node.pacer.noteCall(message.length);
+  if (isRead && codec.isHeavy?.(message)) await interceptor.node.pacer.heavyStep(context.peer);
+  const isTooSlowForReads =
+    interceptor.node.isTooSlowForReads && evaluateRule(rpc.awaitsLog, codec, message);
+  const shouldForward =
+    isTooSlowForReads ||
+    (!isLeader(interceptor.node) && evaluateRule(rpc.onLeader, codec, message));
+  if (shouldForward && (await forward(rpc, { context, call, message, isTooSlowForReads }))) return;
   const received = isRead ? codec.deserialize(message) : message;
   try {
-    const request = context.admit(rpc.requires, received, isHeldUp);
+    const request = context.admit(rpc.requires, received, isTooSlowForReads);
     const response = await rpc.handle(request, context);
     call.sendOnly(Array.isArray(response) ? response : [codec.serialize(response)]);
     context.succeeded();
@@ -288,7 +302,7 @@ function forwardAfter<Request, Response>(
   exchange: Pick<ForwardedExchange, 'context' | 'call' | 'message'>,
 ): Promise<boolean> | false {
   const mayBeApplied = isLeaderLost(error) && retrySafetyOf(rpc, exchange.message) !== 'never';
-  return (isForLeader(error) || mayBeApplied) && forward(rpc, { ...exchange, mayBeApplied });
+  return (isNotLeaderError(error) || mayBeApplied) && forward(rpc, { ...exchange, mayBeApplied });
 }
 
 function forward<Request, Response>(
@@ -304,8 +318,8 @@ function retrySafetyOf<Request, Response>(
   message: Buffer | MokvError,
 ): RetrySafety {
   // Any request that does not require the leader is a read, and so is safe to retry.
-  if (isIdempotent || !holdsOf(onLeader, codec, message)) return 'always';
-  return holdsOf(hasRequestId, codec, message) ? 'by id' : 'never';
+  if (isIdempotent || !evaluateRule(onLeader, codec, message)) return 'always';
+  return evaluateRule(hasRequestId, codec, message) ? 'by id' : 'never';
 }
 
 function hasRequestId(request: unknown): boolean {
@@ -313,7 +327,7 @@ function hasRequestId(request: unknown): boolean {
 }
 
 /** Evaluates a rule that is either a constant or a predicate on the decoded request. */
-function holdsOf<Request, Response>(
+function evaluateRule<Request, Response>(
   rule: UnaryRpc<Request, Response>['onLeader'],
   codec: ServedUnary<Request, Response>['codec'],
   message: Buffer | MokvError,
@@ -324,7 +338,7 @@ function holdsOf<Request, Response>(
 }
 
 interface StreamExchange<Request, Response> {
-  readonly gate: Gate;
+  readonly interceptor: Interceptor;
   readonly rpc: Declaration<Request, Response>;
   readonly audit: CallAudit<Request> | undefined;
   readonly call: StreamingCall<Request, Response>;
@@ -334,10 +348,10 @@ interface StreamExchange<Request, Response> {
 
 /** Records the call, and ends it with the error if `serve` rejects. */
 async function serveStream<Request, Response>(
-  { gate, rpc, audit, call, received }: StreamExchange<Request, Response>,
+  { interceptor, rpc, audit, call, received }: StreamExchange<Request, Response>,
   serve: (context: CallContext) => Promise<unknown>,
 ): Promise<void> {
-  const context = new CallContext(gate, rpc.method.path, call.transport);
+  const context = new CallContext(interceptor, rpc.method.path, call.transport);
   try {
     const response = await serve(context);
     context.succeeded();

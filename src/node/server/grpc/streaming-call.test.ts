@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { MessageSplitter } from '../../../api/message-frame.ts';
 import { Pacer } from '../../pacer/pacer.ts';
-import { answerFrameOf } from './message-frames.ts';
+import { frameResponse } from './message-frames.ts';
 import { StreamingCall } from './streaming-call.ts';
 import type { TransportCall } from './transport-call.ts';
 
@@ -38,7 +38,7 @@ it('calls back once per response, even if one is too large', async () => {
 
 it('sends a shared frame without a copy', () => {
   const { call, sends } = openCall(true);
-  const frame = answerFrameOf(Buffer.from('shared'));
+  const frame = frameResponse(Buffer.from('shared'));
   call.write(frame, () => {});
   expect(sends[0]?.frames).toBe(frame);
 });

@@ -1,9 +1,9 @@
 import { EventEmitter } from 'node:events';
-import { statusOf } from '../../../api/status-of-error.ts';
+import { toCallStatus } from '../../../api/error-status.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
-import { answerFrameOf } from './message-frames.ts';
-import { errorOf } from './request-reader.ts';
+import { frameResponse } from './message-frames.ts';
+import { toRequestError } from './request-reader.ts';
 import type { Dialect, TransportCall } from './transport-call.ts';
 
 const limits = {
@@ -17,7 +17,7 @@ export interface MessageCodec<Request, Response> {
   serialize(response: Response): Buffer;
   deserialize(bytes: Buffer): Request | MokvError;
   /**
-   * Set if `serialize` returns already framed responses (`answerFrameOf`), which many streams can share without
+   * Set if `serialize` returns already framed responses (`frameResponse`), which many streams can share without
    * copying.
    */
   readonly isFramed?: true | undefined;
@@ -69,9 +69,9 @@ export class StreamingCall<Request, Response> extends EventEmitter {
   }
 
   /** Terminates an open-ended call. Listeners for the 'terminate' event can write one last response. */
-  breakOff(reason: string): void {
+  terminate(reason: string): void {
     this.emit('terminate');
-    this.transport.breakOff(reason);
+    this.transport.terminate(reason);
   }
 
   /** Iterates over the client's requests. Iteration also ends normally if the client disconnects. */
@@ -92,14 +92,14 @@ export class StreamingCall<Request, Response> extends EventEmitter {
 
   /** Batches queued messages into one write, because a write costs as much as encoding a message. */
   #send(written: Written<Response>[]): void {
-    const frames = this.#framesOf(written);
+    const frames = this.#encodeBatch(written);
     const count = frames.length || written.length;
     const waiting = written.slice(count);
-    const isCut = waiting.length > 0;
+    const hasRemainder = waiting.length > 0;
     this.#waiting = waiting;
-    const goOn = (): void => {
+    const onSent = (): void => {
       for (let at = 0; at < count; at += 1) written[at]?.sent();
-      if (isCut)
+      if (hasRemainder)
         void this.#pacer.heavyStep(this.transport.getPeer()).then(() => this.#send(waiting));
       else if (waiting.length > 0) this.#send(waiting);
       else {
@@ -108,12 +108,12 @@ export class StreamingCall<Request, Response> extends EventEmitter {
       }
     };
     const [first] = frames;
-    if (first === undefined) goOn();
-    else this.transport.sendFrames(count === 1 ? first : Buffer.concat(frames), goOn);
+    if (first === undefined) onSent();
+    else this.transport.sendFrames(count === 1 ? first : Buffer.concat(frames), onSent);
   }
 
   /** Encodes the next batch of responses. Returns no frames if the call has ended. */
-  #framesOf(written: readonly Written<Response>[]): Buffer[] {
+  #encodeBatch(written: readonly Written<Response>[]): Buffer[] {
     const { isFramed, dialect } = this.#codec;
     const frames: Buffer[] = [];
     let bytes = 0;
@@ -121,13 +121,13 @@ export class StreamingCall<Request, Response> extends EventEmitter {
       for (const { response } of written) {
         if (bytes >= limits.sendBytesMin || this.cancelled) break;
         const encoded = this.#codec.serialize(response);
-        frames.push(isFramed ? encoded : answerFrameOf(encoded, dialect?.responseBytesMax));
+        frames.push(isFramed ? encoded : frameResponse(encoded, dialect?.responseBytesMax));
         bytes += encoded.length;
       }
       return frames;
     } catch (error) {
       // Cancel the call, so that a handler waiting only on the client wakes up.
-      this.transport.cutOff(statusOf(errorOf(error)));
+      this.transport.cutOff(toCallStatus(toRequestError(error)));
       return [];
     }
   }
@@ -138,10 +138,12 @@ export class StreamingCall<Request, Response> extends EventEmitter {
  */
 export async function forEachRequest<Request>(
   requests: AsyncIterable<Request>,
-  take: (request: Request) => Promise<void>,
+  handle: (request: Request) => Promise<void>,
 ): Promise<void> {
   const iterator = requests[Symbol.asyncIterator]();
   for (let hasMore = true; hasMore; ) {
-    hasMore = await iterator.next().then((next) => !next.done && take(next.value).then(() => true));
+    hasMore = await iterator
+      .next()
+      .then((next) => !next.done && handle(next.value).then(() => true));
   }
 }

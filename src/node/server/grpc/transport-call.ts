@@ -1,15 +1,15 @@
+import { type CallStatus, toCallStatus } from '../../../api/error-status.ts';
 import { statusCodes } from '../../../api/status.ts';
-import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
 import type { AuthContext } from '../access/authentication.ts';
 import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
-import type { LastingKind } from '../memory/client-memory.ts';
+import type { LongLivedKind } from '../memory/client-memory.ts';
 import type { Transfer } from '../memory/stall-detector.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
-import type { LastingCalls } from './lasting-calls.ts';
+import type { LongLivedCalls } from './long-lived-calls.ts';
 import {
-  checkAnswerSize,
+  checkResponseSize,
   framedParts,
   limits as frameLimits,
   type MessageParts,
@@ -24,7 +24,7 @@ import {
 /** Credential checks for a TLS connection, implemented in connection-access.ts. */
 export interface AccessChecks {
   /** Authenticates a call by its token header. A valid token also marks the connection as authenticated. */
-  authOf(token: string | undefined): AuthContext;
+  authenticate(token: string | undefined): AuthContext;
   /**
    * Tracks a password login. Success (a token) authenticates the connection; failure counts toward its limit on failed
    * logins.
@@ -51,7 +51,7 @@ export interface Connection {
   /** Open calls that presented a token. Allocated on first use. */
   tokenCalls: Set<TransportCall> | undefined;
   /** Tracks the connection's long-lived streams. Undefined for HTTP/1.1, which has one call at a time. */
-  lastingCalls: LastingCalls | undefined;
+  longLivedCalls: LongLivedCalls | undefined;
   /** Number of short requests whose handlers are still running after cancellation or timeout. */
   abandonedCalls: number;
   /** Maps each open-ended call to a function that terminates it. */
@@ -88,10 +88,10 @@ export class TransportCall implements Transfer {
   #deadlineMs = Number.POSITIVE_INFINITY;
   #deadline: NodeJS.Timeout | undefined;
   #isCancelled = false;
-  #isLasting = false;
-  #isAnswered = false;
+  #isLongLived = false;
+  #hasResponded = false;
   /** Memory charged for this call as a short request; 0 if it is not counted as one. */
-  #briefBytes = 0;
+  #shortCallBytes = 0;
   #cancelled: (() => void) | undefined;
   #served: Promise<void> | undefined;
 
@@ -125,7 +125,7 @@ export class TransportCall implements Transfer {
     this.#request = new RequestReader(stream, { encoding, bytesMax }, connection.memory, () =>
       this.#cancel(),
     );
-    stream.readBy(this.#request);
+    stream.setReader(this.#request);
   }
 
   /** Whether the caller has disconnected or its deadline has passed. */
@@ -189,17 +189,17 @@ export class TransportCall implements Transfer {
    */
   count(bytes: number): void {
     const connection = this.#connection;
-    const isCounted = connection.lastingCalls !== undefined;
+    const isCounted = connection.longLivedCalls !== undefined;
     if (isCounted) {
       this.memory.addCall(bytes);
-      this.#briefBytes = bytes;
+      this.#shortCallBytes = bytes;
     }
     if (this.#auth.token !== undefined) {
       connection.tokenCalls = (connection.tokenCalls ?? new Set()).add(this);
     } else if (!isCounted) return;
     this.#stream.onClosed(() => {
       connection.tokenCalls?.delete(this);
-      if (this.#isAnswered) this.#uncount();
+      if (this.#hasResponded) this.#uncount();
       else void Promise.resolve(this.#served).then(() => this.#uncount());
     });
   }
@@ -213,12 +213,12 @@ export class TransportCall implements Transfer {
    * Reclassifies the call as long-lived.
    * @throws RESOURCE_EXHAUSTED
    */
-  countAsLasting(kind: LastingKind): void {
+  markLongLived(kind: LongLivedKind): void {
     this.releaseRequest();
-    if (this.#briefBytes === 0) return;
-    this.#connection.lastingCalls?.add(kind);
+    if (this.#shortCallBytes === 0) return;
+    this.#connection.longLivedCalls?.add(kind);
     this.#uncount();
-    this.#isLasting = true;
+    this.#isLongLived = true;
   }
 
   /** Calls the listener when `cancelled` becomes true. There is only one listener. */
@@ -232,7 +232,7 @@ export class TransportCall implements Transfer {
    */
   nextMessage(): Promise<Buffer | MokvError | undefined> {
     const message = this.#request.nextMessage();
-    if (this.#isLasting) void message.then(() => this.releaseRequest());
+    if (this.#isLongLived) void message.then(() => this.releaseRequest());
     return message;
   }
 
@@ -254,7 +254,7 @@ export class TransportCall implements Transfer {
   /** Sends the only message of a successful call, and ends it. @throws RESOURCE_EXHAUSTED when it is too large */
   sendOnly(parts: MessageParts): void {
     const bytes = sizeOfParts(parts);
-    checkAnswerSize(bytes, this.dialect?.responseBytesMax);
+    checkResponseSize(bytes, this.dialect?.responseBytesMax);
     if (this.#stream.isOver) return;
     const reservation =
       bytes > sizes.freeBytes
@@ -280,8 +280,8 @@ export class TransportCall implements Transfer {
   }
 
   /** Terminates the call with UNAVAILABLE, so that the client can resume on a new one. */
-  breakOff(reason: string): void {
-    this.cutOff(statusOf(new MokvError('UNAVAILABLE', reason)));
+  terminate(reason: string): void {
+    this.cutOff(toCallStatus(new MokvError('UNAVAILABLE', reason)));
   }
 
   /**
@@ -299,11 +299,11 @@ export class TransportCall implements Transfer {
   }
 
   /** Ends the call with this status, or with OK if undefined. Only the first status is sent. */
-  sendStatus(answer: CallStatus | undefined): void {
+  sendStatus(status: CallStatus | undefined): void {
     if (this.#stream.isOver) return;
     clearTimeout(this.#deadline);
-    this.#isAnswered = !this.#isCancelled;
-    this.#stream.sendEnd(answer && (this.dialect?.translate(answer) ?? answer));
+    this.#hasResponded = !this.#isCancelled;
+    this.#stream.sendEnd(status && (this.dialect?.translate(status) ?? status));
     this.#request.stop();
   }
 
@@ -316,9 +316,9 @@ export class TransportCall implements Transfer {
   }
 
   #uncount(): void {
-    this.memory.removeCall(this.#briefBytes);
-    this.#briefBytes = 0;
-    if (this.#isLasting) this.#connection.lastingCalls?.remove();
+    this.memory.removeCall(this.#shortCallBytes);
+    this.#shortCallBytes = 0;
+    if (this.#isLongLived) this.#connection.longLivedCalls?.remove();
   }
 
   #expire(): void {
@@ -333,7 +333,7 @@ export class TransportCall implements Transfer {
 
   #abandon(): void {
     const connection = this.#connection;
-    if (this.#served !== undefined && !this.#isLasting) {
+    if (this.#served !== undefined && !this.#isLongLived) {
       connection.abandonedCalls += 1;
       void this.#served.then(() => {
         connection.abandonedCalls -= 1;

@@ -15,7 +15,7 @@ import {
   greeting,
   requestHeaders,
 } from '../../../../test/support/transport/http2-frames.ts';
-import { frameOf } from '../../../api/message-frame.ts';
+import { encodeMessageFrame } from '../../../api/message-frame.ts';
 import { accessService, keysService, kvService } from '../../../api/services.ts';
 import { policyText } from '../../../pki/default-acl.ts';
 import { flag, frameType } from '../../http2/protocol.ts';
@@ -118,7 +118,7 @@ it('reports an invalid token to a client that reads only after sending everythin
 
 it('inflates only a small message', async () => {
   const socket = await open('h2');
-  const message = frameOf(gzipSync(Buffer.alloc(1_000_000))).fill(1, 0, 1);
+  const message = encodeMessageFrame(gzipSync(Buffer.alloc(1_000_000))).fill(1, 0, 1);
   const headers = requestHeaders(1, { ':path': authMethods.status.path, 'grpc-encoding': 'gzip' });
   socket.write(Buffer.concat([greeting, headers, data(1, message, flag.endStream)]));
   await expect

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Crowd } from '../../pacer/crowd.ts';
+import type { ConnectionScheduler } from '../../pacer/connection-scheduler.ts';
 import type { Evictable } from '../memory/client-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 
@@ -37,7 +37,7 @@ export interface TrackedConnection {
  */
 export class UnauthenticatedConnections implements Evictable {
   closing = 0;
-  readonly #crowd: Pick<Crowd, 'later'>;
+  readonly #scheduler: Pick<ConnectionScheduler, 'later'>;
   readonly #evictable = new ByAddress();
   readonly #busy = new ByAddress();
   readonly #busyBytesOf = new Map<TrackedConnection, number>();
@@ -45,8 +45,8 @@ export class UnauthenticatedConnections implements Evictable {
   readonly #throttledReads: (() => void)[] = [];
   #scheduledReads = 0;
 
-  constructor(crowd: Pick<Crowd, 'later'>, memory: Reservation) {
-    this.#crowd = crowd;
+  constructor(scheduler: Pick<ConnectionScheduler, 'later'>, memory: Reservation) {
+    this.#scheduler = scheduler;
     this.#memory = memory;
   }
 
@@ -100,11 +100,11 @@ export class UnauthenticatedConnections implements Evictable {
   }
 
   scheduleRead(read: () => void, isThrottled: boolean): void {
-    if (!isThrottled) this.#crowd.later(read);
+    if (!isThrottled) this.#scheduler.later(read);
     else if (this.#scheduledReads >= limits.throttledReadsMax) this.#throttledReads.push(read);
     else {
       this.#scheduledReads += 1;
-      this.#crowd.later(() => {
+      this.#scheduler.later(() => {
         this.#scheduledReads -= 1;
         const next = this.#throttledReads.shift();
         if (next !== undefined) this.scheduleRead(next, true);

@@ -7,7 +7,7 @@ import { poolWithLimits } from '../../../../test/support/server/memory-pool.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterHeader } from '../../../api/cluster-header.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { frameOf } from '../../../api/message-frame.ts';
+import { encodeMessageFrame } from '../../../api/message-frame.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
@@ -21,7 +21,9 @@ function grpc<Shape>(
   method: { path: string; requestSerialize(shape: Shape): Buffer },
   ...messages: Shape[]
 ): Request {
-  const body = Buffer.concat(messages.map((message) => frameOf(method.requestSerialize(message))));
+  const body = Buffer.concat(
+    messages.map((message) => encodeMessageFrame(method.requestSerialize(message))),
+  );
   return { path: method.path, body };
 }
 
@@ -37,7 +39,7 @@ const get = grpc(kvService.get, { key: 'k' });
 const allKeys = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 const allKeysInJson = json('range', { key: 'AA==', range_end: 'AA==' });
 const pipelinedSet = { operations: [{ operation: { set: item } }] };
-const compressed = frameOf(gzipSync(kvService.set.requestSerialize(item))).fill(1, 0, 1);
+const compressed = encodeMessageFrame(gzipSync(kvService.set.requestSerialize(item))).fill(1, 0, 1);
 
 let server: TestServer;
 
@@ -91,7 +93,7 @@ it('sends liveness signals to a waiting pipeline', async () => {
   const headers = { [clusterHeader.name]: clusterHeader.unknown };
   const request = { ...grpc(keysService.pipeline, pipelinedSet), headers };
   const stream = open(await connected(), request).end(request.body);
-  expect(await once(stream, 'data')).toEqual([frameOf(Buffer.alloc(0))]);
+  expect(await once(stream, 'data')).toEqual([encodeMessageFrame(Buffer.alloc(0))]);
 });
 
 it('frees the memory of abandoned calls, whether or not they are waiting', async () => {
@@ -158,7 +160,7 @@ it('counts a call for as long as it is served, although its deadline has passed'
 it("does not retry a write when there is no memory for the leader's response", async () => {
   const execute = vi.fn(async () => ({ type: 'response', response: value }));
   Object.assign(server.gate, { leaderCalls: { execute } });
-  Object.assign(server.node, { isHeldUp: true, hasLeader: false });
+  Object.assign(server.node, { isTooSlowForReads: true, hasLeader: false });
   for (const queue of ['responses', 'backlog'] as const) fill(queue);
   const txn = grpc(kvMethods.txn, { success: [{ requestPut: { key: Buffer.from('k') } }] });
   expect(await call(await connected(), txn)).toMatch(/request timed out/);

@@ -1,4 +1,4 @@
-import { overloaded } from '../../../shared/cluster/leader-errors.ts';
+import { overloadError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { MemoryPool } from '../../memory/pool.ts';
 import { pacing } from '../../pacer/pacer.ts';
@@ -27,7 +27,7 @@ interface QueueSize {
   readonly copies: number;
 }
 
-const usual = { floor: 1 / 7, ceiling: 4 / 7, copies: 1 } as const;
+const defaultSize = { floor: 1 / 7, ceiling: 4 / 7, copies: 1 } as const;
 
 /**
  * Requests and responses use separate queues to avoid deadlock, since a call holds its request while waiting for
@@ -35,11 +35,11 @@ const usual = { floor: 1 / 7, ceiling: 4 / 7, copies: 1 } as const;
  */
 const queueSizes = {
   // Requests count three times their size, because they are copied on their way to the log or to the leader.
-  smallRequests: { ...usual, copies: 3 },
-  requests: { ...usual, copies: 3 },
-  smallResponses: usual,
-  responses: usual,
-  hugeResponses: usual,
+  smallRequests: { ...defaultSize, copies: 3 },
+  requests: { ...defaultSize, copies: 3 },
+  smallResponses: defaultSize,
+  responses: defaultSize,
+  hugeResponses: defaultSize,
   /**
    * Accounts for memory that is already allocated: per-call overhead, and data received before its reservation was
    * granted. When this queue is full, calls are rejected instead of waiting.
@@ -230,23 +230,23 @@ export class ConnectionMemory {
    * returned promise resolves. Rejects with RESOURCE_EXHAUSTED.
    * @param heldBytes memory the call holds while waiting
    */
-  roomFor(bytes: number, heldBytes = 0): Promise<void> | undefined {
+  reserveForResponse(bytes: number, heldBytes = 0): Promise<void> | undefined {
     if (bytes <= sizes.freeBytes) return undefined;
     const reservation = this.forResponse(bytes).reserve(bytes);
-    const turn = this.#turnOf(reservation, heldBytes);
-    if (turn === undefined) releaseSoon(reservation);
-    return turn?.then(() => releaseSoon(reservation));
+    const granted = this.#waitForGrant(reservation, heldBytes);
+    if (granted === undefined) releaseSoon(reservation);
+    return granted?.then(() => releaseSoon(reservation));
   }
 
   /**
    * Waits for the reservation to be granted. Meanwhile, the memory that the call already holds (`heldBytes`) is charged
    * to the `backlog` queue. Rejects with RESOURCE_EXHAUSTED.
    */
-  #turnOf(reservation: Reservation, heldBytes: number): Promise<void> | undefined {
+  #waitForGrant(reservation: Reservation, heldBytes: number): Promise<void> | undefined {
     try {
-      if (reservation.turn === undefined || heldBytes === 0) return reservation.turn;
+      if (reservation.granted === undefined || heldBytes === 0) return reservation.granted;
       const backlog = this.addBacklog(heldBytes);
-      return reservation.turn.then(() => backlog[Symbol.dispose]());
+      return reservation.granted.then(() => backlog[Symbol.dispose]());
     } catch (error) {
       reservation[Symbol.dispose]();
       return Promise.reject(error);
@@ -265,10 +265,10 @@ export function releaseSoon(reservation: Reservation): void {
 }
 
 function outOfMemory(message: string, advice: string): MokvError {
-  return overloaded(message, `the request was not executed; ${advice}, or raise memory-max`);
+  return overloadError(message, `the request was not executed; ${advice}, or raise memory-max`);
 }
 
-export function stalledRequest(): MokvError {
+export function stalledRequestError(): MokvError {
   return outOfMemory('the request stalled, and other calls need its memory', 'try again');
 }
 
@@ -276,7 +276,7 @@ export function stalledRequest(): MokvError {
  * Throws OUTCOME_UNKNOWN for an applied write whose response cannot be sent. Any other code would imply nothing was
  * written.
  */
-export function unanswered(cause: unknown): never {
+export function throwResponseLost(cause: unknown): never {
   if (!(cause instanceof MokvError)) throw cause;
   throw new MokvError('OUTCOME_UNKNOWN', `the write was applied, but ${cause.message}`, { cause });
 }

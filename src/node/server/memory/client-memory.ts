@@ -10,7 +10,7 @@ import { UserSemaphore } from './user-semaphore.ts';
 const levels = { watch: 1, keepAlive: (1 + clientOvershoot) / 2, connection: clientOvershoot };
 
 /** Kinds of long-lived stream. Any call that waits for changes, such as a lock, counts as a watch. */
-export type LastingKind = 'watch' | 'keepAlive';
+export type LongLivedKind = 'watch' | 'keepAlive';
 
 export interface WatchLimits {
   readonly watchesPerUserMax: number;
@@ -71,8 +71,8 @@ export class ClientMemory {
   }
 
   /** Counts a long-lived stream until `removeStream`. @throws RESOURCE_EXHAUSTED */
-  addStream(kind: LastingKind): void {
-    this.#checkRoom(kind);
+  addStream(kind: LongLivedKind): void {
+    this.#checkCapacity(kind);
     this.streams += 1;
     this.#report();
   }
@@ -84,7 +84,7 @@ export class ClientMemory {
 
   /** Counts a watch, or a call that waits for a lock, until the result is disposed of. @throws RESOURCE_EXHAUSTED */
   addWatch(user: string): Disposable {
-    this.#checkRoom('watch');
+    this.#checkCapacity('watch');
     const slot = this.#watchSlots.take(user);
     this.watches += 1;
     this.#report();
@@ -123,7 +123,7 @@ export class ClientMemory {
    * Throws RESOURCE_EXHAUSTED if there is no memory for another stream or watch. Unauthenticated connections are not
    * counted; instead, one of them is closed if memory is full.
    */
-  #checkRoom(kind: LastingKind): void {
+  #checkCapacity(kind: LongLivedKind): void {
     const pool = this.#pool;
     const { size = 0, closing = 0 } = this.evictable ?? {};
     const evictableBytes = (size + closing) * clientCosts.connectionBytes;

@@ -13,7 +13,7 @@ class Queue extends MemoryQueue {
   }
 }
 
-const isGranted = ({ turn }: Reservation) => turn === undefined;
+const isGranted = ({ granted }: Reservation) => granted === undefined;
 const reservations = (share: Share, count: number) =>
   Array.from({ length: count }, () => share.reserve(10));
 

@@ -48,7 +48,7 @@ export abstract class MemoryQueue {
   }
 
   /** Whether a reservation would be granted immediately. */
-  hasRoom(share: Share, bytes: number): boolean {
+  hasCapacity(share: Share, bytes: number): boolean {
     const isFirst = !this.#isGrantDue && share.user.waiting.size === 0;
     return isFirst && this.#fitsConnection(share) && this.fitsUser(share, bytes);
   }
@@ -182,13 +182,17 @@ export class Share {
     this.probe = probe;
   }
 
-  hasRoom(bytes: number): boolean {
-    return this.queue.hasRoom(this, bytes);
+  hasCapacity(bytes: number): boolean {
+    return this.queue.hasCapacity(this, bytes);
   }
 
   /** Requests memory. A call that holds a reservation must not wait for another one in the same queue. */
   reserve(bytes: number): Reservation {
-    return new Reservation(this, bytes, this.hasRoom(bytes) ? undefined : Promise.withResolvers());
+    return new Reservation(
+      this,
+      bytes,
+      this.hasCapacity(bytes) ? undefined : Promise.withResolvers(),
+    );
   }
 
   /** Counts memory that is already in use. */
@@ -201,13 +205,13 @@ export class Share {
 export class Reservation implements Disposable {
   readonly share: Share;
   #bytes: number;
-  #turn: PromiseWithResolvers<void> | undefined;
+  #granted: PromiseWithResolvers<void> | undefined;
 
-  constructor(share: Share, bytes: number, turn: PromiseWithResolvers<void> | undefined) {
+  constructor(share: Share, bytes: number, granted: PromiseWithResolvers<void> | undefined) {
     this.share = share;
     this.#bytes = bytes;
-    this.#turn = turn;
-    if (turn === undefined) share.queue.count(share, bytes);
+    this.#granted = granted;
+    if (granted === undefined) share.queue.count(share, bytes);
     else share.queue.enqueue(this);
   }
 
@@ -216,8 +220,8 @@ export class Reservation implements Disposable {
   }
 
   /** Resolves when the reservation is granted or disposed. Undefined if already granted. */
-  get turn(): Promise<void> | undefined {
-    return this.#turn?.promise;
+  get granted(): Promise<void> | undefined {
+    return this.#granted?.promise;
   }
 
   /** Time since the associated transfer last made progress. */
@@ -227,11 +231,11 @@ export class Reservation implements Disposable {
 
   /** Called by the queue when memory becomes available. */
   grant(): void {
-    if (this.#turn === undefined) return;
+    if (this.#granted === undefined) return;
     this.share.queue.dequeue(this);
     this.share.queue.count(this.share, this.#bytes);
-    this.#turn.resolve();
-    this.#turn = undefined;
+    this.#granted.resolve();
+    this.#granted = undefined;
   }
 
   /** Changes the reserved size immediately, without waiting. */

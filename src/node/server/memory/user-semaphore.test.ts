@@ -9,13 +9,13 @@ it('queues calls while slots are being released, then rejects them with the limi
     perUserMax: 1,
     perUserKey: 'lists-per-user-max',
   });
-  const places = Array.from({ length: 5 }, () => lists.takeInTurn('fleet'));
+  const places = Array.from({ length: 5 }, () => lists.takeOrWait('fleet'));
   for (const place of places.slice(0, 3)) {
     using _ = await place;
     vi.advanceTimersByTime(1500);
   }
   await places[3];
-  await lists.takeInTurn('other');
+  await lists.takeOrWait('other');
   vi.advanceTimersByTime(2000);
   await expect(places[4]).rejects.toMatchObject({
     code: 'RESOURCE_EXHAUSTED',

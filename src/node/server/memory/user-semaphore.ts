@@ -2,7 +2,7 @@ import { MokvError } from '../../../shared/errors.ts';
 
 const limits = {
   /** Queued calls are rejected if none of their user's slots is released for this long. */
-  standstillMs: 2000,
+  idleTimeoutMs: 2000,
 } as const;
 
 interface UserSemaphoreOptions {
@@ -17,16 +17,16 @@ interface UserSemaphoreOptions {
 }
 
 /** A user's calls waiting for a slot. Each callback either acquires a slot or rejects its call. */
-interface Line {
+interface WaitQueue {
   readonly waiting: (() => void)[];
-  readonly standstill: NodeJS.Timeout;
+  readonly idleTimer: NodeJS.Timeout;
 }
 
 /** Limits the concurrent calls of one kind, for each user and in total. */
 export class UserSemaphore {
   readonly #options: UserSemaphoreOptions;
   readonly #taken = new Map<string, number>();
-  readonly #lines = new Map<string, Line>();
+  readonly #queues = new Map<string, WaitQueue>();
   #total = 0;
 
   constructor(options: UserSemaphoreOptions) {
@@ -71,23 +71,26 @@ export class UserSemaphore {
 
   /**
    * Like `take`, but waits for a slot if the user is at its limit, because many clients may share one user and call
-   * simultaneously. Rejects if the user releases no slot for `standstillMs`.
+   * simultaneously. Rejects if the user releases no slot for `idleTimeoutMs`.
    */
-  async takeInTurn(user: string): Promise<Disposable> {
+  async takeOrWait(user: string): Promise<Disposable> {
     if ((this.#taken.get(user) ?? 0) < this.#options.perUserMax) return this.take(user);
-    const { waiting } = this.#lines.get(user) ?? this.#beginLine(user);
+    const { waiting } = this.#queues.get(user) ?? this.#createQueue(user);
     const take = async (): Promise<Disposable> => this.take(user);
     return new Promise((resolve) => waiting.push(() => resolve(take())));
   }
 
-  #beginLine(user: string): Line {
+  #createQueue(user: string): WaitQueue {
     const giveUp = (): void => {
-      this.#lines.delete(user);
-      for (const take of line.waiting) take();
+      this.#queues.delete(user);
+      for (const take of queue.waiting) take();
     };
-    const line: Line = { waiting: [], standstill: setTimeout(giveUp, limits.standstillMs).unref() };
-    this.#lines.set(user, line);
-    return line;
+    const queue: WaitQueue = {
+      waiting: [],
+      idleTimer: setTimeout(giveUp, limits.idleTimeoutMs).unref(),
+    };
+    this.#queues.set(user, queue);
+    return queue;
   }
 
   #release(user: string): void {
@@ -95,8 +98,8 @@ export class UserSemaphore {
     const taken = this.#taken.get(user) ?? 1;
     if (taken > 1) this.#taken.set(user, taken - 1);
     else this.#taken.delete(user);
-    const line = this.#lines.get(user);
-    line?.standstill.refresh();
-    line?.waiting.shift()?.();
+    const queue = this.#queues.get(user);
+    queue?.idleTimer.refresh();
+    queue?.waiting.shift()?.();
   }
 }

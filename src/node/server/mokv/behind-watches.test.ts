@@ -4,7 +4,7 @@ import { messagesOf, openStream } from '../../../../test/support/server/grpc-str
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import { errorOfStatus } from '../../../api/status.ts';
+import { errorFromStatus } from '../../../api/status.ts';
 
 const { Kind } = mokv.v1.WatchResponse;
 
@@ -21,14 +21,14 @@ describe('a watch at a node that is behind', () => {
   async function watch(request: mokv.v1.IWatchRequest) {
     const stream = openStream(await server.connectAs('root'), keysService.watch, request);
     /** Returns the watch's messages and its final status code. */
-    const story = async () => {
+    const timeline = async () => {
       const { error } = await stream.ended;
-      const told = stream.messages.map(
+      const received = stream.messages.map(
         ({ kind, revision, behind }) => `${Kind[kind]} ${revision}${behind ? ' behind' : ''}`,
       );
-      return [...told, error && errorOfStatus(error).code];
+      return [...received, error && errorFromStatus(error).code];
     };
-    return { ...stream, story };
+    return { ...stream, story: timeline };
   }
 
   it.each([
@@ -75,13 +75,13 @@ describe('a watch at a node that is behind', () => {
     server.node.put('b', '');
     const late = await watch({ fromRevision: 3 });
     let looks = 0;
-    const { currency } = server.node;
-    Object.defineProperty(server.node, 'currency', {
+    const { freshness } = server.node;
+    Object.defineProperty(server.node, 'freshness', {
       get: () => {
         looks += 1;
-        if (looks < 15) return currency;
+        if (looks < 15) return freshness;
         if (looks === 15) server.node.put('b', '');
-        return { ...currency, isCurrent: true };
+        return { ...freshness, isCurrent: true };
       },
     });
     await messagesOf(late, 1);

@@ -1,15 +1,15 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
-import type { RangeName } from '../../kv/key-range.ts';
+import type { RangeSpec } from '../../kv/key-range.ts';
 import type { AuditRule } from '../grpc/call-audit.ts';
 import type { Requirement } from '../grpc/call-context.ts';
 import { type Rpc, type ServedMethod, unary } from '../grpc/rpc.ts';
 import type { StoreClock } from '../local-node.ts';
-import { unanswered } from '../memory/call-memory.ts';
+import { throwResponseLost } from '../memory/call-memory.ts';
 import { type Caller, type KeyUse, namedRange, readOf, usesOf } from '../store/key-uses.ts';
 import type { KeyCommand, StoreService } from '../store/store-service.ts';
-import { commandOf, type WriteRequest } from './command-of-request.ts';
+import { toCommand, type WriteRequest } from './requests.ts';
 
 /** Interceptor rules for a method that delegates authorization and auditing to the store service. */
 interface KeyRules<Request> {
@@ -21,33 +21,33 @@ interface KeyRules<Request> {
 export function writeRpc<Request extends WriteRequest, Response>(
   store: StoreService,
   method: ServedMethod<Request, Response>,
-  writeOf: (request: Request) => KeyCommand,
-  responseOf: (request: Request, outcome: CommandOutcome, clock: StoreClock) => Response,
+  toWrite: (request: Request) => KeyCommand,
+  toResponse: (request: Request, outcome: CommandOutcome, clock: StoreClock) => Response,
 ): Rpc {
   return unary({
     method,
     onLeader: true,
-    ...operationRules(writeOf),
+    ...operationRules(toWrite),
     handle: (request, call) =>
       store
-        .write(call, commandOf(call.user, request, writeOf(request)))
+        .write(call, toCommand(call.user, request, toWrite(request)))
         .then((outcome) =>
-          answerOfWrite(call, responseOf(request, outcome, store.node), resultBytes(outcome)),
+          awaitResponseMemory(call, toResponse(request, outcome, store.node), resultBytes(outcome)),
         ),
   });
 }
 
 /** Returns the response once there is memory to encode it. Until then, its large values are shared with the store. */
-function answerOfWrite<Response>(
+function awaitResponseMemory<Response>(
   { memory }: Caller,
   response: Response,
   bytes: number,
 ): Response | Promise<Response> {
-  return memory.roomFor(bytes)?.then(() => response, unanswered) ?? response;
+  return memory.reserveForResponse(bytes)?.then(() => response, throwResponseLost) ?? response;
 }
 
 export function operationRules<Request extends object>(
-  operationOf: (request: Request) => TransactionOperation,
+  toOperation: (request: Request) => TransactionOperation,
 ): KeyRules<Request> {
   return {
     requires: {
@@ -56,14 +56,14 @@ export function operationRules<Request extends object>(
     },
     audit: {
       type: 'keys',
-      usesOf: (request) => (request ? usesIfValid(() => operationOf(request)) : []),
+      usesOf: (request) => (request ? usesIfValid(() => toOperation(request)) : []),
     },
   };
 }
 
 export function rangeRules(
   operation: 'list' | 'watch',
-): KeyRules<{ readonly range?: RangeName | null }> {
+): KeyRules<{ readonly range?: RangeSpec | null }> {
   return {
     requires: { type: 'checkedByStore' },
     audit: {

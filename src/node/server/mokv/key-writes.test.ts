@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Answer, call, TestServer } from '../../../../test/support/server/test-server.ts';
 import type { api, mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../api/services.ts';
-import { errorOfStatus } from '../../../api/status.ts';
+import { errorFromStatus } from '../../../api/status.ts';
 
 const policy = `p, root, *, produce
 p, root, *, consume
@@ -75,13 +75,13 @@ describe('writes', () => {
     await set({ key: 'a', value: one });
     await set({ key: 'b', value: one });
     const { error } = await set({ key: 'a', condition: { absent: true } });
-    expect(error && errorOfStatus(error)).toMatchObject({
+    expect(error && errorFromStatus(error)).toMatchObject({
       code: 'CONDITION_FAILED',
       message: 'condition failed: the key was last changed at revision 1',
       metadata: { revision: '2', current_revision: '1' },
     });
     const absent = await remove({ key: 'c', condition: { exists: true } });
-    expect(absent.error && errorOfStatus(absent.error)).toMatchObject({
+    expect(absent.error && errorFromStatus(absent.error)).toMatchObject({
       message: 'condition failed: the key does not exist',
       metadata: { revision: '2', current_revision: '0' },
     });
@@ -201,5 +201,5 @@ describe('DeleteRange', () => {
 });
 
 function codeOf({ code, error }: Answer<unknown>): string {
-  return error === undefined ? code : errorOfStatus(error).code;
+  return error === undefined ? code : errorFromStatus(error).code;
 }

@@ -3,7 +3,7 @@ import { until } from '../../../../test/support/poll.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { api, google } from '../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../api/services.ts';
-import { errorOfStatus } from '../../../api/status.ts';
+import { errorFromStatus } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
 const policy = `p, root, *, produce
@@ -111,7 +111,7 @@ describe('api.KV over mutual TLS', () => {
         }),
       );
     const { error } = await call(client, kvService.set, { key: 'a' });
-    expect(error && errorOfStatus(error)).toMatchObject({
+    expect(error && errorFromStatus(error)).toMatchObject({
       code: 'NOT_LEADER',
       message: 'n1 is not the leader',
       hint: 'ask n2',
@@ -129,7 +129,7 @@ describe('api.KV over mutual TLS', () => {
       Promise.reject(new MokvError('NOT_LEADER', 'n2 leads', { metadata }));
     const leader = { leader_id: 'n2', leader_addr: 'out.example:2' };
     const { error } = await call(client, kvService.set, { key: 'a' });
-    expect(error && errorOfStatus(error)).toMatchObject({
+    expect(error && errorFromStatus(error)).toMatchObject({
       code: 'NOT_LEADER',
       hint: 'send the request to out.example:2',
       metadata: leader,

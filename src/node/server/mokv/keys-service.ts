@@ -1,35 +1,35 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
+import { invalid } from '../errors.ts';
 import { withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
-import { invalid } from '../refusals.ts';
 import { namedRange, usesOf } from '../store/key-uses.ts';
-import { batchAnswer, fittingTxn, runBatch } from './batches/batch.ts';
+import { batchResponse, checkTxnResponseSize, runBatch } from './batches/batch.ts';
 import { executorFor } from './batches/forwarded-operations.ts';
 import { importKeys } from './batches/import-keys.ts';
 import type { BatchContext } from './batches/operation-executor.ts';
 import { runPipeline } from './batches/pipeline.ts';
-import {
-  batchedOperationOf,
-  commandOf,
-  consistencyOf,
-  deleteRangeWriteOf,
-  incrementWriteOf,
-  isPlainRead,
-  touchWriteOf,
-  transactionOf,
-} from './command-of-request.ts';
 import { rangeRules, usesIfValid, writeRpc } from './key-rpc.ts';
 import { leaseRpcs } from './lease-rpcs.ts';
 import { rangeKeys } from './range-keys.ts';
 import {
-  deleteRangeResponseOf,
-  outcomeResultOf,
-  setResponseOf,
-  touchResponseOf,
-  txnResponseOf,
-} from './response-of-outcome.ts';
+  isPlainRead,
+  toBatchOperation,
+  toCommand,
+  toConsistency,
+  toDeleteRangeWrite,
+  toIncrementWrite,
+  toTouchWrite,
+  toTransaction,
+} from './requests.ts';
+import {
+  toDeleteRangeResponse,
+  toRecordedResult,
+  toSetResponse,
+  toTouchResponse,
+  toTxnResponse,
+} from './responses.ts';
 import { retentionRpcs } from './retention-rpcs.ts';
 import { watchRpc } from './watch-rpc.ts';
 
@@ -47,7 +47,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
           call,
           {
             range: namedRange(request.range),
-            consistency: consistencyOf(request),
+            consistency: toConsistency(request),
             reader: stream.reader,
           },
           (listing) => rangeKeys(listing, request, node, stream),
@@ -60,23 +60,23 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       audit: {
         type: 'keys',
         usesOf: (request) =>
-          request && !request.dryRun ? usesOf(deleteRangeWriteOf(request)) : [],
+          request && !request.dryRun ? usesOf(toDeleteRangeWrite(request)) : [],
       },
       handle: (request, call) => {
-        const write = deleteRangeWriteOf(request);
+        const write = toDeleteRangeWrite(request);
         const outcome = request.dryRun
-          ? store.tryDeleteRange(call, write)
-          : store.write(call, commandOf(call.user, request, write));
-        return outcome.then(deleteRangeResponseOf);
+          ? store.dryRunDeleteRange(call, write)
+          : store.write(call, toCommand(call.user, request, write));
+        return outcome.then(toDeleteRangeResponse);
       },
     }),
-    writeRpc(store, keysService.touch, touchWriteOf, touchResponseOf),
-    writeRpc(store, keysService.increment, incrementWriteOf, setResponseOf),
+    writeRpc(store, keysService.touch, toTouchWrite, toTouchResponse),
+    writeRpc(store, keysService.increment, toIncrementWrite, toSetResponse),
     writeRpc(
       store,
       withBoundedRequest(keysService.txn, mokv.v1.TxnRequest),
-      transactionOf,
-      (request, outcome) => fittingTxn(txnResponseOf(request, outcome, node)),
+      toTransaction,
+      (request, outcome) => checkTxnResponseSize(toTxnResponse(request, outcome, node)),
     ),
     ...batchRpcs(context),
     watchRpc(store),
@@ -89,7 +89,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
         const outcome = await store.outcomeOf(call, requestId);
         if (outcome === undefined) return { known: false };
         const lease = outcome.type === 'lease' ? outcome : null;
-        return { known: true, result: outcomeResultOf(outcome, node) ?? null, lease };
+        return { known: true, result: toRecordedResult(outcome, node) ?? null, lease };
       },
     }),
     unary({
@@ -112,11 +112,11 @@ function batchRpcs(context: BatchContext): Rpc[] {
       audit: {
         type: 'keys',
         usesOf: (request, user) =>
-          request?.operations.flatMap((one) => usesIfValid(() => batchedOperationOf(user, one))) ??
+          request?.operations.flatMap((one) => usesIfValid(() => toBatchOperation(user, one))) ??
           [],
       },
       handle: async ({ operations }, call) =>
-        batchAnswer(call, await runBatch(executorFor(context, call), pacer, operations)),
+        batchResponse(call, await runBatch(executorFor(context, call), pacer, operations)),
     }),
     bidiStream({
       method: withBoundedRequest(keysService.pipeline, mokv.v1.PipelineRequest),

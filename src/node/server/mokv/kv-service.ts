@@ -4,16 +4,10 @@ import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import { namedRange, readOf } from '../store/key-uses.ts';
 import type { StoreService } from '../store/store-service.ts';
-import {
-  consistencyOf,
-  deleteWriteOf,
-  isPlainRead,
-  keyOf,
-  setWriteOf,
-} from './command-of-request.ts';
 import { operationRules, writeRpc } from './key-rpc.ts';
 import { listKeys } from './range-keys.ts';
-import { deleteResponseOf, getResponseOf, setResponseOf } from './response-of-outcome.ts';
+import { isPlainRead, toConsistency, toDeleteWrite, toSetWrite, toStoreKey } from './requests.ts';
+import { toDeleteResponse, toGetResponse, toSetResponse } from './responses.ts';
 
 /** Implements api.KV, the API of mökv (the Go project), with additional message fields. */
 export function kvRpcs(store: StoreService): Rpc[] {
@@ -24,14 +18,14 @@ export function kvRpcs(store: StoreService): Rpc[] {
       method: kvService.get,
       onLeader: 'ifNeeded',
       awaitsLog: isPlainRead,
-      ...operationRules(({ key }: api.GetRequest) => ({ type: 'get', key: keyOf(key) })),
+      ...operationRules(({ key }: api.GetRequest) => ({ type: 'get', key: toStoreKey(key) })),
       handle: (request, call) =>
         store
-          .get(call, keyOf(request.key), consistencyOf(request))
-          .then((found) => getResponseOf(request, found, node)),
+          .get(call, toStoreKey(request.key), toConsistency(request))
+          .then((found) => toGetResponse(request, found, node)),
     }),
-    writeRpc(store, kvService.set, setWriteOf, setResponseOf),
-    writeRpc(store, kvService.delete, deleteWriteOf, deleteResponseOf),
+    writeRpc(store, kvService.set, toSetWrite, toSetResponse),
+    writeRpc(store, kvService.delete, toDeleteWrite, toDeleteResponse),
     serverStream({
       method: kvService.list,
       awaitsLog: isPlainRead,
@@ -40,7 +34,7 @@ export function kvRpcs(store: StoreService): Rpc[] {
       handle: (request, stream, call) =>
         store.list(
           call,
-          { range: allKeys, consistency: consistencyOf(request), reader: stream.reader },
+          { range: allKeys, consistency: toConsistency(request), reader: stream.reader },
           (listing) => listKeys(listing, node, stream),
         ),
     }),

@@ -4,7 +4,7 @@ import { anyItems } from '../../../../test/support/kv/any-items.ts';
 import { prefixBytes } from '../../../api/message-frame.ts';
 import { keysService } from '../../../api/services.ts';
 import { RangeItems } from './range-items.ts';
-import { entryMessage, keyMessage } from './response-of-outcome.ts';
+import { entryMessage, keyMessage } from './responses.ts';
 
 it('encodes items as the generated code does', () => {
   const clock = { timeMs: 1000 };

@@ -1,11 +1,11 @@
 import { api, type mokv } from '../../../api/gen/messages.js';
 import { isText } from '../../../shared/keys/byte-string.ts';
-import { partOf } from '../../../shared/keys/stored-bytes.ts';
+import { sliceStored } from '../../../shared/keys/stored-bytes.ts';
 import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../kv/protobuf-fields.ts';
 import type { ItemCursor } from '../../kv/tree/item-range.ts';
-import { answerFrameOf } from '../grpc/message-frames.ts';
+import { frameResponse } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';
-import { entryMessage, keyMessage } from './response-of-outcome.ts';
+import { entryMessage, keyMessage } from './responses.ts';
 
 /** Protobuf tags for mokv.v1.RangeResponse.items and the api.Item fields. */
 const tags = {
@@ -43,9 +43,9 @@ export class RangeItems {
   }
 
   /** Adds an item with its value truncated to `bytes`. */
-  addCut(cursor: ItemCursor, bytes: number): void {
+  addTruncated(cursor: ItemCursor, bytes: number): void {
     const [key, item] = cursor.entryAt();
-    const value = partOf(item.value, 0, bytes);
+    const value = sliceStored(item.value, 0, bytes);
     const message = entryMessage(key, { ...item, value }, this.#clock);
     message.valueBytes = item.value.length;
     this.#addMessage(message);
@@ -55,7 +55,7 @@ export class RangeItems {
   take(rest: Buffer): Buffer {
     this.#writer.reserve(rest.length);
     this.#writer.copy(rest, 0, rest.length);
-    const frame = answerFrameOf(this.#writer.finish());
+    const frame = frameResponse(this.#writer.finish());
     this.#writer.clear();
     return frame;
   }

@@ -346,10 +346,10 @@ describe('a search', () => {
   });
 });
 
-const ampleMemory = { room: () => undefined };
+const ampleMemory = { waitForCapacity: () => undefined };
 
 class Sink implements ListStream<api.IGetResponse> {
-  readonly room = ampleMemory.room;
+  readonly waitForCapacity = ampleMemory.waitForCapacity;
   readonly keys: string[] = [];
   cancelled = false;
   full = false;
@@ -365,9 +365,9 @@ class Sink implements ListStream<api.IGetResponse> {
 }
 
 function listingOf(view: StoreView, allows: (key: string) => boolean): Listing {
-  const right = { range: namedRange({}), covers: () => true, allowsAll: false, allows };
+  const permission = { range: namedRange({}), covers: () => true, allowsAll: false, allows };
   let nowMs = 0;
-  return { view, age: {}, right, pacer: new Pacer(() => (nowMs += pacing.sliceMs)) };
+  return { view, age: {}, permission, pacer: new Pacer(() => (nowMs += pacing.sliceMs)) };
 }
 
 function viewOf(length: number): StoreView {
@@ -402,18 +402,23 @@ it('returns the same result whether groups are counted in the tree or scanned', 
         const answer = async (allowsAll: boolean) => {
           const messages: Buffer[] = [];
           const write = (message: Buffer) => messages.push(message) > 0;
-          const right = {
+          const permission = {
             range: namedRange(request.range),
             allowsAll,
             covers: () => true,
             allows: () => true,
           };
-          await rangeKeys({ view, age: {}, right, pacer: new Pacer() }, request, new FakeNode(), {
-            cancelled: false,
-            write,
-            ...ampleMemory,
-            drained: async () => undefined,
-          });
+          await rangeKeys(
+            { view, age: {}, permission, pacer: new Pacer() },
+            request,
+            new FakeNode(),
+            {
+              cancelled: false,
+              write,
+              ...ampleMemory,
+              drained: async () => undefined,
+            },
+          );
           return messages;
         };
         expect(await answer(true)).toEqual(await answer(false));

@@ -5,7 +5,7 @@ import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { StoreClock } from '../local-node.ts';
 import { isRestricted, type Listing, walk } from '../store/listing.ts';
 import { RangeItems } from './range-items.ts';
-import { itemMessage } from './response-of-outcome.ts';
+import { itemMessage } from './responses.ts';
 
 const limits = {
   /** A message is sent when it has reached this size. */
@@ -13,12 +13,12 @@ const limits = {
   /** Approximate encoding overhead per item. */
   itemBytes: 32,
   /** A search sends a message at least this often, even if empty, so that the client does not time out. */
-  searchSilenceMs: 250,
+  searchHeartbeatMs: 250,
 } as const;
 
 export type ListStream<Response> = Pick<
   ResponseStream<Response>,
-  'cancelled' | 'write' | 'drained' | 'room'
+  'cancelled' | 'write' | 'drained' | 'waitForCapacity'
 >;
 
 /** Streams a List response, one message per key. */
@@ -27,18 +27,18 @@ export async function listKeys(
   clock: StoreClock,
   stream: ListStream<api.IGetResponse>,
 ): Promise<void> {
-  let hasRoom = true;
+  let isWritable = true;
   await walk(
     listing,
     {},
     {
-      room: (bytes) => stream.drained().then(() => stream.room(bytes)),
+      waitForCapacity: (bytes) => stream.drained().then(() => stream.waitForCapacity(bytes)),
       item: (cursor) => {
         const [key, item] = cursor.entryAt();
         const response = { ...itemMessage(textOf(key), item, clock), author: null, ...listing.age };
-        hasRoom = stream.write(response, key.length + item.value.length);
+        isWritable = stream.write(response, key.length + item.value.length);
       },
-      flush: () => (hasRoom ? undefined : stream.drained()),
+      flush: () => (isWritable ? undefined : stream.drained()),
       isCancelled: () => stream.cancelled,
     },
   );
@@ -72,23 +72,24 @@ export async function rangeKeys(
       groups: groups.splice(0),
       ...summary,
     });
-    const hasRoom = stream.write(items.take(rest), bytes);
+    const isWritable = stream.write(items.take(rest), bytes);
     bytes = 0;
     sentAtMs = performance.now();
-    return hasRoom;
+    return isWritable;
   };
 
-  const sentOf = (valueBytes: number): number =>
+  const sentValueBytes = (valueBytes: number): number =>
     request.keysOnly || request.countOnly
       ? 0
       : Math.min(valueBytes, request.valueBytesMax || valueBytes);
 
   const summary = await walk(listing, request, {
-    room: (valueBytes) => stream.drained().then(() => stream.room(sentOf(valueBytes))),
+    waitForCapacity: (valueBytes) =>
+      stream.drained().then(() => stream.waitForCapacity(sentValueBytes(valueBytes))),
     item: (item) => {
       const whole = request.keysOnly ? 0 : item.valueBytes;
-      const sent = sentOf(whole);
-      if (sent < whole) items.addCut(item, sent);
+      const sent = sentValueBytes(whole);
+      if (sent < whole) items.addTruncated(item, sent);
       else items.add(item);
       bytes += item.keyBytes + sent + limits.itemBytes;
       if (request.authors) bytes += item.stampBytes;
@@ -99,7 +100,7 @@ export async function rangeKeys(
     },
     flush: (isSliceOver) => {
       const isOverdue =
-        isSliceOver && isSearch && performance.now() - sentAtMs >= limits.searchSilenceMs;
+        isSliceOver && isSearch && performance.now() - sentAtMs >= limits.searchHeartbeatMs;
       const isDue = isOverdue || bytes >= limits.chunkBytesMin;
       return isDue && !send() ? stream.drained() : undefined;
     },

@@ -4,21 +4,21 @@ import { keysService } from '../../../api/services.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import { formatChangesetId } from '../../../shared/keys/changeset.ts';
 import { covers, rangeOfKey } from '../../kv/key-range.ts';
-import { isGap, type KeptVersion } from '../../kv/retention/kept-record.ts';
-import { messageOfSpans } from '../../kv/retention/leased-spans.ts';
+import { toSpansMessage } from '../../kv/retention/leased-spans.ts';
+import { isGap, type RetainedVersion } from '../../kv/retention/retained-record.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { StoreClock } from '../local-node.ts';
-import { objectOf } from '../store/key-audit.ts';
+import { toAuditObject } from '../store/key-audit.ts';
 import { namedRange } from '../store/key-uses.ts';
 import type { Listing } from '../store/listing.ts';
 import { revisionAt } from '../store/revision-at.ts';
 import type { StoreService } from '../store/store-service.ts';
-import { keyOf } from './command-of-request.ts';
 import { rangeRules } from './key-rpc.ts';
 import type { ListStream } from './range-keys.ts';
-import { entryMessage } from './response-of-outcome.ts';
+import { toStoreKey } from './requests.ts';
+import { entryMessage } from './responses.ts';
 import { deletionMessage } from './watch-messages.ts';
 
 const limits = {
@@ -77,19 +77,19 @@ export function retentionRpcs(store: StoreService): Rpc[] {
       requires,
       audit: { type: 'admin', objectOf: ({ prefix, versions }) => ({ prefix, versions }) },
       handle: ({ prefix, versions, deletedMs }, call) =>
-        retention.set(call, { prefix: keyOf(prefix), versions, deletedMs }),
+        retention.set(call, { prefix: toStoreKey(prefix), versions, deletedMs }),
     }),
     unary({
       method: keysService.purge,
       onLeader: true,
       requires,
-      audit: { type: 'admin', objectOf: ({ range }) => objectOf({ keys: namedRange(range) }) },
+      audit: { type: 'admin', objectOf: ({ range }) => toAuditObject({ keys: namedRange(range) }) },
       handle: ({ range }, call) => retention.purge(call, namedRange(range)),
     }),
   ];
 }
 
-type Version = KeptVersion | { readonly key: ByteString; readonly item: Item };
+type Version = RetainedVersion | { readonly key: ByteString; readonly item: Item };
 
 async function sendVersions(
   listing: Listing,
@@ -97,7 +97,7 @@ async function sendVersions(
   clock: StoreClock,
   stream: ListStream<mokv.v1.IVersionsResponse>,
 ): Promise<void> {
-  const { view, right, pacer } = listing;
+  const { view, permission, pacer } = listing;
   const slices = pacer.slices('bulk');
   const empty = () => new mokv.v1.VersionsResponse({ revision: view.revision });
   let [message, bytes] = [empty(), 0];
@@ -105,8 +105,8 @@ async function sendVersions(
     const { key, item } = version;
     if (slices.isOver()) await slices.next();
     if (stream.cancelled) return;
-    if (isBefore(version, fromRevision) || !right.allows(key)) continue;
-    if (item.value.length > pacing.smallBytesMax) await stream.room(item.value.length);
+    if (isBefore(version, fromRevision) || !permission.allows(key)) continue;
+    if (item.value.length > pacing.smallBytesMax) await stream.waitForCapacity(item.value.length);
     addVersion(message, version, clock);
     bytes += 2 * key.length + item.value.length + limits.versionBytes;
     if (bytes < limits.chunkBytesMin) continue;
@@ -117,13 +117,13 @@ async function sendVersions(
   stream.write(message, bytes);
 }
 
-function readableSpans({ view, right }: Listing): mokv.v1.ILeasedSpans | null {
+function readableSpans({ view, permission }: Listing): mokv.v1.ILeasedSpans | null {
   const { leased } = view.retention;
   if (leased === undefined) return null;
   const spans = leased.spans.filter(
-    ({ key }) => covers(right.range, rangeOfKey(key)) && right.allows(key),
+    ({ key }) => covers(permission.range, rangeOfKey(key)) && permission.allows(key),
   );
-  return messageOfSpans({ ...leased, spans });
+  return toSpansMessage({ ...leased, spans });
 }
 
 function isBefore(version: Version, revision: number): boolean {
@@ -131,9 +131,9 @@ function isBefore(version: Version, revision: number): boolean {
   return last < revision && !isGap(version);
 }
 
-function* versionsOf({ view, right }: Listing): Generator<Version> {
-  yield* view.retention.kept.in(right.range);
-  for (const { start, end } of view.retention.partsOf(right.range)) {
+function* versionsOf({ view, permission }: Listing): Generator<Version> {
+  yield* view.retention.kept.in(permission.range);
+  for (const { start, end } of view.retention.partsOf(permission.range)) {
     for (const [key, item] of view.entries(start, end)) yield { key, item };
   }
 }

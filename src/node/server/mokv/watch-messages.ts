@@ -1,12 +1,12 @@
 import { type api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
-import { authorOf } from '../../kv/stamp.ts';
+import { decodeAuthor } from '../../kv/stamp.ts';
 import type { Item } from '../../kv/tree/items.ts';
-import { answerFrameOf } from '../grpc/message-frames.ts';
+import { frameResponse } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';
 import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';
-import { entryMessage, keyFields, keyMessage } from './response-of-outcome.ts';
+import { entryMessage, keyFields, keyMessage } from './responses.ts';
 
 const { Kind } = mokv.v1.WatchResponse;
 const { Type } = mokv.v1.WatchEvent;
@@ -28,12 +28,12 @@ export class WatchMessages {
 
   /** A response without events. */
   mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind: boolean): Buffer {
-    return encoded({ kind, revision, behind: isBehind || null });
+    return encodeResponse({ kind, revision, behind: isBehind || null });
   }
 
   initial(revision: number, items: readonly api.IItem[]): Buffer {
     const events = items.map((item) => ({ type: Type.SET, item }));
-    return encoded({ kind: Kind.INITIAL, revision, events });
+    return encodeResponse({ kind: Kind.INITIAL, revision, events });
   }
 
   changes(batch: EventBatch, partial: boolean): Buffer {
@@ -47,7 +47,7 @@ export class WatchMessages {
 
   #changes(batch: EventBatch, partial: boolean): Buffer {
     const events = batch.events.map((event) => this.#event(event));
-    return encoded({ kind: Kind.CHANGES, revision: batch.lastRevision, events, partial });
+    return encodeResponse({ kind: Kind.CHANGES, revision: batch.lastRevision, events, partial });
   }
 
   #event(event: WatchedEvent): mokv.v1.IWatchEvent {
@@ -64,10 +64,14 @@ export function deletionMessage(
   event: Omit<WatchedEvent, 'item' | 'previous'>,
 ): mokv.v1.IWatchEvent {
   const { key, revision, stamp, expired } = event;
-  const item = { ...keyFields(key), modRevision: revision, author: stamp ? authorOf(stamp) : null };
+  const item = {
+    ...keyFields(key),
+    modRevision: revision,
+    author: stamp ? decodeAuthor(stamp) : null,
+  };
   return { type: Type.DELETE, item, expired: expired || null };
 }
 
-function encoded(message: mokv.v1.IWatchResponse): Buffer {
-  return answerFrameOf(keysService.watch.responseSerialize(message));
+function encodeResponse(message: mokv.v1.IWatchResponse): Buffer {
+  return frameResponse(keysService.watch.responseSerialize(message));
 }

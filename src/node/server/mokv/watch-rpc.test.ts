@@ -8,7 +8,7 @@ import {
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import { errorOfStatus } from '../../../api/status.ts';
+import { errorFromStatus } from '../../../api/status.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { noHistory } from '../../kv/history/history.ts';
 import { Store } from '../../kv/store.ts';
@@ -214,7 +214,7 @@ describe('Watch', () => {
     server.node.restore(restoredStore());
     const stream = await watch({ fromRevision: 1 });
     const { error } = await stream.ended;
-    expect(error && errorOfStatus(error)).toMatchObject({
+    expect(error && errorFromStatus(error)).toMatchObject({
       code: 'COMPACTED',
       message: "revision 1 has been compacted: this node's history starts after revision 7",
       metadata: { compacted_revision: '7', revision: '7' },
@@ -225,7 +225,7 @@ describe('Watch', () => {
     const stream = await liveWatch({});
     server.node.restore(restoredStore());
     const { error } = await stream.ended;
-    expect(error && errorOfStatus(error).code).toBe('COMPACTED');
+    expect(error && errorFromStatus(error).code).toBe('COMPACTED');
   });
 
   it.each<[string, mokv.v1.IWatchRequest]>([

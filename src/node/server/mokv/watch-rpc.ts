@@ -4,16 +4,16 @@ import { MokvError } from '../../../shared/errors.ts';
 import { isEmpty } from '../../kv/key-range.ts';
 import { type StoreView, treesOf } from '../../kv/store-state.ts';
 import { poll } from '../../runtime/poll.ts';
+import { compactedError, invalid } from '../errors.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
-import { compacted, invalid } from '../refusals.ts';
-import type { ReadRight } from '../store/key-rights.ts';
+import type { ReadPermission } from '../store/key-permissions.ts';
 import { namedRange } from '../store/key-uses.ts';
 import type { StoreService } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch, WatchEncoder } from '../watch/watch.ts';
 import { rangeRules } from './key-rpc.ts';
-import { itemBytesOf } from './response-of-outcome.ts';
+import { itemBytesOf } from './responses.ts';
 import { WatchMessages } from './watch-messages.ts';
 
 const { Kind } = mokv.v1.WatchResponse;
@@ -25,7 +25,7 @@ const limits = {
   /** A message of initial keys is sent when it has reached this size. */
   chunkBytesMin: 64 * 1024,
   /** Poll interval while a new watch waits for the node to be up to date. */
-  lookMs: 100,
+  pollMs: 100,
 } as const;
 
 /** The mokv.v1.KV Watch method. Responses are pre-encoded and framed so that watchers can share them. */
@@ -35,9 +35,9 @@ export function watchRpc(store: StoreService): Rpc {
     isEndless: true,
     ...rangeRules('watch'),
     handle: async (request, stream, call) => {
-      using permit = store.watch(call, namedRange(request.range), 'leaveOut');
+      using permit = store.watch(call, namedRange(request.range), 'omit');
       try {
-        await new WatchCall(store, permit.right, request, stream).run();
+        await new WatchCall(store, permit.permission, request, stream).run();
       } catch (error) {
         permit.failed(error);
         throw error;
@@ -51,7 +51,7 @@ type WatchContext = Pick<StoreService, 'node' | 'reads' | 'watchHub'>;
 /** Serves one Watch call: the initial keys if requested, then the changes that the user may read. */
 export class WatchCall implements WatchEncoder {
   readonly #context: WatchContext;
-  readonly #right: ReadRight;
+  readonly #right: ReadPermission;
   readonly #request: mokv.v1.WatchRequest;
   readonly #stream: ResponseStream<Buffer>;
   readonly #progressMs: number;
@@ -70,7 +70,7 @@ export class WatchCall implements WatchEncoder {
 
   constructor(
     context: WatchContext,
-    right: ReadRight,
+    right: ReadPermission,
     request: mokv.v1.WatchRequest,
     stream: ResponseStream<Buffer>,
   ) {
@@ -81,17 +81,17 @@ export class WatchCall implements WatchEncoder {
     if (request.initial && request.fromRevision > 0)
       throw invalid('initial cannot be combined with from_revision');
     if (isEmpty(right.range)) throw invalid('the key range is empty');
-    this.#progressMs = progressIntervalOf(request);
+    this.#progressMs = parseProgressInterval(request);
     this.#messages = new WatchMessages(request, context.node);
   }
 
   /** Resolves when the client cancels the watch, and rejects if the watch fails. */
   async run(): Promise<void> {
     const { node, watchHub } = this.#context;
-    await this.#untilInTouch();
+    await this.#waitUntilFresh();
     this.#right.check();
     const first = this.#request.fromRevision || node.revision + 1;
-    if (first <= node.history.compactedRevision) throw compacted(node, first);
+    if (first <= node.history.compactedRevision) throw compactedError(node, first);
     using watch = watchHub.open(this.#right.range, first, this);
     this.#watch = watch;
     this.#mark(Kind.CREATED, first - 1, watch.behindAtStart !== undefined);
@@ -104,7 +104,7 @@ export class WatchCall implements WatchEncoder {
         (error: unknown) => watch.end(error),
       );
     }
-    this.#timeProgress(this.#progressMs);
+    this.#scheduleProgress(this.#progressMs);
     try {
       await Promise.race([this.#ended.promise, this.#stream.whenCancelled()]);
     } finally {
@@ -113,8 +113,8 @@ export class WatchCall implements WatchEncoder {
     }
   }
 
-  room(bytes: number): Promise<void> | undefined {
-    return this.#initial ?? this.#stream.room(bytes);
+  waitForCapacity(bytes: number): Promise<void> | undefined {
+    return this.#initial ?? this.#stream.waitForCapacity(bytes);
   }
 
   isStalled(): boolean {
@@ -125,7 +125,7 @@ export class WatchCall implements WatchEncoder {
     this.#right.check();
     const allowed = this.#right.allowsAll
       ? batch
-      : batch.only(({ key }) => this.#right.allows(key));
+      : batch.filter(({ key }) => this.#right.allows(key));
     if (allowed.events.length > 0) {
       this.#release(this.#held?.lastRevision === allowed.revision);
       this.#held = allowed;
@@ -133,17 +133,17 @@ export class WatchCall implements WatchEncoder {
     if (!batch.isPartial) this.#release(false);
   }
 
-  look(behind: MokvError | undefined): void {
+  poll(behind: MokvError | undefined): void {
     const { node, watchHub } = this.#context;
     this.#right.check();
     // Drop a client that stalls while receiving the initial keys, because the store view that they are read from keeps
     // every overwritten value in memory.
     const first = this.#watch?.firstRevision ?? 0;
     if (this.#initial && first <= node.history.compactedRevision && this.isStalled()) {
-      throw compacted(node, first);
+      throw compactedError(node, first);
     }
     if (behind !== undefined) {
-      if (this.#isAtPresent) this.#mark(Kind.PROGRESS, node.revision, true);
+      if (this.#isCaughtUp) this.#mark(Kind.PROGRESS, node.revision, true);
       throw behind;
     }
     if (watchHub.needsProgress(this.#knownRevision)) this.#sendProgress();
@@ -155,15 +155,15 @@ export class WatchCall implements WatchEncoder {
   }
 
   /** Waits for an election or node startup to finish. A stale node can only replay revisions that it already has. */
-  async #untilInTouch(): Promise<void> {
+  async #waitUntilFresh(): Promise<void> {
     const { node, reads, watchHub } = this.#context;
     const { fromRevision, initial } = this.#request;
     if (fromRevision === 0) {
-      return watchHub.whileInTouch(() => reads.barrierFor(initial ? [this.#right.range] : []));
+      return watchHub.waitUnlessStale(() => reads.barrierFor(initial ? [this.#right.range] : []));
     }
     const isKnown = (): true | undefined =>
-      node.currency.isCurrent || node.currency.isOutOfTouch || this.#stream.cancelled || undefined;
-    await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);
+      node.freshness.isCurrent || node.freshness.isStale || this.#stream.cancelled || undefined;
+    await poll(Number.POSITIVE_INFINITY, isKnown, limits.pollMs);
     const behind = watchHub.behind();
     if (behind !== undefined && fromRevision > node.revision) throw behind;
   }
@@ -183,7 +183,7 @@ export class WatchCall implements WatchEncoder {
         bytes += itemBytesOf(message);
       }
       if (bytes >= limits.chunkBytesMin) {
-        const room = this.#stream.room(bytes);
+        const room = this.#stream.waitForCapacity(bytes);
         if (room !== undefined) await Promise.race([room, this.#ended.promise]);
         this.#right.check();
         this.#write(this.#messages.initial(view.revision, items));
@@ -204,25 +204,25 @@ export class WatchCall implements WatchEncoder {
     this.#held = undefined;
   }
 
-  get #isAtPresent(): boolean {
-    return this.#watch?.isAtPresent === true && this.#initial === undefined && this.#stream.isReady;
+  get #isCaughtUp(): boolean {
+    return this.#watch?.isCaughtUp === true && this.#initial === undefined && this.#stream.isReady;
   }
 
   /**
    * Schedules the next progress notification. The timer checks the last write time when it fires, which is cheaper than
    * resetting it on every message.
    */
-  #timeProgress(ms: number): void {
+  #scheduleProgress(ms: number): void {
     this.#progress = setTimeout(() => {
       const leftMs = Math.floor(this.#writtenAtMs + this.#progressMs - performance.now());
       if (leftMs <= 0) this.#sendProgress();
-      this.#timeProgress(leftMs > 0 ? leftMs : this.#progressMs);
+      this.#scheduleProgress(leftMs > 0 ? leftMs : this.#progressMs);
     }, ms);
   }
 
   #sendProgress(): void {
     const { node, watchHub } = this.#context;
-    if (this.#isAtPresent && watchHub.mayTellProgress) this.#mark(Kind.PROGRESS, node.revision);
+    if (this.#isCaughtUp && watchHub.canReportProgress) this.#mark(Kind.PROGRESS, node.revision);
   }
 
   #mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind = false): void {
@@ -236,7 +236,7 @@ export class WatchCall implements WatchEncoder {
   }
 }
 
-function progressIntervalOf({ progressIntervalMs }: mokv.v1.WatchRequest): number {
+function parseProgressInterval({ progressIntervalMs }: mokv.v1.WatchRequest): number {
   if (progressIntervalMs === 0) return limits.progressMsDefault;
   if (progressIntervalMs >= limits.progressMsMin && progressIntervalMs <= limits.progressMsMax) {
     return progressIntervalMs;

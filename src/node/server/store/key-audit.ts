@@ -3,7 +3,7 @@ import { type AuditObject, type AuditRecorder, type KeyScope, outcomeOf } from '
 import { type Caller, type KeyUse, nameOfRange } from './key-uses.ts';
 
 /** The result of a key access: an error, or success, usually with a revision. */
-export interface Ending {
+export interface AccessResult {
   readonly error?: unknown;
   readonly revision?: number | undefined;
 }
@@ -18,18 +18,20 @@ export function recordUses(
   audit: AuditRecorder,
   { method, identity }: Caller,
   uses: readonly KeyUse[],
-  { error, revision }: Ending,
+  { error, revision }: AccessResult,
 ): void {
   for (const use of uses) {
     const kind = kindOf(audit, use);
     if (kind === undefined) continue;
-    const end = missesKey(use) ? { outcome: 'NOT_FOUND' } : { outcome: outcomeOf(error), revision };
+    const end = isKeyMissing(use)
+      ? { outcome: 'NOT_FOUND' }
+      : { outcome: outcomeOf(error), revision };
     audit.record({
       kind,
       caller: identity,
       method,
       operation: use.operation,
-      object: objectOf(use),
+      object: toAuditObject(use),
       ...end,
     });
   }
@@ -40,17 +42,17 @@ function kindOf(
   { keys, writes, reads }: KeyUse,
 ): 'write' | 'read' | undefined {
   const isIn = (scope: KeyScope | undefined): boolean =>
-    scope !== undefined && (keys === undefined || scope.meets(keys));
+    scope !== undefined && (keys === undefined || scope.overlaps(keys));
   if (writes && isIn(audit.writes)) return 'write';
   return reads && isIn(audit.reads) ? 'read' : undefined;
 }
 
 /** Detects a get or touch of a missing key, which can happen inside a successful transaction. */
-function missesKey({ result }: KeyUse): boolean {
+function isKeyMissing({ result }: KeyUse): boolean {
   return result?.type === 'notFound' || (result?.type === 'get' && result.item === undefined);
 }
 
-export function objectOf({ keys, result }: Pick<KeyUse, 'keys' | 'result'>): AuditObject {
+export function toAuditObject({ keys, result }: Pick<KeyUse, 'keys' | 'result'>): AuditObject {
   if (keys === undefined) return {};
   if (typeof keys === 'string') return { key: textOf(keys) };
   const { prefix, start, end } = nameOfRange(keys);

@@ -12,9 +12,9 @@ import { isIncrement } from '../../kv/commands/increment.ts';
 import {
   isOneKey,
   type KeyRange,
-  type RangeName,
-  rangeOfName,
+  type RangeSpec,
   rangeOfPrefix,
+  resolveRangeSpec,
 } from '../../kv/key-range.ts';
 import type { AuditedCaller } from '../audit.ts';
 import type { ConnectionMemory } from '../memory/call-memory.ts';
@@ -26,12 +26,12 @@ export interface Caller {
   readonly peer: string;
   readonly method: string;
   readonly identity: AuditedCaller;
-  readonly memory: Pick<ConnectionMemory, 'roomFor'>;
+  readonly memory: Pick<ConnectionMemory, 'reserveForResponse'>;
 }
 
 /** A range, optionally with the form in which the caller specified it, for denial errors and the audit log. */
 export interface NamedRange extends KeyRange {
-  readonly name?: RangeName;
+  readonly name?: RangeSpec;
 }
 
 /** An operation's access to a key or range. Determines the required permissions and the audit record. */
@@ -85,13 +85,13 @@ function revealsValue(write: Write): boolean {
   return 'condition' in write && Boolean(write.condition.value);
 }
 
-export function namedRange(given: RangeName | null | undefined): NamedRange {
+export function namedRange(given: RangeSpec | null | undefined): NamedRange {
   const name = given ?? {};
-  return { ...rangeOfName(name), name };
+  return { ...resolveRangeSpec(name), name };
 }
 
 /** Returns a range's text form. Bounds that are not valid UTF-8 are widened, so that no key is excluded. */
-export function nameOfRange({ start, end, name }: NamedRange): RangeName {
+export function nameOfRange({ start, end, name }: NamedRange): RangeSpec {
   if (name !== undefined) return name;
   const [first = ''] = textOf(start).split('\ufffd');
   if (end === rangeOfPrefix(start).end) return { prefix: first };

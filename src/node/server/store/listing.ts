@@ -5,12 +5,17 @@ import {
   literalPrefix,
 } from '../../../shared/keys/key-pattern.ts';
 import { stringOf } from '../../../shared/keys/stored-bytes.ts';
-import { intersection, type KeyRange, rangeOfName, rangeOfPrefix } from '../../kv/key-range.ts';
+import {
+  intersection,
+  type KeyRange,
+  rangeOfPrefix,
+  resolveRangeSpec,
+} from '../../kv/key-range.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { type ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
 import { type Pacer, pacing } from '../../pacer/pacer.ts';
-import { invalid } from '../refusals.ts';
-import type { ReadRight } from './key-rights.ts';
+import { invalid } from '../errors.ts';
+import type { ReadPermission } from './key-permissions.ts';
 import type { NamedRange } from './key-uses.ts';
 import type { Age } from './store-reads.ts';
 
@@ -31,7 +36,7 @@ const limits = {
 export interface Listing {
   readonly view: StoreView;
   readonly age: Age;
-  readonly right: Pick<ReadRight, 'range' | 'allowsAll' | 'allows' | 'covers'>;
+  readonly permission: Pick<ReadPermission, 'range' | 'allowsAll' | 'allows' | 'covers'>;
   readonly pacer: Pacer;
 }
 
@@ -50,7 +55,7 @@ export interface ListOptions {
 /** Encodes and sends list results for one API. */
 export interface ListEncoder {
   /** Called before an item with a large value. Return a promise to apply backpressure. */
-  room(bytes: number): Promise<void> | undefined;
+  waitForCapacity(bytes: number): Promise<void> | undefined;
   /** The cursor is valid only during this call. */
   item(item: ItemCursor): void;
   group?(prefix: ByteString, keys: number): void;
@@ -75,8 +80,8 @@ export async function walk(
   options: ListOptions,
   encoder: ListEncoder,
 ): Promise<ListSummary | undefined> {
-  const { entries, isWanted, countOf } = searchOf(listing, options);
-  const groups = new Groups(listing.right.range, entries, options, encoder);
+  const { entries, isWanted, countOf } = planSearch(listing, options);
+  const groups = new Groups(listing.permission.range, entries, options, encoder);
   const slices = listing.pacer.slices('bulk');
   const stepsOf = ({ keyBytes, valueBytes }: ItemCursor): number =>
     (keyBytes * (options.match?.length ?? 0) + (options.valueContains ? valueBytes : 0)) /
@@ -85,7 +90,8 @@ export async function walk(
   for (let position = 0, keys = 0; position < entries.length; position += keys) {
     keys = countOf(groups.countedPrefixOf(item.moveTo(position)));
     const isListed = isWanted(item);
-    if (isListed && item.valueBytes > pacing.smallBytesMax) await encoder.room(item.valueBytes);
+    if (isListed && item.valueBytes > pacing.smallBytesMax)
+      await encoder.waitForCapacity(item.valueBytes);
     if (isListed && !groups.add(item, keys)) return { count: groups.finish(), more: true };
     const isOver = slices.isOver(keys + stepsOf(item));
     const flushed = encoder.flush(isOver);
@@ -97,11 +103,11 @@ export async function walk(
 }
 
 /** Whether the list could omit keys that its user may not read. */
-export function isRestricted({ right }: Listing, { match, ignoreCase }: ListOptions): boolean {
-  if (right.allowsAll) return false;
+export function isRestricted({ permission }: Listing, { match, ignoreCase }: ListOptions): boolean {
+  if (permission.allowsAll) return false;
   const prefix = literalPrefix(match ?? '*', { ignoreCase: ignoreCase ?? false });
-  const searched = intersection(right.range, rangeOfName({ prefix }));
-  return searched !== undefined && !right.covers(searched);
+  const searched = intersection(permission.range, resolveRangeSpec({ prefix }));
+  return searched !== undefined && !permission.covers(searched);
 }
 
 type ItemTest = (item: ItemCursor) => boolean;
@@ -119,26 +125,29 @@ interface Search {
   readonly countOf: (prefix: ByteString | undefined) => number;
 }
 
-function searchOf({ view, right }: Listing, options: ListOptions): Search {
-  const [literal, matches] = keyTestOf(options);
-  const contains = valueTestOf(options);
+function planSearch({ view, permission }: Listing, options: ListOptions): Search {
+  const [literal, matches] = compileKeyFilter(options);
+  const contains = compileValueFilter(options);
   const entriesIn = (range: KeyRange): ItemRange => {
-    const common = intersection(right.range, range);
+    const common = intersection(permission.range, range);
     return common ? view.entries(common.start, common.end) : ItemRange.of([]);
   };
-  const entries = entriesIn(rangeOfName({ prefix: literal }));
-  const wantsAll = right.allowsAll && matches === anyItem && contains === anyItem;
+  const entries = entriesIn(resolveRangeSpec({ prefix: literal }));
+  const wantsAll = permission.allowsAll && matches === anyItem && contains === anyItem;
   return {
     entries: options.reverse ? entries.reversed() : entries,
     // Check permission first, so that match timing cannot leak anything about forbidden key names.
     isWanted: (item) =>
-      (right.allowsAll || right.allows(item.key())) && matches(item) && contains(item),
+      (permission.allowsAll || permission.allows(item.key())) && matches(item) && contains(item),
     countOf: (prefix) =>
       wantsAll && prefix !== undefined ? entriesIn(rangeOfPrefix(prefix)).length : 1,
   };
 }
 
-function keyTestOf({ match, ignoreCase }: ListOptions): [literal: string, matches: ItemTest] {
+function compileKeyFilter({
+  match,
+  ignoreCase,
+}: ListOptions): [literal: string, matches: ItemTest] {
   if (typeof match !== 'string') return ['', anyItem];
   checkLength('the pattern', match, limits.patternBytesMax);
   const flags = { ignoreCase: ignoreCase ?? false };
@@ -146,7 +155,7 @@ function keyTestOf({ match, ignoreCase }: ListOptions): [literal: string, matche
   return [literalPrefix(match, flags), (item) => matches(textOf(item.key()))];
 }
 
-function valueTestOf({ valueContains, ignoreCase }: ListOptions): ItemTest {
+function compileValueFilter({ valueContains, ignoreCase }: ListOptions): ItemTest {
   if (!valueContains) return anyItem;
   checkLength('the search text', valueContains, limits.containedBytesMax);
   const contains = compileContains(valueContains, { ignoreCase: ignoreCase ?? false });

@@ -13,8 +13,8 @@ export function expectOutcome<Type extends CommandOutcome['type']>(
   type: Type,
   key?: string,
 ): Outcome<Type> {
-  const refusal = refusalOf(outcome, key);
-  if (refusal !== undefined) throw refusal;
+  const error = outcomeToError(outcome, key);
+  if (error !== undefined) throw error;
   invariant(outcome.type === type, `expected a ${type} outcome, got ${outcome.type}`);
   return outcome as Outcome<Type>;
 }
@@ -32,12 +32,12 @@ export function leaseNotFound(): MokvError {
 }
 
 /** Returns the error for a rejected command, or undefined on success. `key` is used in NOT_FOUND messages. */
-export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | undefined {
+export function outcomeToError(outcome: CommandOutcome, key?: string): MokvError | undefined {
   switch (outcome.type) {
     case 'rejected':
       return new MokvError('INVALID_ARGUMENT', outcome.reason);
     case 'conditionFailed':
-      return withoutStack('CONDITION_FAILED', whyConditionFailed(outcome.current), {
+      return withoutStack('CONDITION_FAILED', conditionFailedMessage(outcome.current), {
         hint: 'nothing was written; read the key again before retrying',
         metadata: {
           revision: String(outcome.revision),
@@ -48,7 +48,7 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
       if (outcome.what === 'lease') return leaseNotFound();
       return key ? keyNotFound(key) : new MokvError('NOT_FOUND', 'the key was not found');
     case 'noCounter':
-      return noCounter(outcome);
+      return counterError(outcome);
     case 'requestReused':
       return new MokvError(
         'ALREADY_EXISTS',
@@ -84,15 +84,15 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
   }
 }
 
-function noCounter({ key, overflows }: Outcome<'noCounter'>): MokvError {
-  const flaw = overflows ? 'would overflow a 64-bit integer' : 'is not a 64-bit integer';
-  return withoutStack('CONDITION_FAILED', `the value of ${quoted(textOf(key))} ${flaw}`, {
+function counterError({ key, overflows }: Outcome<'noCounter'>): MokvError {
+  const problem = overflows ? 'would overflow a 64-bit integer' : 'is not a 64-bit integer';
+  return withoutStack('CONDITION_FAILED', `the value of ${quoted(textOf(key))} ${problem}`, {
     hint: 'nothing was written; set the key to a number, without spaces or a line break',
     metadata: { reason: overflows ? 'overflow' : 'no-counter' },
   });
 }
 
-function whyConditionFailed(current: Item | undefined): string {
+function conditionFailedMessage(current: Item | undefined): string {
   return current === undefined
     ? 'condition failed: the key does not exist'
     : `condition failed: the key was last changed at revision ${current.modRevision}`;

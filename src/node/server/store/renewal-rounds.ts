@@ -21,20 +21,20 @@ export class RenewalRounds {
   /** The addresses of the connections that have renewed in this period. */
   readonly #peers = new Set<string>();
   #sinceMs = 0;
-  #hasFleet = false;
+  #isBatching = false;
   #round: Promise<void> | undefined;
 
   /** Returns a promise for the next batch, or undefined to renew immediately. `nowMs` is monotonic. */
   join(peer: string, remainingMs: number, nowMs: number): Promise<void> | undefined {
     const periods = Math.floor((nowMs - this.#sinceMs) / limits.periodMs);
     if (periods > 0) {
-      this.#hasFleet = this.#peers.size >= periods * limits.connectionsMin;
+      this.#isBatching = this.#peers.size >= periods * limits.connectionsMin;
       this.#peers.clear();
       this.#sinceMs = nowMs;
     }
     if (this.#peers.has(peer)) return undefined;
     this.#peers.add(peer);
-    if (!this.#hasFleet || remainingMs < limits.remainingMsMin) return undefined;
+    if (!this.#isBatching || remainingMs < limits.remainingMsMin) return undefined;
     this.#round ??= delay(limits.roundMs).then(() => {
       this.#round = undefined;
     });

@@ -10,7 +10,7 @@ import type { PastTime } from '../../../shared/time/past-time.ts';
 import { rangeOfPrefix } from '../../kv/key-range.ts';
 import { SnapshotReader } from '../../kv/snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from '../../kv/snapshot/snapshot-writer.ts';
-import { authorOf, type Stamp } from '../../kv/stamp.ts';
+import { decodeAuthor, type Stamp } from '../../kv/stamp.ts';
 import type { Store } from '../../kv/store.ts';
 import { timelineLimits } from '../../kv/time/timeline.ts';
 import { BatchClock } from '../../replica/expiry.ts';
@@ -78,7 +78,11 @@ class Leader {
   /** The value at a time, the candidates if it is ambiguous, or an error code. */
   read(time: number | PastTime, callerMs = this.trueMs): Promise<string | string[]> {
     const pacer = { run: async (steps: Iterator<void>) => resultOf(steps) };
-    const listing = { view: this.store.view(), right: { range: rangeOfPrefix(prefix) }, pacer };
+    const listing = {
+      view: this.store.view(),
+      permission: { range: rangeOfPrefix(prefix) },
+      pacer,
+    };
     const past = typeof time === 'number' ? { timeMs: time } : time;
     const valueAt = (revision: number | string) => this.#values.get(Number(revision)) ?? 'restored';
     return revisionAt(this.node, listing as Listing, past, callerMs).then(
@@ -132,7 +136,7 @@ describe.each([
     for (const [at, timeMs] of times.entries()) expect(await leader.read(timeMs)).toBe(`${at}`);
   });
 
-  it('every time is right or rejected after random errors', async () => {
+  it('every time is permission or rejected after random errors', async () => {
     const random = seededRandom(1);
     const error = () => (Math.floor(random() * 7) - 3) * (random() < 0.5 ? hourMs : 300_000);
     let resolved = 0;
@@ -167,7 +171,7 @@ it('timestamps follow a corrected clock, while a TTL keeps its length', () => {
   leader.write('ahead');
   leader.jump(0);
   leader.node.apply({ type: 'set', key, value: Buffer.alloc(0), ttlMs: 5000 });
-  expect(authorOf(leader.store.get(key)?.stamp as Stamp).timeMs).toBe(leader.trueMs);
+  expect(decodeAuthor(leader.store.get(key)?.stamp as Stamp).timeMs).toBe(leader.trueMs);
   const existsAfter = (ms: number) => {
     leader.wait(ms);
     leader.node.apply({ type: 'expire', keysMax: 1 });

@@ -1,15 +1,15 @@
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
-import { notLeader } from '../../../shared/cluster/leader-errors.ts';
+import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatAge } from '../../../shared/text/quantity.ts';
-import { ambiguousTime, clientSkewMsMax } from '../../../shared/time/clock-skew.ts';
+import { ambiguousTimeError, clientSkewMsMax } from '../../../shared/time/clock-skew.ts';
 import type { PastTime } from '../../../shared/time/past-time.ts';
 import { treesOf } from '../../kv/store-state.ts';
 import { interpretTime } from '../../kv/time/interpret-time.ts';
 import { resolveTime } from '../../kv/time/resolve-time.ts';
 import { advanceTimeline, type Timeline } from '../../kv/time/timeline.ts';
+import { invalid, notRetainedError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import { invalid, notKept } from '../refusals.ts';
 import type { Listing } from './listing.ts';
 
 /**
@@ -19,11 +19,11 @@ import type { Listing } from './listing.ts';
  */
 export async function revisionAt(
   node: LocalNode,
-  { view, right: { range }, pacer }: Listing,
+  { view, permission: { range }, pacer }: Listing,
   time: PastTime,
   callerMs: number,
 ): Promise<number> {
-  if (node.leader?.id !== node.id) throw notLeader(node.leader);
+  if (node.leader?.id !== node.id) throw notLeaderError(node.leader);
   if (node.clusterVersion < clusterVersions.authors) {
     throw new MokvError(
       'UNIMPLEMENTED',
@@ -49,7 +49,7 @@ export async function revisionAt(
   const interpretations = times.flatMap((ms) => interpretTime(timeline, ms));
   if (interpretations.length === 0) {
     throw invalid(
-      `the requested time is in the future: the cluster time is ${dateOf(timeline.wallMs)}`,
+      `the requested time is in the future: the cluster time is ${formatDate(timeline.wallMs)}`,
     );
   }
   const found = await pacer.run(
@@ -59,12 +59,12 @@ export async function revisionAt(
     }),
   );
   if (found.type === 'resolved') return found.revision;
-  if (found.type === 'forgotten') throw notKept(node, range, dateOf(timeMs));
+  if (found.type === 'forgotten') throw notRetainedError(node, range, formatDate(timeMs));
   const cause =
     otherMs === undefined
       ? "the cluster's clock jumped"
       : `the clocks of the leader and this machine differ by ${formatAge(Math.abs(skewMs))}`;
-  throw ambiguousTime(cause, found.revisions);
+  throw ambiguousTimeError(cause, found.revisions);
 }
 
 /**
@@ -84,6 +84,6 @@ function timeByCaller(
   return hasJumped ? timeMs - skewMs : undefined;
 }
 
-function dateOf(timeMs: number): string {
+function formatDate(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }

@@ -3,8 +3,8 @@ import { type ByteString, byteStringOfText, textOf } from '../../../shared/keys/
 import type { ClientSession } from '../../kv/client-sessions.ts';
 import type { Command, RequestKey } from '../../kv/commands/command.ts';
 import { formatSessionName } from '../../kv/separate-sessions.ts';
+import { invalid } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import { invalid } from '../refusals.ts';
 
 const limits = {
   clientNameBytesMax: 64,
@@ -41,7 +41,11 @@ export function requestKeyOf(user: string, { client, sequence, firstOpen }: Requ
 }
 
 /** Validates a request ID. Returns an error, or undefined if it is valid. */
-export function faultOfRequest({ client, sequence, firstOpen }: RequestKey): MokvError | undefined {
+export function validateRequestKey({
+  client,
+  sequence,
+  firstOpen,
+}: RequestKey): MokvError | undefined {
   const bytes = client.length - client.indexOf('\0') - 1;
   if (bytes === 0 || bytes > limits.clientNameBytesMax) {
     return invalid(

@@ -2,12 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
-import type { Lease, LeaseName } from '../../kv/leases.ts';
+import type { Lease, LeaseRef } from '../../kv/leases.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
-import { type Ending, recordUses } from './key-audit.ts';
+import { type AccessResult, recordUses } from './key-audit.ts';
 import type { Caller, KeyUse } from './key-uses.ts';
-import type { LeaseRights } from './lease-rights.ts';
+import type { LeasePermissions } from './lease-permissions.ts';
 import { expectOutcome, leaseNotFound, type Outcome } from './outcomes.ts';
 import { RenewalRounds } from './renewal-rounds.ts';
 import { commandFor, type RequestId } from './sessions.ts';
@@ -20,9 +20,9 @@ const limits = {
   auditPauseMs: 100,
 } as const;
 
-interface Parts {
+interface Dependencies {
   readonly node: LocalNode;
-  readonly rights: LeaseRights;
+  readonly permissions: LeasePermissions;
   readonly reads: StoreReads;
   readonly writes: StoreWrites;
   readonly audit: AuditRecorder;
@@ -33,29 +33,29 @@ export const revocation: KeyUse = { operation: 'revokeLease', writes: true, read
 
 /** Lease operations for the store service. Leases that the caller may not see are reported as not found. */
 export class StoreLeases {
-  readonly #parts: Parts;
+  readonly #deps: Dependencies;
   readonly #rounds = new RenewalRounds();
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(parts: Dependencies) {
+    this.#deps = parts;
   }
 
   /** Grants a lease, with the next free ID unless one is given. Each API enforces its own TTL limits. */
   grant(
     { user }: Caller,
-    terms: LeaseName & { readonly ttlMs: number },
+    terms: LeaseRef & { readonly ttlMs: number },
     requestId?: RequestId | null,
   ): Promise<CommandOutcome> {
     const grant = { type: 'grantLease', owner: byteStringOfText(user), ...terms } as const;
-    return this.#parts.writes.propose(user, commandFor(user, requestId, grant));
+    return this.#deps.writes.propose(user, commandFor(user, requestId, grant));
   }
 
   /** Renews a lease. Rejects with NOT_FOUND or PERMISSION_DENIED. */
   async keep({ user, peer }: Caller, leaseId: number): Promise<Outcome<'lease'>> {
-    const { node, writes } = this.#parts;
+    const { node, writes } = this.#deps;
     const known = node.lease(leaseId);
     if (known) await this.#rounds.join(peer, this.remainingMs(known), node.pacer.now());
-    if ((await this.#own(user, leaseId)) === undefined) throw leaseNotFound();
+    if ((await this.#findOwned(user, leaseId)) === undefined) throw leaseNotFound();
     return expectOutcome(await writes.propose(user, { type: 'keepLease', leaseId }), 'lease');
   }
 
@@ -65,8 +65,8 @@ export class StoreLeases {
     leaseId: number,
     requestId?: RequestId | null,
   ): Promise<Outcome<'revoked'>> {
-    const { node, writes, audit } = this.#parts;
-    const lease = await this.#own(caller.user, leaseId).catch((error: unknown) => {
+    const { node, writes, audit } = this.#deps;
+    const lease = await this.#findOwned(caller.user, leaseId).catch((error: unknown) => {
       recordUses(audit, caller, [revocation], { error });
       throw error;
     });
@@ -77,26 +77,28 @@ export class StoreLeases {
     const keys = audit.writes ? [...(node.lease(leaseId)?.keys ?? [])] : [];
     try {
       const outcome = expectOutcome(await writes.propose(caller.user, command), 'revoked');
-      void this.#recordEnd(caller, keys, outcome);
+      void this.#auditRevocation(caller, keys, outcome);
       return outcome;
     } catch (error) {
-      void this.#recordEnd(caller, keys, { error });
+      void this.#auditRevocation(caller, keys, { error });
       throw error;
     }
   }
 
   /** Finds a lease by ID or alias. */
   async find({ user }: Caller, name: number | string): Promise<Lease | undefined> {
-    const { node, reads, rights } = this.#parts;
+    const { node, reads, permissions } = this.#deps;
     await reads.barrier();
     const lease = node.lease(name);
-    return lease && rights.maySee(user, lease) ? lease : undefined;
+    return lease && permissions.maySee(user, lease) ? lease : undefined;
   }
 
   async list({ user }: Caller, limit = Number.POSITIVE_INFINITY): Promise<Lease[]> {
-    const { node, reads, rights } = this.#parts;
+    const { node, reads, permissions } = this.#deps;
     await reads.barrier();
-    return node.pacer.run(first(node.leases(), (lease) => rights.maySee(user, lease), limit));
+    return node.pacer.run(
+      takeMatching(node.leases(), (lease) => permissions.maySee(user, lease), limit),
+    );
   }
 
   /** The keys of the lease that the caller may read, in byte order. */
@@ -105,12 +107,12 @@ export class StoreLeases {
     { keys }: Lease,
     limit = Number.POSITIVE_INFINITY,
   ): Promise<ByteString[]> {
-    const { node, rights } = this.#parts;
-    return node.pacer.run(first(keys, (key) => rights.maySeeKey(user, key), limit));
+    const { node, permissions } = this.#deps;
+    return node.pacer.run(takeMatching(keys, (key) => permissions.maySeeKey(user, key), limit));
   }
 
   remainingMs({ expiresAtMs }: Lease): number {
-    const { node } = this.#parts;
+    const { node } = this.#deps;
     // Older cluster versions have no separate lease clock, and expire leases by the store clock.
     const hasOwnClock = node.clusterVersion >= clusterVersions.etcd;
     const sinceBatchMs = hasOwnClock ? node.elapsedMs : node.timeMs - node.lastBatchMs;
@@ -118,31 +120,35 @@ export class StoreLeases {
   }
 
   /** Looks up a lease and checks that the user may revoke it. Undefined if it does not exist. */
-  async #own(user: string, leaseId: number): Promise<Lease | undefined> {
-    const { node, reads, rights } = this.#parts;
+  async #findOwned(user: string, leaseId: number): Promise<Lease | undefined> {
+    const { node, reads, permissions } = this.#deps;
     // The barrier ensures that recently attached keys are checked too, even after a leader change.
     await reads.barrier();
     const lease = node.lease(leaseId);
     if (lease === undefined) return undefined;
-    if (!rights.isOwn(user, lease)) throw leaseNotFound();
-    await rights.checkKeys(user, lease);
+    if (!permissions.isOwn(user, lease)) throw leaseNotFound();
+    await permissions.checkKeys(user, lease);
     return lease;
   }
 
   /** Audits the keys in batches in the background, so that the audit log can keep up. */
-  async #recordEnd(caller: Caller, keys: readonly ByteString[], ending: Ending): Promise<void> {
+  async #auditRevocation(
+    caller: Caller,
+    keys: readonly ByteString[],
+    result: AccessResult,
+  ): Promise<void> {
     for (let at = 0; at < keys.length; at += limits.auditedKeysMax) {
       if (at > 0) await delay(limits.auditPauseMs);
       const uses = keys
         .slice(at, at + limits.auditedKeysMax)
         .map((key) => ({ ...revocation, keys: key }));
-      recordUses(this.#parts.audit, caller, uses, ending);
+      recordUses(this.#deps.audit, caller, uses, result);
     }
   }
 }
 
 /** Returns the first `limit` elements that satisfy `test`, yielding to the pacer after each one examined. */
-function* first<Part>(
+function* takeMatching<Part>(
   parts: Iterable<Part>,
   test: (part: Part) => boolean,
   limit: number,

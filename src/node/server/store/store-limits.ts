@@ -4,19 +4,19 @@ import { isChangesetId } from '../../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import type { TransactionOperation } from '../../kv/commands/command.ts';
 import { type Condition, conditionHolds } from '../../kv/commands/condition.ts';
-import type { Signature } from '../../kv/stamp.ts';
+import type { AuthorFields } from '../../kv/stamp.ts';
+import { invalid } from '../errors.ts';
 import type { WatchLimits } from '../memory/client-memory.ts';
-import { invalid } from '../refusals.ts';
 
 const limits = {
   /** Ten years. */
   ttlMsMax: 10 * 365 * 24 * 3600 * 1000,
   /**
-   * The global limit on in-flight writes is at least `writesMin`, and at least `writesOfOthersMin` above the per-user
+   * The global limit on in-flight writes is at least `writesMin`, and at least `headroomMin` above the per-user
    * limit.
    */
   writesMin: 8192,
-  writesOfOthersMin: 4096,
+  headroomMin: 4096,
 } as const;
 
 /** Configurable limits. */
@@ -28,14 +28,14 @@ export interface ServiceLimits extends WatchLimits {
 
 /** Returns the limit on in-flight writes across all users. */
 export function writesMaxOf(writesPerUserMax: number): number {
-  return Math.max(limits.writesMin, writesPerUserMax + limits.writesOfOthersMin);
+  return Math.max(limits.writesMin, writesPerUserMax + limits.headroomMin);
 }
 
 /**
  * Validation common to all APIs.
  * @throws INVALID_ARGUMENT, or RESOURCE_EXHAUSTED if a value is too large
  */
-export function checkOperation(operation: TransactionOperation & Signature): void {
+export function checkOperation(operation: TransactionOperation & AuthorFields): void {
   if (operation.note) checkNote(operation.note);
   if (operation.changeset) checkChangeset(operation.changeset);
   if (operation.type === 'txn') {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { carefreeReader } from '../../../../test/support/server/call-memory.ts';
+import { unlimitedReader } from '../../../../test/support/server/call-memory.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { StoreReads } from './store-reads.ts';
@@ -40,7 +40,7 @@ describe('StoreReads', () => {
 
   it('times out a barrier after 30 s', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-    const read = reads.get(byteStringOfText('a'), {}, carefreeReader);
+    const read = reads.get(byteStringOfText('a'), {}, unlimitedReader);
     await nextTurn();
     vi.advanceTimersByTime(30_000);
     await expect(read).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
@@ -58,7 +58,7 @@ describe('StoreReads', () => {
   it('rereads a large value after waiting for capacity', async () => {
     const value = 'v'.repeat(100_000);
     node.put('a', value);
-    const read = reads.getPresent(byteStringOfText('a'), carefreeReader);
+    const read = reads.getCurrent(byteStringOfText('a'), unlimitedReader);
     node.put('a', 'later');
     const { item, revision } = await read;
     expect([String(item?.value), revision]).toEqual(['later', 2]);

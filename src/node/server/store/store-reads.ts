@@ -1,18 +1,18 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { backoffMs } from '../../../shared/async/backoff.ts';
-import { outvotedNode, overloaded } from '../../../shared/cluster/leader-errors.ts';
+import { divergedNodeError, overloadError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import type { CommandOutcome, Query } from '../../kv/commands/command.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
-import { keptViewAt } from '../../kv/retention/kept-past.ts';
+import { retainedViewAt } from '../../kv/retention/retained-past.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { usedRanges } from '../../kv/used-ranges.ts';
 import { pacing } from '../../pacer/pacer.ts';
+import { checkNotDiverged, compactedError, notRetainedError, removedNodeError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import { checkContents, compacted, notKept, removedNode } from '../refusals.ts';
 import type { Caller } from './key-uses.ts';
 import { keyNotFound } from './outcomes.ts';
 import { Waits, waitMs } from './waits.ts';
@@ -42,7 +42,7 @@ export interface Found extends Age {
 }
 
 /** The result of reading a key that may not exist. */
-export interface Seen extends Pick<Found, 'revision'> {
+export interface LookupResult extends Pick<Found, 'revision'> {
   readonly item: Item | undefined;
 }
 
@@ -72,7 +72,7 @@ export class StoreReads {
   readonly #hasCaughtUp: () => boolean;
   readonly #pause: Pause;
   readonly #startedAt = performance.now();
-  readonly #waits = new Waits<(error: MokvError) => void>((reject) => reject(late()));
+  readonly #waits = new Waits<(error: MokvError) => void>((reject) => reject(readTimeoutError()));
   /** The next read barrier. It has not been requested yet, so new reads can still share it. */
   #next: SharedBarrier | undefined;
   #waiting = 0;
@@ -87,48 +87,48 @@ export class StoreReads {
   /** Reads a key. Rejects with NOT_FOUND if it does not exist, or with the same errors as `view`. */
   get(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
     if (!isLinearizable(consistency)) return this.#getEarlier(key, consistency, reader);
-    return this.barrier().then(() => this.getPresent(key, reader));
+    return this.barrier().then(() => this.getCurrent(key, reader));
   }
 
   async #getEarlier(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
     const { view, age } = consistency.revision
       ? await this.view(consistency, rangeOfKey(key))
       : { view: this.#node, age: this.#staleAge(consistency) };
-    return { ...existing(key, await this.#seen(key, view, reader)), ...age };
+    return { ...requireItem(key, await this.#readKey(key, view, reader)), ...age };
   }
 
   /** Like `lookUp`, but throws NOT_FOUND if the key does not exist. */
-  getPresent(key: ByteString, reader: Reader): Found | Promise<Found> {
+  getCurrent(key: ByteString, reader: Reader): Found | Promise<Found> {
     const seen = this.lookUp(key, reader);
     return seen instanceof Promise
-      ? seen.then((result) => existing(key, result))
-      : existing(key, seen);
+      ? seen.then((result) => requireItem(key, result))
+      : requireItem(key, seen);
   }
 
   /** Reads a key, usually synchronously. Call after a read barrier. If the key has expired, waits for its deletion. */
-  lookUp(key: ByteString, reader: Reader): Seen | Promise<Seen> {
+  lookUp(key: ByteString, reader: Reader): LookupResult | Promise<LookupResult> {
     const node = this.#node;
     const item = node.get(key);
     const isOverdue =
       item !== undefined && item.expiresAtMs > 0 && item.expiresAtMs <= node.barrierTimeMs;
     if (isOverdue)
-      return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#seen(key, node, reader));
-    const turn = item && this.#turnFor(item.value.length, reader);
-    return turn?.then(() => seenIn(node, key)) ?? { item, revision: node.revision };
+      return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#readKey(key, node, reader));
+    const capacity = item && this.#waitForCapacity(item.value.length, reader);
+    return capacity?.then(() => lookUpIn(node, key)) ?? { item, revision: node.revision };
   }
 
-  async #seen(key: ByteString, view: KeysView, reader: Reader): Promise<Seen> {
-    await this.#turnFor(view.get(key)?.value.length ?? 0, reader);
-    return seenIn(view, key);
+  async #readKey(key: ByteString, view: KeysView, reader: Reader): Promise<LookupResult> {
+    await this.#waitForCapacity(view.get(key)?.value.length ?? 0, reader);
+    return lookUpIn(view, key);
   }
 
   /**
    * Waits for memory for the response and, for a large value, for the pacer to schedule copying it. Callers read the
    * key again afterwards, so that waiting reads do not keep overwritten values in memory.
    */
-  #turnFor(bytes: number, { peer, memory }: Reader): Promise<void> | undefined {
-    if (bytes <= pacing.smallBytesMax) return memory.roomFor(bytes);
-    return this.#node.pacer.heavyStep(peer).then(() => memory.roomFor(bytes));
+  #waitForCapacity(bytes: number, { peer, memory }: Reader): Promise<void> | undefined {
+    if (bytes <= pacing.smallBytesMax) return memory.reserveForResponse(bytes);
+    return this.#node.pacer.heavyStep(peer).then(() => memory.reserveForResponse(bytes));
   }
 
   /** Executes a read-only transaction without writing to the log. */
@@ -141,8 +141,8 @@ export class StoreReads {
     if (old !== undefined) await this.#node.viewAt(old.revision);
     const key = onlyKeyOf(query);
     const bytes = key === undefined ? 0 : (this.#node.get(key)?.value.length ?? 0);
-    const turn = this.#turnFor(bytes, reader);
-    if (turn !== undefined) await turn;
+    const capacity = this.#waitForCapacity(bytes, reader);
+    if (capacity !== undefined) await capacity;
     return this.#node.query(query);
   }
 
@@ -167,7 +167,7 @@ export class StoreReads {
     let timeMs = this.#node.barrierTimeMs;
     let pausedMs = 0;
     for (let polls = 0; this.#hasOverdue(ranges, timeMs); polls += 1) {
-      if (pausedMs > waitMs) throw notExpired();
+      if (pausedMs > waitMs) throw expiryTimeoutError();
       const pauseMs = backoffMs(limits.overduePoll, polls);
       await this.#pause(pauseMs);
       await this.barrier();
@@ -182,10 +182,10 @@ export class StoreReads {
 
   /** Resolves when this node has applied every write that was acknowledged before the call. */
   barrier(): Promise<void> {
-    if (this.#node.isOutvoted) return Promise.reject(outvotedNode(this.#node.id));
+    if (this.#node.isDiverged) return Promise.reject(divergedNodeError(this.#node.id));
     if (this.#waiting >= limits.waitingMax) {
       const message = `${limits.waitingMax} reads are already waiting on this node`;
-      return Promise.reject(overloaded(message, 'retry later'));
+      return Promise.reject(overloadError(message, 'retry later'));
     }
     this.#next ??= this.#sharedBarrier();
     this.#next.reads += 1;
@@ -211,7 +211,7 @@ export class StoreReads {
       const age = await this.#readable(consistency, [range]);
       return { view: this.#node.view(), age };
     }
-    checkContents(this.#node);
+    checkNotDiverged(this.#node);
     // Past revisions are identical on every node, so skip the read index if this node has the revision. This saves a
     // round trip per list page.
     const { isStale = false } = consistency;
@@ -219,19 +219,20 @@ export class StoreReads {
     if (known !== undefined) return { view: known, age: {} };
     const age = await this.#readable(consistency, []);
     const { revision, isKept } = consistency;
-    const isForgotten = revision < this.#node.history.compactedRevision;
-    if (isKept && isForgotten) return { view: await this.#keptView(revision, range, allowed), age };
+    const isCompacted = revision < this.#node.history.compactedRevision;
+    if (isKept && isCompacted)
+      return { view: await this.#retainedView(revision, range, allowed), age };
     return { view: await this.#viewAt(revision, isStale), age };
   }
 
-  async #keptView(revision: number, range: KeyRange, allowed: KeyTest): Promise<StoreView> {
+  async #retainedView(revision: number, range: KeyRange, allowed: KeyTest): Promise<StoreView> {
     const node = this.#node;
     const view = await node.pacer.run(
       node.views.guard((track) =>
-        keptViewAt(node.view(), range, revision, { matters: allowed, track }),
+        retainedViewAt(node.view(), range, revision, { matters: allowed, track }),
       ),
     );
-    if ('forgotten' in view) throw notKept(node, view.forgotten, `revision ${revision}`);
+    if ('forgotten' in view) throw notRetainedError(node, view.forgotten, `revision ${revision}`);
     return view;
   }
 
@@ -242,14 +243,14 @@ export class StoreReads {
   #sharedBarrier(): SharedBarrier {
     const barrier: SharedBarrier = { passed: Promise.withResolvers(), reads: 0 };
     const { resolve, reject } = barrier.passed;
-    const ask = async (): Promise<void> => {
+    const request = async (): Promise<void> => {
       this.#next = undefined;
       const wait = this.#waits.begin(reject);
       await this.#node.readBarrier().then(resolve, reject);
       this.#waits.end(wait);
       this.#waiting -= barrier.reads;
     };
-    void Promise.resolve().then(ask);
+    void Promise.resolve().then(request);
     return barrier;
   }
 
@@ -259,9 +260,9 @@ export class StoreReads {
    * of its last batch.
    */
   #ageMs(): number {
-    checkContents(this.#node);
+    checkNotDiverged(this.#node);
     const { leaderContactMs, lagMs = 0, leader, isRemoved } = this.#node.status().raft;
-    if (isRemoved) throw removedNode(this.#node.id);
+    if (isRemoved) throw removedNodeError(this.#node.id);
     if (this.#hasCaughtUp() && leaderContactMs !== undefined) {
       return Math.max(leaderContactMs, lagMs);
     }
@@ -283,7 +284,7 @@ export class StoreReads {
     const view = await this.#node.viewAt(revision);
     if (view !== undefined) return view;
     const current = this.#node.status().revision;
-    if (revision <= current) throw compacted(this.#node, revision);
+    if (revision <= current) throw compactedError(this.#node, revision);
     throw new MokvError(
       isStale ? 'UNAVAILABLE' : 'INVALID_ARGUMENT',
       `revision ${revision} is in the future: the current revision is ${current}`,
@@ -315,22 +316,22 @@ export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
   return only.revision === 0 && isOneKey(only) ? only.start : undefined;
 }
 
-function seenIn(view: KeysView, key: ByteString): Seen {
+function lookUpIn(view: KeysView, key: ByteString): LookupResult {
   return { item: view.get(key), revision: view.revision };
 }
 
 /** @throws NOT_FOUND */
-function existing(key: ByteString, { item, revision }: Seen): Found {
+function requireItem(key: ByteString, { item, revision }: LookupResult): Found {
   if (item === undefined) throw keyNotFound(textOf(key), revision);
   return { item, revision };
 }
 
-function notExpired(): MokvError {
+function expiryTimeoutError(): MokvError {
   return new MokvError('DEADLINE_EXCEEDED', 'timed out waiting for expired keys to be deleted', {
     hint: 'retry, or use a stale read, which does not wait for expiry',
   });
 }
 
-function late(): MokvError {
+function readTimeoutError(): MokvError {
   return new MokvError('DEADLINE_EXCEEDED', 'the node did not catch up with the leader in time');
 }

@@ -1,16 +1,16 @@
 import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { type KeyRange, rangeOfPrefix } from '../../kv/key-range.ts';
-import type { Rule, RuleSetting } from '../../kv/retention/kept-record.ts';
+import type { Rule, RuleSetting } from '../../kv/retention/retained-record.ts';
 import type { Authorization } from '../access/authorization.ts';
+import { invalid } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import { invalid } from '../refusals.ts';
 import type { Caller } from './key-uses.ts';
 import { expectOutcome, type Outcome } from './outcomes.ts';
 import { checkKeySize } from './store-limits.ts';
 import type { StoreReads } from './store-reads.ts';
 import type { StoreWrites } from './store-writes.ts';
 
-interface Parts {
+interface Dependencies {
   readonly node: LocalNode;
   readonly authorization: Pick<Authorization, 'policy'>;
   readonly reads: Pick<StoreReads, 'barrier'>;
@@ -19,15 +19,15 @@ interface Parts {
 
 /** Retention operations. Changes are admin actions, authorized and audited by the interceptor. */
 export class StoreRetention {
-  readonly #parts: Parts;
+  readonly #deps: Dependencies;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Dependencies) {
+    this.#deps = deps;
   }
 
   /** Returns the rules that cover keys the caller may read. Observers and admins see all rules. */
   async rules({ user }: Caller): Promise<(Rule & { readonly bytes: number })[]> {
-    const { node, authorization, reads } = this.#parts;
+    const { node, authorization, reads } = this.#deps;
     await reads.barrier();
     const [{ rules, kept }, { policy }] = [node.retention, authorization];
     const seesAll = policy.mayCluster(user, 'observe') || policy.mayCluster(user, 'admin');
@@ -44,12 +44,12 @@ export class StoreRetention {
         `cannot retain ${versions} versions per key: the maximum is ${sizes.versionsMax}`,
       );
     }
-    const outcome = await this.#parts.writes.propose(user, { type: 'setRetention', ...setting });
+    const outcome = await this.#deps.writes.propose(user, { type: 'setRetention', ...setting });
     return expectOutcome(outcome, 'forgotten');
   }
 
   async purge({ user }: Caller, { start, end }: KeyRange): Promise<Outcome<'forgotten'>> {
-    const outcome = await this.#parts.writes.propose(user, { type: 'purge', start, end });
+    const outcome = await this.#deps.writes.propose(user, { type: 'purge', start, end });
     return expectOutcome(outcome, 'forgotten');
   }
 }

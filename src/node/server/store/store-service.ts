@@ -12,27 +12,27 @@ import { treesOf } from '../../kv/store-state.ts';
 import type { Reader } from '../../memory/pinned-views.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
+import { checkNotDiverged } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { ClientMemory } from '../memory/client-memory.ts';
 import { UserSemaphore } from '../memory/user-semaphore.ts';
-import { checkContents } from '../refusals.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
-import { auditsKeys, type Ending, recordUses } from './key-audit.ts';
-import { checkUses, type ForbiddenKeys, ReadRight } from './key-rights.ts';
+import { type AccessResult, auditsKeys, recordUses } from './key-audit.ts';
+import { checkUses, type ForbiddenKeys, ReadPermission } from './key-permissions.ts';
 import { type Caller, type NamedRange, readOf, usesOf } from './key-uses.ts';
-import { LeaseRights } from './lease-rights.ts';
+import { LeasePermissions } from './lease-permissions.ts';
 import type { Listing } from './listing.ts';
-import { refusalOf } from './outcomes.ts';
+import { outcomeToError } from './outcomes.ts';
 import {
-  faultOfRequest,
   latestSessions,
   type RequestId,
   requestKeyOf,
   type SessionList,
+  validateRequestKey,
 } from './sessions.ts';
 import { StoreLeases } from './store-leases.ts';
 import { checkOperation, type ServiceLimits } from './store-limits.ts';
-import { type Consistency, type Found, type Seen, StoreReads } from './store-reads.ts';
+import { type Consistency, type Found, type LookupResult, StoreReads } from './store-reads.ts';
 import { StoreRetention } from './store-retention.ts';
 import { StoreWrites, type WriteListener } from './store-writes.ts';
 
@@ -64,7 +64,7 @@ export type KeyReader = (key: ByteString) => Found | Promise<Found>;
 
 /** An authorized watch. Counts toward the user's watch limit until disposed. */
 export interface WatchPermit extends Disposable {
-  readonly right: ReadRight;
+  readonly permission: ReadPermission;
   /** Audits the error that terminated the watch. */
   failed(error: unknown): void;
 }
@@ -88,16 +88,16 @@ export class StoreService {
   readonly #audit: AuditRecorder;
 
   constructor({ node, authorization, hasCaughtUp, audit, limits, clients }: StoreServiceOptions) {
-    const rights = new LeaseRights(node, authorization);
+    const permissions = new LeasePermissions(node, authorization);
     this.node = node;
     this.#authorization = authorization;
     this.#audit = audit;
     this.clients = clients;
     this.#reads = new StoreReads(node, hasCaughtUp);
-    this.#writes = new StoreWrites(node, limits, rights);
+    this.#writes = new StoreWrites(node, limits, permissions);
     this.leases = new StoreLeases({
       node,
-      rights,
+      permissions,
       audit,
       reads: this.#reads,
       writes: this.#writes,
@@ -162,7 +162,7 @@ export class StoreService {
   }
 
   /** A linearizable `get` that does not treat a missing key as an error. */
-  lookUp(caller: Caller, key: ByteString): Promise<Seen> {
+  lookUp(caller: Caller, key: ByteString): Promise<LookupResult> {
     const reads = this.#reads;
     return this.#get(caller, key, () => reads.barrier().then(() => reads.lookUp(key, caller)));
   }
@@ -170,7 +170,7 @@ export class StoreService {
   /** Returns a reader that shares one barrier across many linearizable gets. If the barrier fails, they all fail. */
   reader(caller: Caller): Promise<KeyReader> {
     return this.#reads.barrier().then(
-      (): KeyReader => (key) => this.#get(caller, key, () => this.#reads.getPresent(key, caller)),
+      (): KeyReader => (key) => this.#get(caller, key, () => this.#reads.getCurrent(key, caller)),
       (error: unknown): KeyReader =>
         (key) =>
           this.#get(caller, key, () => Promise.reject(error)),
@@ -185,12 +185,12 @@ export class StoreService {
   ): Promise<Result> {
     const uses = [readOf('list', range)];
     try {
-      const right = new ReadRight(this.#authorization, caller.user, range, 'leaveOut');
-      right.check();
-      using _place = await this.lists.takeInTurn(caller.user);
-      const read = await this.#reads.view(consistency, range, (key) => right.allows(key));
+      const permission = new ReadPermission(this.#authorization, caller.user, range, 'omit');
+      permission.check();
+      using _slot = await this.lists.takeOrWait(caller.user);
+      const read = await this.#reads.view(consistency, range, (key) => permission.allows(key));
       using _view = reader && this.node.views.read(treesOf(read.view), reader);
-      const result = await send({ ...read, right, pacer: this.node.pacer });
+      const result = await send({ ...read, permission, pacer: this.node.pacer });
       recordUses(this.#audit, caller, uses, {});
       return result;
     } catch (error) {
@@ -225,9 +225,9 @@ export class StoreService {
   }
 
   /** Dry run of a range delete. Requires the same permissions, but is not audited. */
-  async tryDeleteRange({ user }: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
+  async dryRunDeleteRange({ user }: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
     checkUses(this.#authorization.policy, user, usesOf(write));
-    using _place = this.lists.take(user);
+    using _slot = this.lists.take(user);
     const { view } = await this.#reads.view({}, write);
     return {
       type: 'deleteRange',
@@ -238,15 +238,15 @@ export class StoreService {
 
   /** Authorizes a watch on `watchHub`. Watches can run for days, so they are audited when they open. */
   watch(caller: Caller, range: NamedRange, forbidden: ForbiddenKeys): WatchPermit {
-    const right = new ReadRight(this.#authorization, caller.user, range, forbidden);
+    const permission = new ReadPermission(this.#authorization, caller.user, range, forbidden);
     const record = (error?: unknown): void =>
       recordUses(this.#audit, caller, [readOf('watch', range)], { error });
     try {
-      right.check();
-      checkContents(this.node);
+      permission.check();
+      checkNotDiverged(this.node);
       const counted = this.clients.addWatch(caller.user);
       record();
-      return { right, failed: record, [Symbol.dispose]: counted[Symbol.dispose] };
+      return { permission, failed: record, [Symbol.dispose]: counted[Symbol.dispose] };
     } catch (error) {
       record(error);
       throw error;
@@ -261,7 +261,7 @@ export class StoreService {
   /** Returns the recorded outcome of one of the caller's requests, if it is still retained. */
   async outcomeOf({ user }: Caller, requestId: RequestId): Promise<CommandOutcome | undefined> {
     const request = requestKeyOf(user, requestId);
-    const fault = faultOfRequest(request);
+    const fault = validateRequestKey(request);
     if (fault !== undefined) throw fault;
     await this.#reads.barrier();
     return this.node.outcomeOf(request);
@@ -269,7 +269,7 @@ export class StoreService {
 
   /** Lists the caller's sessions, or all users' sessions if the caller has the `observe` permission. */
   async sessions({ user }: Caller, limit: number): Promise<SessionList> {
-    using _place = this.lists.take(user);
+    using _slot = this.lists.take(user);
     await this.#reads.barrier();
     const seesAll = this.#authorization.policy.mayCluster(user, 'observe');
     return await latestSessions(this.node, seesAll ? undefined : user, limit);
@@ -281,16 +281,17 @@ export class StoreService {
     this.#writes.close();
   }
 
-  #get<Answer extends Seen | Promise<Seen>>(
+  #get<Result extends LookupResult | Promise<LookupResult>>(
     caller: Caller,
     key: ByteString,
-    read: () => Answer,
-  ): Answer | Promise<Awaited<Answer>> {
+    read: () => Result,
+  ): Result | Promise<Awaited<Result>> {
     const get = { type: 'get', key } as const;
     this.admit(caller, get);
-    if (!this.#audit.reads?.meets(key)) return read();
-    const found = (async (): Promise<Awaited<Answer>> => await read())();
-    const record = (ending: Ending): void => recordUses(this.#audit, caller, usesOf(get), ending);
+    if (!this.#audit.reads?.overlaps(key)) return read();
+    const found = (async (): Promise<Awaited<Result>> => await read())();
+    const record = (result: AccessResult): void =>
+      recordUses(this.#audit, caller, usesOf(get), result);
     found.then(record, (error: unknown) => record({ error }));
     return found;
   }
@@ -313,9 +314,9 @@ export class StoreService {
     if (!auditsKeys(this.#audit)) return listener;
     return {
       applied: (outcome) => {
-        const error = refusalOf(outcome);
-        const ending = !error && 'revision' in outcome ? outcome : { error };
-        recordUses(this.#audit, caller, usesOf(command, outcome), ending);
+        const error = outcomeToError(outcome);
+        const result = !error && 'revision' in outcome ? outcome : { error };
+        recordUses(this.#audit, caller, usesOf(command, outcome), result);
         listener.applied(outcome);
       },
       failed: (error) => {

@@ -18,7 +18,7 @@ const set = (key: string): Command => ({
   value: Buffer.from('value'),
 });
 
-const anyLease = { refusalOf: () => undefined };
+const anyLease = { checkAttach: () => undefined };
 
 describe('StoreWrites', () => {
   let node: FakeNode;

@@ -1,7 +1,7 @@
 import {
   leaderChange,
-  loadingSnapshot,
-  overloaded,
+  loadingSnapshotError,
+  overloadError,
 } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError, withoutStack } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
@@ -10,8 +10,8 @@ import type { Command, CommandOutcome, TransactionOperation } from '../../kv/com
 import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
-import type { LeaseRights } from './lease-rights.ts';
-import { faultOfRequest } from './sessions.ts';
+import type { LeasePermissions } from './lease-permissions.ts';
+import { validateRequestKey } from './sessions.ts';
 import { type ServiceLimits, writesMaxOf } from './store-limits.ts';
 import { type Wait, Waits } from './waits.ts';
 
@@ -19,13 +19,13 @@ import { type Wait, Waits } from './waits.ts';
  * Lease renewals may exceed `writes-per-user-max` by this much, so that a write backlog does not expire the user's
  * leases.
  */
-const renewalsBeyondMax = 1024;
+const extraRenewalsMax = 1024;
 /**
  * Maximum keys under a retention rule that one command may delete, because their last versions are saved in a single
  * state machine step. Larger deletes are rejected, since skipping retention would lose data exactly when a user deletes
  * too much.
  */
-const keptDeletionsMax = 10_000;
+const retainedDeletionsMax = 10_000;
 
 /** Receives a write's result. Exactly one method is called, once. */
 export interface WriteListener {
@@ -34,7 +34,7 @@ export interface WriteListener {
 }
 
 /** A completed write whose listener has not been notified yet. */
-interface Decision {
+interface CompletedWrite {
   readonly user: string;
   readonly wait: Wait<WriteListener>;
   readonly error: Error | undefined;
@@ -48,19 +48,19 @@ interface Decision {
 export class StoreWrites {
   readonly #node: LocalNode;
   readonly #limits: ServiceLimits;
-  readonly #leases: Pick<LeaseRights, 'refusalOf'>;
-  readonly #inFlightOf = new Map<string, number>();
+  readonly #leases: Pick<LeasePermissions, 'checkAttach'>;
+  readonly #inFlightByUser = new Map<string, number>();
   #inFlight = 0;
   /** Bytes that in-flight writes would add to the store, assuming no overwrites. */
   #addingBytes = 0;
   /** Tracks write timeouts. A timed-out write still counts toward the in-flight limits until the node completes it. */
-  readonly #waits = new Waits<WriteListener>((listener) => listener.failed(late()));
-  #decisions: Decision[] = [];
+  readonly #waits = new Waits<WriteListener>((listener) => listener.failed(writeTimeoutError()));
+  #completed: CompletedWrite[] = [];
 
   constructor(
     node: LocalNode,
     serviceLimits: ServiceLimits,
-    leases: Pick<LeaseRights, 'refusalOf'>,
+    leases: Pick<LeasePermissions, 'checkAttach'>,
   ) {
     this.#node = node;
     this.#limits = serviceLimits;
@@ -85,24 +85,24 @@ export class StoreWrites {
    * are applied in order.
    */
   begin(user: string, command: Command, listener: WriteListener, sequence?: object): void {
-    const refusal =
-      (command.request && faultOfRequest(command.request)) ?? this.#refusal(user, command);
-    if (refusal !== undefined) {
-      listener.failed(refusal);
+    const rejection =
+      (command.request && validateRequestKey(command.request)) ?? this.#checkLimits(user, command);
+    if (rejection !== undefined) {
+      listener.failed(rejection);
       return;
     }
-    this.#inFlightOf.set(user, (this.#inFlightOf.get(user) ?? 0) + 1);
+    this.#inFlightByUser.set(user, (this.#inFlightByUser.get(user) ?? 0) + 1);
     this.#inFlight += 1;
     const bytes = addedBytes(this.#node, command);
     this.#addingBytes += bytes;
     const wait = this.#waits.begin(listener);
-    const decided = (error: Error | undefined, outcome: CommandOutcome | undefined): void => {
+    const onDone = (error: Error | undefined, outcome: CommandOutcome | undefined): void => {
       this.#addingBytes -= bytes;
-      if (this.#decisions.length === 0) queueMicrotask(() => this.#tellDecisions());
-      this.#decisions.push({ user, wait, error, outcome });
+      if (this.#completed.length === 0) queueMicrotask(() => this.#notifyListeners());
+      this.#completed.push({ user, wait, error, outcome });
     };
     const signed = command.user ? command : { user: byteStringOfText(user), ...command };
-    this.#node.submit(signed, decided, sequence);
+    this.#node.submit(signed, onDone, sequence);
   }
 
   /** Call after all writes have completed. */
@@ -110,22 +110,22 @@ export class StoreWrites {
     this.#waits.close();
   }
 
-  #refusal(user: string, command: Command): MokvError | undefined {
-    if (!this.#node.hasStore) return loadingSnapshot({ reason: leaderChange });
+  #checkLimits(user: string, command: Command): MokvError | undefined {
+    if (!this.#node.hasStore) return loadingSnapshotError({ reason: leaderChange });
     if (this.#inFlight >= writesMaxOf(this.#limits.writesPerUserMax)) {
-      return overloaded(`${this.#inFlight} writes are already waiting to commit`, tryLater);
+      return overloadError(`${this.#inFlight} writes are already waiting to commit`, tryLater);
     }
-    const ofUser = this.#inFlightOf.get(user) ?? 0;
-    const beyond = command.type === 'keepLease' ? renewalsBeyondMax : 0;
-    if (ofUser >= this.#limits.writesPerUserMax + beyond) {
-      const message = `${ofUser} writes by user "${user}" are already waiting to commit`;
+    const userInFlight = this.#inFlightByUser.get(user) ?? 0;
+    const beyond = command.type === 'keepLease' ? extraRenewalsMax : 0;
+    if (userInFlight >= this.#limits.writesPerUserMax + beyond) {
+      const message = `${userInFlight} writes by user "${user}" are already waiting to commit`;
       return withoutStack('RESOURCE_EXHAUSTED', message, { hint: tryLater });
     }
     const isAdding = addedBytes(this.#node, command) > 0;
     return (
-      (isAdding ? this.#node.quota.refusalToGrow(this.#addingBytes) : undefined) ??
-      refusalToKeep(this.#node, command) ??
-      this.#leases.refusalOf(user, command)
+      (isAdding ? this.#node.quota.checkGrowth(this.#addingBytes) : undefined) ??
+      checkRetainedDeletions(this.#node, command) ??
+      this.#leases.checkAttach(user, command)
     );
   }
 
@@ -133,10 +133,10 @@ export class StoreWrites {
    * Notifies the listeners of completed writes. Runs after the replica's loop iteration, so that it does not delay the
    * replica's next disk write.
    */
-  #tellDecisions(): void {
-    const decisions = this.#decisions;
-    this.#decisions = [];
-    for (const { user, wait, error, outcome } of decisions) {
+  #notifyListeners(): void {
+    const completed = this.#completed;
+    this.#completed = [];
+    for (const { user, wait, error, outcome } of completed) {
       this.#release(user);
       const listener = this.#waits.end(wait);
       if (outcome === undefined) listener?.failed(error);
@@ -149,9 +149,9 @@ export class StoreWrites {
 
   #release(user: string): void {
     this.#inFlight -= 1;
-    const left = (this.#inFlightOf.get(user) ?? 1) - 1;
-    if (left > 0) this.#inFlightOf.set(user, left);
-    else this.#inFlightOf.delete(user);
+    const left = (this.#inFlightByUser.get(user) ?? 1) - 1;
+    if (left > 0) this.#inFlightByUser.set(user, left);
+    else this.#inFlightByUser.delete(user);
   }
 }
 
@@ -175,13 +175,13 @@ function addedBytes(node: LocalNode, command: Command | TransactionOperation): n
   }
 }
 
-function refusalToKeep(node: LocalNode, command: Command): MokvError | undefined {
+function checkRetainedDeletions(node: LocalNode, command: Command): MokvError | undefined {
   if (command.type === 'set' || node.retention.rules.length === 0) return undefined;
   const keys = (command.type === 'txn' ? operationsOf(command) : [command])
     .flatMap((step) => (step.type === 'deleteRange' ? node.retention.partsOf(step) : []))
     .reduce((sum, { start, end }) => sum + node.view().count(start, end), 0);
-  if (keys <= keptDeletionsMax) return undefined;
-  const message = `cannot delete ${keys} keys with retained versions in one request: the maximum is ${keptDeletionsMax}`;
+  if (keys <= retainedDeletionsMax) return undefined;
+  const message = `cannot delete ${keys} keys with retained versions in one request: the maximum is ${retainedDeletionsMax}`;
   return new MokvError('INVALID_ARGUMENT', message, {
     hint: "nothing was deleted; delete the keys in batches, as 'mokv delete' does",
     metadata: { reason: 'kept-versions' },
@@ -190,7 +190,7 @@ function refusalToKeep(node: LocalNode, command: Command): MokvError | undefined
 
 const tryLater = 'nothing was written; try again later, or raise writes-per-user-max';
 
-function late(): MokvError {
+function writeTimeoutError(): MokvError {
   return new MokvError(
     'OUTCOME_UNKNOWN',
     'timed out waiting for the write to commit; it may still be applied',

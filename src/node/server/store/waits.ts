@@ -16,15 +16,15 @@ export interface Wait<Listener> {
  * Times out listeners that are waiting for the cluster. A single timer is enough, because all have the same timeout.
  */
 export class Waits<Listener> {
-  readonly #late: (listener: Listener) => void;
+  readonly #onTimeout: (listener: Listener) => void;
   /** Oldest first. May include finished entries. */
   #queue: Wait<Listener>[] = [];
   #open = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `late` is called for each listener that times out. */
-  constructor(late: (listener: Listener) => void) {
-    this.#late = late;
+  /** `onTimeout` is called for each listener that times out. */
+  constructor(onTimeout: (listener: Listener) => void) {
+    this.#onTimeout = onTimeout;
   }
 
   begin(listener: Listener): Wait<Listener> {
@@ -32,7 +32,7 @@ export class Waits<Listener> {
     const wait = { dueMs: performance.now() + waitMs, listener };
     this.#queue.push(wait);
     this.#open += 1;
-    this.#timer ??= setTimeout(() => this.#endLate(), waitMs).unref();
+    this.#timer ??= setTimeout(() => this.#expire(), waitMs).unref();
     return wait;
   }
 
@@ -49,16 +49,16 @@ export class Waits<Listener> {
     clearTimeout(this.#timer);
   }
 
-  #endLate(): void {
+  #expire(): void {
     const nowMs = performance.now();
     for (const wait of this.#queue) {
       if (wait.dueMs > nowMs) break;
       const listener = this.end(wait);
-      if (listener !== undefined) this.#late(listener);
+      if (listener !== undefined) this.#onTimeout(listener);
     }
     this.#dropEnded();
     const [first] = this.#queue;
-    this.#timer = first && setTimeout(() => this.#endLate(), first.dueMs - nowMs).unref();
+    this.#timer = first && setTimeout(() => this.#expire(), first.dueMs - nowMs).unref();
   }
 
   #dropEnded(): void {

@@ -22,15 +22,15 @@ export function watchedEvent(event: KeyEvent, revision: number): WatchedEvent {
 export class EventBatch {
   readonly events: WatchedEvent[];
   /** Whether this batch holds only further events from the previous batch's last revision. */
-  readonly isRest: boolean;
+  readonly isContinuation: boolean;
   #bytes: number = limits.batchBytes;
   #isPartial = false;
   #isSealed = false;
   #encodings: Map<symbol, Buffer> | undefined;
 
-  constructor(events: WatchedEvent[] = [], isRest = false) {
+  constructor(events: WatchedEvent[] = [], isContinuation = false) {
     this.events = events;
-    this.isRest = isRest;
+    this.isContinuation = isContinuation;
     for (const event of events) this.#bytes += bytesOf(event);
   }
 
@@ -59,16 +59,18 @@ export class EventBatch {
   /** Adds the event to this batch, or to a new one if it does not fit. Returns the batch used. */
   add(event: WatchedEvent): EventBatch {
     const bytes = this.#bytes + bytesOf(event);
-    const goesOn = event.revision === this.lastRevision;
-    const fits = this.events.length === 0 || (bytes <= limits.bytesMax && (goesOn || !this.isRest));
+    const isSameRevision = event.revision === this.lastRevision;
+    const fits =
+      this.events.length === 0 ||
+      (bytes <= limits.bytesMax && (isSameRevision || !this.isContinuation));
     if (fits && !this.#isSealed) {
       this.events.push(event);
       this.#bytes = bytes;
       return this;
     }
-    this.#isPartial = goesOn;
+    this.#isPartial = isSameRevision;
     this.#isSealed = true;
-    return new EventBatch([event], goesOn);
+    return new EventBatch([event], isSameRevision);
   }
 
   /** Closes the batch to further events. Call only between revisions. */
@@ -77,8 +79,8 @@ export class EventBatch {
   }
 
   /** Returns a filtered copy for a single watch. */
-  only(isWanted: (event: WatchedEvent) => boolean): EventBatch {
-    const batch = new EventBatch(this.events.filter(isWanted), this.isRest);
+  filter(isWanted: (event: WatchedEvent) => boolean): EventBatch {
+    const batch = new EventBatch(this.events.filter(isWanted), this.isContinuation);
     batch.#isPartial = this.#isPartial && batch.lastRevision === this.lastRevision;
     return batch;
   }

@@ -1,6 +1,6 @@
 import type { RevisionChange } from '../../kv/history/history.ts';
+import { compactedError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import { compacted } from '../refusals.ts';
 
 interface Recipient {
   end(reason: unknown): void;
@@ -25,7 +25,7 @@ export class LargeRevision {
   /**
    * Pins the revision until the result is disposed. If the node needs the memory first, the watch fails with COMPACTED.
    */
-  keepFor(watch: Recipient): Disposable | undefined {
+  pinFor(watch: Recipient): Disposable | undefined {
     const node = this.#node;
     const { revision, events } = this.change;
     if (revision > node.history.compactedRevision) return undefined;
@@ -34,7 +34,7 @@ export class LargeRevision {
       events.parts.flatMap((part) => ('removed' in part ? [part.removed] : [])),
       {
         cancel: () => {
-          for (const recipient of this.#recipients) recipient.end(compacted(node, revision));
+          for (const recipient of this.#recipients) recipient.end(compactedError(node, revision));
         },
       },
     );

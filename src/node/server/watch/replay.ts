@@ -1,7 +1,7 @@
 import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
+import { compactedError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import { compacted } from '../refusals.ts';
 import { EventBatch, watchedEvent } from './event-batch.ts';
 
 const limits = {
@@ -18,12 +18,12 @@ export class Replay {
   #next: IteratorResult<EventBatch, EventBatch> | undefined;
 
   /** Replays revisions `first` through `last`. `next` throws COMPACTED if one of them has been compacted. */
-  static ofHistory(node: LocalNode, range: KeyRange, first: number, last: number): Replay {
-    return new Replay(remembered(node, first, last), range, first, 0);
+  static fromHistory(node: LocalNode, range: KeyRange, first: number, last: number): Replay {
+    return new Replay(readHistory(node, first, last), range, first, 0);
   }
 
   /** Replays a single revision, which may have millions of events and be too large for the history. */
-  static ofRevision(change: RevisionChange, range: KeyRange): Replay {
+  static fromRevision(change: RevisionChange, range: KeyRange): Replay {
     return new Replay([change], range, change.revision, change.events.bytes);
   }
 
@@ -35,7 +35,7 @@ export class Replay {
   ) {
     this.bytes = bytes;
     this.#revision = first;
-    this.#batches = this.#cut(changes, range);
+    this.#batches = this.#toBatches(changes, range);
   }
 
   /** The revision the replay has reached. */
@@ -56,7 +56,7 @@ export class Replay {
     return next;
   }
 
-  *#cut(
+  *#toBatches(
     changes: Iterable<RevisionChange>,
     { start, end }: KeyRange,
   ): Generator<EventBatch, EventBatch> {
@@ -80,7 +80,7 @@ export class Replay {
   }
 }
 
-function* remembered(node: LocalNode, first: number, last: number): Generator<RevisionChange> {
+function* readHistory(node: LocalNode, first: number, last: number): Generator<RevisionChange> {
   for (let revision = first; revision <= last; revision += 1) {
     yield changeAt(node, revision);
   }
@@ -89,6 +89,6 @@ function* remembered(node: LocalNode, first: number, last: number): Generator<Re
 /** A separate function, so that a suspended replay does not pin the history of a replaced store. */
 function changeAt(node: LocalNode, revision: number): RevisionChange {
   const { history } = node;
-  if (revision <= history.compactedRevision) throw compacted(node, revision);
+  if (revision <= history.compactedRevision) throw compactedError(node, revision);
   return { revision, events: history.eventsAt(revision) };
 }

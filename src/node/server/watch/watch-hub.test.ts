@@ -46,7 +46,7 @@ describe('WatchHub', () => {
     const early = watch('');
     node.put('a', '');
     const [present, past, future] = [watch(''), watch('', 1), watch('', 3)];
-    expect(future.watch.isAtPresent).toBe(false);
+    expect(future.watch.isCaughtUp).toBe(false);
     node.put('a', '');
     node.put('a', '');
     const all = await Promise.all([early, past, present, future].map((reader) => reader.all()));
@@ -180,7 +180,7 @@ describe('WatchHub', () => {
     node.hasLeader = false;
     node.lagMs = 2000;
     look();
-    expect([reader.behind, hub.mayTellProgress]).toEqual([undefined, false]);
+    expect([reader.behind, hub.canReportProgress]).toEqual([undefined, false]);
     node.lagMs = 3500;
     look();
     expect(reader.behind).toMatchObject({ code: 'NO_LEADER', metadata: { reason: 'behind' } });
@@ -189,7 +189,7 @@ describe('WatchHub', () => {
     expect(reader.behind).toMatchObject({ code: 'UNAVAILABLE', metadata: { reason: 'behind' } });
     node.lagMs = 0;
     look();
-    expect([reader.behind, hub.mayTellProgress]).toEqual([undefined, true]);
+    expect([reader.behind, hub.canReportProgress]).toEqual([undefined, true]);
   });
 
   it('sends nothing to a closed watch, and releases everything after the last one closes', async () => {
@@ -230,7 +230,7 @@ class Reader implements WatchEncoder {
     return this.batches.flatMap(revisionsOf);
   }
 
-  room() {
+  waitForCapacity() {
     return this.#room?.promise;
   }
 
@@ -242,7 +242,7 @@ class Reader implements WatchEncoder {
     if (batch.events.length > 0) this.batches.push(batch);
   }
 
-  look(behind: MokvError | undefined) {
+  poll(behind: MokvError | undefined) {
     this.behind = behind;
   }
 

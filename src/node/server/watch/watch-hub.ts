@@ -1,11 +1,11 @@
 import { within } from '../../../shared/async/within.ts';
-import { outvotedNode } from '../../../shared/cluster/leader-errors.ts';
+import { divergedNodeError } from '../../../shared/cluster/leader-errors.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
 import type { Pacer, Priority } from '../../pacer/pacer.ts';
+import { removedNodeError, staleNodeError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import { behindNode, removedNode } from '../refusals.ts';
 import { EventBatch, type WatchedEvent, watchedEvent } from './event-batch.ts';
 import { LargeRevision } from './large-revision.ts';
 import { RangeIndex } from './range-index.ts';
@@ -13,15 +13,15 @@ import { Watch, type WatchEncoder, type WatchHost } from './watch.ts';
 
 const limits = {
   /** How often the hub checks the node's status and polls each watch. */
-  lookMs: 500,
+  pollMs: 500,
   /** Maximum bytes queued per watch. Later events are replayed from the history. */
   queuedBytesMax: 4 * 1024 * 1024,
   /**
    * If a revision has more events than this, or exceeds the byte limit below, its watch events are produced lazily
    * instead of while the store applies it.
    */
-  eventsAtOnceMax: 2048,
-  bytesAtOnceMax: 4 * 1024 * 1024,
+  eagerEventsMax: 2048,
+  eagerBytesMax: 4 * 1024 * 1024,
   /**
    * A replay that is this many revisions behind gets a higher priority, to stay ahead of compaction. This is 5% of the
    * revisions that the history keeps by default.
@@ -47,8 +47,8 @@ export class WatchHub {
   readonly #groups = new Map<string, Group>();
   readonly #index = new RangeIndex<Group>();
   /** Replays have a separate queue so that they do not delay live events. */
-  readonly #live: Line;
-  readonly #replays: Line;
+  readonly #live: SendQueue;
+  readonly #replays: SendQueue;
   /** The last revision whose events were dispatched to watches. */
   #revision = 0;
   #following: Disposable | undefined;
@@ -56,8 +56,8 @@ export class WatchHub {
   /** @param allQueuedBytesMax maximum bytes queued across all watches */
   constructor(node: LocalNode, allQueuedBytesMax: number) {
     this.#node = node;
-    this.#live = new Line(node.pacer, () => 'call');
-    this.#replays = new Line(node.pacer, (watch) =>
+    this.#live = new SendQueue(node.pacer, () => 'call');
+    this.#replays = new SendQueue(node.pacer, (watch) =>
       this.priorityAt(watch.replayRevision ?? node.revision),
     );
     this.#host = {
@@ -86,8 +86,8 @@ export class WatchHub {
    * Whether progress notifications may be sent. Clients treat the reported revision as current, so the node must be up
    * to date.
    */
-  get mayTellProgress(): boolean {
-    return this.#node.currency.isCurrent && !this.#node.isOutvoted;
+  get canReportProgress(): boolean {
+    return this.#node.freshness.isCurrent && !this.#node.isDiverged;
   }
 
   /**
@@ -102,27 +102,27 @@ export class WatchHub {
 
   /** Returns an error if this node is stale and watches should move to another node. */
   behind(): MokvError | undefined {
-    return this.#node.currency.isOutOfTouch ? behindNode(this.#node) : undefined;
+    return this.#node.freshness.isStale ? staleNodeError(this.#node) : undefined;
   }
 
   /**
    * Waits for a read barrier, but rejects with the error from `behind` if the node is stale, since the wait could be
    * long.
    */
-  async whileInTouch(barrier: () => Promise<void>): Promise<void> {
+  async waitUnlessStale(barrier: () => Promise<void>): Promise<void> {
     let passed: Promise<true> | undefined;
     do {
       const behind = this.behind();
       if (behind !== undefined) throw behind;
       passed ??= barrier().then(() => true);
-    } while (!(await within(limits.lookMs, passed)));
+    } while (!(await within(limits.pollMs, passed)));
   }
 
   /** Returns the error that terminates all watches if this node has diverged or been removed. */
-  endOfWatches(): MokvError | undefined {
+  terminalError(): MokvError | undefined {
     const node = this.#node;
-    if (node.isOutvoted) return outvotedNode(node.id);
-    return node.status().raft.isRemoved ? removedNode(node.id) : undefined;
+    if (node.isDiverged) return divergedNodeError(node.id);
+    return node.status().raft.isRemoved ? removedNodeError(node.id) : undefined;
   }
 
   /**
@@ -141,7 +141,7 @@ export class WatchHub {
       },
       restored: () => this.#restored(),
     });
-    const timer = setInterval(() => void this.#look(), limits.lookMs).unref();
+    const timer = setInterval(() => void this.#poll(), limits.pollMs).unref();
     return {
       [Symbol.dispose]: () => {
         clearInterval(timer);
@@ -178,7 +178,7 @@ export class WatchHub {
   #changed(change: RevisionChange): void {
     const { revision, events } = change;
     this.#revision = revision;
-    if (events.length > limits.eventsAtOnceMax || events.bytes > limits.bytesAtOnceMax) {
+    if (events.length > limits.eagerEventsMax || events.bytes > limits.eagerBytesMax) {
       const large = new LargeRevision(this.#node, change);
       for (const group of this.#groups.values()) group.addLarge(large);
       return;
@@ -199,14 +199,14 @@ export class WatchHub {
     this.#revision = this.#node.revision;
   }
 
-  async #look(): Promise<void> {
-    const end = this.endOfWatches();
+  async #poll(): Promise<void> {
+    const end = this.terminalError();
     const behind = this.behind();
     // Close open batches so that an idle range does not pin its last values in memory.
     for (const group of this.#groups.values()) group.endBatch();
     const slices = this.#node.pacer.slices('call');
     for (const watch of this.#watches) {
-      if (end === undefined) watch.look(behind);
+      if (end === undefined) watch.poll(behind);
       else watch.end(end);
       if (slices.isOver()) await slices.next();
     }
@@ -256,11 +256,11 @@ class Group {
 }
 
 /** A round-robin queue of watches that have events to send. */
-class Line {
+class SendQueue {
   #due: Watch[] = [];
   readonly #pacer: Pacer;
   readonly #priorityOf: (watch: Watch) => Priority;
-  #isMoving = false;
+  #isDraining = false;
 
   constructor(pacer: Pacer, priorityOf: (watch: Watch) => Priority) {
     this.#pacer = pacer;
@@ -269,20 +269,20 @@ class Line {
 
   add(watch: Watch): void {
     this.#due.push(watch);
-    if (!this.#isMoving) void this.#move();
+    if (!this.#isDraining) void this.#drain();
   }
 
-  async #move(): Promise<void> {
-    this.#isMoving = true;
+  async #drain(): Promise<void> {
+    this.#isDraining = true;
     const slices = this.#pacer.slices('call');
     await slices.next();
     while (this.#due.length > 0) {
       const round = this.#due;
       this.#due = [];
       for (const watch of round) {
-        if (slices.isOver(watch.takeTurn())) await slices.next(this.#priorityOf(watch));
+        if (slices.isOver(watch.sendQueued())) await slices.next(this.#priorityOf(watch));
       }
     }
-    this.#isMoving = false;
+    this.#isDraining = false;
   }
 }

@@ -1,18 +1,18 @@
 import type { MokvError } from '../../../shared/errors.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
+import { compactedError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import { compacted } from '../refusals.ts';
 import { EventBatch } from './event-batch.ts';
 import type { LargeRevision } from './large-revision.ts';
 import { Replay } from './replay.ts';
 
 const limits = {
   /** Maximum work a watch does each time it is scheduled. Each event sent and each KiB sent counts as one step. */
-  turnStepsMax: 1024,
+  sendStepsMax: 1024,
 } as const;
 
 /**
- * Delivers a watch's events to a client in one API's message format. An error from `send` or `look` terminates the
+ * Delivers a watch's events to a client in one API's message format. An error from `send` or `poll` terminates the
  * watch.
  */
 export interface WatchEncoder {
@@ -20,13 +20,13 @@ export interface WatchEncoder {
    * Returns undefined if a batch of this size can be sent now. Otherwise the watch awaits the promise, and fails if it
    * rejects.
    */
-  room(bytes: number): Promise<unknown> | undefined;
+  waitForCapacity(bytes: number): Promise<unknown> | undefined;
   /** Whether the client has not read anything for a long time. */
   isStalled(): boolean;
   /** Called with events in order and without gaps. A batch may be empty. */
   send(batch: EventBatch): void;
   /** Called twice a second. If `behind` is set, the watch may be missing changes that other nodes have. */
-  look(behind: MokvError | undefined): void;
+  poll(behind: MokvError | undefined): void;
   /**
    * Called when the watch cannot continue on this node. COMPACTED means the next events are no longer in the history.
    */
@@ -52,7 +52,7 @@ export interface WatchHost {
  */
 interface Queued {
   readonly changes: EventBatch | Replay;
-  readonly kept: Disposable | undefined;
+  readonly pin: Disposable | undefined;
   next: Queued | undefined;
 }
 
@@ -74,7 +74,7 @@ export class Watch implements Disposable {
   #last: Queued | undefined;
   /** Size of the queued batches, excluding the last one, which may still grow. */
   #queuedBytes = 0;
-  #placeInGroup: Disposable | undefined;
+  #membership: Disposable | undefined;
   /** The first revision that was not queued. Meaningful only while the watch is unsubscribed from live events. */
   #missedRevision: number;
   /** Whether the watch is scheduled to send, or is waiting for the encoder to have capacity. */
@@ -97,7 +97,7 @@ export class Watch implements Disposable {
   }
 
   /** Whether the watch has sent every change up to the node's revision and will continue with the next one. */
-  get isAtPresent(): boolean {
+  get isCaughtUp(): boolean {
     return !(this.isDue || this.#isClosed) && this.firstRevision <= this.#host.node.revision + 1;
   }
 
@@ -109,14 +109,14 @@ export class Watch implements Disposable {
 
   /** Queues a new batch of live events, which all watches on this range share. */
   offer(batch: EventBatch): void {
-    if (batch.isRest || this.#staysFor(batch.revision)) this.#push(batch);
+    if (batch.isContinuation || this.#staysFor(batch.revision)) this.#push(batch);
   }
 
   /** Called when a revision that is too large for shared batches has events in the range. */
   offerLarge(large: LargeRevision): void {
     const { change } = large;
     if (this.#staysFor(change.revision))
-      this.#push(Replay.ofRevision(change, this.range), large.keepFor(this));
+      this.#push(Replay.fromRevision(change, this.range), large.pinFor(this));
   }
 
   /** Queues a replay from `revision` to the current revision, for changes that were not delivered as live events. */
@@ -124,15 +124,21 @@ export class Watch implements Disposable {
     const { node } = this.#host;
     const first = Math.max(revision, this.firstRevision);
     if (first > node.revision) return;
-    this.#push(Replay.ofHistory(node, this.range, first, node.revision));
+    this.#push(Replay.fromHistory(node, this.range, first, node.revision));
   }
 
   /** Sends queued batches while the encoder has capacity. Returns the amount of work done, in pacer steps. */
-  takeTurn(): number {
+  sendQueued(): number {
     let steps = 1;
     try {
-      for (let next = this.#first?.changes; next !== undefined; next = this.#nextInTurn(steps)) {
-        const capacity = this.#encoder.room(next instanceof Replay ? next.nextBytes : next.bytes);
+      for (
+        let next = this.#first?.changes;
+        next !== undefined;
+        next = this.#nextReadyBatch(steps)
+      ) {
+        const capacity = this.#encoder.waitForCapacity(
+          next instanceof Replay ? next.nextBytes : next.bytes,
+        );
         if (capacity !== undefined) {
           capacity.then(
             () => this.#scheduleAgain(),
@@ -141,7 +147,7 @@ export class Watch implements Disposable {
           return steps;
         }
         const batch = this.#take(next);
-        steps += next === batch ? batch.events.length + batch.bytes / 1024 : limits.turnStepsMax;
+        steps += next === batch ? batch.events.length + batch.bytes / 1024 : limits.sendStepsMax;
         this.#send(batch);
       }
     } catch (error) {
@@ -156,15 +162,15 @@ export class Watch implements Disposable {
    * it does not keep them in memory. A stale node (`behind`) is not reported during a replay, because past events are
    * the same on every node.
    */
-  look(behind: MokvError | undefined): void {
+  poll(behind: MokvError | undefined): void {
     const { node } = this.#host;
     const next = this.#first?.changes;
     const due = Math.max(next?.revision ?? Number.POSITIVE_INFINITY, this.firstRevision);
     try {
       if (due <= node.history.compactedRevision && this.#encoder.isStalled()) {
-        throw compacted(node, due);
+        throw compactedError(node, due);
       }
-      this.#encoder.look(next instanceof Replay ? undefined : (behind ?? this.behindAtStart));
+      this.#encoder.poll(next instanceof Replay ? undefined : (behind ?? this.behindAtStart));
     } catch (error) {
       this.end(error);
     }
@@ -178,7 +184,7 @@ export class Watch implements Disposable {
 
   [Symbol.dispose](): void {
     this.#isClosed = true;
-    for (let queued = this.#first; queued; queued = queued.next) queued.kept?.[Symbol.dispose]();
+    for (let queued = this.#first; queued; queued = queued.next) queued.pin?.[Symbol.dispose]();
     this.#first = undefined;
     this.#last = undefined;
     this.#leave();
@@ -186,13 +192,13 @@ export class Watch implements Disposable {
   }
 
   #join(): void {
-    this.#placeInGroup = this.#host.join(this);
+    this.#membership = this.#host.join(this);
     this.missed(this.#missedRevision);
   }
 
   #leave(): void {
-    this.#placeInGroup?.[Symbol.dispose]();
-    this.#placeInGroup = undefined;
+    this.#membership?.[Symbol.dispose]();
+    this.#membership = undefined;
   }
 
   /**
@@ -206,9 +212,9 @@ export class Watch implements Disposable {
     return false;
   }
 
-  #push(changes: EventBatch | Replay, kept?: Disposable): void {
+  #push(changes: EventBatch | Replay, pin?: Disposable): void {
     const before = this.#last;
-    this.#last = { changes, kept, next: undefined };
+    this.#last = { changes, pin, next: undefined };
     if (before === undefined) this.#first = this.#last;
     else {
       before.next = this.#last;
@@ -226,10 +232,10 @@ export class Watch implements Disposable {
    * Returns the next batch to send without yielding, if any. A batch that is still collecting events waits until the
    * watch is next scheduled, so all watches on the range get fewer, larger batches.
    */
-  #nextInTurn(steps: number): EventBatch | undefined {
+  #nextReadyBatch(steps: number): EventBatch | undefined {
     const next = this.#first?.changes;
     if (!(next instanceof EventBatch)) return undefined;
-    return next.isRest || (next.isSealed && steps < limits.turnStepsMax) ? next : undefined;
+    return next.isContinuation || (next.isSealed && steps < limits.sendStepsMax) ? next : undefined;
   }
 
   #take(next: EventBatch | Replay): EventBatch {
@@ -237,12 +243,12 @@ export class Watch implements Disposable {
       next instanceof Replay ? next.next() : { done: true, value: next };
     batch.seal();
     if (!done) return batch;
-    this.#first?.kept?.[Symbol.dispose]();
+    this.#first?.pin?.[Symbol.dispose]();
     this.#first = this.#first?.next;
     if (this.isDue) this.#queuedBytes -= next.bytes;
     else {
       this.#last = undefined;
-      if (this.#placeInGroup === undefined) this.#join();
+      if (this.#membership === undefined) this.#join();
     }
     return batch;
   }
@@ -250,6 +256,6 @@ export class Watch implements Disposable {
   #send(batch: EventBatch): void {
     const first = this.firstRevision;
     const isEarly = batch.events.length > 0 && batch.revision < first;
-    this.#encoder.send(isEarly ? batch.only(({ revision }) => revision >= first) : batch);
+    this.#encoder.send(isEarly ? batch.filter(({ revision }) => revision >= first) : batch);
   }
 }

@@ -4,13 +4,13 @@ import { MokvError } from '../../../../shared/errors.ts';
 import { privateMode } from '../../../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../../../shared/files/small-file.ts';
 import type { Run } from '../../../command-context.ts';
-import { reworded } from '../../../errors.ts';
-import type { Keys } from '../followed-keys.ts';
+import { wrapError } from '../../../errors.ts';
 import type { RunOptions } from '../run-options.ts';
-import { readOutput, replaceFilled } from './output-files.ts';
+import type { Keys } from '../watched-keys.ts';
+import { readOutput, replaceFiles } from './output-files.ts';
 
 /** Identifies a cache file, so a mistyped path never overwrites an unrelated file. */
-const beginning = '{"mokv_run_cache":';
+const fileHeader = '{"mokv_run_cache":';
 
 interface Content {
   readonly source: unknown;
@@ -41,26 +41,24 @@ export class CacheFile {
       ({ key, name, value }) => [key, name, value.toString('base64')] as const,
     );
     const content: Content = { source: this.#source, revision, keys };
-    const bytes = Buffer.from(`${beginning}${JSON.stringify(content)}}\n`);
+    const bytes = Buffer.from(`${fileHeader}${JSON.stringify(content)}}\n`);
     const { path, old } = await readOutput(this.#path);
     // Check again that the target is a cache file, because a symlink may have been retargeted since startup.
     checkCache(old, this.#path);
-    await replaceFilled([
-      { path, old, bytes, mode: privateMode, isPrivate: true, isChanged: true },
-    ]);
+    await replaceFiles([{ path, old, bytes, mode: privateMode, isPrivate: true, isChanged: true }]);
   }
 
   /** Loads the cached keys. If the cache is unusable, rethrows `failure` with a hint explaining why. */
   async load(failure: MokvError): Promise<Keys> {
     const unusable = (why: string): MokvError =>
-      reworded(failure, { hint: `the cache file ${this.#path} ${why}` });
+      wrapError(failure, { hint: `the cache file ${this.#path} ${why}` });
     const file = await readCache(this.#path);
     if (file === undefined)
       throw unusable('will be created by the first run that reaches the cluster');
     if (file.stats.uid !== process.getuid?.() || (file.stats.mode & 0o022) !== 0) {
       throw unusable('was ignored because another user can write to it');
     }
-    const copy = parsed(file.bytes);
+    const copy = parseCache(file.bytes);
     if (copy === undefined) throw unusable('is corrupt');
     if (isDeepStrictEqual(copy.source, this.#source)) return copy;
     throw unusable('was written for different prefixes or endpoints');
@@ -74,13 +72,13 @@ async function readCache(path: string): Promise<SmallFile | undefined> {
 }
 
 function checkCache(file: SmallFile | undefined, path: string): void {
-  if (!file || beginning.startsWith(file.bytes.toString('utf8', 0, beginning.length))) return;
+  if (!file || fileHeader.startsWith(file.bytes.toString('utf8', 0, fileHeader.length))) return;
   throw new MokvError('USAGE', `${path} was not written by --cache`, {
     hint: 'remove the file or choose a different path',
   });
 }
 
-function parsed(bytes: Buffer): (Keys & Pick<Content, 'source'>) | undefined {
+function parseCache(bytes: Buffer): (Keys & Pick<Content, 'source'>) | undefined {
   try {
     const { source, revision, keys }: Content = JSON.parse(bytes.toString()).mokv_run_cache;
     const entries = keys.map(([key, name, text]) => ({

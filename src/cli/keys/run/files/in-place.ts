@@ -1,8 +1,8 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { errnoCodeOf, fileErrorOf } from '../../../../shared/files/file-error.ts';
-import { reworded } from '../../../errors.ts';
-import { type OutputFile, writeErrorOf } from './staged-file.ts';
+import { errnoCodeOf, toFileError } from '../../../../shared/files/file-error.ts';
+import { wrapError } from '../../../errors.ts';
+import { type OutputFile, toWriteError } from './staged-file.ts';
 
 /**
  * Overwrites existing files in place, which preserves their inodes and therefore their bind mounts and attributes. This
@@ -28,7 +28,7 @@ export async function writeInPlace(files: readonly OutputFile[]): Promise<void> 
     }
   } catch (error) {
     for (const undo of undoSteps) await undo().catch(() => undefined);
-    throw writeErrorOf(error, path);
+    throw toWriteError(error, path);
   } finally {
     for (const handle of handles.values()) await handle.close();
   }
@@ -61,7 +61,7 @@ async function restrict(handle: FileHandle, stats: Stats, file: OutputFile): Pro
     if ((stats.mode & 0o777) !== file.mode) await handle.chmod(stats.mode & file.mode);
   } catch (error) {
     if (errnoCodeOf(error) !== 'EPERM') throw error;
-    throw reworded(fileErrorOf(error, 'set the permissions of', file.path), {
+    throw wrapError(toFileError(error, 'set the permissions of', file.path), {
       hint: `change the file's owner: chown ${user} ${file.path}`,
     });
   }

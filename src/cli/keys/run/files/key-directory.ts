@@ -11,11 +11,11 @@ import {
 } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
-import { fileErrorOf } from '../../../../shared/files/file-error.ts';
+import { toFileError } from '../../../../shared/files/file-error.ts';
 import { privateMode, syncPath } from '../../../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../../../shared/files/small-file.ts';
-import { reworded } from '../../../errors.ts';
-import { type Entry, refusedKey } from '../followed-keys.ts';
+import { wrapError } from '../../../errors.ts';
+import { type Entry, invalidKeyError } from '../watched-keys.ts';
 
 const limits = {
   nameBytesMax: 255,
@@ -25,7 +25,7 @@ const limits = {
 
 const directoryHint = 'use a new or empty directory for --dir';
 
-const current = '..data';
+const dataLink = '..data';
 const versionPrefix = '..mokv-';
 
 /**
@@ -37,12 +37,12 @@ export class KeyDirectory {
   readonly #path: string;
   readonly #mode: number;
   /** Mode for directories, which grants access to everyone who can read the files. */
-  readonly #folderMode: number;
+  readonly #directoryMode: number;
 
   constructor(path: string, mode = privateMode) {
     this.#path = resolve(path);
     this.#mode = mode;
-    this.#folderMode = 0o700 | (mode & 0o044) | ((mode & 0o044) >> 2);
+    this.#directoryMode = 0o700 | (mode & 0o044) | ((mode & 0o044) >> 2);
   }
 
   /**
@@ -51,27 +51,27 @@ export class KeyDirectory {
    */
   async update(
     entries: readonly Entry[],
-    accept: (folder: string, isChanged: boolean) => Promise<void>,
+    accept: (directory: string, isChanged: boolean) => Promise<void>,
   ): Promise<void> {
-    const folders = foldersOf(entries);
+    const directories = requiredDirectories(entries);
     let staged: string | undefined;
     try {
       const links = await this.#ownLinks(entries);
-      const isLinked = entries.every((entry) => links.has(topOf(entry)));
-      if (isLinked && (await this.#holds(entries, folders).catch(() => false))) {
-        return await accept(`${this.#at(current)}/`, false);
+      const isLinked = entries.every((entry) => links.has(topLevelName(entry)));
+      if (isLinked && (await this.#isUpToDate(entries, directories).catch(() => false))) {
+        return await accept(`${this.#at(dataLink)}/`, false);
       }
       const version = await mkdtemp(this.#at(versionPrefix));
       staged = version;
-      await this.#write(version, entries, folders);
+      await this.#write(version, entries, directories);
       await accept(version, true);
       staged = undefined;
-      await this.#show(basename(version), new Set(entries.map(topOf)), links);
+      await this.#publish(basename(version), new Set(entries.map(topLevelName)), links);
     } catch (error) {
       if (staged) await rm(staged, { recursive: true, force: true });
-      const failure = fileErrorOf(error, 'write', this.#path);
+      const failure = toFileError(error, 'write', this.#path);
       if (failure.code !== 'ALREADY_EXISTS') throw failure;
-      throw reworded(failure, { code: 'USAGE', hint: directoryHint });
+      throw wrapError(failure, { code: 'USAGE', hint: directoryHint });
     }
   }
 
@@ -89,7 +89,7 @@ export class KeyDirectory {
    */
   async #ownLinks(entries: readonly Entry[]): Promise<Set<string>> {
     await mkdir(dirname(this.#path), { recursive: true });
-    if (await mkdir(this.#path, { recursive: true })) await chmod(this.#path, this.#folderMode);
+    if (await mkdir(this.#path, { recursive: true })) await chmod(this.#path, this.#directoryMode);
     const names = new Set(await readdir(this.#path));
     const isOurs = [...names].some((name) => name.startsWith(versionPrefix));
     if (!isOurs && [...names].some((name) => name !== 'lost+found')) {
@@ -99,22 +99,24 @@ export class KeyDirectory {
     }
     const links = new Set<string>();
     for (const name of names) {
-      if ((await this.#targetOf(name)) === join(current, name)) links.add(name);
+      if ((await this.#targetOf(name)) === join(dataLink, name)) links.add(name);
     }
-    const blocked = entries.find((entry) => names.has(topOf(entry)) && !links.has(topOf(entry)));
+    const blocked = entries.find(
+      (entry) => names.has(topLevelName(entry)) && !links.has(topLevelName(entry)),
+    );
     if (blocked === undefined) return links;
-    throw refusedKey(
+    throw invalidKeyError(
       blocked.key,
-      `would overwrite ${this.#at(topOf(blocked))}, which mokv did not create`,
+      `would overwrite ${this.#at(topLevelName(blocked))}, which mokv did not create`,
       'move the existing file elsewhere',
     );
   }
 
-  async #holds(entries: readonly Entry[], folders: ReadonlySet<string>): Promise<boolean> {
-    const names = await readdir(this.#at(current), { recursive: true });
-    if (names.length !== entries.length + folders.size) return false;
+  async #isUpToDate(entries: readonly Entry[], directories: ReadonlySet<string>): Promise<boolean> {
+    const names = await readdir(this.#at(dataLink), { recursive: true });
+    if (names.length !== entries.length + directories.size) return false;
     for (const { name, value } of entries) {
-      const { bytes, stats } = await readSmallFile(this.#at(current, name), {
+      const { bytes, stats } = await readSmallFile(this.#at(dataLink, name), {
         bytesMax: value.length,
         isRegular: true,
       });
@@ -126,9 +128,9 @@ export class KeyDirectory {
   async #write(
     version: string,
     entries: readonly Entry[],
-    folders: ReadonlySet<string>,
+    directories: ReadonlySet<string>,
   ): Promise<void> {
-    for (const folder of folders) await mkdir(join(version, folder));
+    for (const directory of directories) await mkdir(join(version, directory));
     for (const { name, value } of entries) {
       await writeFile(join(version, name), value, { flag: 'wx' });
       await chmod(join(version, name), this.#mode);
@@ -138,10 +140,10 @@ export class KeyDirectory {
       await Promise.all(some.map(({ name }) => syncPath(join(version, name))));
     }
     // Set the version directory's mode last, so it stays private until all of its contents have their final modes.
-    for (const folder of [...folders, '.']) {
-      await chmod(join(version, folder), this.#folderMode);
+    for (const directory of [...directories, '.']) {
+      await chmod(join(version, directory), this.#directoryMode);
       // Some file systems cannot sync a directory.
-      await syncPath(join(version, folder)).catch(() => undefined);
+      await syncPath(join(version, directory)).catch(() => undefined);
     }
   }
 
@@ -149,17 +151,17 @@ export class KeyDirectory {
    * Switches `..data` to the new version. Dangling symlinks look like missing files, so additions and deletions are
    * atomic too.
    */
-  async #show(
+  async #publish(
     version: string,
     tops: ReadonlySet<string>,
     links: ReadonlySet<string>,
   ): Promise<void> {
     // Keep the previous version, since a reader may still be using it.
-    const kept = [version, await this.#targetOf(current)];
+    const kept = [version, await this.#targetOf(dataLink)];
     for (const name of tops)
-      if (!links.has(name)) await symlink(join(current, name), this.#at(name));
+      if (!links.has(name)) await symlink(join(dataLink, name), this.#at(name));
     await symlink(version, this.#at(`${version}.link`));
-    await rename(this.#at(`${version}.link`), this.#at(current));
+    await rename(this.#at(`${version}.link`), this.#at(dataLink));
     for (const name of await readdir(this.#path)) {
       const isOld = name.startsWith(versionPrefix)
         ? !kept.includes(name)
@@ -171,24 +173,24 @@ export class KeyDirectory {
   }
 }
 
-function topOf({ name }: Entry): string {
+function topLevelName({ name }: Entry): string {
   return name.replace(/\/.*/s, '');
 }
 
 /** Returns the directories to create, parents first. Throws if a key isn't a valid path inside the output directory. */
-function foldersOf(entries: readonly Entry[]): Set<string> {
-  const folders = new Set<string>();
+function requiredDirectories(entries: readonly Entry[]): Set<string> {
+  const directories = new Set<string>();
   for (const { key, name } of entries) {
     const parts = name.split('/');
     if (name.startsWith('/') || parts.includes('..'))
-      throw refusedKey(key, 'would escape the output directory');
+      throw invalidKeyError(key, 'would escape the output directory');
     if (name.startsWith('..') || !parts.every(isFileName))
-      throw refusedKey(key, 'is not a valid file name');
-    for (let end = 1; end < parts.length; end += 1) folders.add(parts.slice(0, end).join('/'));
+      throw invalidKeyError(key, 'is not a valid file name');
+    for (let end = 1; end < parts.length; end += 1) directories.add(parts.slice(0, end).join('/'));
   }
-  const both = entries.find(({ name }) => folders.has(name));
-  if (both) throw refusedKey(both.key, 'would be both a file and a directory');
-  return folders;
+  const both = entries.find(({ name }) => directories.has(name));
+  if (both) throw invalidKeyError(both.key, 'would be both a file and a directory');
+  return directories;
 }
 
 function isFileName(part: string): boolean {

@@ -18,7 +18,7 @@ import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { commandsForEachTest } from '../../../../../test/support/cli/command-cluster.ts';
 import { asOwnerOf } from '../../../../../test/support/processes/unprivileged.ts';
-import { fillFiles, replaceFilled } from './output-files.ts';
+import { renderFiles, replaceFiles } from './output-files.ts';
 
 let home: string;
 
@@ -48,8 +48,8 @@ interface Delivery {
 }
 
 async function deliver(names: string[], { text = 'new', mode, validate }: Delivery = {}) {
-  const templates = names.map((name) => ({ fill: async () => text, target: at(name) }));
-  await replaceFilled(await fillFiles(templates, [], mode), async (paths) => validate?.(paths));
+  const templates = names.map((name) => ({ render: async () => text, target: at(name) }));
+  await replaceFiles(await renderFiles(templates, [], mode), async (paths) => validate?.(paths));
 }
 
 describe('links', () => {

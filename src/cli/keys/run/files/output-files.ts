@@ -3,38 +3,38 @@ import { dirname } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
 import {
   errnoCodeOf,
-  fileErrorOf,
   ignoreMissingFile,
+  toFileError,
 } from '../../../../shared/files/file-error.ts';
 import { privateMode, syncPath } from '../../../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../../../shared/files/small-file.ts';
-import type { Entry } from '../followed-keys.ts';
+import type { Entry } from '../watched-keys.ts';
 import { followLinks } from './follow-links.ts';
 import { writeInPlace } from './in-place.ts';
-import { type OutputFile, type StagedFile, stageFile, writeErrorOf } from './staged-file.ts';
+import { type OutputFile, type StagedFile, stageFile, toWriteError } from './staged-file.ts';
 
 const limits = { bytesMax: 256 * 1024 * 1024 } as const;
 
 export interface TemplateFile {
-  readonly fill: (entries: readonly Entry[]) => Promise<string>;
+  readonly render: (entries: readonly Entry[]) => Promise<string>;
   /** Absolute output path with symlinks unresolved, or undefined to print to stdout. */
   readonly target: string | undefined;
 }
 
-interface FilledFile extends OutputFile {
+interface RenderedFile extends OutputFile {
   readonly isChanged: boolean;
 }
 
 /** Renders the templates and compares the results with the files on disk. It has no side effects. */
-export async function fillFiles(
+export async function renderFiles(
   templates: readonly TemplateFile[],
   entries: readonly Entry[],
   givenMode: number | undefined,
-): Promise<FilledFile[]> {
-  const files: FilledFile[] = [];
-  for (const { fill, target } of templates) {
+): Promise<RenderedFile[]> {
+  const files: RenderedFile[] = [];
+  for (const { render, target } of templates) {
     if (target === undefined) continue;
-    const bytes = Buffer.from(await fill(entries));
+    const bytes = Buffer.from(await render(entries));
     const { path, old } = await readOutput(target);
     // Check again for duplicate outputs, because a symlink may have been retargeted since startup.
     if (files.some((file) => file.path === path)) {
@@ -66,8 +66,8 @@ export async function readOutput(target: string): Promise<Pick<OutputFile, 'path
  * Replaces the changed files, unless `validate` rejects. `validate` is called once, before any file is modified, with a
  * path to the new content of each file.
  */
-export async function replaceFilled(
-  files: readonly FilledFile[],
+export async function replaceFiles(
+  files: readonly RenderedFile[],
   validate?: (paths: readonly string[]) => Promise<void>,
 ): Promise<void> {
   const staged = new Map<OutputFile, StagedFile>();
@@ -92,10 +92,10 @@ async function moveInto(file: OutputFile, stagedPath: string): Promise<void> {
   } catch (error) {
     // Without /proc, a mount point is only detected when the rename fails with EBUSY.
     if (errnoCodeOf(error) === 'EBUSY' && file.old) return writeInPlace([file]);
-    throw writeErrorOf(error, file.path);
+    throw toWriteError(error, file.path);
   }
   await syncPath(dirname(file.path)).catch((error: unknown) => {
     // Some file systems cannot sync a directory.
-    if (errnoCodeOf(error) !== 'EINVAL') throw fileErrorOf(error, 'write', dirname(file.path));
+    if (errnoCodeOf(error) !== 'EINVAL') throw toFileError(error, 'write', dirname(file.path));
   });
 }

@@ -1,7 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { fileErrorOf } from '../../../../shared/files/file-error.ts';
+import { toFileError } from '../../../../shared/files/file-error.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
 import type { RunOptions } from '../run-options.ts';
 
@@ -41,7 +41,7 @@ export class PendingReload {
         failure ??= error;
       }
     }
-    throw fileErrorOf(failure, 'write', this.#paths[0]);
+    throw toFileError(failure, 'write', this.#paths[0]);
   }
 
   clear(): void {

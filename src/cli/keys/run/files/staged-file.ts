@@ -13,10 +13,10 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../../../shared/files/file-error.ts';
+import { errnoCodeOf, toFileError } from '../../../../shared/files/file-error.ts';
 import { privateMode } from '../../../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../../../shared/files/small-file.ts';
-import { reworded } from '../../../errors.ts';
+import { wrapError } from '../../../errors.ts';
 import { copyAttributes } from './file-attributes.ts';
 
 const stickyBit = 0o1000;
@@ -54,7 +54,7 @@ export async function stageFile(
     const copy = await writeCopy(file, dirname(path));
     return { path: copy.path, canRename: isReplaceable && copy.canRename };
   } catch (error) {
-    const failure = writeErrorOf(error, path);
+    const failure = toWriteError(error, path);
     if (!old || failure.code !== 'FILE_PERMISSION') throw failure;
     return isValidated ? stageElsewhere(file) : undefined;
   }
@@ -133,16 +133,16 @@ async function setPermissions(handle: FileHandle, file: OutputFile): Promise<boo
   return isEquivalent;
 }
 
-export function writeErrorOf(error: unknown, path: string): MokvError {
-  const failure = fileErrorOf(error, 'write', path);
+export function toWriteError(error: unknown, path: string): MokvError {
+  const failure = toFileError(error, 'write', path);
   switch (errnoCodeOf(error)) {
     case 'EROFS':
-      return reworded(failure, {
+      return wrapError(failure, {
         message: `cannot write ${path}: it is on a read-only mount`,
         hint: 'mount it read-write, or use a path on a writable volume',
       });
     case 'ENOENT':
-      return reworded(failure, { hint: `create its directory: mkdir -p ${dirname(path)}` });
+      return wrapError(failure, { hint: `create its directory: mkdir -p ${dirname(path)}` });
     default:
       return failure;
   }

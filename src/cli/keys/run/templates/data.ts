@@ -1,6 +1,6 @@
 import { Drop, type Liquid, toValue } from 'liquidjs';
-import { isExportedTyped, yamlPathOf } from '../../files/yaml-tree.ts';
-import { type Entry, refusedKey } from '../followed-keys.ts';
+import { isExportedTyped, toYamlPath } from '../../files/yaml-tree.ts';
+import { type Entry, invalidKeyError } from '../watched-keys.ts';
 import type { Budget } from './budget.ts';
 import { wrapFilters, wrapOperators } from './hooks.ts';
 import { createMap, decodeValue, lazyProperty } from './view.ts';
@@ -15,7 +15,7 @@ const mapSizes = new WeakMap<object, number>();
 /** Builds the `data` template variable, with the same nesting and types as `mokv export -o yaml`. */
 export function createData(entries: readonly Entry[], depth: number, budget: Budget): object {
   const leaves = entries.map((entry) => {
-    const path = yamlPathOf(entry.name);
+    const path = toYamlPath(entry.name);
     // A Kubernetes label such as `app.kubernetes.io/name` is normally one path segment. Split it when building the data
     // for `folder["app.kubernetes.io"]`.
     return { entry, path: path.length > depth ? path : entry.name.split('/') };
@@ -101,7 +101,7 @@ class ValueAndFolder extends WrappedValue {
   }
 
   override valueOf(): never {
-    throw refusedKey(
+    throw invalidKeyError(
       this.#key,
       'is both a value and a folder',
       'use key["NAME"] for the value, or folder["NAME"].data for the folder',

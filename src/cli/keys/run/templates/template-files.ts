@@ -38,7 +38,7 @@ export async function readTemplates(
     if (identity) taken.add(identity);
     const { parseTemplate } = await import('./template.ts');
     const text = decodeText((await readSmallFile(pair.source)).bytes, pair.source);
-    files.push({ fill: parseTemplate(text, pair.source, warn), target });
+    files.push({ render: parseTemplate(text, pair.source, warn), target });
   }
   return files;
 }

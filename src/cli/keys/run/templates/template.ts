@@ -1,7 +1,7 @@
 import { AssignTag, Liquid, LiquidError, type Template as Node } from 'liquidjs';
 import { MokvError, messageOf } from '../../../../shared/errors.ts';
-import { variablesOfChild } from '../../../environment.ts';
-import type { Entry } from '../followed-keys.ts';
+import { childEnvironment } from '../../../environment.ts';
+import type { Entry } from '../watched-keys.ts';
 import { Budget, MeteredContext, meterEngine } from './budget.ts';
 import { adaptEngineToData, createData, WrappedValue } from './data.ts';
 import { walk } from './hooks.ts';
@@ -37,7 +37,7 @@ export function parseTemplate(
     keepExactNumbersInCase(node);
   }
   const hasOwnData = nodes.some(assignsData);
-  const env = variablesOfChild({});
+  const env = childEnvironment({});
   return async (entries) => {
     budget.reset();
     const view = createView(entries, budget, (below, depth) => createData(below, depth, budget));

@@ -1,4 +1,4 @@
-import { isExportedTyped, yamlPathOf } from '../../files/yaml-tree.ts';
+import { isExportedTyped, toYamlPath } from '../../files/yaml-tree.ts';
 import { unwrapFalse } from './data.ts';
 
 /**
@@ -31,7 +31,7 @@ export function findTruthTrap(values: Iterable<unknown>): Trap | undefined {
     if (value !== 0 && !(typeof value === 'string' && falseWord.test(value.trim()))) continue;
     const word = value === 0 ? '0' : `"${value.trim()}"`;
     const hint = (source = 'VALUE'): string => {
-      const typed = value === 'false' && dataSpelling(source);
+      const typed = value === 'false' && toDataExpression(source);
       return `use ${typed || `${source} != ${word}`}; to test only that it exists, use ${source} != nil`;
     };
     const message = `the ${value === 0 ? 'number' : 'string'} ${word} counts as true in a condition`;
@@ -56,10 +56,10 @@ function findTypeMismatch(text: unknown, typed: unknown): Trap | undefined {
   const isSpelled =
     typeof typed === 'boolean'
       ? (typed ? trueWord : falseWord).test(text.trim())
-      : typeof typed === 'number' && numberIn(text) === typed;
+      : typeof typed === 'number' && parseNumber(text) === typed;
   if (!isSpelled) return undefined;
   const hint = (source?: string): string => {
-    const spelling = isExportedTyped(text) && text === `${typed}` && dataSpelling(source);
+    const spelling = isExportedTyped(text) && text === `${typed}` && toDataExpression(source);
     if (spelling) return `use ${spelling}`;
     return 'compare strings with quoted literals, and booleans or numbers from data with unquoted literals';
   };
@@ -73,27 +73,27 @@ function findTypeMismatch(text: unknown, typed: unknown): Trap | undefined {
 /** Finds numeric strings whose lexicographic order differs from their numeric order. */
 export function findOrderTrap(left: unknown, right: unknown): Trap | undefined {
   if (typeof left !== 'string' || typeof right !== 'string') return undefined;
-  const difference = numberIn(left) - numberIn(right);
+  const difference = parseNumber(left) - parseNumber(right);
   if (!(left < right ? difference > 0 : difference < 0)) return undefined;
   const hint = (source?: string): string => {
-    const spelling = isExportedTyped(left) && isExportedTyped(right) && dataSpelling(source);
+    const spelling = isExportedTyped(left) && isExportedTyped(right) && toDataExpression(source);
     if (spelling) return `use ${spelling}`;
     return `use numbers from data, or convert the text: {% assign n = ${source ?? 'VALUE'} | plus: 0 %}`;
   };
   return { value: left, message: 'numbers are ordered as text here, so 10 comes before 9', hint };
 }
 
-function numberIn(text: string): number {
+function parseNumber(text: string): number {
   return numeric.test(text.trim()) ? Number(text) : Number.NaN;
 }
 
 /** Turns `key["db/tls"]` into `data.db.tls`, and `one.key.tls` into `one.data.tls`. */
-function dataSpelling(source: string | undefined): string | undefined {
+function toDataExpression(source: string | undefined): string | undefined {
   const [, owner = '', dotted, , bracketed] =
     /^(.*\.)?key(?:\.([^.[]+)|\[(["'])(.*)\3\])$/.exec(source ?? '') ?? [];
   const name = dotted ?? bracketed;
   if (name === undefined) return undefined;
-  const steps = yamlPathOf(name).map((part) =>
+  const steps = toYamlPath(name).map((part) =>
     /^[a-z_][\w-]*$/i.test(part) ? `.${part}` : `[${JSON.stringify(part)}]`,
   );
   return `${owner}data${steps.join('')}`;

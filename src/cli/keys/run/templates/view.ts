@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { Drop } from 'liquidjs';
-import { type Entry, refusedKey } from '../followed-keys.ts';
+import { type Entry, invalidKeyError } from '../watched-keys.ts';
 import type { Budget } from './budget.ts';
 
 /** Creates the `data` template variable (nested, typed values) for a folder that is `depth` levels below the root. */
@@ -15,7 +15,7 @@ export function createView(
   budget: Budget,
   createData: CreateData,
 ): object {
-  return viewOf('', new Folder(sortListItems(entries), '', budget, createData));
+  return createFolderView('', new Folder(sortListItems(entries), '', budget, createData));
 }
 
 /** Matches the 10 in `rules/10`, `rules/10/x` and `hosts[10]`. */
@@ -73,7 +73,7 @@ class Folder {
   );
 
   readonly folders = memoize((): object[] =>
-    Array.from(this.#children(), ([name, child]) => viewOf(name, child)),
+    Array.from(this.#children(), ([name, child]) => createFolderView(name, child)),
   );
 
   readonly data = memoize((): object =>
@@ -104,7 +104,7 @@ class Folder {
   }
 }
 
-function viewOf(name: string, folder: Folder): object {
+function createFolderView(name: string, folder: Folder): object {
   const view = { name };
   const define = (part: string, get: () => object, enumerable = true): void => {
     // A setter is needed because `{% increment key %}` overwrites the variable.
@@ -132,7 +132,7 @@ class Subfolders extends Drop {
   override liquidMethodMissing(given: string | number): object {
     const name = `${given}`.replace(/\/$/, '');
     const folder = name.split('/').reduce((parent, part) => parent.child(part), this.#parent);
-    return viewOf(name, folder);
+    return createFolderView(name, folder);
   }
 }
 
@@ -166,5 +166,5 @@ function memoize<Result>(compute: () => Result): () => Result {
 
 export function decodeValue({ key, value }: Entry): string {
   if (isUtf8(value)) return value.toString();
-  throw refusedKey(key, 'has a value that is not UTF-8');
+  throw invalidKeyError(key, 'has a value that is not UTF-8');
 }

@@ -24,7 +24,7 @@ export const name: Codec<string> = {
  * Decodes a name from a list. Returns undefined instead of throwing if it is empty, too long or not UTF-8, so that the
  * rest of the list can still be read.
  */
-export function readableName(raw: Uint8Array | null): string | undefined {
+export function tryDecodeName(raw: Uint8Array | null): string | undefined {
   if (raw === null || raw.length === 0 || raw.length > limits.nameBytesMax) return undefined;
   return isUtf8(raw) ? Buffer.from(raw).toString('utf8') : undefined;
 }

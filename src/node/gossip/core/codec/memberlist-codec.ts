@@ -7,7 +7,7 @@ import {
   struct,
   uint,
 } from '../../../../shared/msgpack/codec.ts';
-import { endpointOf } from '../endpoint.ts';
+import { parseEndpoint } from '../endpoint.ts';
 import type { Alive, MemberlistMessage, PingSource } from '../messages.ts';
 import { bytesOrNil, malformed, name, u32 } from './fields.ts';
 
@@ -61,7 +61,7 @@ export function encodeMessage(message: MemberlistMessage): Buffer {
       return typed(types.ping, ping, {
         Node: message.node,
         SeqNo: message.seqNo,
-        ...encodedSource(message.source),
+        ...encodeSource(message.source),
       });
     case 'indirectPing':
       return typed(types.indirectPing, indirectPing, {
@@ -70,7 +70,7 @@ export function encodeMessage(message: MemberlistMessage): Buffer {
         Port: message.target.port,
         SeqNo: message.seqNo,
         Target: message.target.address,
-        ...encodedSource(message.source),
+        ...encodeSource(message.source),
       });
     case 'ackResp':
       return typed(types.ackResp, ackResp, { Payload: message.payload, SeqNo: message.seqNo });
@@ -103,7 +103,7 @@ export function decodeMessage(bytes: Uint8Array): MemberlistMessage {
   switch (bytes[0]) {
     case types.ping: {
       const { Node: node, SeqNo: seqNo, ...source } = decode(ping, body);
-      return { type: 'ping', seqNo, node, source: decodedSource(source) };
+      return { type: 'ping', seqNo, node, source: decodeSource(source) };
     }
     case types.indirectPing: {
       const {
@@ -114,8 +114,8 @@ export function decodeMessage(bytes: Uint8Array): MemberlistMessage {
         Target,
         ...source
       } = decode(indirectPing, body);
-      const target = endpointOf(Target, Port);
-      return { type: 'indirectPing', seqNo, target, node, nack, source: decodedSource(source) };
+      const target = parseEndpoint(Target, Port);
+      return { type: 'indirectPing', seqNo, target, node, nack, source: decodeSource(source) };
     }
     case types.ackResp: {
       const { Payload: payload, SeqNo: seqNo } = decode(ackResp, body);
@@ -124,11 +124,11 @@ export function decodeMessage(bytes: Uint8Array): MemberlistMessage {
     case types.nackResp:
       return { type: 'nackResp', seqNo: decode(nackResp, body).SeqNo };
     case types.suspect:
-      return { type: 'suspect', ...decodedSuspicion(body) };
+      return { type: 'suspect', ...decodeSuspicion(body) };
     case types.dead:
-      return { type: 'dead', ...decodedSuspicion(body) };
+      return { type: 'dead', ...decodeSuspicion(body) };
     case types.alive:
-      return decodedAlive(body);
+      return decodeAlive(body);
     case types.user:
       return { type: 'user', payload: body };
     default:
@@ -146,7 +146,7 @@ interface WireSource {
   readonly SourcePort: number;
 }
 
-function encodedSource(source: PingSource | undefined): WireSource {
+function encodeSource(source: PingSource | undefined): WireSource {
   return {
     SourceAddr: source?.address ?? bytesOrNil.zero,
     SourceNode: source?.node ?? '',
@@ -154,12 +154,12 @@ function encodedSource(source: PingSource | undefined): WireSource {
   };
 }
 
-function decodedSource({ SourceAddr, SourceNode, SourcePort }: WireSource): PingSource | undefined {
+function decodeSource({ SourceAddr, SourceNode, SourcePort }: WireSource): PingSource | undefined {
   if (SourceAddr.length === 0 || SourcePort === 0) return undefined;
-  return { ...endpointOf(SourceAddr, SourcePort), node: SourceNode };
+  return { ...parseEndpoint(SourceAddr, SourcePort), node: SourceNode };
 }
 
-function decodedSuspicion(body: Uint8Array): {
+function decodeSuspicion(body: Uint8Array): {
   readonly incarnation: number;
   readonly node: string;
   readonly from: string;
@@ -168,7 +168,7 @@ function decodedSuspicion(body: Uint8Array): {
   return { incarnation, node, from };
 }
 
-function decodedAlive(body: Uint8Array): Alive {
+function decodeAlive(body: Uint8Array): Alive {
   const {
     Addr,
     Incarnation: incarnation,
@@ -179,5 +179,5 @@ function decodedAlive(body: Uint8Array): Alive {
   } = decode(alive, body);
   if (node === '') throw malformed('empty node name');
   if (meta.length > limits.metaBytesMax) throw malformed('node metadata exceeds 512 bytes');
-  return { type: 'alive', ...endpointOf(Addr, Port), incarnation, node, meta, vsn };
+  return { type: 'alive', ...parseEndpoint(Addr, Port), incarnation, node, meta, vsn };
 }

@@ -8,7 +8,7 @@ import {
 } from '../../../../shared/msgpack/codec.ts';
 import { isReachable } from '../endpoint.ts';
 import type { PushPull, PushPullNode, PushPullNodeState } from '../messages.ts';
-import { bytesOrNil, malformed, readableName, u32 } from './fields.ts';
+import { bytesOrNil, malformed, tryDecodeName, u32 } from './fields.ts';
 import { limits as memberlistLimits } from './memberlist-codec.ts';
 import { decodeSerfMessage, encodeSerfMessage } from './serf-codec.ts';
 
@@ -87,7 +87,7 @@ export class PushPullDecoder {
     for (let index = 0; index < count; index += 1) {
       const { value, end } = decodePrefix(nodeRecord, this.#bytes.subarray(this.#offset));
       this.#offset += end;
-      const node = decodedNode(value);
+      const node = decodeNode(value);
       if (node !== undefined) this.#nodes.push(node);
     }
     this.#nodesLeft -= count;
@@ -123,9 +123,9 @@ function encodeNode(node: PushPullNode): Buffer {
   );
 }
 
-function decodedNode(record: NodeRecord): PushPullNode | undefined {
+function decodeNode(record: NodeRecord): PushPullNode | undefined {
   const { Addr: address, Meta: meta, Port: port } = record;
-  const name = readableName(record.Name);
+  const name = tryDecodeName(record.Name);
   const state = states[record.State];
   const isCorrect = meta.length <= memberlistLimits.metaBytesMax && isReachable({ address, port });
   if (name === undefined || state === undefined || !isCorrect) return undefined;

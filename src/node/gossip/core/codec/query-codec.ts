@@ -9,7 +9,7 @@ import {
   text,
   uint,
 } from '../../../../shared/msgpack/codec.ts';
-import { endpointOf } from '../endpoint.ts';
+import { parseEndpoint } from '../endpoint.ts';
 import type { ConflictResponse, KeyResponse, Query, QueryFilter } from '../messages.ts';
 import { bytesOrNil, clampedUint64, listOrNil, name, u32 } from './fields.ts';
 
@@ -61,7 +61,7 @@ export function decodeQuery(body: Uint8Array): Query {
   const value = decode(query, body);
   return {
     type: 'query',
-    ...endpointOf(value.Addr, value.Port),
+    ...parseEndpoint(value.Addr, value.Port),
     ltime: value.LTime,
     id: value.ID,
     sourceNode: value.SourceNode,
@@ -158,7 +158,7 @@ export function decodeConflictResponse(body: Uint8Array): ConflictResponse {
   return {
     type: 'conflictResponse',
     member: {
-      ...endpointOf(value.Addr, value.Port),
+      ...parseEndpoint(value.Addr, value.Port),
       name: value.Name,
       tags: value.Tags ?? new Map(),
       status: value.Status,

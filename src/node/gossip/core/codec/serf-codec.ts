@@ -10,9 +10,9 @@ import {
   text,
   uint,
 } from '../../../../shared/msgpack/codec.ts';
-import { endpointOf } from '../endpoint.ts';
+import { parseEndpoint } from '../endpoint.ts';
 import type { RecentEvents, Relay, SerfMessage, UserState } from '../messages.ts';
-import { bytesOrNil, clampedUint64, malformed, name, readableName, u32 } from './fields.ts';
+import { bytesOrNil, clampedUint64, malformed, name, tryDecodeName, u32 } from './fields.ts';
 import {
   decodeConflictResponse,
   decodeKeyResponse,
@@ -61,10 +61,10 @@ const queryResponse = struct({
  * at the end of a push/pull, or in the payload of a query or query response.
  */
 export function encodeSerfMessage(message: SerfMessage): Buffer {
-  return Buffer.concat([Buffer.of(types[message.type]), encodedBody(message)]);
+  return Buffer.concat([Buffer.of(types[message.type]), encodeBody(message)]);
 }
 
-function encodedBody(message: SerfMessage): Buffer {
+function encodeBody(message: SerfMessage): Buffer {
   switch (message.type) {
     case 'leaveIntent': {
       const { ltime, node, prune } = message;
@@ -184,7 +184,7 @@ function decodeUserState(body: Uint8Array): UserState {
     type: 'userState',
     ltime: value.LTime,
     statusLTimes: value.StatusLTimes ?? new Map(),
-    leftMembers: (value.LeftMembers ?? []).flatMap((raw) => readableName(raw) ?? []),
+    leftMembers: (value.LeftMembers ?? []).flatMap((raw) => tryDecodeName(raw) ?? []),
     eventLTime: value.EventLTime,
     events: (value.Events ?? []).flatMap(decodeEvents),
     queryLTime: value.QueryLTime,
@@ -224,7 +224,7 @@ function decodeRelay(body: Uint8Array): Relay {
   const { IP, Port } = value.DestAddr;
   return {
     type: 'relay',
-    destination: endpointOf(IP, Port),
+    destination: parseEndpoint(IP, Port),
     destinationName: value.DestName,
     message,
   };

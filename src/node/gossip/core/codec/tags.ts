@@ -21,16 +21,16 @@ export function encodeTags(tags: ReadonlyMap<string, string>): Buffer {
 /** Decodes the tags in a node's Meta. Returns an empty map if the Meta is malformed. */
 export function decodeTags(meta: Uint8Array): ReadonlyMap<string, string> {
   if (meta.length === 0) return new Map();
-  if (meta[0] !== magic) return new Map([['role', textOf(meta)]]);
+  if (meta[0] !== magic) return new Map([['role', decodeUtf8(meta)]]);
   try {
     const pairs = decode(read, meta.subarray(1)) ?? new Map<string, Uint8Array | null>();
-    return new Map([...pairs].map(([tag, value]) => [tag, textOf(value ?? Buffer.alloc(0))]));
+    return new Map([...pairs].map(([tag, value]) => [tag, decodeUtf8(value ?? Buffer.alloc(0))]));
   } catch (error) {
     if (error instanceof MokvError) return new Map();
     throw error;
   }
 }
 
-function textOf(raw: Uint8Array): string {
+function decodeUtf8(raw: Uint8Array): string {
   return Buffer.from(raw).toString('utf8');
 }

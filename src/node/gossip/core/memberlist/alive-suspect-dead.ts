@@ -5,7 +5,7 @@ import { broadcastAbout, send } from './broadcast.ts';
 import { isGone, type NodeState } from './node-table.ts';
 import { refute, repeatRefutation } from './refute.ts';
 import { confirm, expiresAt, startSuspicion } from './suspicion.ts';
-import { versionsOf } from './versions.ts';
+import { parseVersions } from './versions.ts';
 
 // Handlers for the alive, suspect and dead messages (serf-wire §4).
 
@@ -16,32 +16,32 @@ const limits = {
    */
   incarnationJumpMax: 1 << 20,
   /** Minimum interval between responses to one node's stale alive messages. */
-  staleAliveAnswerMs: 1000,
+  staleAliveResponseIntervalMs: 1000,
 } as const;
 
 /** Handles an alive message, sent by the node itself or rebroadcast by a peer. */
 export function onAlive(state: GossipState, message: Alive): void {
-  if (versionsOf(message.vsn) === undefined) return;
+  if (parseVersions(message.vsn) === undefined) return;
   const isSelf = message.node === state.name;
   if (isSelf && state.lifeCycle.type !== 'running') return;
   const node = state.nodes.get(message.node) ?? addNode(state, message);
   if (node === undefined) return;
   const hasMoved = !isSameEndpoint(node.endpoint, message);
   if (hasMoved && !mayMove(node, message)) {
-    if (isGone(node)) answerStaleAlive(state, node, message);
+    if (isGone(node)) respondToStaleAlive(state, node, message);
     else state.delegate.nameClaimed(state, node, message);
   } else if (isSelf) {
     onAliveAboutSelf(state, message);
   } else if (hasMoved || isNewer(node, message)) {
     setAlive(state, node, message);
   } else {
-    answerStaleAlive(state, node, message);
+    respondToStaleAlive(state, node, message);
   }
 }
 
 /** Handles a report that a node failed a probe. */
 export function onSuspect(state: GossipState, message: Suspect): void {
-  const node = subjectOf(state, message);
+  const node = findTargetNode(state, message);
   if (node === undefined) return;
   const { from, incarnation } = message;
   if (node.status.type === 'suspect') {
@@ -66,7 +66,7 @@ export function onSuspect(state: GossipState, message: Suspect): void {
 
 /** Handles a dead message: a suspicion expired on some node, or the node announced its own departure. */
 export function onDead(state: GossipState, message: Dead): void {
-  const node = subjectOf(state, message);
+  const node = findTargetNode(state, message);
   if (node === undefined) return;
   const { from, incarnation } = message;
   if (isGone(node)) {
@@ -108,7 +108,7 @@ export function suspectOrDeadMessage(state: GossipState, node: NodeState): Suspe
 /** Handles an echo of this node's own alive message, possibly from before a restart. */
 function onAliveAboutSelf(state: GossipState, { incarnation, meta, vsn, node }: Alive): void {
   const { self } = state.nodes;
-  if (incarnation < self.incarnation || isAbsurdJump(self, incarnation)) return;
+  if (incarnation < self.incarnation || isImplausibleJump(self, incarnation)) return;
   const isCurrent = isSameBytes(meta, self.meta) && isSameBytes(vsn, self.vsn);
   if (incarnation === self.incarnation && isCurrent) return;
   refute(state, incarnation, node);
@@ -118,19 +118,19 @@ function onAliveAboutSelf(state: GossipState, { incarnation, meta, vsn, node }: 
  * Handles an alive message with an old incarnation from a node considered dead. The node has restarted and is unaware
  * of its status (serf-wire §7.7). Notify it, because only the node itself may raise its incarnation.
  */
-function answerStaleAlive(state: GossipState, node: NodeState, claimed: Alive): void {
+function respondToStaleAlive(state: GossipState, node: NodeState, claimed: Alive): void {
   if (!isGone(node) || claimed.incarnation > node.incarnation) return;
-  if (state.now - node.staleAliveAnsweredAt < limits.staleAliveAnswerMs) return;
+  if (state.now - node.staleAliveAnsweredAt < limits.staleAliveResponseIntervalMs) return;
   node.staleAliveAnsweredAt = state.now;
   // Respond to the address in the message, because the node may have moved.
   send(state, copyEndpoint(claimed), suspectOrDeadMessage(state, node));
 }
 
 function isNewer(node: NodeState, { incarnation }: Alive): boolean {
-  return incarnation > node.incarnation && !isAbsurdJump(node, incarnation);
+  return incarnation > node.incarnation && !isImplausibleJump(node, incarnation);
 }
 
-function isAbsurdJump(node: NodeState, incarnation: number): boolean {
+function isImplausibleJump(node: NodeState, incarnation: number): boolean {
   return incarnation > node.incarnation + limits.incarnationJumpMax;
 }
 
@@ -176,7 +176,7 @@ function setAlive(state: GossipState, node: NodeState, message: Alive): void {
 }
 
 /** Returns the node that the message is about, or undefined if the message is stale or implausible. */
-function subjectOf(
+function findTargetNode(
   state: GossipState,
   { node, incarnation }: Suspect | Dead,
 ): NodeState | undefined {
@@ -186,7 +186,7 @@ function subjectOf(
     if (known === state.nodes.self) repeatRefutation(state);
     return undefined;
   }
-  return isAbsurdJump(known, incarnation) ? undefined : known;
+  return isImplausibleJump(known, incarnation) ? undefined : known;
 }
 
 /** Records the incarnation so that an older alive message cannot resurrect the dead node (serf-wire §7.6). */

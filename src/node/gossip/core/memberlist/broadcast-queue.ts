@@ -54,7 +54,7 @@ export class BroadcastQueue {
   /**
    * Selects as many messages as fit in one packet's `budget`, at `overhead` extra bytes each, and counts them as sent.
    */
-  take({ budget, overhead, transmitsMax, countMax }: Fill): Uint8Array[] {
+  take({ budget, overhead, transmitsMax, countMax }: PacketBudget): Uint8Array[] {
     const taken: Broadcast[] = [];
     let free = budget;
     for (const tier of this.#tiers) {
@@ -95,12 +95,12 @@ export class BroadcastQueue {
     while (this.#tiers.length <= broadcast.transmits) this.#tiers.push([]);
     const tier = this.#tiers[broadcast.transmits];
     invariant(tier !== undefined, 'every transmit count has a tier');
-    tier.splice(placeOf(tier, broadcast), 0, broadcast);
+    tier.splice(findPosition(tier, broadcast), 0, broadcast);
   }
 
   #remove(broadcast: Broadcast): void {
     const tier = this.#tiers[broadcast.transmits] ?? [];
-    const at = placeOf(tier, broadcast);
+    const at = findPosition(tier, broadcast);
     invariant(tier[at] === broadcast, 'a queued broadcast is in its tier');
     tier.splice(at, 1);
     this.#forget(broadcast);
@@ -113,7 +113,7 @@ export class BroadcastQueue {
   }
 }
 
-export interface Fill {
+export interface PacketBudget {
   readonly budget: number;
   readonly overhead: number;
   readonly transmitsMax: number;
@@ -125,7 +125,7 @@ function firstFitting(tier: readonly Broadcast[], length: number): number {
   return firstWhere(tier, ({ bytes }) => bytes.length <= length);
 }
 
-function placeOf(tier: readonly Broadcast[], { id, bytes }: Broadcast): number {
+function findPosition(tier: readonly Broadcast[], { id, bytes }: Broadcast): number {
   return firstWhere(tier, (other) => {
     if (other.bytes.length !== bytes.length) return other.bytes.length < bytes.length;
     return other.id <= id;

@@ -106,7 +106,7 @@ describe('a probe', () => {
     core
       .advance(500)
       .call((now) =>
-        core.gossip.exchangeAnswered(
+        core.gossip.exchangeCompleted(
           1,
           { type: 'ackResp', seqNo: ping.seqNo, payload: nothing },
           now,

@@ -5,7 +5,7 @@ import { pushPullInterval } from '../settings.ts';
 import type { GossipState, PendingExchange, PushPullPurpose } from '../state.ts';
 import { onAlive, onDead, onSuspect } from './alive-suspect-dead.ts';
 import { isGone, type NodeState } from './node-table.ts';
-import { firstIncompatible, type NodeVersions, versionsOf } from './versions.ts';
+import { firstIncompatible, type NodeVersions, parseVersions } from './versions.ts';
 
 const limits = {
   /** Maximum concurrent TCP exchanges. Matches memberlist's limit on incoming ones (serf-wire §3.2). */
@@ -35,7 +35,7 @@ export function pushPullIntervalMs({ settings, nodes }: GossipState): number {
 
 /** Builds this node's side of a push/pull. */
 export function localState(state: GossipState, isJoin: boolean): PushPull {
-  const nodes = Array.from(state.nodes.all(), pushPullNodeOf);
+  const nodes = Array.from(state.nodes.all(), toPushPullNode);
   return { type: 'pushPull', isJoin, nodes, userState: state.delegate.localUserState(state) };
 }
 
@@ -49,7 +49,7 @@ export function mergeRemoteState(
   remote: PushPull,
   { hasJoined }: { readonly hasJoined: boolean },
 ): boolean {
-  const nodes = remote.nodes.filter(({ vsn }) => versionsOf(vsn) !== undefined);
+  const nodes = remote.nodes.filter(({ vsn }) => parseVersions(vsn) !== undefined);
   const incompatible = incompatibleNode(state, nodes);
   if (incompatible !== undefined) {
     const reason = `${incompatible} uses protocol versions that are incompatible with this pool`;
@@ -78,7 +78,7 @@ export function closeExchange(state: GossipState, id: number): PendingExchange {
   return pending;
 }
 
-function pushPullNodeOf(node: NodeState): PushPullNode {
+function toPushPullNode(node: NodeState): PushPullNode {
   const { name, endpoint, meta, incarnation, status, vsn } = node;
   return { name, ...endpoint, meta, incarnation, state: status.type, vsn };
 }
@@ -92,7 +92,7 @@ function incompatibleNode(state: GossipState, nodes: readonly PushPullNode[]): s
 }
 
 function nodeVersions(name: string, isAlive: boolean, vsn: Uint8Array): NodeVersions[] {
-  const versions = versionsOf(vsn);
+  const versions = parseVersions(vsn);
   return versions === undefined ? [] : [{ name, isAlive, versions }];
 }
 

@@ -45,10 +45,10 @@ export function raiseIncarnation(state: GossipState, received: number): void {
 /** Broadcasts an alive message with this node's current state. */
 export function broadcastSelf(state: GossipState): void {
   const { self } = state.nodes;
-  broadcastAbout(state, self.name, aliveOf(self));
+  broadcastAbout(state, self.name, toAliveMessage(self));
 }
 
-function aliveOf({ name, endpoint, meta, vsn, incarnation }: NodeState): Alive {
+function toAliveMessage({ name, endpoint, meta, vsn, incarnation }: NodeState): Alive {
   const { address, port } = endpoint;
   return { type: 'alive', node: name, incarnation, address, port, meta, vsn };
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { firstIncompatible, type NodeVersions, versionsOf } from './versions.ts';
+import { firstIncompatible, type NodeVersions, parseVersions } from './versions.ts';
 
 function speaker(name: string, vsn: readonly number[], isAlive = true): NodeVersions {
-  const versions = versionsOf(Uint8Array.from(vsn));
+  const versions = parseVersions(Uint8Array.from(vsn));
   if (versions === undefined) throw new Error('no sane versions');
   return { name, isAlive, versions };
 }
@@ -13,7 +13,7 @@ describe('versions', () => {
   it.each([[[]], [[1, 5, 2]], [[0, 5, 2, 2, 5, 5]], [[1, 0, 2, 2, 5, 5]], [[3, 2, 2, 2, 5, 5]]])(
     'are invalid in %j',
     (vsn) => {
-      expect(versionsOf(Uint8Array.from(vsn))).toBe(undefined);
+      expect(parseVersions(Uint8Array.from(vsn))).toBe(undefined);
     },
   );
 

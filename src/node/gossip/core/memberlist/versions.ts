@@ -27,7 +27,7 @@ export const ownVsn = Uint8Array.of(1, 5, 2, 2, 5, 5);
  * not be accepted: a single node with zeroed versions makes Go peers reject every push/pull that lists it (serf-wire
  * §7.2).
  */
-export function versionsOf(vsn: Uint8Array): Versions | undefined {
+export function parseVersions(vsn: Uint8Array): Versions | undefined {
   if (vsn.length !== 6) return undefined;
   const [protocolMin, protocolMax, protocol, delegateMin, delegateMax, delegate] = [...vsn];
   invariant(protocolMin !== undefined && protocolMax !== undefined, 'Vsn has six bytes');

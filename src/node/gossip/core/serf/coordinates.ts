@@ -59,7 +59,7 @@ export class CoordinateClient {
   observe(name: string, other: Coordinate, rttMs: number): void {
     const rtt = rttMs / 1000;
     if (rtt < 0 || rtt > vivaldi.rttMaxSeconds) return;
-    const node = this.#nodeOf(name, other);
+    const node = this.#upsertNode(name, other);
     if (node === undefined) return;
     this.#attract(other, median(node.latencies, rtt));
     this.#adjust(other, rtt);
@@ -67,7 +67,7 @@ export class CoordinateClient {
     if (!hasFiniteValues(this.#own)) this.#own = originCoordinate;
   }
 
-  #nodeOf(name: string, coordinate: Coordinate): KnownNode | undefined {
+  #upsertNode(name: string, coordinate: Coordinate): KnownNode | undefined {
     const known = this.#known.get(name);
     if (known !== undefined) {
       known.coordinate = coordinate;

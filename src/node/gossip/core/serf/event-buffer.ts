@@ -57,7 +57,7 @@ export class EventBuffer<T> {
     }
     if (slot.items.some((known) => this.#isSame(known, item))) return 'duplicate';
     if (slot.items.length >= limits.perLTime) return 'full';
-    this.#makeRoom(bytes, slot);
+    this.#evictOldest(bytes, slot);
     slot.items.push(item);
     slot.bytes += bytes;
     this.#bytes += bytes;
@@ -69,7 +69,7 @@ export class EventBuffer<T> {
   }
 
   /** Evicts the oldest slots until `bytes` fit. Their items are rejected as too old from then on. */
-  #makeRoom(bytes: number, keep: Slot<T>): void {
+  #evictOldest(bytes: number, keep: Slot<T>): void {
     while (this.#bytes + bytes > limits.bytesMax) {
       const slots = this.#slots.filter((slot) => slot !== undefined);
       const others = slots.filter((slot) => slot !== keep);

@@ -17,7 +17,7 @@ function joining(...numbers: readonly number[]): GossipCore {
 }
 
 function answered(core: GossipCore, id: number, reply: PushPull): GossipCore {
-  core.call((now) => core.gossip.exchangeAnswered(id, reply, now));
+  core.call((now) => core.gossip.exchangeCompleted(id, reply, now));
   return core;
 }
 
@@ -164,7 +164,7 @@ describe('reconnecting', () => {
     const [attempt] = core.exchanges;
     expect([attempt?.to, attempt?.type]).toEqual([peerEndpoint(2), 'pushPull']);
     const reply = pushPull([listed(2, 'alive', { incarnation: 2 })]);
-    core.call((now) => core.gossip.exchangeAnswered(attempt?.id ?? 0, reply, now));
+    core.call((now) => core.gossip.exchangeCompleted(attempt?.id ?? 0, reply, now));
     expect(core.statusOf('n2')).toBe('alive');
   });
 

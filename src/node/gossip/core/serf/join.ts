@@ -35,7 +35,8 @@ export function join(state: GossipState, endpoints: readonly Endpoint[]): void {
 export function reconnectTo(state: GossipState, to: Endpoint): void {
   const { nodes, lifeCycle } = state;
   if (lifeCycle.type !== 'running' || isSameEndpoint(to, nodes.self.endpoint)) return;
-  if (!isUnderWay(state, to)) startPushPull(state, to, nodes.isAlone ? 'rejoin' : 'reconnect');
+  if (!hasPendingPushPull(state, to))
+    startPushPull(state, to, nodes.isAlone ? 'rejoin' : 'reconnect');
 }
 
 /** Tries the next member from the snapshot file, in random order (serf-wire §6.9). */
@@ -45,7 +46,7 @@ export function rejoinNext(state: GossipState): void {
 }
 
 /** Handles the peer's response to a push/pull. */
-export function onPushPullAnswer(
+export function onPushPullResponse(
   state: GossipState,
   { to, purpose }: { readonly to: Endpoint; readonly purpose: PushPullPurpose },
   reply: PushPull,
@@ -122,17 +123,17 @@ function rejoinAgain(state: GossipState): void {
   const { joining, nodes } = state;
   if (joining.rejoin.length === 0) {
     joining.rejoin = joining.previousMembers.filter(
-      (to) => !isUnderWay(state, to) && !isSameEndpoint(to, nodes.self.endpoint),
+      (to) => !hasPendingPushPull(state, to) && !isSameEndpoint(to, nodes.self.endpoint),
     );
   }
   rejoinNext(state);
 }
 
 function joinAgain(state: GossipState, seed: Endpoint): void {
-  if (!isUnderWay(state, seed)) startPushPull(state, seed, 'join');
+  if (!hasPendingPushPull(state, seed)) startPushPull(state, seed, 'join');
 }
 
-function isUnderWay({ exchanges }: GossipState, to: Endpoint): boolean {
+function hasPendingPushPull({ exchanges }: GossipState, to: Endpoint): boolean {
   for (const pending of exchanges.values()) {
     if (pending.type === 'pushPull' && isSameEndpoint(pending.to, to)) return true;
   }

@@ -7,7 +7,7 @@ import { onLeaveIntent } from './intents.ts';
 
 const limits = {
   /** How many peers a node notifies directly when it shuts down. Those peers gossip the notification to the rest. */
-  stopSentMax: 8,
+  stopRecipientsMax: 8,
 } as const;
 
 /**
@@ -34,7 +34,7 @@ export function announceStop(state: GossipState): void {
   // Skip during a name conflict: the dead message would also apply to the other node with this name.
   if (lifeCycle.type !== 'running' || nameConflict !== undefined) return;
   const { incarnation } = nodes.self;
-  const receivers = nodes.pick(limits.stopSentMax, (node) => !isGone(node));
+  const receivers = nodes.pick(limits.stopRecipientsMax, (node) => !isGone(node));
   for (const { endpoint } of receivers) {
     send(state, endpoint, { type: 'dead', incarnation, node: name, from: name });
   }
@@ -53,11 +53,13 @@ export function continueLeave(state: GossipState): void {
     case 'left':
       return;
     case 'announcingLeave':
-      if (isUnderWay(state, queues.intents.has(lifeCycle.broadcast), lifeCycle.until)) return;
+      if (isBroadcastPending(state, queues.intents.has(lifeCycle.broadcast), lifeCycle.until))
+        return;
       leaveMemberlist(state);
       return;
     case 'leavingMemberlist':
-      if (isUnderWay(state, queues.memberlist.has(lifeCycle.broadcast), lifeCycle.until)) return;
+      if (isBroadcastPending(state, queues.memberlist.has(lifeCycle.broadcast), lifeCycle.until))
+        return;
       state.lifeCycle = { type: 'propagating', until: now + settings.leavePropagateMs };
       return;
     case 'propagating':
@@ -75,7 +77,7 @@ function leaveMemberlist(state: GossipState): void {
   state.lifeCycle = { type: 'leavingMemberlist', broadcast, until };
 }
 
-function isUnderWay(state: GossipState, isQueued: boolean, until: number): boolean {
+function isBroadcastPending(state: GossipState, isQueued: boolean, until: number): boolean {
   return isQueued && state.now < until && !state.nodes.isAlone;
 }
 

@@ -67,7 +67,7 @@ export function eraseMember(state: GossipState, member: MemberState): void {
   report(state, 'memberReap', member);
 }
 
-export function memberOf(state: GossipState, member: MemberState): Member {
+export function toMember(state: GossipState, member: MemberState): Member {
   return {
     name: member.name,
     address: member.endpoint.address,
@@ -104,5 +104,5 @@ function copyDescription(member: MemberState, { endpoint, meta, vsn }: NodeState
 type MemberEventType = Extract<GossipEvent, { readonly member: Member }>['type'];
 
 function report(state: GossipState, type: MemberEventType, member: MemberState): void {
-  state.outbox.report({ type, member: memberOf(state, member) });
+  state.outbox.report({ type, member: toMember(state, member) });
 }

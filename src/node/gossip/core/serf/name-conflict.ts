@@ -45,9 +45,9 @@ export function repeatClaim(state: GossipState): void {
  * Resolves the conflict, or pings the conflicting address if the vote was lost. If no member voted, the other node's
  * claim has no support and is dismissed.
  */
-export function finishVote(state: GossipState, { answeredBy, votes }: OwnQuery): void {
+export function finishVote(state: GossipState, { respondedBy, votes }: OwnQuery): void {
   const { nameConflict } = state;
-  const answers = answeredBy.size;
+  const answers = respondedBy.size;
   const majority = majorityOf(answers);
   if (nameConflict === undefined || answers === 0 || votes >= majority) {
     state.nameConflict = undefined;

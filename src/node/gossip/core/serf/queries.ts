@@ -93,7 +93,7 @@ export function startQuery(
     purpose,
     until: state.now + timeoutOf(query),
     ackedBy: new Set(),
-    answeredBy: new Set(),
+    respondedBy: new Set(),
     votes: 0,
   });
   onQuery(state, query);
@@ -129,7 +129,7 @@ function newQuery(state: GossipState, request: QueryRequest): Query {
     type: 'query',
     ...state.nodes.self.endpoint,
     ltime: state.clocks.query.time,
-    id: freeId(state),
+    id: pickQueryId(state),
     sourceNode: state.name,
     filters: [],
     wantsAck,
@@ -146,7 +146,7 @@ function isReserved(name: string): boolean {
 }
 
 /** Picks an unused random u32 ID, because other nodes may use the same Lamport time. */
-function freeId({ random, ownQueries }: GossipState): number {
+function pickQueryId({ random, ownQueries }: GossipState): number {
   let id = Math.floor(random() * 2 ** 31);
   while (ownQueries.has(id)) id = (id + 1) % 2 ** 31;
   return id;
@@ -169,7 +169,7 @@ function serveInternalQuery(state: GossipState, query: Query): void {
   if (query.name === conflictQuery) serveConflictQuery(state, query);
   const operation = keyOperations.get(query.name);
   if (operation === undefined) return;
-  const key = keyOf(query, operation);
+  const key = decodeQueryKey(query, operation);
   const queryId = openQuery(state, query);
   const { sourceNode } = query;
   state.outbox.report({ type: 'keyQuery', queryId, operation, key, sourceNode });
@@ -179,10 +179,10 @@ function serveInternalQuery(state: GossipState, query: Query): void {
 function serveConflictQuery(state: GossipState, query: Query): void {
   const name = Buffer.from(query.payload).toString('utf8');
   if (name === state.name) return;
-  respond(state, query, encodeSerfMessage(conflictResponseOf(state, name)));
+  respond(state, query, encodeSerfMessage(buildConflictResponse(state, name)));
 }
 
-function conflictResponseOf(state: GossipState, name: string): ConflictResponse {
+function buildConflictResponse(state: GossipState, name: string): ConflictResponse {
   const member = state.members.get(name);
   if (member === undefined) return { type: 'conflictResponse', member: undefined };
   const { endpoint, tags, vsn } = member;
@@ -190,7 +190,7 @@ function conflictResponseOf(state: GossipState, name: string): ConflictResponse 
   return { type: 'conflictResponse', member: { name, ...endpoint, tags, status, vsn } };
 }
 
-function keyOf({ payload }: Query, operation: KeyOperation): Uint8Array {
+function decodeQueryKey({ payload }: Query, operation: KeyOperation): Uint8Array {
   if (operation === 'list') return new Uint8Array();
   const request = decodeSerfMessage(payload);
   return request.type === 'keyRequest' ? request.key : new Uint8Array();

@@ -13,12 +13,12 @@ const limits = {
 
 /** Sends an ack to the query's sender (serf-wire §6.6, flag 1). */
 export function acknowledge(state: GossipState, query: Query): void {
-  deliver(state, query, responseTo(state, query, { isAck: true, payload: new Uint8Array() }));
+  deliver(state, query, buildResponse(state, query, { isAck: true, payload: new Uint8Array() }));
 }
 
 /** Responds to a query. Returns false if the response is too large to send. */
 export function respond(state: GossipState, query: Query, payload: Uint8Array): boolean {
-  const response = responseTo(state, query, { isAck: false, payload });
+  const response = buildResponse(state, query, { isAck: false, payload });
   if (encodeSerfMessage(response).length > limits.responseBytesMax) return false;
   deliver(state, query, response);
   return true;
@@ -42,12 +42,12 @@ export function onQueryResponse(state: GossipState, response: QueryResponse): vo
   const { id, ltime, isAck, from } = response;
   const query = state.ownQueries.get(id);
   if (query === undefined || query.ltime !== ltime || state.now >= query.until) return;
-  const senders = isAck ? query.ackedBy : query.answeredBy;
+  const senders = isAck ? query.ackedBy : query.respondedBy;
   // Cap senders at the maximum pool size, since names can be forged.
   if (senders.has(from) || senders.size >= nodeLimits.nodesMax) return;
   senders.add(from);
   if (isAck) state.outbox.report({ type: 'queryAck', id, from });
-  else onAnswer(state, query, response);
+  else onResponsePayload(state, query, response);
 }
 
 /** Closes expired queries. Returns the name conflict query (at most one exists) if it is among them. */
@@ -61,7 +61,7 @@ export function expireQueries(state: GossipState): OwnQuery | undefined {
       continue;
     }
     const acks = query.ackedBy.size;
-    const responses = query.answeredBy.size;
+    const responses = query.respondedBy.size;
     state.outbox.report({ type: 'queryFinished', id, acks, responses });
   }
   for (const [id, { until }] of state.openQueries) {
@@ -70,7 +70,11 @@ export function expireQueries(state: GossipState): OwnQuery | undefined {
   return vote;
 }
 
-function onAnswer(state: GossipState, query: OwnQuery, { id, from, payload }: QueryResponse): void {
+function onResponsePayload(
+  state: GossipState,
+  query: OwnQuery,
+  { id, from, payload }: QueryResponse,
+): void {
   switch (query.purpose) {
     case 'application':
       state.outbox.report({ type: 'queryResponse', id, from, payload });
@@ -92,7 +96,7 @@ function onAnswer(state: GossipState, query: OwnQuery, { id, from, payload }: Qu
   }
 }
 
-function responseTo(
+function buildResponse(
   { name }: GossipState,
   { ltime, id }: Query,
   content: { readonly isAck: boolean; readonly payload: Uint8Array },

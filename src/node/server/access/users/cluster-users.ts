@@ -4,8 +4,8 @@ import { noSubjects, type Subjects } from '../../../kv/subjects.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Authorization } from '../authorization.ts';
 import type { Policy } from '../policy.ts';
-import { type PasswordCaller, Passwords } from './passwords.ts';
-import { logInOf, userOfLogIn } from './secrets.ts';
+import { type PasswordCaller, PasswordQueue } from './passwords.ts';
+import { createLoginToken, verifyLoginToken } from './secrets.ts';
 
 /** Values of `reason` in error metadata, which the etcd API maps to etcd's error strings. */
 export const credentialReasons = {
@@ -26,24 +26,24 @@ export interface Credential {
   readonly expiresMs: number;
 }
 
-type UsersNode = Pick<LocalNode, 'id' | 'leader' | 'subjects' | 'currency' | 'isOutvoted'>;
+type UsersNode = Pick<LocalNode, 'id' | 'leader' | 'subjects' | 'freshness' | 'isDiverged'>;
 
 /**
  * This node's view of cluster users and roles. Merges their rules with the policy file and verifies their credentials.
  */
 export class ClusterUsers {
-  readonly takesTokens: boolean;
-  readonly passwords = new Passwords();
+  readonly acceptsTokens: boolean;
+  readonly passwords = new PasswordQueue();
   readonly #node: UsersNode;
   readonly #files: Pick<Authorization, 'policy'>;
-  #wasInTouch = false;
+  #wasFresh = false;
   #merged: { file: Policy; subjects: Subjects; isWhole: boolean; policy: Policy } | undefined;
   #index = { subjects: noSubjects, byHash: new Map<string, Credential>() };
 
-  constructor(node: UsersNode, files: Pick<Authorization, 'policy'>, takesTokens: boolean) {
+  constructor(node: UsersNode, files: Pick<Authorization, 'policy'>, acceptsTokens: boolean) {
     this.#node = node;
     this.#files = files;
-    this.takesTokens = takesTokens;
+    this.acceptsTokens = acceptsTokens;
   }
 
   /**
@@ -54,19 +54,19 @@ export class ClusterUsers {
     const file = this.#files.policy;
     const { subjects } = this.#node;
     if (subjects.byName.size === 0) return file;
-    const isWhole = this.#wasInTouch || this.#noteIfInTouch();
+    const isWhole = this.#wasFresh || this.#checkFreshness();
     const last = this.#merged;
     if (last?.file === file && last.subjects === subjects && last.isWhole === isWhole)
       return last.policy;
-    const honoured = [...subjects.byName].filter(([name]) => isWhole || !file.isInFile(name));
-    const policy = file.with(new Map(honoured), isWhole ? undefined : file.with(subjects.byName));
+    const trusted = [...subjects.byName].filter(([name]) => isWhole || !file.isInFile(name));
+    const policy = file.with(new Map(trusted), isWhole ? undefined : file.with(subjects.byName));
     this.#merged = { file, subjects, isWhole, policy };
     return policy;
   }
 
   /** Whether the user has cluster-defined permissions, directly or through a role assigned in the policy file. */
   has(user: string): boolean {
-    return this.policy.restsOnCluster(user);
+    return this.policy.dependsOnCluster(user);
   }
 
   /**
@@ -76,11 +76,11 @@ export class ClusterUsers {
   check(user: string): void {
     const { policy: file } = this.#files;
     if (file.isInFile(user)) {
-      if (this.has(user)) this.#noteIfInTouch();
-      if (!this.policy.isInDoubt(user) || file.hasGrant(user)) return;
+      if (this.has(user)) this.#checkFreshness();
+      if (!this.policy.mayBeStaleFor(user) || file.hasGrant(user)) return;
     }
-    const doubt = this.doubt();
-    if (doubt !== undefined) throw doubt;
+    const stalenessError = this.stalenessError();
+    if (stalenessError !== undefined) throw stalenessError;
     if (!this.#node.subjects.byName.get(user)?.isRole) return;
     throw new MokvError('PERMISSION_DENIED', `"${user}" is a role, not a user`, {
       hint: `use a user certificate: mokv user add NAME --role ${user} --out FILE`,
@@ -91,11 +91,11 @@ export class ClusterUsers {
    * Returns an error if this node is too stale to trust its copy of cluster users, or has diverged. A normal election
    * is too short to trigger this.
    */
-  doubt(): MokvError | undefined {
-    if (this.#noteIfInTouch()) return undefined;
-    const { id, leader, isOutvoted } = this.#node;
+  stalenessError(): MokvError | undefined {
+    if (this.#checkFreshness()) return undefined;
+    const { id, leader, isDiverged } = this.#node;
     const lag = leader === undefined ? 'has no leader' : 'lags behind the leader';
-    const state = isOutvoted ? 'has diverged from the majority' : lag;
+    const state = isDiverged ? 'has diverged from the majority' : lag;
     return new MokvError('UNAVAILABLE', `${id} ${state} and cannot authenticate cluster users`, {
       hint: 'try another server; without a quorum, only policy file users with client certificates can connect',
       metadata: { reason: 'behind' },
@@ -103,19 +103,21 @@ export class ClusterUsers {
   }
 
   /** Looks up the credential for an authorization header value. Does not check expiry. */
-  credentialOf(header: string): Credential | undefined {
+  findCredential(header: string): Credential | undefined {
     const text = header.trim().replace(/^Bearer +/i, '');
-    return this.#byHash.get(userOfLogIn(this.#node.subjects, text)?.passwordHash ?? sha256Of(text));
+    return this.#byHash.get(
+      verifyLoginToken(this.#node.subjects, text)?.passwordHash ?? sha256Of(text),
+    );
   }
 
   /** Whether any user has a token or password with this hash. */
-  knows(hash: string): boolean {
+  hasCredential(hash: string): boolean {
     return this.#byHash.has(hash);
   }
 
   /** Returns why a credential is no longer valid, or undefined if it still is. */
-  lapseOf({ user, id, hash, expiresMs }: Credential): string | undefined {
-    if (this.knows(hash)) {
+  invalidReason({ user, id, hash, expiresMs }: Credential): string | undefined {
+    if (this.hasCredential(hash)) {
       if (expiresMs === 0 || Date.now() < expiresMs) return undefined;
       return `the token ${id} expired on ${new Date(expiresMs).toISOString()}`;
     }
@@ -130,29 +132,29 @@ export class ClusterUsers {
     attempt: { readonly name: string; readonly password: string },
     caller: PasswordCaller,
   ): Promise<string | undefined> {
-    const doubt = this.doubt();
-    if (doubt !== undefined) throw doubt;
+    const stalenessError = this.stalenessError();
+    if (stalenessError !== undefined) throw stalenessError;
     const { subjects } = this.#node;
     const user = subjects.byName.get(attempt.name);
-    const isRight = await this.passwords.isRight(attempt, user?.passwordHash ?? '', caller);
-    return isRight && user ? logInOf(subjects, user) : undefined;
+    const isValid = await this.passwords.verify(attempt, user?.passwordHash ?? '', caller);
+    return isValid && user ? createLoginToken(subjects, user) : undefined;
   }
 
-  #noteIfInTouch(): boolean {
-    const { lagMs, isOutOfTouch } = this.#node.currency;
-    this.#wasInTouch = lagMs !== undefined && !isOutOfTouch && !this.#node.isOutvoted;
-    return this.#wasInTouch;
+  #checkFreshness(): boolean {
+    const { lagMs, isStale } = this.#node.freshness;
+    this.#wasFresh = lagMs !== undefined && !isStale && !this.#node.isDiverged;
+    return this.#wasFresh;
   }
 
   get #byHash(): ReadonlyMap<string, Credential> {
     const { subjects } = this.#node;
     if (this.#index.subjects !== subjects)
-      this.#index = { subjects, byHash: credentialsOf(subjects) };
+      this.#index = { subjects, byHash: indexCredentials(subjects) };
     return this.#index.byHash;
   }
 }
 
-function credentialsOf({ byName }: Subjects): Map<string, Credential> {
+function indexCredentials({ byName }: Subjects): Map<string, Credential> {
   const byHash = new Map<string, Credential>();
   for (const { name: user, tokens, passwordHash } of byName.values()) {
     const password = passwordHash ? [{ id: passwordId, hash: passwordHash, expiresMs: 0 }] : [];

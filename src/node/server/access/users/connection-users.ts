@@ -18,7 +18,7 @@ export class ConnectionUsers {
   readonly #handshake: AuthContext;
   /** The client certificate's CN. */
   readonly #name: string | undefined;
-  #nameRestsOnCluster = false;
+  #isClusterUser = false;
   /** Valid tokens presented on this connection, by hash. Allocated lazily because most connections have none. */
   #tokens: Map<string, Credential> | undefined;
   /** Caches the last token to avoid hashing it on every call. */
@@ -36,20 +36,20 @@ export class ConnectionUsers {
   }
 
   /** Authenticates a call with the given authorization header. */
-  authOf(header: string | undefined): AuthContext {
+  authenticate(header: string | undefined): AuthContext {
     if (this.#handshake.refusal !== undefined) return this.#handshake;
-    if (header && this.#users.takesTokens) return this.#authOfToken(header);
+    if (header && this.#users.acceptsTokens) return this.#authenticateToken(header);
     if (this.#name === undefined) return unauthenticated(noCredential);
-    this.#nameRestsOnCluster ||= this.#users.has(this.#name);
+    this.#isClusterUser ||= this.#users.has(this.#name);
     return this.#handshake;
   }
 
   /** Returns why the whole connection must be closed: the node is stale, or the certificate's user was removed. */
   reasonToClose(): string | undefined {
-    if (this.#tokens === undefined && !this.#nameRestsOnCluster) return undefined;
-    const doubt = this.#users.doubt();
-    if (doubt !== undefined) return doubt.message;
-    const isRemoved = this.#nameRestsOnCluster && !this.#users.has(`${this.#name}`);
+    if (this.#tokens === undefined && !this.#isClusterUser) return undefined;
+    const staleError = this.#users.stalenessError();
+    if (staleError !== undefined) return staleError.message;
+    const isRemoved = this.#isClusterUser && !this.#users.has(`${this.#name}`);
     return isRemoved ? `user "${this.#name}" was removed` : undefined;
   }
 
@@ -58,7 +58,7 @@ export class ConnectionUsers {
     if (this.#tokens === undefined) return undefined;
     let reasons: Map<string, string> | undefined;
     for (const [hash, credential] of this.#tokens) {
-      const reason = this.#users.lapseOf(credential);
+      const reason = this.#users.invalidReason(credential);
       if (reason === undefined) continue;
       reasons = (reasons ?? new Map()).set(hash, reason);
       this.#tokens.delete(hash);
@@ -68,15 +68,15 @@ export class ConnectionUsers {
     return reasons;
   }
 
-  #authOfToken(header: string): AuthContext {
-    const doubt = this.#users.doubt();
-    if (doubt !== undefined) return unauthenticated(doubt);
+  #authenticateToken(header: string): AuthContext {
+    const staleError = this.#users.stalenessError();
+    if (staleError !== undefined) return unauthenticated(staleError);
     const known = this.#last?.header === header ? this.#last : undefined;
-    const credential = known?.credential ?? this.#users.credentialOf(header);
+    const credential = known?.credential ?? this.#users.findCredential(header);
     if (credential === undefined)
       return unauthenticated(/^basic /i.test(header) ? basicScheme : unknownToken);
-    const lapse = this.#users.lapseOf(credential);
-    if (lapse !== undefined) return unauthenticated(invalidToken(lapse));
+    const invalidReason = this.#users.invalidReason(credential);
+    if (invalidReason !== undefined) return unauthenticated(invalidToken(invalidReason));
     if (known !== undefined) return known.auth;
     this.#tokens = (this.#tokens ?? new Map()).set(credential.hash, credential);
     this.#last = { header, credential, auth: { ...this.#handshake, token: credential } };

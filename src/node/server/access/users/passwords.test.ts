@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Passwords, waitingLoginsMax } from './passwords.ts';
-import { hashOfPassword } from './secrets.ts';
+import { PasswordQueue, waitingLoginsMax } from './passwords.ts';
+import { hashPassword } from './secrets.ts';
 
 let hashed: string[];
-let passwords: Passwords;
+let passwords: PasswordQueue;
 
 beforeEach(() => {
   vi.useFakeTimers();
   hashed = [];
-  passwords = new Passwords((password) => {
+  passwords = new PasswordQueue((password) => {
     hashed.push(password);
     return new Promise((resolve) => setTimeout(resolve, 40, password));
   });
@@ -22,7 +22,7 @@ async function attempt(
 ) {
   const sinceMs = Date.now();
   const answer = await passwords
-    .isRight({ name, password }, 'right', { peer, cancelled })
+    .verify({ name, password }, 'right', { peer, cancelled })
     .catch(({ code }) => code);
   return [answer, Date.now() - sinceMs];
 }
@@ -67,7 +67,7 @@ it.each([
   const flooder = { peer: '10.0.0.1:1', cancelled: false };
   let rejected = 0;
   for (let at = 0; at < waitingLoginsMax + 10; at += 1) {
-    passwords.isRight({ name: 'bob', password: `guess ${at}` }, 'right', flooder).catch(() => {
+    passwords.verify({ name: 'bob', password: `guess ${at}` }, 'right', flooder).catch(() => {
       rejected += 1;
     });
   }
@@ -81,9 +81,9 @@ it.each([
 
 it('hashes passwords with RFC 7914 scrypt and a unique salt', async () => {
   const salt = Buffer.from('SodiumChloride').toString('base64url');
-  const [, , hash = ''] = (await hashOfPassword('pleaseletmein', `scrypt$${salt}$`)).split('$');
+  const [, , hash = ''] = (await hashPassword('pleaseletmein', `scrypt$${salt}$`)).split('$');
   expect(Buffer.from(hash, 'base64url').toString('hex')).toMatch(
     /^7023bdcb3afd7348461c06cd81fd38eb/,
   );
-  expect(await hashOfPassword('a')).not.toBe(await hashOfPassword('a'));
+  expect(await hashPassword('a')).not.toBe(await hashPassword('a'));
 });

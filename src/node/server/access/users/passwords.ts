@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { MokvError } from '../../../../shared/errors.ts';
-import { hashOfPassword, isSameSecret, signatureOf } from './secrets.ts';
+import { hashPassword, hmacSign, isSameSecret } from './secrets.ts';
 
 const limits = {
   waitingMax: 8192,
@@ -14,7 +14,7 @@ const limits = {
   delayMsMax: 1500,
   /** Failure counts are reset at this interval. */
   recentMs: 60_000,
-  knownMax: 10_000,
+  cacheSizeMax: 10_000,
 } as const;
 
 export const { waitingMax: waitingLoginsMax } = limits;
@@ -39,8 +39,8 @@ interface Waiter {
  * is no account lockout: callers with recent failures move to the back of the queue and are rejected first when it is
  * full.
  */
-export class Passwords {
-  readonly #hash: typeof hashOfPassword;
+export class PasswordQueue {
+  readonly #hash: typeof hashPassword;
   #waiting: Waiter[] = [];
   #isDraining = false;
   readonly #failures = new Map<string, number>();
@@ -49,11 +49,11 @@ export class Passwords {
    * Caches attempts by HMAC with a per-process key, so many clients with the same password, right or wrong, cost one
    * hash.
    */
-  readonly #knownRight = new Set<string>();
-  readonly #knownWrong = new Set<string>();
+  readonly #cachedValid = new Set<string>();
+  readonly #cachedInvalid = new Set<string>();
   readonly #key = randomBytes(32);
 
-  constructor(hash = hashOfPassword) {
+  constructor(hash = hashPassword) {
     this.#hash = hash;
   }
 
@@ -68,23 +68,23 @@ export class Passwords {
    * Verifies a password against the `stored` hash. An empty `stored` (no password set) takes just as long. Rejects with
    * UNAVAILABLE.
    */
-  async isRight(
+  async verify(
     { name, password }: { readonly name: string; readonly password: string },
     stored: string,
     caller: PasswordCaller,
   ): Promise<boolean> {
     const address = caller.peer.replace(/:\d+$/, '');
-    const user = signatureOf(this.#key, name);
+    const user = hmacSign(this.#key, name);
     const sources = [`at ${address}`, `as ${user}`, `on ${caller.peer}`];
-    const attempt = signatureOf(this.#key, `${user} ${stored} ${password}`);
+    const attempt = hmacSign(this.#key, `${user} ${stored} ${password}`);
     const isValid = await new Promise<boolean>((resolve, reject) => {
       const answer = (): undefined => {
-        const matches = this.#knownRight.has(attempt);
+        const matches = this.#cachedValid.has(attempt);
         if (!matches) this.#countFailure(sources);
         resolve(matches);
       };
       const run = () =>
-        this.#knownRight.has(attempt) || this.#knownWrong.has(attempt)
+        this.#cachedValid.has(attempt) || this.#cachedInvalid.has(attempt)
           ? answer()
           : this.#check(attempt, password, stored).then(answer);
       // Queue cached attempts too. If a cached correct password skipped the queue, an attacker could tell from the
@@ -100,8 +100,8 @@ export class Passwords {
 
   async #check(attempt: string, password: string, stored: string): Promise<void> {
     const matches = isSameSecret(await this.#hash(password, stored), stored);
-    const known = matches ? this.#knownRight : this.#knownWrong;
-    if (known.size >= limits.knownMax) known.clear();
+    const known = matches ? this.#cachedValid : this.#cachedInvalid;
+    if (known.size >= limits.cacheSizeMax) known.clear();
     known.add(attempt);
   }
 

@@ -15,7 +15,7 @@ const program = `
   );
 `;
 
-const inTurn = serialQueue();
+const runSerially = serialQueue();
 let thread: Worker | undefined;
 
 /**
@@ -23,7 +23,7 @@ let thread: Worker | undefined;
  * four-thread pool would retain 64 MiB.
  */
 export function scrypt(password: string, salt: Uint8Array): Promise<Buffer> {
-  return inTurn(async () => {
+  return runSerially(async () => {
     thread ??= new Worker(program, { eval: true, execArgv: [], env: {} });
     const worker = thread;
     worker.ref();

@@ -22,7 +22,7 @@ export function isTokenId(text: string): boolean {
 }
 
 /** Hashes a password with the salt from `stored`, for comparison, or with a new salt if `stored` is empty. */
-export async function hashOfPassword(password: string, stored = ''): Promise<string> {
+export async function hashPassword(password: string, stored = ''): Promise<string> {
   const [, salt = randomBytes(16).toString('base64url')] = stored.split('$');
   const hash = await scrypt(password, Buffer.from(salt, 'base64url'));
   return `scrypt$${salt}$${hash.toString('base64url')}`;
@@ -35,19 +35,19 @@ export function newLoginKey(): string {
 /**
  * Creates a stateless login token. The signature covers the password hash, so a password change invalidates the token.
  */
-export function logInOf({ loginKey }: Subjects, { name, passwordHash }: Subject): string {
-  return `mokv-login:${name}:${signatureOf(loginKey, `${name}:${passwordHash}`)}`;
+export function createLoginToken({ loginKey }: Subjects, { name, passwordHash }: Subject): string {
+  return `mokv-login:${name}:${hmacSign(loginKey, `${name}:${passwordHash}`)}`;
 }
 
 /** Returns the login token's user, or undefined if the signature is not valid for the current password. */
-export function userOfLogIn(subjects: Subjects, text: string): Subject | undefined {
+export function verifyLoginToken(subjects: Subjects, text: string): Subject | undefined {
   const [, name = ''] = text.split(':', 2);
   const user = subjects.byName.get(name);
   if (!user?.passwordHash || !subjects.loginKey) return undefined;
-  return isSameSecret(text, logInOf(subjects, user)) ? user : undefined;
+  return isSameSecret(text, createLoginToken(subjects, user)) ? user : undefined;
 }
 
-export function signatureOf(key: string | Buffer, text: string): string {
+export function hmacSign(key: string | Buffer, text: string): string {
   return createHmac('sha256', key).update(text).digest('base64url');
 }
 

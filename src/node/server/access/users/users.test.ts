@@ -217,7 +217,7 @@ describe('a token', () => {
     const caller = {
       user: 'bob',
       peer: '',
-      auth: new ConnectionUsers(server.users, {}).authOf(secret),
+      auth: new ConnectionUsers(server.users, {}).authenticate(secret),
     };
     const request = kvService.get.requestSerialize({ key: 'app/a' });
     const forwarded = {
@@ -328,7 +328,10 @@ describe('a connection', () => {
     const login = await logIn();
     const open = new ConnectionUsers(server.users, {});
     passTime(400 * 24 * 3600_000);
-    expect([open.authOf(login).token?.user, open.takeInvalidTokens()]).toEqual(['bob', undefined]);
+    expect([open.authenticate(login).token?.user, open.takeInvalidTokens()]).toEqual([
+      'bob',
+      undefined,
+    ]);
     server.node.lagMs = 5000;
     expect(open.reasonToClose()).toContain('cannot authenticate cluster users');
   });

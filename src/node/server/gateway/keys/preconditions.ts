@@ -17,23 +17,23 @@ const always: Precondition = { isAmong: false, revisions: [] };
 export function ifMatch({ headers: { 'if-match': tags } }: RequestHead): Precondition {
   if (tags === undefined) return always;
   if (tags === '*') return { isAmong: false, revisions: [0] };
-  return { isAmong: true, revisions: revisionsIn(tags, 'If-Match') };
+  return { isAmong: true, revisions: parseEtags(tags, 'If-Match') };
 }
 
 /** Parses the If-None-Match header (RFC 9110 §13.1.2). @throws INVALID_ARGUMENT */
 export function ifNoneMatch({ headers: { 'if-none-match': tags } }: RequestHead): Precondition {
   if (tags === undefined) return always;
   if (tags === '*') return { isAmong: true, revisions: [0] };
-  return { isAmong: false, revisions: revisionsIn(tags, 'If-None-Match') };
+  return { isAmong: false, revisions: parseEtags(tags, 'If-None-Match') };
 }
 
 export function holds({ isAmong, revisions }: Precondition, revision: number): boolean {
   return revisions.includes(revision) === isAmong;
 }
 
-export function both(one: Precondition, other: Precondition): Precondition {
+export function combinePreconditions(one: Precondition, other: Precondition): Precondition {
   if (one.isAmong) return { ...one, revisions: one.revisions.filter((each) => holds(other, each)) };
-  if (other.isAmong) return both(other, one);
+  if (other.isAmong) return combinePreconditions(other, one);
   return { ...one, revisions: [...one.revisions, ...other.revisions] };
 }
 
@@ -41,7 +41,7 @@ export function both(one: Precondition, other: Precondition): Precondition {
  * Converts a precondition to a write condition. Returns null if none is needed, or undefined if it requires a
  * transaction.
  */
-export function conditionOf({
+export function toWriteCondition({
   isAmong,
   revisions,
 }: Precondition): api.ICondition | null | undefined {
@@ -56,7 +56,7 @@ export function conditionOf({
  * Wraps the write in a transaction that checks the precondition. Comparisons can only be ANDed, so to match any of
  * several revisions, it tests that none matches and puts the write in the failure branch.
  */
-export function transactionOf(
+export function toConditionalTxn(
   { isAmong, revisions }: Precondition,
   key: string,
   write: mokv.v1.IOperation,
@@ -69,7 +69,7 @@ export function transactionOf(
 /**
  * Parses an ETag list. Accepts unquoted numbers, because shells often strip the quotes. Non-numeric tags never match.
  */
-function revisionsIn(list: string, header: 'If-Match' | 'If-None-Match'): number[] {
+function parseEtags(list: string, header: 'If-Match' | 'If-None-Match'): number[] {
   const tags = [...list.matchAll(/[ \t,]*(?:(W\/)?"([^"]*)"|(\d+))[ \t]*(?:,[ \t,]*|$)/gy)];
   if (tags.length === 0 || tags.map(([text]) => text).join('') !== list) {
     throw new MokvError('INVALID_ARGUMENT', `invalid ${header} ${quoted(list)}: expected an ETag`, {

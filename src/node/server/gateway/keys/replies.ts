@@ -1,17 +1,17 @@
+import { errorFromCallStatus } from '../../../../api/error-status.ts';
 import type { api } from '../../../../api/gen/messages.js';
 import type { Method } from '../../../../api/services.ts';
-import { errorOfCallStatus } from '../../../../api/status-of-error.ts';
 import type { ErrorCode, MokvError } from '../../../../shared/errors.ts';
 import { keyFields, metaFields, valueFields } from '../../../../shared/keys/key-json.ts';
 import { limits } from '../../../../shared/keys/size-limits.ts';
 import { jsonText } from '../../../../shared/text/quoted.ts';
-import type { HttpForm, Reply } from '../http-call.ts';
+import type { HttpBinding, Reply } from '../http-call.ts';
 
 /**
  * Stored values are untrusted. These headers stop browsers from executing them, other sites from loading them, and
  * caches from storing them.
  */
-const guards = {
+const securityHeaders = {
   'cache-control': 'no-store',
   'content-security-policy': "sandbox; default-src 'none'; frame-ancestors 'none'",
   'cross-origin-resource-policy': 'same-origin',
@@ -22,7 +22,7 @@ const guards = {
  * Maps error codes to HTTP statuses. Only 500 and 504 mean that a write may have been applied, as they do when a proxy
  * returns them.
  */
-const statusOfCode: Partial<Record<ErrorCode, number>> = {
+const statusByCode: Partial<Record<ErrorCode, number>> = {
   INVALID_ARGUMENT: 400,
   UNAUTHENTICATED: 401,
   PERMISSION_DENIED: 403,
@@ -39,45 +39,45 @@ const statusOfCode: Partial<Record<ErrorCode, number>> = {
   OUTCOME_UNKNOWN: 504,
 };
 
-const statusOfReason: Readonly<Record<string, number>> = {
+const statusByReason: Readonly<Record<string, number>> = {
   'too-large': 413,
   encoding: 415,
   'store-full': 507,
 };
 
-const headersOfStatus: Readonly<Record<number, Reply['headers']>> = {
+const headersByStatus: Readonly<Record<number, Reply['headers']>> = {
   401: { 'www-authenticate': 'Bearer realm="mokv"' },
   429: { 'retry-after': '1' },
   503: { 'retry-after': '1' },
 };
 
 /** Binds one HTTP request to a mokv API method. */
-export function formOf<Request, Response>(
+export function createBinding<Request, Response>(
   method: Method<Request, unknown, never, Response>,
-  requestOf: (body: Buffer) => Request,
-  replyOf: (response: Response) => Reply,
-  replyOfError: (error: MokvError) => Reply | undefined = errorReply,
-): HttpForm {
+  toRequest: (body: Buffer) => Request,
+  toReply: (response: Response) => Reply,
+  toErrorReply: (error: MokvError) => Reply | undefined = errorReply,
+): HttpBinding {
   return {
     method: method.path,
     responseStream: method.responseStream,
-    partsOf: (body) => body.raw(limits.valueBytesMax),
-    requestOf: (body) => method.requestSerialize(requestOf(body)),
-    replyOf: (message) => replyOf(method.responseDeserialize(message)),
-    replyOfFailure: (failure) => replyOfError(errorOfCallStatus(failure)),
+    splitBody: (body) => body.raw(limits.valueBytesMax),
+    toRequest: (body) => method.requestSerialize(toRequest(body)),
+    toReply: (message) => toReply(method.responseDeserialize(message)),
+    toFailureReply: (failure) => toErrorReply(errorFromCallStatus(failure)),
   };
 }
 
 export function reply(status: number, headers: Reply['headers'], body: Reply['body'] = []): Reply {
-  return { status, headers: { ...headers, ...guards }, body };
+  return { status, headers: { ...headers, ...securityHeaders }, body };
 }
 
 export function errorReply(error: MokvError): Reply {
   const { reason = '', revision } = error.metadata;
-  const status = statusOfReason[reason] ?? statusOfCode[error.code] ?? 500;
+  const status = statusByReason[reason] ?? statusByCode[error.code] ?? 500;
   const headers = {
     'content-type': 'application/json',
-    ...headersOfStatus[status],
+    ...headersByStatus[status],
     ...(revision && { 'mokv-revision': revision }),
   };
   return reply(status, headers, [`${errorJson(error)}\n`]);

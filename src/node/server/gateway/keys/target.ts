@@ -1,6 +1,6 @@
 import { MokvError } from '../../../../shared/errors.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
-import { invalid } from '../../refusals.ts';
+import { invalid } from '../../errors.ts';
 
 /** The query parameters of each kind of request. */
 export const parameters = {
@@ -45,9 +45,9 @@ const queryRoutes = new Map<string, Route>([
   ['/v1/watch', { methods: ['GET'], keyParameter: 'key', read: 'watch' }],
 ]);
 
-export function routeOf(target: string): Route | undefined {
+export function findRoute(target: string): Route | undefined {
   if (target.startsWith(keysPath)) return { methods: keyMethods };
-  return queryRoutes.get(cutAt('?', target)[0]);
+  return queryRoutes.get(splitOnce('?', target)[0]);
 }
 
 /**
@@ -61,13 +61,13 @@ export class Target {
 
   constructor(target: string, route: Route) {
     this.route = route;
-    const [path, query] = cutAt('?', target);
+    const [path, query] = splitOnce('?', target);
     for (const pair of query.replaceAll('+', ' ').split('&').filter(Boolean)) {
-      const [name = '', value = ''] = cutAt('=', pair).map(decoded);
+      const [name = '', value = ''] = splitOnce('=', pair).map(percentDecode);
       if (this.#query.has(name)) throw invalid(`duplicate parameter ${quoted(name)}`);
       this.#query.set(name, value);
     }
-    if (route.keyParameter === undefined) this.key = decoded(path.slice(keysPath.length));
+    if (route.keyParameter === undefined) this.key = percentDecode(path.slice(keysPath.length));
     else {
       this.key = this.#query.get(route.keyParameter) ?? '';
       this.#query.delete(route.keyParameter);
@@ -75,13 +75,13 @@ export class Target {
   }
 
   /** Rejects unknown parameters, so that a misspelled `ttl` does not create a key that never expires. */
-  checkFor(kind: Kind): void {
+  checkParameters(kind: Kind): void {
     const known: readonly string[] = parameters[kind];
     const all: readonly string[] = Object.values(parameters).flat();
     for (const [name, value] of this.#query) {
       // Ignore a parameter meant for another kind of request if it is set to false. Client libraries send disabled
       // flags explicitly, and earlier mokv releases accept "false" for any known parameter.
-      const isOff = flags.includes(name) ? booleanOf(value) === false : value === 'false';
+      const isOff = flags.includes(name) ? parseBoolean(value) === false : value === 'false';
       if (known.includes(name) || (isOff && all.includes(name))) continue;
       throw new MokvError(
         'INVALID_ARGUMENT',
@@ -99,7 +99,7 @@ export class Target {
 
   flag(name: Parameter): boolean {
     const text = this.text(name) ?? 'false';
-    const value = booleanOf(text);
+    const value = parseBoolean(text);
     if (value !== undefined) return value;
     throw new MokvError(
       'INVALID_ARGUMENT',
@@ -132,28 +132,28 @@ export class Target {
  * Parses a boolean query parameter; an empty value means true. Lenient because Python and PowerShell send `False`, R
  * sends `FALSE`, and PHP sends `0`.
  */
-function booleanOf(text: string): boolean | undefined {
+function parseBoolean(text: string): boolean | undefined {
   if (/^(|true|1)$/i.test(text)) return true;
   return /^(false|0)$/i.test(text) ? false : undefined;
 }
 
-function cutAt(separator: string, text: string): [string, string] {
+function splitOnce(separator: string, text: string): [string, string] {
   const at = text.indexOf(separator);
   return at === -1 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
 }
 
 /** Percent-decodes as UTF-8. Unescaped non-ASCII bytes arrive as Latin-1, so they are escaped first. */
-function decoded(text: string): string {
+function percentDecode(text: string): string {
   try {
     return decodeURIComponent(
       text.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`),
     );
   } catch (error) {
-    throw notText(text, error);
+    throw invalidEncodingError(text, error);
   }
 }
 
-function notText(text: string, cause: unknown): MokvError {
+function invalidEncodingError(text: string, cause: unknown): MokvError {
   const hint = 'encode % as %25; non-UTF-8 keys are only accessible through the etcd API';
   return new MokvError('INVALID_ARGUMENT', `${quoted(text)} is not percent-encoded UTF-8`, {
     hint,

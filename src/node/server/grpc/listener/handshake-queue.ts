@@ -1,10 +1,10 @@
-import type { Crowd } from '../../../pacer/crowd.ts';
+import type { ConnectionScheduler } from '../../../pacer/connection-scheduler.ts';
 
 const limits = {
   /** Maximum concurrent handshakes. Finishing one takes 0.5 ms, and all may finish in the same event loop tick. */
-  underWayMax: 128,
+  inFlightMax: 128,
   /** After this long a handshake stops counting toward the limit, so that slow clients do not block others. */
-  underWayMs: 500,
+  inFlightMs: 500,
 } as const;
 
 export interface Handshake {
@@ -17,13 +17,13 @@ export interface Handshake {
  */
 export class HandshakeQueue {
   readonly #waiting: Handshake[] = [];
-  readonly #underWay = new Map<Handshake, NodeJS.Timeout>();
-  readonly #crowd: Pick<Crowd, 'later'>;
+  readonly #inFlight = new Map<Handshake, NodeJS.Timeout>();
+  readonly #scheduler: Pick<ConnectionScheduler, 'later'>;
   /** Number of handshake starts queued in the scheduler. */
-  #due = 0;
+  #scheduled = 0;
 
-  constructor(crowd: Pick<Crowd, 'later'>) {
-    this.#crowd = crowd;
+  constructor(scheduler: Pick<ConnectionScheduler, 'later'>) {
+    this.#scheduler = scheduler;
   }
 
   add(handshake: Handshake): void {
@@ -33,25 +33,25 @@ export class HandshakeQueue {
 
   /** Call when the handshake has completed or its connection has closed. */
   remove(handshake: Handshake): void {
-    clearTimeout(this.#underWay.get(handshake));
-    const at = this.#underWay.delete(handshake) ? -1 : this.#waiting.indexOf(handshake);
+    clearTimeout(this.#inFlight.get(handshake));
+    const at = this.#inFlight.delete(handshake) ? -1 : this.#waiting.indexOf(handshake);
     if (at !== -1) this.#waiting.splice(at, 1);
     this.#schedule();
   }
 
   #schedule(): void {
-    if (this.#due >= Math.min(this.#waiting.length, limits.underWayMax - this.#underWay.size))
+    if (this.#scheduled >= Math.min(this.#waiting.length, limits.inFlightMax - this.#inFlight.size))
       return;
-    this.#due += 1;
-    this.#crowd.later(() => this.#startNewest());
+    this.#scheduled += 1;
+    this.#scheduler.later(() => this.#startNewest());
   }
 
   #startNewest(): void {
-    this.#due -= 1;
+    this.#scheduled -= 1;
     const handshake = this.#waiting.pop();
     if (handshake === undefined) return;
-    const timer = setTimeout(() => this.remove(handshake), limits.underWayMs).unref();
-    this.#underWay.set(handshake, timer);
+    const timer = setTimeout(() => this.remove(handshake), limits.inFlightMs).unref();
+    this.#inFlight.set(handshake, timer);
     handshake.start();
   }
 }

@@ -1,17 +1,17 @@
 import { mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { Pacer } from '../../../pacer/pacer.ts';
-import { unanswered } from '../../memory/call-memory.ts';
-import { invalid } from '../../refusals.ts';
+import { invalid } from '../../errors.ts';
+import { throwResponseLost } from '../../memory/call-memory.ts';
 import type { Caller } from '../../store/key-uses.ts';
-import { failureOf, itemBytesOf, resultBytesOf, txnTooLarge } from '../response-of-outcome.ts';
-import { type ExecutorOf, executeAll } from './operation-executor.ts';
+import { itemBytesOf, resultBytesOf, toFailure, txnTooLarge } from '../responses.ts';
+import { type ExecutorFactory, executeAll } from './operation-executor.ts';
 
 const limits = {
   /** Maximum operations per Batch or Pipeline message. */
   operationsMax: 1000,
   /** Maximum response size, below the gRPC client default of 4 MiB. */
-  answerBytesMax: 3.5 * 1024 * 1024,
+  responseBytesMax: 3.5 * 1024 * 1024,
 } as const;
 
 /**
@@ -19,22 +19,22 @@ const limits = {
  * rejection.
  */
 export async function runBatch(
-  executorOf: ExecutorOf,
+  createExecutor: ExecutorFactory,
   pacer: Pacer,
   operations: readonly mokv.v1.IOperation[],
 ): Promise<mokv.v1.IOperationResult[]> {
-  receive(operations, pacer);
-  return fitting(await executeAll(executorOf, operations), limits.answerBytesMax);
+  admitOperations(operations, pacer);
+  return limitResults(await executeAll(createExecutor, operations), limits.responseBytesMax);
 }
 
 /** Resolves with the response once there is memory to encode it. */
-export async function batchAnswer(
+export async function batchResponse(
   { memory }: Caller,
   results: mokv.v1.IOperationResult[],
 ): Promise<mokv.v1.IBatchResponse> {
   const bytes = results.reduce((sum, result) => sum + resultBytesOf(result), 0);
-  const room = memory.roomFor(bytes);
-  await (results.every(({ get }) => get) ? room : room?.catch(unanswered));
+  const capacity = memory.reserveForResponse(bytes);
+  await (results.every(({ get }) => get) ? capacity : capacity?.catch(throwResponseLost));
   return { results };
 }
 
@@ -42,7 +42,7 @@ export async function batchAnswer(
  * Validates a message's operation count, reports the load to the pacer, and returns the approximate size in bytes.
  * @throws INVALID_ARGUMENT
  */
-export function receive(operations: readonly mokv.v1.IOperation[], pacer: Pacer): number {
+export function admitOperations(operations: readonly mokv.v1.IOperation[], pacer: Pacer): number {
   const count = operations.length;
   if (count === 0) throw invalid('the batch has no operations');
   if (count > limits.operationsMax)
@@ -59,14 +59,14 @@ function requestBytesOf(operation: mokv.v1.IOperation): number {
 }
 
 /** @throws OUTCOME_UNKNOWN if the transaction was applied but its response is too large to send. */
-export function fittingTxn(response: mokv.v1.ITxnResponse): mokv.v1.ITxnResponse {
+export function checkTxnResponseSize(response: mokv.v1.ITxnResponse): mokv.v1.ITxnResponse {
   const bytes = resultBytesOf({ txn: response });
-  if (bytes <= limits.answerBytesMax) return response;
+  if (bytes <= limits.responseBytesMax) return response;
   throw txnTooLarge(bytes, response.revision ?? 0);
 }
 
 /** Replaces each result that would exceed the response size limit with an error. */
-export function fitting(
+export function limitResults(
   results: readonly mokv.v1.IOperationResult[],
   bytesMax: number,
 ): mokv.v1.IOperationResult[] {
@@ -77,11 +77,11 @@ export function fitting(
       bytes += size;
       return result;
     }
-    return { failure: failureOf(tooLarge(result)) };
+    return { failure: toFailure(resultTooLargeError(result)) };
   });
 }
 
-function tooLarge({ get }: mokv.v1.IOperationResult): MokvError {
+function resultTooLargeError({ get }: mokv.v1.IOperationResult): MokvError {
   const hint = 'use smaller batches';
   return get
     ? new MokvError('RESOURCE_EXHAUSTED', 'the value does not fit in the batch response', {

@@ -5,11 +5,11 @@ import { FakeNode } from '../../../../../test/support/server/fake-node.ts';
 import { FakeAudit } from '../../../../../test/support/server/fake-ports.ts';
 import { api, type mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
-import { notLeader } from '../../../../shared/cluster/leader-errors.ts';
+import { notLeaderError } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { allowAll, anonymousAuthentication } from '../../access/insecure-access.ts';
 import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
-import { failureOf, type LeaderCalls } from '../../grpc/leader-calls.ts';
+import { type LeaderCalls, toFailureResult } from '../../grpc/leader-calls.ts';
 import { StoreService } from '../../store/store-service.ts';
 import { executorFor, roundRpcs } from './forwarded-operations.ts';
 import { importKeys } from './import-keys.ts';
@@ -42,7 +42,7 @@ describe('operations on a follower', () => {
     const { leader, leaderCalls, run } = await nodes();
     const { execute } = leaderCalls;
     leaderCalls.execute = (call) =>
-      execute(call).then(() => failureOf(new MokvError('OUTCOME_UNKNOWN', 'lost')));
+      execute(call).then(() => toFailureResult(new MokvError('OUTCOME_UNKNOWN', 'lost')));
     expect(await run([get('a'), set('a', '1')])).toEqual(['UNAVAILABLE', 'OUTCOME_UNKNOWN']);
     expect(leader.revision).toBe(1);
   });
@@ -51,7 +51,7 @@ describe('operations on a follower', () => {
     const { follower, leaderCalls, run } = await nodes();
     follower.put('a', 'old');
     expect(await run([staleGet])).toEqual(['old']);
-    leaderCalls.execute = async () => failureOf(notLeader(undefined));
+    leaderCalls.execute = async () => toFailureResult(notLeaderError(undefined));
     expect(await run([set('a', '1'), staleGet])).toEqual(['NO_LEADER', 'old']);
   });
 });
@@ -69,9 +69,9 @@ describe('an import whose node loses leadership', () => {
     };
     const direct = {
       ...call,
-      repeatsItself: true,
+      clientRetries: true,
       leaderCalls: undefined as LeaderCalls | undefined,
-      forwardFromNow: () => Object.assign(direct, { leaderCalls }),
+      forceForwarding: () => Object.assign(direct, { leaderCalls }),
     };
     const requests = Readable.from([{ items, ifAbsent: true }]);
     const result = await importKeys(context, direct as never, requests).catch(({ code }) => code);
@@ -79,14 +79,14 @@ describe('an import whose node loses leadership', () => {
   }
 
   it('forwards the rest in order until a leader accepts it', async () => {
-    expect(await imported(1, () => notLeader(undefined))).toEqual({
+    expect(await imported(1, () => notLeaderError(undefined))).toEqual({
       result: { written: 3, skipped: 1, revision: 3 },
       stored: ['a0', 'b1', 'c3'],
     });
   });
 
   it('leaves the retry to the caller while nothing is written', async () => {
-    expect(await imported(0, () => notLeader(undefined))).toEqual({
+    expect(await imported(0, () => notLeaderError(undefined))).toEqual({
       result: 'NO_LEADER',
       stored: [],
     });
@@ -94,12 +94,12 @@ describe('an import whose node loses leadership', () => {
 
   it('does not resend a write whose outcome is unknown', async () => {
     const failure = (number: number) =>
-      number === 3 ? new MokvError('OUTCOME_UNKNOWN', 'lost') : notLeader(undefined);
+      number === 3 ? new MokvError('OUTCOME_UNKNOWN', 'lost') : notLeaderError(undefined);
     expect(await imported(1, failure)).toEqual({ result: 'OUTCOME_UNKNOWN', stored: ['a0'] });
   });
 
   it('does not resend a write after a later one was applied', async () => {
-    const failure = (number: number) => (number === 2 ? notLeader(undefined) : undefined);
+    const failure = (number: number) => (number === 2 ? notLeaderError(undefined) : undefined);
     expect(await imported(1, failure)).toEqual({ result: 'OUTCOME_UNKNOWN', stored: ['a0', 'c3'] });
   });
 });
@@ -108,7 +108,7 @@ describe('an import whose node loses leadership', () => {
 async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } = {}) {
   const [leader, follower] = [new FakeNode(), new FakeNode()];
   follower.hasLeader = false;
-  follower.proposal = () => Promise.reject(notLeader(undefined));
+  follower.proposal = () => Promise.reject(notLeaderError(undefined));
   leader.proposal = async (command) =>
     refuses.includes(leader.commands.length) ? follower.proposal(command) : leader.apply(command);
   const shared = { authorization: await allowAll(), audit: new FakeAudit() };
@@ -144,7 +144,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
     peer: '127.0.0.1:1',
     leaderCalls,
     memory: callMemory().connect('app'),
-    repeatsItself: false,
+    clientRetries: false,
     deadline: Number.POSITIVE_INFINITY,
     cancelled: false,
     identity: { user: 'anonymous', peer: '127.0.0.1:1', auth: {} },

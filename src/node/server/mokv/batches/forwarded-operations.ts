@@ -2,18 +2,18 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
 import {
-  isForLeader,
-  isLeaderRefusal,
-  isVerdict,
+  isDefinitiveFailure,
+  isNotLeaderError,
+  isNotLeaderFailure,
   leaderChange,
 } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import {
   callLeader,
-  endOfLeaderWait,
   isLeader,
   type LeaderCalls,
   leaderWait,
+  leaderWaitDeadline,
   type RetrySafety,
   withRetry,
 } from '../../grpc/leader-calls.ts';
@@ -21,15 +21,15 @@ import { limits as frameLimits } from '../../grpc/message-frames.ts';
 import { type Rpc, type ServedCall, unary } from '../../grpc/rpc.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Caller } from '../../store/key-uses.ts';
-import { failureOf } from '../response-of-outcome.ts';
-import { batchAnswer, fitting } from './batch.ts';
+import { toFailure } from '../responses.ts';
+import { batchResponse, limitResults } from './batch.ts';
 import {
-  type Answer,
   type BatchContext,
   type Executor,
-  type ExecutorOf,
+  type ExecutorFactory,
   executeAll,
   OperationExecutor,
+  type ResultCallback,
 } from './operation-executor.ts';
 
 const limits = {
@@ -44,20 +44,21 @@ const limits = {
    */
   requestBytesMax: frameLimits.messageBytesMax,
   /** Maximum size of the leader's response to one forwarded request. A low-memory leader applies a lower limit. */
-  answerBytesMax: 64 * 1024 * 1024,
+  responseBytesMax: 64 * 1024 * 1024,
 } as const;
 
-type Call = Caller & Pick<ServedCall, 'leaderCalls' | 'repeatsItself' | 'deadline' | 'cancelled'>;
+type Call = Caller & Pick<ServedCall, 'leaderCalls' | 'clientRetries' | 'deadline' | 'cancelled'>;
 type Operation = mokv.v1.IOperation;
 type Result = mokv.v1.IOperationResult;
 
 /** Returns the executor factory for a Batch, Pipeline or Import call. */
-export function executorFor(context: BatchContext, call: Call): ExecutorOf {
+export function executorFor(context: BatchContext, call: Call): ExecutorFactory {
   const { leaderCalls } = call;
-  const local: ExecutorOf = (broken) => new OperationExecutor(context, call, broken);
+  const local: ExecutorFactory = (onFatalError) =>
+    new OperationExecutor(context, call, onFatalError);
   if (leaderCalls === undefined) return local;
   const route = { node: context.store.node, call, leaderCalls, local };
-  return (broken) => new ForwardingExecutor(route, broken);
+  return (onFatalError) => new ForwardingExecutor(route, onFatalError);
 }
 
 /**
@@ -73,10 +74,10 @@ export function roundRpcs(context: BatchContext): Rpc[] {
       handle: async ({ operations }, call) => {
         const results = await executeAll(executorFor(context, call), operations);
         const bytesMax = Math.min(
-          limits.answerBytesMax,
+          limits.responseBytesMax,
           call.memory.node.queues.responses.ceilingBytes,
         );
-        return batchAnswer(call, fitting(results, bytesMax));
+        return batchResponse(call, limitResults(results, bytesMax));
       },
     }),
   );
@@ -86,13 +87,13 @@ interface Route {
   readonly node: LocalNode;
   readonly call: Call;
   readonly leaderCalls: LeaderCalls;
-  readonly local: ExecutorOf;
+  readonly local: ExecutorFactory;
 }
 
 interface Queued {
   readonly operation: Operation;
   readonly position: number;
-  readonly answer: Answer;
+  readonly onResult: ResultCallback;
   /** Whether the operation was sent to a leader that was lost before responding. */
   mayBeApplied?: true;
 }
@@ -104,39 +105,41 @@ interface Queued {
  */
 class ForwardingExecutor implements Executor {
   readonly #route: Route;
-  readonly #broken: (error: unknown) => void;
+  readonly #onFatalError: (error: unknown) => void;
   /** Operations awaiting a result, in order, starting with those in flight to the leader. */
   readonly #queue: Queued[] = [];
 
-  constructor(route: Route, broken: (error: unknown) => void) {
+  constructor(route: Route, onFatalError: (error: unknown) => void) {
     this.#route = route;
-    this.#broken = broken;
+    this.#onFatalError = onFatalError;
   }
 
-  submit(operations: readonly Operation[], answer: Answer): void {
+  submit(operations: readonly Operation[], onResult: ResultCallback): void {
     const isIdle = this.#queue.length === 0;
-    this.#queue.push(...operations.map((operation, position) => ({ operation, position, answer })));
-    if (isIdle) this.#run().catch(this.#broken);
+    this.#queue.push(
+      ...operations.map((operation, position) => ({ operation, position, onResult })),
+    );
+    if (isIdle) this.#run().catch(this.#onFatalError);
   }
 
   async #run(): Promise<void> {
-    let giveUpMs: number | undefined;
+    let deadlineMs: number | undefined;
     while (this.#queue.length > 0) {
-      giveUpMs ??= endOfLeaderWait(this.#route.call, this.#route.node);
+      deadlineMs ??= leaderWaitDeadline(this.#route.call, this.#route.node);
       const operations = this.#queue
         .slice(0, limits.operationsMax)
         .map(({ operation }) => operation);
       const { results, isFinal } = await this.#round(operations);
       const count =
-        isFinal || Date.now() >= giveUpMs ? results.length : settledCount(operations, results);
-      for (const [index, { position, answer, mayBeApplied }] of this.#queue
+        isFinal || Date.now() >= deadlineMs ? results.length : settledCount(operations, results);
+      for (const [index, { position, onResult, mayBeApplied }] of this.#queue
         .splice(0, count)
         .entries()) {
         const result = results[index] ?? {};
-        answer(position, mayBeApplied ? afterResend(result) : result);
+        onResult(position, mayBeApplied ? afterResend(result) : result);
       }
       if (count < results.length) await delay(leaderWait.pauseMs);
-      else giveUpMs = undefined;
+      else deadlineMs = undefined;
     }
   }
 
@@ -152,7 +155,7 @@ class ForwardingExecutor implements Executor {
       return { results: operations.map(() => ({ failure: { code: 'CANCELLED' } })) };
     if (isLeader(node) || operations.every(({ get }) => get))
       return { results: await executeAll(local, operations) };
-    const sent = inOneRequest(operations);
+    const sent = takeOneRequest(operations);
     try {
       return await callLeader(
         leaderCalls,
@@ -169,13 +172,13 @@ class ForwardingExecutor implements Executor {
       if (!(error instanceof MokvError)) throw error;
       // No leader accepted the operations. Run them locally: writes fail with the proper error, and gets may still
       // succeed.
-      if (isForLeader(error)) return { results: await executeAll(local, sent), isFinal: true };
+      if (isNotLeaderError(error)) return { results: await executeAll(local, sent), isFinal: true };
       return { results: sent.map((operation) => failedWith(error, operation)) };
     }
   }
 }
 
-function inOneRequest(operations: readonly Operation[]): Operation[] {
+function takeOneRequest(operations: readonly Operation[]): Operation[] {
   let bytes = 0;
   return operations.filter((operation, index) => {
     bytes += mokv.v1.Operation.encode(operation).len;
@@ -188,8 +191,8 @@ function inOneRequest(operations: readonly Operation[]): Operation[] {
  * a repeated get could see writes that follow it in the batch. A client that retries on its own gets OUTCOME_UNKNOWN
  * immediately and decides per operation.
  */
-function retrySafetyOf(operations: readonly Operation[], { repeatsItself }: Call): RetrySafety {
-  const isSafe = operations.every((one) => (one.get ? repeatsItself : requestIdOf(one)));
+function retrySafetyOf(operations: readonly Operation[], { clientRetries }: Call): RetrySafety {
+  const isSafe = operations.every((one) => (one.get ? clientRetries : requestIdOf(one)));
   return isSafe ? 'by id' : 'never';
 }
 
@@ -201,14 +204,15 @@ function requestIdOf(operation: Operation): unknown {
 /** If a resent write fails before reaching the log, the first attempt may still have been applied. */
 function afterResend(result: Result): Result {
   const { failure } = result;
-  if (!failure || isVerdict(failure.code) || failure.code === 'OUTCOME_UNKNOWN') return result;
+  if (!failure || isDefinitiveFailure(failure.code) || failure.code === 'OUTCOME_UNKNOWN')
+    return result;
   const message = `${failure.message}; an earlier attempt may have been applied`;
   return { failure: { code: 'OUTCOME_UNKNOWN', message, hint: 'retry with the same request ID' } };
 }
 
 /** A get has no side effects, so a lost response is reported as retryable rather than as an unknown outcome. */
 function failedWith(error: MokvError, { get }: Operation): Result {
-  if (!get || error.code !== 'OUTCOME_UNKNOWN') return { failure: failureOf(error) };
+  if (!get || error.code !== 'OUTCOME_UNKNOWN') return { failure: toFailure(error) };
   const message = 'the connection to the leader was lost';
   return {
     failure: { code: 'UNAVAILABLE', message, hint: 'retry', metadata: { reason: leaderChange } },
@@ -222,14 +226,15 @@ function failedWith(error: MokvError, { get }: Operation): Result {
  */
 function settledCount(operations: readonly Operation[], results: readonly Result[]): number {
   const lastWrite = results.findLastIndex(
-    (result, index) => !operations[index]?.get && !isRefused(result) && !isInadmissible(result),
+    (result, index) =>
+      !operations[index]?.get && !isLeaderFailure(result) && !isInadmissible(result),
   );
-  const first = results.findIndex((result, index) => index > lastWrite && isRefused(result));
+  const first = results.findIndex((result, index) => index > lastWrite && isLeaderFailure(result));
   return first < 0 ? results.length : first;
 }
 
-function isRefused({ failure }: Result): boolean {
-  return isLeaderRefusal(failure ?? {});
+function isLeaderFailure({ failure }: Result): boolean {
+  return isNotLeaderFailure(failure ?? {});
 }
 
 function isInadmissible({ failure }: Result): boolean {

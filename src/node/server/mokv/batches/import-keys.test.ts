@@ -3,7 +3,7 @@ import { sendAll } from '../../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
-import { notLeader } from '../../../../shared/cluster/leader-errors.ts';
+import { notLeaderError } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { byteStringOfText } from '../../../../shared/keys/byte-string.ts';
 
@@ -51,13 +51,13 @@ describe('Import', () => {
     // Advance the clock so that the pacer no longer counts calls from other tests.
     const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
     onTestFinished(() => clock.mockRestore());
-    let underWay = 0;
+    let inFlight = 0;
     let most = 0;
     server.node.proposal = async (command) => {
-      underWay += 1;
-      most = Math.max(most, underWay);
+      inFlight += 1;
+      most = Math.max(most, inFlight);
       await new Promise(setImmediate);
-      underWay -= 1;
+      inFlight -= 1;
       return server.node.apply(command);
     };
     const requests = Array.from({ length: 5 }, (_, part) => ({
@@ -117,7 +117,7 @@ describe('Import', () => {
   it('ends with UNAVAILABLE only if nothing was written', async () => {
     const { node } = server;
     node.proposal = async (command) =>
-      node.commands.length === 1 ? node.apply(command) : Promise.reject(notLeader(undefined));
+      node.commands.length === 1 ? node.apply(command) : Promise.reject(notLeaderError(undefined));
     const requests = [{ items: [item('app/1'), item('app/2')] }];
     expect(await importAll(requests)).toMatchObject({ code: 'UNKNOWN' });
     expect(await importAll(requests)).toMatchObject({ code: 'UNAVAILABLE' });
@@ -132,7 +132,9 @@ describe('Import', () => {
       const { node } = server;
       node.proposal = async (command) => {
         if (node.commands.length <= 2) return node.apply(command);
-        throw node.commands.length === 3 ? notLeader(undefined) : new MokvError(code, 'failed');
+        throw node.commands.length === 3
+          ? notLeaderError(undefined)
+          : new MokvError(code, 'failed');
       };
       const items = [0, 1, 2, 3].map((at) => item(`app/${at}`));
       expect(await importAll([{ items, ifAbsent: true, resumable: true }])).toMatchObject(expected);

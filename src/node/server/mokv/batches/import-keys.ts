@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../../api/gen/messages.js';
-import { errorOfFailure } from '../../../../api/status.ts';
-import { afterWrites, isForLeader } from '../../../../shared/cluster/leader-errors.ts';
+import { errorFromFailure } from '../../../../api/status.ts';
+import { isNotLeaderError, partialImportError } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { textOf } from '../../../../shared/keys/byte-string.ts';
 import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
@@ -13,7 +13,7 @@ import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Reservation } from '../../memory/memory-queue.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
 import { waitMs } from '../../store/waits.ts';
-import { annotated, setWriteOf, type WriteRequest } from '../command-of-request.ts';
+import { toSetWrite, type WriteRequest, withAnnotations } from '../requests.ts';
 import { executorFor } from './forwarded-operations.ts';
 import { type BatchContext, executeAll } from './operation-executor.ts';
 
@@ -42,12 +42,12 @@ export async function importKeys(
   requests: AsyncIterable<mokv.v1.IImportRequest>,
 ): Promise<mokv.v1.IImportResponse> {
   let keys: KeyImport | undefined;
-  let place: Disposable | undefined;
+  let slot: Disposable | undefined;
   const slices = context.store.node.pacer.slices('bulk');
   try {
     await forEachRequest(requests, async (request) => {
       // A dry run writes nothing but reads as much as a list, so it counts toward the user's limit on concurrent lists.
-      if (keys === undefined && request.dryRun) place = context.store.lists.take(call.user);
+      if (keys === undefined && request.dryRun) slot = context.store.lists.take(call.user);
       keys ??= new KeyImport(context, call, request);
       for (const item of request.items ?? []) {
         if (!keys.add(item)) continue;
@@ -60,9 +60,9 @@ export async function importKeys(
     return keys?.response() ?? {};
   } catch (error) {
     if (keys?.isSuspended) return keys.response();
-    throw afterWrites(error, keys?.keysSet ?? 0);
+    throw partialImportError(error, keys?.keysSet ?? 0);
   } finally {
-    place?.[Symbol.dispose]();
+    slot?.[Symbol.dispose]();
     keys?.newKeys?.[Symbol.dispose]();
   }
 }
@@ -104,7 +104,7 @@ class KeyImport {
    * @throws PERMISSION_DENIED or a validation error
    */
   add(item: mokv.v1.IImportedItem): boolean {
-    const write = annotated(setWriteOf(item), this.#annotations);
+    const write = withAnnotations(toSetWrite(item), this.#annotations);
     this.#context.store.admit(this.#call, write);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
@@ -124,7 +124,7 @@ class KeyImport {
     const batch = this.#batch;
     this.#batch = [];
     this.#batchBytes = 0;
-    if (this.#dryRun) await this.#look(batch);
+    if (this.#dryRun) await this.#simulate(batch);
     else await this.#write(batch);
   }
 
@@ -137,12 +137,12 @@ class KeyImport {
    */
   async #write(batch: readonly SetWrite[]): Promise<void> {
     const call = this.#call;
-    const giveUpMs = Math.min(call.deadline - leaderWait.answerMs, Date.now() + waitMs);
+    const deadlineMs = Math.min(call.deadline - leaderWait.responseMarginMs, Date.now() + waitMs);
     for (let rest = batch; ; await delay(leaderWait.pauseMs)) {
       const failures = await (call.leaderCalls ? this.#writeAtLeader(rest) : this.#writeHere(rest));
       const first = failures.findIndex((failure) => failure !== undefined);
       if (first < 0) return;
-      const isInTime = !call.cancelled && Date.now() < giveUpMs;
+      const isInTime = !call.cancelled && Date.now() < deadlineMs;
       if (!this.#forwardsAfter(failures.slice(first)) || !isInTime) throw failures[first];
       rest = rest.slice(first);
     }
@@ -155,25 +155,25 @@ class KeyImport {
       return false;
     }
     // If no key has been written yet, fail instead of forwarding: the client can safely retry the whole import.
-    if (this.#written === 0 || !failures.every(isForLeader)) return false;
-    this.#call.forwardFromNow();
+    if (this.#written === 0 || !failures.every(isNotLeaderError)) return false;
+    this.#call.forceForwarding();
     return this.#call.leaderCalls !== undefined;
   }
 
   async #writeHere(batch: readonly SetWrite[]): Promise<Failures> {
     const { store, statistics } = this.#context;
     const startedMs = performance.now();
-    const endings = await Promise.allSettled(
+    const results = await Promise.allSettled(
       batch.map((write) => store.write(this.#call, write, this)),
     );
     const durationMs = performance.now() - startedMs;
-    return endings.map((ending) => {
-      if (ending.status === 'fulfilled') {
-        this.#count(ending.value);
+    return results.map((result) => {
+      if (result.status === 'fulfilled') {
+        this.#count(result.value);
         statistics.operationEnded('set', durationMs, undefined);
         return undefined;
       }
-      const { reason } = ending;
+      const { reason } = result;
       const failure = reason instanceof MokvError ? reason : { code: 'INTERNAL' };
       statistics.operationEnded('set', durationMs, failure);
       return reason;
@@ -189,7 +189,7 @@ class KeyImport {
     return results.map(({ set, failure }) => {
       if (!failure) this.#written += 1;
       else if (failure.code === 'CONDITION_FAILED') this.#skipped += 1;
-      else return errorOfFailure(failure);
+      else return errorFromFailure(failure);
       this.#revision = set?.revision ?? Number(failure?.metadata?.revision);
       return undefined;
     });
@@ -203,7 +203,7 @@ class KeyImport {
     else this.#written += 1;
   }
 
-  async #look(batch: readonly SetWrite[]): Promise<void> {
+  async #simulate(batch: readonly SetWrite[]): Promise<void> {
     const { node, reads } = this.#context.store;
     await reads.barrierFor(batch.map(({ key }) => rangeOfKey(key)));
     for (const { key } of batch) {
@@ -229,5 +229,7 @@ class KeyImport {
 
 /** Whether a write was rejected with no effect and might succeed on another node. */
 function isUnapplied(failure: unknown): boolean {
-  return isForLeader(failure) || (failure instanceof MokvError && failure.code === 'UNAVAILABLE');
+  return (
+    isNotLeaderError(failure) || (failure instanceof MokvError && failure.code === 'UNAVAILABLE')
+  );
 }

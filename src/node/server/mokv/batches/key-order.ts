@@ -18,7 +18,7 @@ interface KeyState {
 
 interface RangeState {
   readonly range: KeyRange;
-  readonly answered: Completion;
+  readonly finished: Completion;
 }
 
 /**
@@ -45,7 +45,7 @@ export class KeyOrder {
     const reads = state?.reads === shared ? undefined : state?.reads;
     if (state === undefined && this.#ranges.size === 0) return undefined;
     const ranges = [...this.#ranges].filter(({ range }) => contains(range, key));
-    return allOf([state?.writes, reads, ...ranges.map(({ answered }) => answered)]);
+    return allOf([state?.writes, reads, ...ranges.map(({ finished }) => finished)]);
   }
 
   /** Resolves when earlier reads in the write's scope have finished; undefined if there is nothing to wait for. */
@@ -64,32 +64,32 @@ export class KeyOrder {
     return allOf(keys.map((key) => this.#keys.get(key)?.writes));
   }
 
-  /** Registers a pending read. When it finishes, pass `answered` to `ended` first, and then complete it. */
-  addRead(key: ByteString, answered: Completion): void {
+  /** Registers a pending read. When it finishes, pass `finished` to `ended` first, and then complete it. */
+  addRead(key: ByteString, finished: Completion): void {
     const state = this.#stateOf(key);
-    state.reads = this.#joined(key, state.reads, answered);
+    state.reads = this.#joined(key, state.reads, finished);
   }
 
   /**
-   * Registers a pending write. When it finishes, pass `answered` to `ended` for each key first, and then complete it.
+   * Registers a pending write. When it finishes, pass `finished` to `ended` for each key first, and then complete it.
    */
-  addWrite(scope: WriteScope, answered: Completion): void {
+  addWrite(scope: WriteScope, finished: Completion): void {
     for (const key of scope.keys) {
       const state = this.#stateOf(key);
-      state.writes = this.#joined(key, state.writes, answered);
+      state.writes = this.#joined(key, state.writes, finished);
     }
     for (const range of scope.ranges) {
-      const state: RangeState = { range, answered };
+      const state: RangeState = { range, finished };
       this.#ranges.add(state);
-      void answered.whenComplete.then(() => this.#ranges.delete(state));
+      void finished.whenComplete.then(() => this.#ranges.delete(state));
     }
   }
 
-  ended(key: ByteString, answered: Completion): void {
+  ended(key: ByteString, finished: Completion): void {
     const state = this.#keys.get(key);
     if (state === undefined) return;
-    if (state.writes === answered) state.writes = undefined;
-    if (state.reads === answered) state.reads = undefined;
+    if (state.writes === finished) state.writes = undefined;
+    if (state.reads === finished) state.reads = undefined;
     if (state.writes === undefined && state.reads === undefined) this.#keys.delete(key);
   }
 
@@ -113,9 +113,9 @@ export class KeyOrder {
     return state;
   }
 
-  #joined(key: ByteString, earlier: Completion | undefined, answered: Completion): Completion {
-    if (earlier === undefined || earlier === answered) return answered;
-    const joined = Completion.of(Promise.all([earlier.whenComplete, answered.whenComplete]));
+  #joined(key: ByteString, earlier: Completion | undefined, finished: Completion): Completion {
+    if (earlier === undefined || earlier === finished) return finished;
+    const joined = Completion.of(Promise.all([earlier.whenComplete, finished.whenComplete]));
     void joined.whenComplete.then(() => this.ended(key, joined));
     return joined;
   }

@@ -6,8 +6,8 @@ import { withClientAddress } from '../../grpc/call-context.ts';
 import { sizes } from '../../memory/call-memory.ts';
 import type { Caller } from '../../store/key-uses.ts';
 import type { KeyReader, StoreService } from '../../store/store-service.ts';
-import { batchedOperationOf, consistencyOf, isPlainRead } from '../command-of-request.ts';
-import { failureOf, getResponseOf } from '../response-of-outcome.ts';
+import { isPlainRead, toBatchOperation, toConsistency } from '../requests.ts';
+import { toFailure, toGetResponse } from '../responses.ts';
 import { Completion, KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 
@@ -18,23 +18,23 @@ const limits = {
 
 type Result = mokv.v1.IOperationResult;
 /** Receives the result of the operation at `position`. Results are ordered only within the same key. */
-export type Answer = (position: number, result: Result) => void;
+export type ResultCallback = (position: number, result: Result) => void;
 
 export type Executor = Pick<OperationExecutor, 'submit'>;
 
-/** Creates a call's executor. `broken` receives unexpected errors, which must fail the call. */
-export type ExecutorOf = (broken: (error: unknown) => void) => Executor;
+/** Creates a call's executor. `onFatalError` receives unexpected errors, which must fail the call. */
+export type ExecutorFactory = (onFatalError: (error: unknown) => void) => Executor;
 
 /** Executes operations and resolves with their results in order. Rejects only on an internal error. */
 export function executeAll(
-  executorOf: ExecutorOf,
+  createExecutor: ExecutorFactory,
   operations: readonly mokv.v1.IOperation[],
 ): Promise<Result[]> {
   return new Promise((resolve, reject) => {
     const results = new Array<Result>(operations.length);
     let open = operations.length;
     if (open === 0) resolve(results);
-    executorOf(reject).submit(operations, (position, result) => {
+    createExecutor(reject).submit(operations, (position, result) => {
       results[position] = result;
       open -= 1;
       if (open === 0) resolve(results);
@@ -49,10 +49,10 @@ export interface BatchContext {
 }
 
 /** Gets that share a reader. The linearizable gets in a message form one group and so share a read barrier. */
-interface Gets {
+interface GetGroup {
   readonly reader: Promise<KeyReader>;
   readonly gets: Get[];
-  readonly answered: Completion;
+  readonly finished: Completion;
 }
 
 interface Get {
@@ -72,39 +72,41 @@ export class OperationExecutor {
   readonly #writeOrder = new WriteOrder(this.#order);
   readonly #failed: Submission['failed'];
 
-  constructor(context: BatchContext, caller: Caller, broken: (error: unknown) => void) {
+  constructor(context: BatchContext, caller: Caller, onFatalError: (error: unknown) => void) {
     this.#context = context;
     this.#caller = caller;
     this.#failed = (error) => {
-      if (!(error instanceof MokvError)) broken(error);
-      const told = withClientAddress(error, context.store.node);
-      return { failure: failureOf(told instanceof MokvError ? told : internal()) };
+      if (!(error instanceof MokvError)) onFatalError(error);
+      const clientError = withClientAddress(error, context.store.node);
+      return {
+        failure: toFailure(clientError instanceof MokvError ? clientError : internalError()),
+      };
     };
   }
 
-  submit(operations: readonly mokv.v1.IOperation[], take: Answer): void {
+  submit(operations: readonly mokv.v1.IOperation[], onResult: ResultCallback): void {
     const startedMs = performance.now();
     const { store, statistics } = this.#context;
-    const answer: Submission['answer'] = (position, result, done = result) => {
+    const respond: Submission['respond'] = (position, result, done = result) => {
       const kind = kindOf(operations[position]);
       statistics.operationEnded(kind, performance.now() - startedMs, done.failure ?? undefined);
-      take(position, result);
+      onResult(position, result);
     };
     const submission = {
       operations,
-      answer,
+      respond,
       failed: this.#failed,
       clock: store.node,
       order: this.#writeOrder,
     };
-    let shared: Gets | undefined;
-    const sharedGets = (): Gets => {
-      shared ??= { reader: store.reader(this.#caller), gets: [], answered: new Completion() };
+    let shared: GetGroup | undefined;
+    const sharedGets = (): GetGroup => {
+      shared ??= { reader: store.reader(this.#caller), gets: [], finished: new Completion() };
       return shared;
     };
     for (const [position, message] of operations.entries()) {
       try {
-        const operation = batchedOperationOf(this.#caller.user, message);
+        const operation = toBatchOperation(this.#caller.user, message);
         // Validate first, so that a rejected operation never blocks others.
         store.admit(this.#caller, operation);
         const request = message.get ?? {};
@@ -114,13 +116,13 @@ export class OperationExecutor {
           this.#get(
             { position, key: operation.key, request },
             isPlainRead(request) ? sharedGets() : undefined,
-            answer,
+            respond,
           );
       } catch (error) {
-        answer(position, this.#failed(error));
+        respond(position, this.#failed(error));
       }
     }
-    if (shared !== undefined) void this.#answerGets(shared, answer);
+    if (shared !== undefined) void this.#serveGets(shared, respond);
   }
 
   #write(write: PendingWrite): void {
@@ -130,45 +132,47 @@ export class OperationExecutor {
     else void before.then(begin);
   }
 
-  #get(get: Get, shared: Gets | undefined, answer: Answer): void {
+  #get(get: Get, shared: GetGroup | undefined, respond: ResultCallback): void {
     this.#writeOrder.indexAll();
-    const before = this.#order.beforeRead(get.key, shared?.answered);
+    const before = this.#order.beforeRead(get.key, shared?.finished);
     if (shared !== undefined && before === undefined) {
       shared.gets.push(get);
-      this.#order.addRead(get.key, shared.answered);
+      this.#order.addRead(get.key, shared.finished);
       return;
     }
-    const answered = new Completion();
+    const finished = new Completion();
     const alone: KeyReader = (key) =>
-      this.#context.store.get(this.#caller, key, consistencyOf(get.request));
+      this.#context.store.get(this.#caller, key, toConsistency(get.request));
     const reader = Promise.resolve(before).then(() => shared?.reader ?? alone);
-    this.#order.addRead(get.key, answered);
-    void this.#answerGets({ reader, gets: [get], answered }, answer);
+    this.#order.addRead(get.key, finished);
+    void this.#serveGets({ reader, gets: [get], finished }, respond);
   }
 
-  async #answerGets({ reader, gets, answered }: Gets, answer: Answer): Promise<void> {
+  async #serveGets({ reader, gets, finished }: GetGroup, respond: ResultCallback): Promise<void> {
     const { node } = this.#context.store;
     const read = await reader;
     const isHeavy = gets.length >= limits.heavyGetsMin;
     if (isHeavy) await node.pacer.heavyStep(this.#caller.peer);
     // Individual small values are exempt from memory accounting, so wait for enough memory for the whole group.
-    const room = isHeavy ? this.#caller.memory.roomFor(gets.length * sizes.freeBytes) : undefined;
+    const capacity = isHeavy
+      ? this.#caller.memory.reserveForResponse(gets.length * sizes.freeBytes)
+      : undefined;
     for (const { position, key, request } of gets) {
       let result: Result;
       try {
-        if (room !== undefined) await room;
+        if (capacity !== undefined) await capacity;
         const found = read(key);
         result = {
-          get: getResponseOf(request, found instanceof Promise ? await found : found, node),
+          get: toGetResponse(request, found instanceof Promise ? await found : found, node),
         };
       } catch (error) {
         result = this.#failed(error);
       }
-      answer(position, result);
+      respond(position, result);
     }
     // Unblock later operations on these keys only after all gets are done, because the group may read a key twice.
-    for (const { key } of gets) this.#order.ended(key, answered);
-    answered.complete();
+    for (const { key } of gets) this.#order.ended(key, finished);
+    finished.complete();
   }
 }
 
@@ -179,6 +183,6 @@ function kindOf(operation: mokv.v1.IOperation | undefined): OperationKind {
   return 'txn';
 }
 
-function internal(): MokvError {
+function internalError(): MokvError {
   return new MokvError('INTERNAL', 'internal error, see the log');
 }

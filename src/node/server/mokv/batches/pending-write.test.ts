@@ -15,7 +15,7 @@ async function answersTo(all: readonly (string | number)[]): Promise<number[]> {
     clock: { timeMs: 0 },
     order,
     failed: () => ({}),
-    answer: (position) => answered.push(position),
+    respond: (position) => answered.push(position),
   };
   const open: PendingWrite[] = [];
   for (const [position, step] of all.entries()) {
@@ -59,7 +59,7 @@ it('records a transaction as applied when its response is too large', () => {
     clock: { timeMs: 0 },
     order,
     failed: () => ({ failure: { code: 'OUTCOME_UNKNOWN' } }),
-    answer: (_, result, done) => answers.push(result, done),
+    respond: (_, result, done) => answers.push(result, done),
   });
   const numbers = { createRevision: 1, modRevision: 1, version: 1, expiresAtMs: 0, leaseId: 0 };
   const item = { ...numbers, value: byteStringOfText('x'.repeat(6 * 1024 * 1024)) };

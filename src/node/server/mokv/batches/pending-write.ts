@@ -4,7 +4,7 @@ import type { StoreClock } from '../../local-node.ts';
 import { usesOf } from '../../store/key-uses.ts';
 import type { KeyCommand } from '../../store/store-service.ts';
 import type { WriteListener } from '../../store/store-writes.ts';
-import { outcomeResultOf, resultOfOutcome } from '../response-of-outcome.ts';
+import { toOperationResult, toRecordedResult } from '../responses.ts';
 import type { KeyOrder, WriteScope } from './key-order.ts';
 import { Completion } from './key-order.ts';
 
@@ -16,23 +16,23 @@ export interface Submission {
   readonly clock: StoreClock;
   readonly order: WriteOrder;
   /** Delivers a result. If an oversized result was replaced by an error, `done` is the real result, for metrics. */
-  answer(position: number, result: Result, done?: Result): void;
+  respond(position: number, result: Result, done?: Result): void;
   /** Converts an error to an operation result. */
   failed(error: unknown): Result;
 }
 
 /** A write's entry in a KeyOrder. */
-interface Place {
+interface OrderEntry {
   readonly keys: WriteScope['keys'];
   /** Resolves when earlier writes to the same keys have finished. */
   readonly earlier: Promise<void> | undefined;
-  readonly answered: Completion;
+  readonly finished: Completion;
 }
 
 /** A batch or pipeline write that is awaiting its result. */
 export class PendingWrite implements WriteListener {
   readonly command: KeyCommand;
-  place: Place | undefined;
+  orderEntry: OrderEntry | undefined;
   readonly #position: number;
   readonly #submission: Submission;
   #done: Result | undefined;
@@ -47,11 +47,11 @@ export class PendingWrite implements WriteListener {
     const { operations, clock, order, failed } = this.#submission;
     let result: Result;
     try {
-      result = resultOfOutcome(operations[this.#position] ?? {}, outcome, clock);
+      result = toOperationResult(operations[this.#position] ?? {}, outcome, clock);
     } catch (error) {
       result = failed(error);
       // The transaction was applied, but its results are too large to return.
-      if (outcome.type === 'txn') this.#done = outcomeResultOf(outcome, clock);
+      if (outcome.type === 'txn') this.#done = toRecordedResult(outcome, clock);
     }
     order.settle(this, result);
   }
@@ -60,8 +60,8 @@ export class PendingWrite implements WriteListener {
     this.#submission.order.settle(this, this.#submission.failed(error));
   }
 
-  answer(result: Result): void {
-    this.#submission.answer(this.#position, result, this.#done);
+  respond(result: Result): void {
+    this.#submission.respond(this.#position, result, this.#done);
   }
 }
 
@@ -95,26 +95,26 @@ export class WriteOrder {
   settle(write: PendingWrite, result: Result): void {
     if (this.#queue[0] === write) this.#queue.shift();
     else this.indexAll();
-    const earlier = write.place?.earlier;
-    if (earlier === undefined) this.#answer(write, result);
-    else void earlier.then(() => this.#answer(write, result));
+    const earlier = write.orderEntry?.earlier;
+    if (earlier === undefined) this.#respond(write, result);
+    else void earlier.then(() => this.#respond(write, result));
   }
 
   #index(write: PendingWrite): Promise<void> | undefined {
     const scope = scopeOf(write.command);
     const before = this.#keys.beforeWrite(scope);
-    const answered = new Completion();
-    write.place = { keys: scope.keys, earlier: this.#keys.writesOf(scope), answered };
-    this.#keys.addWrite(scope, answered);
+    const finished = new Completion();
+    write.orderEntry = { keys: scope.keys, earlier: this.#keys.writesOf(scope), finished };
+    this.#keys.addWrite(scope, finished);
     return before;
   }
 
-  #answer(write: PendingWrite, result: Result): void {
-    write.answer(result);
-    if (write.place === undefined) return;
-    const { keys, answered } = write.place;
-    for (const key of keys) this.#keys.ended(key, answered);
-    answered.complete();
+  #respond(write: PendingWrite, result: Result): void {
+    write.respond(result);
+    if (write.orderEntry === undefined) return;
+    const { keys, finished } = write.orderEntry;
+    for (const key of keys) this.#keys.ended(key, finished);
+    finished.complete();
   }
 }
 

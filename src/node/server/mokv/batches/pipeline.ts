@@ -4,9 +4,9 @@ import type { ResponseStream } from '../../grpc/response-stream.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { LocalNode } from '../../local-node.ts';
-import { resultBytesOf } from '../response-of-outcome.ts';
-import { receive } from './batch.ts';
-import type { Executor, ExecutorOf } from './operation-executor.ts';
+import { resultBytesOf } from '../responses.ts';
+import { admitOperations } from './batch.ts';
+import type { Executor, ExecutorFactory } from './operation-executor.ts';
 
 const limits = {
   /** Maximum in-flight operations per stream. Reading from the client pauses at this limit. */
@@ -19,35 +19,35 @@ const limits = {
    * Heartbeat interval while the stream is queued for memory. Without heartbeats, mokv's client would fail over after
    * 2.5 s of silence and lose its place in the queue every time.
    */
-  signOfLifeMs: 1000,
+  heartbeatMs: 1000,
 } as const;
 
 interface Exchange {
   readonly requests: AsyncIterable<mokv.v1.IPipelineRequest>;
   readonly stream: ResponseStream<mokv.v1.IPipelineResponse>;
-  readonly call: Pick<ServedCall, 'keepRequest' | 'memory' | 'repeatsItself'>;
+  readonly call: Pick<ServedCall, 'keepRequest' | 'memory' | 'clientRetries'>;
 }
 
 /**
  * Executes operations as they arrive, until the caller ends the stream. Rejects when the call must end with an error.
  */
 export async function runPipeline(
-  executorOf: ExecutorOf,
+  createExecutor: ExecutorFactory,
   node: Pick<LocalNode, 'pacer' | 'leader'>,
   exchange: Exchange,
 ): Promise<void> {
   const { stream, call } = exchange;
-  const broken = Promise.withResolvers<never>();
-  const pipeline = new Pipeline(executorOf(broken.reject), node.pacer, stream);
-  const signOfLife = setInterval(() => {
-    const isInLine = call.memory.isWaiting && node.leader !== undefined;
-    if (isInLine && call.repeatsItself && stream.isReady) stream.write({ results: [] }, 0);
-  }, limits.signOfLifeMs);
+  const fatal = Promise.withResolvers<never>();
+  const pipeline = new Pipeline(createExecutor(fatal.reject), node.pacer, stream);
+  const heartbeat = setInterval(() => {
+    const isQueued = call.memory.isWaiting && node.leader !== undefined;
+    if (isQueued && call.clientRetries && stream.isReady) stream.write({ results: [] }, 0);
+  }, limits.heartbeatMs);
   try {
     // An internal error fails the call immediately, even if the client is idle.
-    await Promise.race([submitAll(pipeline, exchange), broken.promise]);
+    await Promise.race([submitAll(pipeline, exchange), fatal.promise]);
   } finally {
-    clearInterval(signOfLife);
+    clearInterval(heartbeat);
     pipeline.close();
   }
 }
@@ -55,7 +55,7 @@ export async function runPipeline(
 async function submitAll(pipeline: Pipeline, { requests, call }: Exchange): Promise<void> {
   await forEachRequest(requests, ({ operations }) => {
     pipeline.submit(operations ?? [], call);
-    return pipeline.room();
+    return pipeline.waitForCapacity();
   });
   await pipeline.idle();
 }
@@ -64,7 +64,7 @@ class Pipeline {
   readonly #executor: Executor;
   readonly #pacer: Pacer;
   readonly #stream: ResponseStream<mokv.v1.IPipelineResponse>;
-  #answers: mokv.v1.IPipelinedResult[] = [];
+  #unsent: mokv.v1.IPipelinedResult[] = [];
   #flushDue = false;
   #open = 0;
   #openBytes = 0;
@@ -81,13 +81,13 @@ class Pipeline {
   /** @throws INVALID_ARGUMENT */
   submit(operations: readonly mokv.v1.IPipelinedOperation[], call: Exchange['call']): void {
     const plain = operations.map(({ operation }) => operation ?? {});
-    const bytes = receive(plain, this.#pacer);
+    const bytes = admitOperations(plain, this.#pacer);
     const memory = call.keepRequest();
     let left = operations.length;
     this.#open += left;
     this.#openBytes += bytes;
     this.#executor.submit(plain, (position, result) => {
-      this.#answers.push({ id: operations[position]?.id ?? 0, result });
+      this.#unsent.push({ id: operations[position]?.id ?? 0, result });
       left -= 1;
       this.#open -= 1;
       if (left === 0) {
@@ -99,7 +99,7 @@ class Pipeline {
   }
 
   /** Resolves when more may be read from the caller. */
-  async room(): Promise<void> {
+  async waitForCapacity(): Promise<void> {
     await this.#until(() => this.#open < limits.operationsMax && this.#openBytes < limits.bytesMax);
     await this.#stream.drained();
   }
@@ -126,14 +126,14 @@ class Pipeline {
   }
 
   #flush(): void {
-    const answers = this.#answers;
-    this.#answers = [];
+    const unsent = this.#unsent;
+    this.#unsent = [];
     if (this.#closed || this.#stream.cancelled) return;
     let results: mokv.v1.IPipelinedResult[] = [];
     let bytes = 0;
-    for (const answer of answers) {
-      results.push(answer);
-      bytes += resultBytesOf(answer.result ?? {});
+    for (const entry of unsent) {
+      results.push(entry);
+      bytes += resultBytesOf(entry.result ?? {});
       if (bytes < limits.chunkBytesMin) continue;
       this.#stream.write({ results }, bytes);
       results = [];

@@ -1,0 +1,58 @@
+import type { mokv } from '../../api/gen/messages.js';
+import type { Validity } from '../../shared/net/certificate-validity.ts';
+import { formatAge, formatDays } from '../../shared/text/quantity.ts';
+
+export interface ActiveCertificate extends Validity {
+  /** "server", "peer", "ca" or "peer-ca". */
+  readonly use: string;
+  readonly subject: string;
+}
+
+type Reported = Pick<mokv.v1.IStatusResponse, 'certificates' | 'certificateExpiryMs'>;
+
+/** Returns a node's active certificates, sorted by expiry. Older nodes report only their server certificate. */
+export function activeCertificates({
+  certificates,
+  certificateExpiryMs,
+}: Reported): ActiveCertificate[] {
+  const older = certificateExpiryMs ? [{ use: 'server', expiryMs: certificateExpiryMs }] : [];
+  const reported: readonly mokv.v1.ICertificateInfo[] = certificates?.length ? certificates : older;
+  return reported
+    .map(({ use, subject, validFromMs, expiryMs }) => ({
+      use: use ?? '',
+      subject: subject ?? '',
+      validFromMs: validFromMs ?? 0,
+      expiryMs: expiryMs ?? 0,
+    }))
+    .toSorted((a, b) => a.expiryMs - b.expiryMs);
+}
+
+/** Returns the TLS files that changed on a node's disk but were rejected on reload. */
+export function rejectedTlsFiles({
+  tlsFiles,
+}: Pick<mokv.v1.IStatusResponse, 'tlsFiles'>): { readonly use: string; readonly reason: string }[] {
+  return (tlsFiles ?? []).flatMap(({ use, refusal }) =>
+    refusal ? [{ use: use ?? '', reason: refusal }] : [],
+  );
+}
+
+export function isCaCertificate({ use }: Pick<ActiveCertificate, 'use'>): boolean {
+  return use.endsWith('ca');
+}
+
+export function describeCertificateUse(use: string): string {
+  if (use === 'ca') return 'CA';
+  return use === 'peer-ca' ? 'peer CA' : `${use} certificate`;
+}
+
+/** Formats remaining time as whole days ("21d"), or as hours and minutes on the last day. */
+export function formatTimeLeft(ms: number): string {
+  return ms > 0 && ms < 86_400_000 ? formatAge(ms) : formatDays(ms);
+}
+
+/** Returns the suggested fix for an expiring certificate. */
+export function renewalFix(certificate: Pick<ActiveCertificate, 'use'>, node: string): string {
+  return isCaCertificate(certificate)
+    ? 'rotate the CA: mokv cert rotate-ca'
+    : `on the host with the CA key: mokv cert renew; then copy the new files to ${node} (no restart needed)`;
+}

@@ -1,0 +1,157 @@
+import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
+import { type MokvError, throwUncaught } from '../../shared/errors.ts';
+import type { ContactListeners } from '../kv-api.ts';
+import type { StateTracker } from '../routing/client-state.ts';
+
+const limits = {
+  /** Grace period for failover. A watch that reconnects within this time is not reported as disconnected. */
+  graceMs: 1500,
+  retryBackoff: { initialMs: 40, maxMs: 1000 },
+} as const;
+
+/** Manages one watch's reconnection, from a server failure until an up-to-date server is found. */
+export class WatchReconnector implements Disposable {
+  readonly #scheduler: ReconnectScheduler;
+  readonly #state: StateTracker;
+  readonly #contact: ContactNotifier;
+  readonly #signal: AbortSignal;
+  /** The latest failure, or undefined while the watch is connected. */
+  #failure: MokvError | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #releaseState: (() => void) | undefined;
+
+  /** `signal` must not be shared with other watches. */
+  constructor(
+    scheduler: ReconnectScheduler,
+    state: StateTracker,
+    options: ContactListeners & { readonly signal: AbortSignal },
+  ) {
+    this.#scheduler = scheduler;
+    this.#state = state;
+    this.#contact = new ContactNotifier(options);
+    this.#signal = options.signal;
+    // Clean up on abort, because a watch that is no longer being read never disposes itself.
+    this.#signal.addEventListener('abort', () => this.#stop(), { once: true });
+  }
+
+  /** Records a failure, and resolves when the watch should retry. */
+  async failed(failure: MokvError): Promise<void> {
+    if (this.#signal.aborted) return;
+    this.#failure = failure;
+    if (this.#releaseState !== undefined) this.#state.failed(failure);
+    this.#timer ??= setTimeout(() => this.#reportDisconnected(), limits.graceMs).unref();
+    await this.#scheduler.next(this.#signal);
+  }
+
+  /**
+   * Called when part of the initial listing arrives, to delay reporting the watch as disconnected. The watch does not
+   * count as reconnected yet, because a lagging server can also send initial items.
+   */
+  progressed(): void {
+    if (this.#releaseState === undefined) this.#timer?.refresh();
+  }
+
+  found(): void {
+    this[Symbol.dispose]();
+    this.#contact.onInTouch();
+  }
+
+  /**
+   * Stops reconnecting. If this watch was disconnected, also wakes the other waiting watches, because it got a response
+   * (even an error such as COMPACTED), so a server is reachable again.
+   */
+  [Symbol.dispose](): void {
+    if (this.#failure !== undefined) this.#scheduler.releaseAll();
+    this.#stop();
+  }
+
+  #reportDisconnected(): void {
+    if (this.#failure === undefined || this.#state.current === 'closed') return;
+    this.#releaseState = this.#state.watchDisconnected(this.#failure);
+    this.#contact.onOutOfTouch(this.#failure);
+  }
+
+  #stop(): void {
+    clearTimeout(this.#timer);
+    this.#releaseState?.();
+    this.#failure = undefined;
+    this.#timer = undefined;
+    this.#releaseState = undefined;
+  }
+}
+
+/**
+ * Schedules reconnection for a client's disconnected watches. They retry one at a time, so thousands of watches put no
+ * more load on the cluster than one. When one succeeds, all the others retry.
+ */
+export class ReconnectScheduler {
+  /** Waiting watches, in FIFO order. */
+  readonly #waiting = new Set<() => void>();
+  #timer: NodeJS.Timeout | undefined;
+  #retries = 0;
+  #lastRetryMs = 0;
+
+  /** Resolves when the caller may retry or the signal aborts. */
+  next(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const release = (): void => {
+        signal.removeEventListener('abort', release);
+        this.#waiting.delete(release);
+        if (this.#waiting.size === 0) clearTimeout(this.#timer);
+        resolve();
+      };
+      signal.addEventListener('abort', release);
+      this.#waiting.add(release);
+      if (this.#waiting.size === 1) this.#schedule();
+    });
+  }
+
+  releaseAll(): void {
+    this.#retries = 0;
+    for (const release of this.#waiting) release();
+  }
+
+  #schedule(): void {
+    // Reset the backoff if there has been no retry for a while, because the watches whose failures increased it may
+    // have been closed.
+    if (performance.now() - this.#lastRetryMs > 2 * limits.retryBackoff.maxMs) this.#retries = 0;
+    const ms = withJitter(backoffMs(limits.retryBackoff, this.#retries), Math.random);
+    this.#timer = setTimeout(() => this.#releaseNext(), ms);
+  }
+
+  #releaseNext(): void {
+    this.#retries += 1;
+    this.#lastRetryMs = performance.now();
+    const [first] = this.#waiting;
+    first?.();
+    if (this.#waiting.size > 0) this.#schedule();
+  }
+}
+
+/**
+ * Calls `onOutOfTouch` and `onInTouch` when the connection state changes. A listener that throws does not stop the
+ * watch.
+ */
+export class ContactNotifier {
+  readonly #listeners: ContactListeners;
+  #isConnected = true;
+
+  constructor(listeners: ContactListeners) {
+    this.#listeners = listeners;
+  }
+
+  readonly onOutOfTouch = (reason: MokvError): void =>
+    this.#change(false, () => this.#listeners.onOutOfTouch?.(reason));
+
+  readonly onInTouch = (): void => this.#change(true, () => this.#listeners.onInTouch?.());
+
+  #change(isConnected: boolean, notify: () => void): void {
+    if (this.#isConnected === isConnected) return;
+    this.#isConnected = isConnected;
+    try {
+      notify();
+    } catch (error) {
+      throwUncaught(error);
+    }
+  }
+}

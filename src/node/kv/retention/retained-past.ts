@@ -1,0 +1,114 @@
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
+import { allRevisions, type RevisionSpan } from '../history/history.ts';
+import { isOneKey, type KeyRange, rangeOfKey } from '../key-range.ts';
+import { type Stamp, timeOf } from '../stamp.ts';
+import { readsOf, type StoreView, treesOf } from '../store-state.ts';
+import { type Item, pack } from '../tree/packed-item.ts';
+import type { Tree } from '../tree/unshared-bytes.ts';
+import { isGap, type RetainedVersion } from './retained-record.ts';
+
+// Reconstructs past state from retained versions. The generators yield after each key so that other requests can run.
+
+/** A range that cannot be reconstructed at a revision: either one key's value or the set of keys is unknown. */
+interface Forgotten {
+  readonly forgotten: KeyRange;
+}
+
+interface RetainedViewOptions {
+  readonly matters?: (key: ByteString) => boolean;
+  /** Called with the trees that the generator keeps in memory. */
+  readonly track?: (...trees: Tree[]) => void;
+}
+
+/**
+ * Reconstructs a range at `revision` from retained versions. Leased keys that have changed since are omitted, and keys
+ * outside the range have their current values. Keys for which `matters` returns false may also be omitted.
+ */
+export function* retainedViewAt(
+  present: StoreView,
+  range: KeyRange,
+  revision: number,
+  { matters = () => true, track }: RetainedViewOptions = {},
+): Generator<void, StoreView | Forgotten> {
+  const areKeysKnown = knowsKeysAt(present, range, revision);
+  if (!areKeysKnown && !isOneKey(range)) return { forgotten: range };
+  const items = present.items.clone();
+  track?.(...treesOf(present), items);
+  for (const [key, item] of present.entries(range.start, range.end)) {
+    if (item.modRevision > revision) items.write(key, undefined);
+    yield;
+  }
+  for (const version of present.retention.kept.in(range)) {
+    const { key, item } = version;
+    yield;
+    if (!(wasCurrentAt(version, revision) && matters(key))) continue;
+    if (isGap(version)) return { forgotten: rangeOfKey(key) };
+    items.write(key, pack(key, item));
+  }
+  const isMissing = isOneKey(range) && items.get(range.start) === undefined;
+  if (isMissing && (!areKeysKnown || hasExisted(present.get(range.start), revision)))
+    return { forgotten: range };
+  return { ...present, ...readsOf(items), revision };
+}
+
+function wasCurrentAt({ item, endRevision }: RetainedVersion, revision: number): boolean {
+  return item.modRevision <= revision && revision < endRevision;
+}
+
+/** Leased keys have no retained versions, but the current item shows whether the key already existed at `revision`. */
+function hasExisted(item: Item | undefined, revision: number): boolean {
+  return item !== undefined && item.createRevision <= revision;
+}
+
+/**
+ * Uses retained versions to find a revision that matches the range's state at `timeMs`. Returns undefined if unknown.
+ */
+export function* retainedRevisionAt(
+  present: StoreView,
+  range: KeyRange,
+  timeMs: number,
+  { first, last }: RevisionSpan = allRevisions,
+): Generator<void, number | undefined> {
+  if (first === 0 && timeMs < present.retention.restoredMs) return undefined;
+  const since = present.retention.sinceOf(range);
+  if (since === undefined && !isOneKey(range)) return undefined;
+  // Whether retention already covered the range at `timeMs`. The revision check is strict because coverage that starts
+  // at revision `last` may have been timestamped after the clock was set back.
+  const hasStarted = since !== undefined && since.sinceRevision < last && since.sinceMs <= timeMs;
+  let found = Math.max(first, hasStarted ? since.sinceRevision : 0);
+  for (const [revision, stamp] of changesOf(present, range)) {
+    if (revision > found && revision <= last && stamp && timeOf(stamp) <= timeMs) found = revision;
+    yield;
+  }
+  return found > 0 && (isOneKey(range) || knowsKeysAt(present, range, found)) ? found : undefined;
+}
+
+/** Whether the retained versions prove that a range did not change between two revisions. */
+export function* isProvablyUnchanged(
+  present: StoreView,
+  range: KeyRange,
+  first: number,
+  last: number,
+): Generator<void, boolean> {
+  for (const [revision] of changesOf(present, range)) {
+    if (revision > first && revision <= last) return false;
+    yield;
+  }
+  return !('forgotten' in (yield* retainedViewAt(present, range, first)));
+}
+
+function knowsKeysAt({ retention }: StoreView, range: KeyRange, revision: number): boolean {
+  return revision >= (retention.sinceOf(range)?.sinceRevision ?? Number.POSITIVE_INFINITY);
+}
+
+function* changesOf(
+  present: StoreView,
+  range: KeyRange,
+): Generator<readonly [revision: number, stamp: Stamp | undefined]> {
+  for (const [, item] of present.entries(range.start, range.end))
+    yield [item.modRevision, item.stamp];
+  for (const { item, endRevision, endStamp } of present.retention.kept.in(range)) {
+    yield [item.modRevision, item.stamp];
+    yield [endRevision, endStamp];
+  }
+}

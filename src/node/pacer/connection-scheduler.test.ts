@@ -1,0 +1,41 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { ConnectionScheduler } from './connection-scheduler.ts';
+
+/** 25 steps arrive at once, and each takes a millisecond. */
+function rush() {
+  const clock = { ms: 0 };
+  const scheduler = new ConnectionScheduler(() => clock.ms);
+  const taken: number[] = [];
+  for (let at = 0; at < 25; at += 1) {
+    const step = (): void => {
+      taken.push(at);
+      clock.ms += 1;
+    };
+    if (scheduler.mayStep()) step();
+    else scheduler.later(step);
+  }
+  return { clock, crowd: scheduler, taken };
+}
+
+it('runs one slice of steps per tick, in FIFO order', async () => {
+  const { crowd: scheduler, taken } = rush();
+  await nextTurn();
+  expect([taken.length, scheduler.mayStep()]).toEqual([10, false]);
+  await nextTurn();
+  expect(taken.length).toBe(20);
+  await nextTurn();
+  expect([taken, scheduler.mayStep()]).toEqual([[...Array(25).keys()], true]);
+});
+
+it('leaves as much time to accepts as to steps', async () => {
+  const { clock, crowd: scheduler, taken } = rush();
+  const counts = [];
+  while (taken.length < 25) {
+    scheduler.noteAccepted();
+    clock.ms += 2;
+    await nextTurn();
+    counts.push(taken.length);
+  }
+  expect(counts).toEqual([10, 20, 20, 20, 20, 20, 20, 25]);
+});

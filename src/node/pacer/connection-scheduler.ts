@@ -1,0 +1,81 @@
+import { setImmediate } from 'node:timers';
+
+const limits = {
+  /**
+   * Time budget for serving connections in each event loop tick. While new connections are arriving, serving then
+   * pauses for up to the same time so that they can be accepted.
+   */
+  sliceMs: 10,
+  /** Maximum number of queued callbacks (steps) to run in one event loop tick. */
+  stepsMax: 256,
+} as const;
+
+/**
+ * Spreads work from many connections across event loop ticks, in FIFO order. Node runs no timers until it has served
+ * every ready connection, so a burst from many clients would otherwise delay the leader's heartbeats.
+ */
+export class ConnectionScheduler {
+  readonly #now: () => number;
+  readonly #waiting: (() => void)[] = [];
+  /** When the first step of the current event loop tick ran. */
+  #firstStepMs: number | undefined;
+  /** When the most recent queued step finished. */
+  #lastStepMs = Number.NEGATIVE_INFINITY;
+  #hasAccepted = false;
+  #isScheduled = false;
+
+  constructor(now: () => number = () => performance.now()) {
+    this.#now = now;
+  }
+
+  /** Whether a step may run now. If not, queue it with `later`. */
+  mayStep(): boolean {
+    this.#schedule();
+    return this.#waiting.length === 0 && !this.#hasAccepted && this.#hasTime();
+  }
+
+  later(step: () => void): void {
+    this.#schedule();
+    this.#waiting.push(step);
+  }
+
+  /**
+   * Records an accepted connection. While connections are arriving, queued work is paused half of the time to keep
+   * event loop ticks short. Node accepts only one connection per tick, so long ticks would leave cluster peers waiting
+   * behind clients in the kernel's accept queue.
+   */
+  noteAccepted(): void {
+    this.#schedule();
+    this.#hasAccepted = true;
+  }
+
+  #hasTime(): boolean {
+    const nowMs = this.#now();
+    this.#firstStepMs ??= nowMs;
+    return nowMs - this.#firstStepMs < limits.sliceMs;
+  }
+
+  #schedule(): void {
+    if (!this.#isScheduled) setImmediate(this.#endTick);
+    this.#isScheduled = true;
+  }
+
+  readonly #endTick = (): void => {
+    const yieldsToAccepts = this.#hasAccepted && this.#now() - this.#lastStepMs < limits.sliceMs;
+    this.#firstStepMs = undefined;
+    this.#hasAccepted = false;
+    this.#isScheduled = false;
+    if (this.#waiting.length === 0) return;
+    // Schedule each step with its own `setImmediate`. Node drains microtasks between them, so a step's promise
+    // callbacks also count against the time budget.
+    const steps = yieldsToAccepts ? 0 : Math.min(this.#waiting.length, limits.stepsMax);
+    for (let step = 0; step < steps; step += 1) setImmediate(this.#runStepIfTime);
+    this.#schedule();
+  };
+
+  readonly #runStepIfTime = (): void => {
+    if (!this.#hasTime()) return;
+    this.#waiting.shift()?.();
+    this.#lastStepMs = this.#now();
+  };
+}

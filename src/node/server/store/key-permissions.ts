@@ -1,0 +1,106 @@
+import type { MokvError } from '../../../shared/errors.ts';
+import { invariant } from '../../../shared/invariant.ts';
+import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { isEmpty, isOneKey, type KeyRange } from '../../kv/key-range.ts';
+import { type Authorization, denialError, permissionDenied } from '../access/authorization.ts';
+import type { Policy } from '../access/policy.ts';
+import type { KeyAction } from '../access/policy-file.ts';
+import { type KeyUse, type NamedRange, nameOfRange } from './key-uses.ts';
+
+/**
+ * How a range read handles keys that the user may not read. mokv's API omits them. The etcd API rejects the whole
+ * range, because its clients assume complete results: omitting a lock's holder would let the lock be acquired twice.
+ */
+export type ForbiddenKeys = 'omit' | 'refuse';
+
+/** @throws PERMISSION_DENIED */
+export function checkUses(policy: Policy, user: string, uses: readonly KeyUse[]): void {
+  for (const { keys, writes, reads } of uses) {
+    invariant(keys !== undefined, 'an operation must specify its keys');
+    if (writes) checkPermission(policy, user, 'produce', keys);
+    if (reads) checkPermission(policy, user, 'consume', keys);
+  }
+}
+
+function checkPermission(
+  policy: Policy,
+  user: string,
+  action: KeyAction,
+  keys: ByteString | NamedRange,
+): void {
+  if (typeof keys === 'string') {
+    const key = textOf(keys);
+    if (!policy.mayKey(user, action, key)) throw permissionDenied(policy, user, action, key);
+  } else if (!mayAll(policy, user, action, keys)) throw rangeDenied(policy, user, action, keys);
+}
+
+/** Whether the user may access the whole range. An empty range requires only some permission on any key. */
+function mayAll(policy: Policy, user: string, action: KeyAction, range: KeyRange): boolean {
+  if (!isEmpty(range)) return policy.mayRange(user, action, range);
+  return policy.maySomeKey(user, 'consume') || policy.maySomeKey(user, 'produce');
+}
+
+/** Read permission on a range for the duration of a list or watch. Policy changes take effect immediately. */
+export class ReadPermission {
+  readonly range: NamedRange;
+  readonly #authorization: Pick<Authorization, 'policy'>;
+  readonly #user: string;
+  readonly #forbidden: ForbiddenKeys;
+  /** The policy at the last `check`, for which `#allowsAll` was computed. */
+  #checked: Policy | undefined;
+  #allowsAll = false;
+
+  constructor(
+    authorization: Pick<Authorization, 'policy'>,
+    user: string,
+    range: NamedRange,
+    forbidden: ForbiddenKeys,
+  ) {
+    this.range = range;
+    this.#authorization = authorization;
+    this.#user = user;
+    this.#forbidden = forbidden;
+  }
+
+  /** @throws PERMISSION_DENIED if the read is not allowed under the current policy */
+  check(): void {
+    const { policy } = this.#authorization;
+    if (policy === this.#checked) return;
+    const allowsAll = mayAll(policy, this.#user, 'consume', this.range);
+    const isAllowed =
+      this.#forbidden === 'refuse'
+        ? allowsAll
+        : policy.maySomeOf(this.#user, 'consume', this.range);
+    if (!isAllowed) throw rangeDenied(policy, this.#user, 'consume', this.range);
+    this.#checked = policy;
+    this.#allowsAll = allowsAll;
+  }
+
+  /** Whether the whole range is readable. False after a policy change until the next `check`. */
+  get allowsAll(): boolean {
+    return this.#allowsAll && this.#authorization.policy === this.#checked;
+  }
+
+  /** Whether the rules permit every key of this part of the range. */
+  covers(part: KeyRange): boolean {
+    return this.allowsAll || this.#authorization.policy.mayRange(this.#user, 'consume', part);
+  }
+
+  allows(key: ByteString): boolean {
+    return this.allowsAll || this.#authorization.policy.mayKey(this.#user, 'consume', textOf(key));
+  }
+}
+
+function rangeDenied(
+  policy: Policy,
+  user: string,
+  action: KeyAction,
+  range: NamedRange,
+): MokvError {
+  if (isOneKey(range)) return permissionDenied(policy, user, action, textOf(range.start));
+  const { prefix, start, end } = nameOfRange(range);
+  const pattern = `${prefix ?? ''}*`;
+  const keys = start || end ? 'this range of keys' : `the keys ${quoted(pattern)}`;
+  return denialError(policy, { user, action, object: start || end ? '' : pattern }, keys);
+}

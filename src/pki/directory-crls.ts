@@ -1,0 +1,59 @@
+import { join } from 'node:path';
+import type { LoadedAuthority } from './authority.ts';
+import { isSameAuthority } from './certificate-chain.ts';
+import { isPresent } from './certificate-files.ts';
+import { authorityPaths, readRotation } from './directory-authority.ts';
+import { readCertificates } from './inspect-certificate.ts';
+import { crlName, publishFile } from './node-directories.ts';
+import { type RevocationList, readRevocationFile } from './revocation-list.ts';
+import { revocation, revocationListPem, signRevocationList } from './sign-revocation-list.ts';
+
+/** Reads the CRLs in a directory's `crl.pem`. Returns none if the file is missing. */
+export async function readCrls(directory: string): Promise<readonly RevocationList[]> {
+  const path = join(directory, crlName);
+  if (!(await isPresent(path))) return [];
+  const rotation = await readRotation(directory);
+  const trusted = await readCertificates(authorityPaths(directory).certificate);
+  return readRevocationFile(path, [...trusted, ...(rotation ? [rotation.old, rotation.new] : [])]);
+}
+
+export interface CrlUpdate {
+  readonly authority: LoadedAuthority;
+  /** Serial numbers to revoke in addition to those already revoked. */
+  readonly serials: readonly string[];
+}
+
+export interface SignedCrl {
+  readonly pem: string;
+  readonly number: bigint;
+  readonly serials: readonly string[];
+}
+
+/** Signs a CA's next CRL, carrying over its entries from `before`. */
+export function signNextCrl(
+  { authority, serials }: CrlUpdate,
+  before: readonly RevocationList[],
+  { madeAt, nextAt }: { readonly madeAt: Date; readonly nextAt: Date },
+): SignedCrl {
+  const own = before.filter((list) => isSameAuthority(list.authority, authority.certificate));
+  const revoked = new Map(own.flatMap((list) => [...list.revoked]));
+  for (const serial of serials) {
+    if (!revoked.has(serial)) revoked.set(serial, revocation(serial, madeAt));
+  }
+  const number = own.reduce((most, { number = 0n }) => (number > most ? number : most), 0n) + 1n;
+  const content = { number, madeAt, nextAt, revoked: [...revoked.values()] };
+  return { pem: signRevocationList(authority, content), number, serials: [...revoked.keys()] };
+}
+
+/**
+ * Writes `crl.pem` to the CA directory and to each node directory. The file contains the newly signed CRLs and the
+ * unchanged CRLs of other CAs.
+ */
+export function publishCrls(
+  directory: string,
+  signed: readonly SignedCrl[],
+  kept: readonly RevocationList[],
+): Promise<string[]> {
+  const texts = [...signed.map(({ pem }) => pem), ...kept.map(({ der }) => revocationListPem(der))];
+  return publishFile(directory, crlName, texts.join(''));
+}

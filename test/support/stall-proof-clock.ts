@@ -1,0 +1,25 @@
+import { beforeAll, vi } from 'vitest';
+
+const tickMs = 5;
+
+/**
+ * Installs a clock for the test file that stops while the process is stalled. It advances at most one tick per event
+ * loop iteration, so an in-process server meets short deadlines even on a busy machine. `AbortSignal.timeout` and
+ * `node:timers/promises` still use real time.
+ */
+export function stallProofClockForFile(): void {
+  beforeAll(() => {
+    vi.useFakeTimers({
+      toFake: ['Date', 'setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'],
+      shouldAdvanceTime: true,
+      advanceTimeDelta: tickMs,
+    });
+    // Mock only `performance.now`: Vitest's fake would replace the whole object and restart at 0.
+    const originMs = Date.now() - performance.now();
+    const now = vi.spyOn(performance, 'now').mockImplementation(() => Date.now() - originMs);
+    return () => {
+      now.mockRestore();
+      vi.useRealTimers();
+    };
+  });
+}
