@@ -10,7 +10,7 @@ import { keyToPaste } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';
 import { slashHint } from './slash-hint.ts';
 
-/** Keys that were not found, and how to run the command on a folder instead. */
+/** The keys that were not found, plus the command to suggest if a key turns out to be a folder. */
 interface AbsentKeys {
   readonly keys: readonly string[];
   /** The command text before the folder, such as `get --prefix`. */

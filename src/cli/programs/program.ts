@@ -152,8 +152,8 @@ export class Program {
    */
   async #noteCtrlC(): Promise<void> {
     const { witness, sharesTerminal, onCtrlC } = this.#supervision;
-    // Wait for the signal witness process to report all signals so far. This also gives mokv time to handle a signal
-    // sent to both mokv and the program.
+    // Wait until the `SignalWitness` helper process has reported every signal it received. This also gives mokv time to
+    // handle a signal that was sent to both mokv and the program.
     await witness.sync();
     // Ignore a Ctrl-C from more than one grace period before `stop` was called. The program handled it and kept
     // running, so it must not make mokv exit during a later restart.

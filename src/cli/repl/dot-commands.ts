@@ -8,7 +8,7 @@ import { write } from '../output/output.ts';
 import type { Session } from './session.ts';
 import { applySetting, settingChoices, settingDescriptions, settingNames } from './settings.ts';
 
-/** A session with functions that run other commands in it. Both functions return the exit code. */
+/** The REPL interface available to dot commands. `runCommand` and `runFile` resolve with an exit code. */
 export interface Shell {
   readonly session: Session;
   runCommand(words: readonly string[]): Promise<number>;

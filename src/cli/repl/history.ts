@@ -82,7 +82,7 @@ async function readEntries(path: string): Promise<string[]> {
 
 function toSingleLine(text: string): string {
   if (!text.includes('\n')) return text;
-  // Drop any pipe: once the lines are joined, it would pass all later commands to /bin/sh.
+  // Strip any `| program` suffix. Once the lines are joined, the commands after the pipe would be passed to /bin/sh.
   const end = splitTyped(text).commands.flat().at(-1)?.end ?? 0;
   const start = text.startsWith(' ') ? ' ' : '';
   return `${start}${joinLines(text.slice(0, end))}`;

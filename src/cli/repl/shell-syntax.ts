@@ -66,7 +66,7 @@ async function findSyntax(
     return [...names, ...values].find(isSyntax) ?? embedded ?? joining;
   }
   if (!isWrite) return names.slice(1, -1).find((name) => /^[&|<>]+$/.test(name));
-  // If `|` is the only name, as in `delete |`, it is a key. It cannot be a pipe, because the command before it would be
+  // Treat a lone `|` argument as a key, as in `delete |`. It cannot be a pipe, because the preceding command would be
   // incomplete.
   if (names.join() === '|') return undefined;
   // Also check values, which can hide an operator, as in `delete a -m why&& get b`.

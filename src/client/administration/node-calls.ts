@@ -77,8 +77,8 @@ export class NodeCalls {
   }
 
   /**
-   * Opens a server stream, which never times out unless `patienceMs` or a deadline is set. Breaking out of the loop
-   * cancels the call.
+   * Starts a server-streaming RPC, which never times out unless `patienceMs` or a deadline is set. Breaking out of the
+   * loop cancels the call.
    */
   async *stream<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
@@ -105,8 +105,8 @@ export class NodeCalls {
   }
 
   /**
-   * Streams requests to the leader. The call must have no effect until its last message, identified by `isLast`. The
-   * upload restarts if leadership changes or the connection is lost before that message.
+   * Makes a client-streaming RPC to the leader. The RPC must have no effect until its last message, identified by
+   * `isLast`. The upload restarts if leadership changes or the connection is lost before that message.
    */
   async upload<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,

@@ -26,14 +26,14 @@ const limits = {
    */
   silence: { pingMs: 10_000, msMax: 15_000 },
   /**
-   * Shorter keepalive thresholds for a session with watches, which have no deadline. Frequent pings are safe here,
-   * because only mokv serves watches and it does not rate-limit pings. Watch progress notifications could also detect a
-   * frozen server, but they add overhead per watch and are not received while the reader is paused.
+   * Shorter keepalive thresholds for a session with watches, which have no deadline. Frequent pings are safe, because
+   * only mokv serves watches and it does not rate-limit pings. Watch progress notifications could also detect a stalled
+   * server, but they add overhead per watch and are not received while the reader is paused.
    */
   watchSilence: { pingMs: 1000, msMax: 4000 },
 } as const;
 
-/** `longLived` and `watch` streams are long-lived and may stay open indefinitely. */
+/** A stream's expected lifetime. `long-lived` and `watch` streams may stay open indefinitely. */
 export type StreamKind = 'short' | 'long-lived' | 'watch';
 
 /** The result of a connection attempt. */

@@ -110,8 +110,8 @@ export class PipelineStream {
 
   /** Dequeues the jobs for the next message. */
   #nextJobs(): readonly PipelinedJob[] {
-    // Send one message at a time when forwarding. A follower could lose one message and deliver the next, reordering
-    // writes.
+    // Keep only one message in flight while a follower is forwarding to the leader. The follower could lose one message
+    // and deliver the next, which would reorder writes.
     if (this.#forwarding !== undefined && this.#inFlight.size > 0) return [];
     const { queue } = this.#options;
     const capacity = limits.inFlightMax - this.#inFlight.size;

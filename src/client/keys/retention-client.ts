@@ -40,7 +40,9 @@ export interface ForgetResult {
   readonly compactedRevision: number;
 }
 
-/** Rejects 0, which would delete the rule along with its retained versions. */
+/**
+ * Validates the number of versions to retain. Rejects 0, which would delete the rule along with its retained versions.
+ */
 const isVersions: Check = (value) =>
   Number.isInteger(value) && Number(value) >= 1 && Number(value) <= limits.versionsMax
     ? undefined

@@ -21,8 +21,9 @@ export async function findRevisionAt(time: PastTime, query: RevisionQuery): Prom
 }
 
 /**
- * Whether the server's clock is ahead of this machine's. A 0.3.0 server does not report its clock, but it rejects times
- * more than a minute in its future. So query a time just past that limit: if the server accepts it, its clock is ahead.
+ * Whether the server's clock is ahead of the local clock. A 0.3.0 server does not report its time, but rejects
+ * timestamps more than a minute in the future. This function queries a timestamp just past that limit, which succeeds
+ * only if the server's clock is ahead.
  */
 async function isClockAhead(query: RevisionQuery): Promise<boolean> {
   try {

@@ -358,8 +358,8 @@ export class RoutedCalls {
     this.#redials = 0;
     this.#table.served(address);
     this.#discovery.start();
-    // Only these calls need a leader to succeed (followers serve linearizable reads), so only they prove that the
-    // cluster is ready.
+    // Only calls that need a leader prove that the cluster is ready. This includes calls routed to followers, because
+    // they are linearizable reads.
     if (prefers === 'leader' || prefers === 'follower') this.state.change('ready');
   }
 

@@ -55,8 +55,8 @@ interface Probe {
 }
 
 /**
- * Moves retryable calls away from a server that is frozen, unreachable or no longer the leader, whatever their
- * deadlines (docs/internals/decisions.md, "Probe-based failover").
+ * Fails over retryable calls, regardless of their deadlines, when a server is stalled, unreachable or no longer the
+ * leader (docs/internals/decisions.md, "Probe-based failover").
  */
 export class StallMonitor {
   readonly #table: ServerTable;

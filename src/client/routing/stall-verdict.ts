@@ -26,7 +26,7 @@ export interface StallEvidence {
   readonly own: ServerList | undefined;
   /** The latest server lists returned by the other servers. */
   readonly others: readonly ServerList[];
-  /** How long the server has sent nothing despite the probe. */
+  /** How long the server has been unresponsive while being probed. */
   readonly silentMs: number;
   readonly rttMs: number;
   /** The total size of requests awaiting a response. */
@@ -76,8 +76,9 @@ export function leaderOf(list: ServerList): string | undefined {
 }
 
 /**
- * Whether `list` must name this address as the leader for calls to succeed there. False if the server forwards calls,
- * or if the address is not listed, since it may then be an alias or load balancer for the leader.
+ * Whether the stalled server must be the leader in `list` for its calls to succeed. False if the server forwards calls
+ * to the leader. Also false if its address is not listed, since the address may be an alias or a load balancer for the
+ * leader.
  */
 function shouldLead({ address, forwards }: StallEvidence, list: ServerList): boolean {
   return !forwards && list.some((server) => server.address === address);

@@ -22,7 +22,7 @@ export function interruptAction(state: DashboardState): KeyAction {
   }
 }
 
-/** If quitting would stop nodes, the first Ctrl-C only shows a warning. */
+/** Returns the quit action. If quitting would stop running nodes, the first Ctrl-C only shows a warning. */
 export function quitAction({ setup, ui }: DashboardState): KeyAction {
   const text = setup.host && quitWarnings[setup.host];
   return text === undefined || ui.notice?.armsQuit

@@ -126,7 +126,10 @@ function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
   ];
 }
 
-/** The node list is too short to need a filter, so `/` in the nodes and load views filters the keys. */
+/**
+ * Opens the filter prompt. From the Nodes and Load views, switches to the Keys view first, because the node list is too
+ * short to need a filter.
+ */
 function filterActions({ ui }: DashboardState): readonly KeyAction[] {
   const view = ui.view === 'nodes' || ui.view === 'load' ? 'keys' : ui.view;
   const before = ui.lists[view].filter;

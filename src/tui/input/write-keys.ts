@@ -42,7 +42,7 @@ const actionByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler>
   ['t', transferAction],
 ]);
 
-/** Handles shortcuts that make changes. If writes are disabled, they fail before prompting for input. */
+/** Handles write shortcuts. If writes are disabled, the shortcut is rejected before prompting for input. */
 export function writeActions(state: DashboardState, key: string): readonly KeyAction[] {
   const handler = actionByKey.get(key);
   // Leave `u` (revert) unbound outside the key detail pane. `TypedWords` uses unbound letters to distinguish typed text

@@ -305,7 +305,7 @@ function nodeDown(timeline: Timeline, event: Report, node: string): Line {
   if (known === undefined && type === 'stop')
     return rewrite(line, `${node} was stopped`, 'warning');
   if ((line.events[0] ?? event).type !== 'member-failed') return line;
-  // If only one node reports the failure, that node may be the one that is partitioned.
+  // If only one node reports the failure, name both nodes, because the reporting node may itself be partitioned.
   const who = reporters([...line.events, event]);
   return rewrite(
     line,

@@ -88,7 +88,10 @@ function positionText(state: DashboardState, view: ListView, { ids, selectedInde
   return `${selectedIndex + 1} of ${page?.more ? 'many' : ids.length}`;
 }
 
-/** Omits the header in short panes to fit more rows, and for events, whose columns are self-explanatory. */
+/**
+ * Whether to show the table header. It is hidden in short panes to fit more rows, and in the Events view, whose columns
+ * are self-explanatory.
+ */
 function hasHeader(view: ListView, { ids }: List, rows: number): boolean {
   if (view === 'nodes') return rows > ids.length;
   return view !== 'events' && rows > (view === 'keys' ? 9 : 4);

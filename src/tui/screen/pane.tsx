@@ -7,7 +7,7 @@ import { Row, Rows } from './row.tsx';
 import { useGlyphs, useStyle } from './theme.ts';
 
 export interface FrameProps {
-  /** Includes the border. */
+  /** The pane's size, including its border. */
   readonly area: Area;
   readonly title: string;
   /** Labels shown after the title. `false` and empty entries are skipped. */

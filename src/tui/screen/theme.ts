@@ -4,7 +4,7 @@ import type { Charset } from '../../terminal/terminal-text.ts';
 
 export interface Theme {
   readonly charset: Charset;
-  /** `off` still allows bold, underline and inverse. `faded` is for stale data. */
+  /** The color mode. `off` still allows bold, underline and inverse text. `faded` is used for stale data. */
   readonly colors: 'on' | 'off' | 'faded';
 }
 

@@ -40,7 +40,7 @@ export class KeyWatch {
   #isWatched = false;
   /** When the data from a stale read was last up to date. Cleared when the outage ends. */
   #staleSinceMs: number | undefined;
-  /** The store revision of the stale read that `#item` is from. */
+  /** The store revision of the stale read that returned `#item`. */
   #staleRevision: number | undefined;
   /**
    * Whether the watch is connected. While it is disconnected, only stale reads update the pane, because any update

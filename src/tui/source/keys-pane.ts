@@ -27,9 +27,9 @@ const limits = {
   /** Maximum number of keys and folders whose last change time is tracked. */
   changedMax: 2000,
   /**
-   * Throttles bursts of writes. After `revisions` revisions within `ms` milliseconds, the watch is closed for `ms` and
-   * then catches up in one batch. At 100 writes per second, handling each write separately costs 3% of a CPU core, and
-   * batching halves that.
+   * Throttles the watch during write bursts. If `revisions` revisions arrive within `ms` milliseconds, the watch is
+   * closed for the same duration and then catches up in one batch. At 100 writes per second, handling each write
+   * separately costs 3% of a CPU core. Batching halves that cost.
    */
   burst: { revisions: 20, ms: 800 },
   /** If a page takes longer than this to load, the pane marks its data as stale. */

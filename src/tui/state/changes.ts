@@ -24,8 +24,8 @@ export interface Change {
 }
 
 /**
- * With `revision`, updates the key only if it is still at that revision, and keeps its TTL. Otherwise the key must not
- * exist.
+ * Builds a conditional `set` command. With `revision`, the key must still be at that revision, and its TTL is
+ * preserved. Without `revision`, the key must not exist.
  */
 export function setKey(key: string, value: string, revision: number | undefined): Change {
   const isNew = revision === undefined;

@@ -29,7 +29,7 @@ export interface LoadSummary {
   readonly keysWritten: Throughput;
   /** Get and range operations. */
   readonly reads: Throughput;
-  /** The number of operations in each second, oldest first; undefined without data. */
+  /** Operations per second, oldest first. Undefined for seconds without data. */
   readonly counts: readonly (number | undefined)[];
   /** The highest p99 latency in each second, in microseconds, oldest first. Undefined for seconds without data. */
   readonly p99sUs: readonly (number | undefined)[];
@@ -39,7 +39,7 @@ export interface LoadSummary {
 
 export interface Throughput {
   readonly perSecond: number;
-  /** One count for each second, oldest first; undefined without data. */
+  /** Per-second counts, oldest first. Undefined for seconds without data. */
   readonly counts: readonly (number | undefined)[];
 }
 

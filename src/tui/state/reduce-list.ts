@@ -75,8 +75,9 @@ function moveSelection(
 }
 
 /**
- * Returns the cursor's screen row after moving `by` rows. The cursor is normally centered, but a click can place it
- * elsewhere. From there it moves only toward the middle, and the list scrolls in the other direction.
+ * Returns the cursor's screen row after moving the selection `by` rows. The cursor is normally centered, but a click
+ * can place it on any row. An off-center cursor only moves toward the center: moving the selection the other way
+ * scrolls the list instead.
  */
 function towardMiddle(row: number | undefined, by: number, page: number): number | undefined {
   if (row === undefined) return undefined;

@@ -41,7 +41,7 @@ export function isHealthy(state: DashboardState): boolean {
   return unhealthyReason(state) === undefined;
 }
 
-/** The worst problem, not escaped; undefined when the cluster is healthy. */
+/** Returns the most severe problem as unescaped text, or undefined if the cluster is healthy. */
 export function unhealthyReason(state: DashboardState): string | undefined {
   const { connection } = state;
   if (connection.type === 'stale') return connection.reason;

@@ -5,7 +5,7 @@ import type { DashboardState } from './state.ts';
 /** Resources that each node reports locally, so they stay up to date without a quorum. */
 const nodeLocalParts: ReadonlySet<Part> = new Set(['cluster', 'load', 'events', 'nodeDetail']);
 
-/** Why the cluster cannot serve linearizable reads; undefined while it can. */
+/** Returns the reason that the cluster cannot serve linearizable reads, or undefined if there is no outage. */
 export function outageOf({
   connection,
   cluster,

@@ -16,7 +16,10 @@ const limits = {
   firstSpan: 256,
   /** Factor by which the number of revisions grows with each step of the scan. */
   growth: 8,
-  /** If a step finds this many more changes than --limit needs, it is abandoned and retried with fewer revisions. */
+  /**
+   * Maximum number of changes that one scan step may read beyond what --limit needs. A step that reaches this number is
+   * retried over fewer revisions.
+   */
   surplusMax: 500,
 } as const;
 

@@ -3,8 +3,8 @@ import { wrapError } from '../../errors.ts';
 
 /**
  * Implements `watch --idle`. A quiet stream doesn't prove that nothing changed, because the node may be partitioned or
- * frozen. When the timer fires, this reads the cluster's current revision and waits for the watch to reach it without
- * seeing a change.
+ * stalled. The timeout is therefore confirmed by reading the cluster's current revision and waiting for the watch to
+ * reach that revision without a change.
  */
 export class IdleLimit {
   readonly #controller = new AbortController();

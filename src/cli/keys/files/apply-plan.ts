@@ -105,7 +105,10 @@ async function planRevisions(run: Run, steps: readonly Step[]): Promise<SplitSte
   return splitSteps;
 }
 
-/** Collects all confirmations before the first write. Returns the last revision of the first step, if any. */
+/**
+ * Applies the steps, prompting for all confirmations before the first write. Returns the last revision written by the
+ * first step, if any.
+ */
 async function executeSteps(
   steps: readonly SplitStep[],
   total: number,

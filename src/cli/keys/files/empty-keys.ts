@@ -7,7 +7,7 @@ import { jsonText } from '../../../shared/text/quoted.ts';
 
 export type Leaf = Pick<Item, 'key' | 'value'>;
 
-/** Consul stores a folder as an empty key that ends in a slash. */
+/** Whether the key is only a folder marker. Consul stores a folder as an empty key that ends in a slash. */
 export function isFolderKey({ key, value }: Leaf, prefix: string): boolean {
   return value.length === 0 && (key.endsWith('/') || key === prefix);
 }
@@ -21,7 +21,10 @@ export function emptyKeyComments(items: readonly Leaf[], prefix: string): string
   return items.map(({ key }) => `# empty key: ${jsonText(key.slice(prefix.length))}\n`).join('');
 }
 
-/** Reads only the comments before the first value, because a later line may be part of a multiline value. */
+/**
+ * Parses the empty keys listed in an export's leading comments. Stops at the first value, because later lines may be
+ * part of a multiline value.
+ */
 export function* parseEmptyKeys(text: string): Generator<string, void, void> {
   for (const [, json] of text.matchAll(/\s*(?:# empty key: (.*)|#.*|---)/gy)) {
     const name = json === undefined ? undefined : tryParseJson(json);

@@ -63,7 +63,7 @@ function inheritedInList(stored: Items, desired: Items): string[] {
     const identity = identityOf(before);
     if (identity !== '' && identity === identityOf(after) && identities.get(identity)?.length === 1)
       return true;
-    // Without an identifying field, treat the item as the same only if it just gains fields.
+    // If no field identifies the item, treat it as the same item only if all of the changes are added fields.
     return changed.length < after.size && changed.every(([name]) => !before.has(name));
   };
   return [...desired].flatMap(([item, after]) => {

@@ -40,7 +40,7 @@ export async function readDirectory(
   }
 }
 
-/** Skips hidden files and directories, which belong to editors and version control. */
+/** Walks the directory tree, skipping hidden files and directories such as editor and version control metadata. */
 async function* walk(
   root: string,
   folder: string,

@@ -171,8 +171,8 @@ interface Fields {
 interface Entry extends Fields {
   readonly number: number;
   /**
-   * True if the record could be either Consul's or user-written: an NDJSON line with `flags`, or an array item without
-   * `flags`.
+   * True if the record could come from either a Consul export or a user-written file. This applies to an NDJSON line
+   * with a `flags` field, and to an array item without that field.
    */
   readonly isAmbiguous: boolean;
   /**

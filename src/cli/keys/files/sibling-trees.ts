@@ -38,7 +38,8 @@ export function siblingKeys({ prefix, affected, intended, isFirstUse }: PlanScop
   // without treating them as siblings.
   const folder = intended.length > 0 ? /^(.*?[/:]|[._-])/s : /^.*?[/:]/s;
   const folderOf = (key: string): string | undefined => folder.exec(key.slice(prefix.length))?.[0];
-  // A file applied with the prefix `shop` writes keys such as `shoppool` and `shopdb/host`, which aren't siblings.
+  // Folders that contain intended keys aren't siblings. For example, applying a file with the prefix `shop`
+  // deliberately writes keys such as `shopdb/host`.
   const ownFolders = new Set(intended.map(folderOf));
   const tree = candidateTrees(prefix).find((one) => intended.some((key) => key.startsWith(one)));
   if (tree === undefined) ownFolders.add(undefined);

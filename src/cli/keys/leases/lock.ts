@@ -49,7 +49,7 @@ If a signal kills the program, the exit code is 128 + the signal number.`,
 });
 
 const limits = {
-  /** With --wait 0, the time allowed to acquire a lock that was just seen to be free. */
+  /** Timeout for acquiring the lock with --wait 0, after a read has shown that the lock is free. */
   freeWaitMs: 1000,
 } as const;
 

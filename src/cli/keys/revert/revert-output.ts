@@ -42,7 +42,7 @@ export async function printExplanation(
     message: formatSkippedKey(one),
     hint: one === skipped.at(-1) ? skippedKeysHint(skipped) : undefined,
   }));
-  // Print these even with --quiet, so a partial revert is never mistaken for a complete one.
+  // Print warnings even with --quiet, so a partial revert is never mistaken for a complete one.
   for (const { message, hint } of [...reversal.warnings, ...omissions, ...remainder])
     await write(run.stderr, formatStderrMessage(message, hint));
   if (plan.changes.length > 0) return;

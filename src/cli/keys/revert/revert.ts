@@ -156,8 +156,8 @@ async function checkLastRevision(
 }
 
 /**
- * Finds the prefix that the user probably meant by one with no trailing separator, e.g. `app/` for `app`. It must
- * contain keys now or after the revert.
+ * Resolves a prefix with no trailing separator to the folder that the user probably meant, e.g. `app/` for `app`. The
+ * folder must contain keys either now or after the revert.
  */
 async function existingTrees(
   { client, call }: Cluster,

@@ -116,8 +116,8 @@ async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anch
 }
 
 /**
- * Guesses whether two revisions were written by the same command when there is no changeset ID, as with older mokv
- * releases and etcd clients. Those send a large change as a series of full-size transactions or as a single batch.
+ * Guesses whether two revisions without a changeset ID were written by the same command. Older mokv releases and etcd
+ * clients send no ID, but write a large change as a series of maximum-size transactions or as a single batch.
  */
 function seemsToContinue(
   { author: earlier, changes }: Revision,

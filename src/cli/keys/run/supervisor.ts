@@ -16,8 +16,8 @@ import { StatusReporter } from './status-reporter.ts';
 import { type Keys, pause, WatchedKeys } from './watched-keys.ts';
 
 /**
- * Failures are retried even without a new change, since the cause may be transient: a full disk or a daemon still
- * starting.
+ * Backoff for retrying a failed update. Updates are retried even if no key has changed, since the cause may be
+ * transient, such as a full disk or a daemon that is still starting.
  */
 const limits = { retry: { initialMs: 2000, maxMs: 60_000 } } as const;
 

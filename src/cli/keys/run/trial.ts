@@ -30,15 +30,15 @@ export class Trial {
   }
 
   /**
-   * Calls `begin` after --validate and before any changes. If this fails after `begin`, the caller must call
-   * `rollBack`.
+   * Applies the new keys to the service. `begin` is called after --validate passes and before anything is changed. If a
+   * later step fails, the caller must call `rollBack`.
    */
   async apply(keys: Keys, begin: () => Promise<void>): Promise<void> {
     const { delivery, service, notes } = this.#parts;
     const signal = this.#signal;
     const changed = await delivery.deliver(keys.entries, {
       signal,
-      // Drain before replacing the files too, because the program may read them at any time.
+      // Drain traffic before the files are replaced, because the program may read them at any time.
       beforeChange: async () => {
         await begin();
         service.beginTrial();
@@ -53,7 +53,10 @@ export class Trial {
     notes.report(`revision ${keys.revision}: healthy`);
   }
 
-  /** Never rejects. If the program fails with the old keys too, mokv exits with its code. */
+  /**
+   * Restores the last known good keys. Never rejects. If the program also fails with those keys, mokv exits with the
+   * program's exit code.
+   */
   async rollBack(good: Keys, why: string): Promise<void> {
     const { delivery, service, notes } = this.#parts;
     const signal = this.#signal;

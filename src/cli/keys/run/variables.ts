@@ -18,7 +18,10 @@ import { type Entry, invalidKeyError } from './watched-keys.ts';
 const limits = {
   /** Linux's size limit for one NAME=VALUE string, including the terminating NUL. */
   variableBytesMax: 128 * 1024,
-  /** Half of the macOS limit on total argument and environment size, and a quarter of the Linux limit. */
+  /**
+   * Maximum total size of the variables. This is half of the macOS limit for arguments and environment combined, and a
+   * quarter of the Linux limit.
+   */
   totalBytesMax: 512 * 1024,
   pointerBytes: 8,
 } as const;

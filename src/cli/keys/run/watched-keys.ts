@@ -89,7 +89,10 @@ export class WatchedKeys {
     );
   }
 
-  /** The read is linearizable, so a leaderless cluster returns an error rather than an incomplete set of keys. */
+  /**
+   * Reads and merges the keys under all prefixes. The read is linearizable, so a leaderless cluster returns an error
+   * rather than an incomplete set of keys.
+   */
   async read(signal: AbortSignal, past?: Past): Promise<Keys> {
     const { timeout } = this.#run.options;
     this.#readRevision = Math.max(this.#readRevision, this.#changedRevision);
@@ -114,7 +117,7 @@ export class WatchedKeys {
     for (const prefix of this.#prefixes) void this.#watch(prefix, signal);
   }
 
-  /** Also triggers a read on changes under `prefix`, as long as `isRelevant` returns true. */
+  /** Watches an additional prefix. Its changes trigger a read only while `isRelevant` returns true. */
   watchAlso(prefix: string, isRelevant: () => boolean, signal: AbortSignal): void {
     void this.#watch(prefix, signal, isRelevant);
   }

@@ -101,7 +101,7 @@ async function deleteNamed(run: Run<typeof flags>, keys: readonly string[]): Pro
   await deleteKeys(run, keys);
 }
 
-/** Each folder is confirmed separately and deleted in one revision. */
+/** Deletes each folder in a single revision, with a separate confirmation per folder. */
 async function deleteFolders(run: Run<typeof flags>, names: readonly string[]): Promise<void> {
   if (names.length === 0) throw usageError('missing argument: -r requires a folder');
   if (run.options.requestId !== undefined && names.length > 1)

@@ -54,7 +54,7 @@ async function editKey(run: Run, key: string): Promise<void> {
       isKept = !isMissingFile(error);
       throw error;
     });
-    // Without a terminal, the editor is a script, so keep its output byte for byte.
+    // Without a terminal, assume that the editor is a script and keep its output byte for byte.
     const value = run.stdin.isTTY ? stripAddedNewline(before.value, saved) : saved;
     if (Buffer.compare(value, before.value) === 0) {
       const isAbsent = before.condition.type === 'absent';

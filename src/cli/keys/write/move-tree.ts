@@ -147,7 +147,8 @@ async function planTarget(
     return before ? { action: 'update', before, ...written } : { action: 'create', ...written };
   });
   checkOverwrites(writes, overwrite);
-  // A rename rewrites even identical keys, to guarantee that the new key exists when the old one is deleted.
+  // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
+  // source key is deleted.
   const changes = isRename ? writes : writes.filter(hasEffect);
   const desired = new Map(items.map(({ key, value }) => [toTargetKey(target, source, key), value]));
   const pruned = await planDeletions(target, desired, present);

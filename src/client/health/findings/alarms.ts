@@ -6,7 +6,7 @@ export function* alarmFindings({ nodes, members }: Facts): Findings {
     .flatMap(([id, { alarms }]) => alarms.map((alarm) => ({ id, ...alarm })))
     // Drop `behind` alarms for nodes that have caught up. Alarms linger for a few seconds to avoid repeated logging.
     .filter(({ id, kind }) => kind !== 'behind' || nodes.get(id)?.behind !== false)
-    // Sort `behind` last, because any other alarm may be its cause.
+    // Sort `behind` alarms last, because lag may be a symptom of any other alarm.
     .sort((a, b) => Number(a.kind === 'behind') - Number(b.kind === 'behind'));
   for (const group of Map.groupBy(all, ({ message, remedy }) => `${message}\n${remedy}`).values()) {
     const { kind, subject, severity, message, remedy } = group[0] ?? {};

@@ -57,8 +57,8 @@ function otherCluster({ status, pool }: Facts, member: ReportedMember): Details 
     code: 'other-cluster',
     what: `${id} belongs to another cluster`,
     evidence: `it advertises cluster ${other}, but this is cluster ${status.clusterId}`,
-    // Suggest keeping either cluster, because this one may have been bootstrapped by accident by a node that lost its
-    // disk.
+    // Let the operator choose which cluster to keep. The cluster being checked may itself have been bootstrapped by
+    // accident, by a node that lost its disk.
     fix:
       `keep the cluster that has your keys ('mokv -e ${announced_addr ?? id} count --consistency stale'): ` +
       `move ${id} to this cluster with --set-aside ${other}, ` +
@@ -129,7 +129,8 @@ function nonMember(facts: Facts, member: ReportedMember): Details | undefined {
       code: 'other-cluster',
       what: `${id} is in the gossip pool but belongs to another cluster`,
       evidence: `${evidence}, with ${servers.map((server) => server.id).join(', ')} as its servers`,
-      // Assume that a single-node cluster was created by mistake, and that a larger one is in use.
+      // If the other cluster has a single node, assume that it was created by mistake and suggest resetting that node.
+      // A larger cluster is probably in use, so only suggest separating the gossip pools.
       fix:
         servers.length === 1
           ? saveAndStartEmpty(facts, id)

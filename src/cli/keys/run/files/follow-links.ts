@@ -1,7 +1,7 @@
 import { readlink, realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 
-/** Matches the Linux limit on symlink resolution. */
+/** Maximum number of symlinks to follow, matching the Linux limit. */
 const limits = { linksMax: 40 } as const;
 
 /** Like realpath, but the file need not exist. Errors are left for the subsequent read or write to report. */

@@ -84,8 +84,8 @@ export class KeyDirectory {
   }
 
   /**
-   * Returns the symlinks that mokv created. Throws if the directory is used for other files or a key would overwrite
-   * one.
+   * Returns the symlinks that mokv created. Throws if the directory is non-empty and not managed by mokv, or if a key
+   * would overwrite an unmanaged file.
    */
   async #ownLinks(entries: readonly Entry[]): Promise<Set<string>> {
     await mkdir(dirname(this.#path), { recursive: true });

@@ -90,7 +90,8 @@ async function moveInto(file: OutputFile, stagedPath: string): Promise<void> {
   try {
     await rename(stagedPath, file.path);
   } catch (error) {
-    // Without /proc, a mount point is only detected when the rename fails with EBUSY.
+    // EBUSY means that the file is a mount point, so write it in place. Mount points can't be detected in advance if
+    // /proc is unavailable.
     if (errnoCodeOf(error) === 'EBUSY' && file.old) return writeInPlace([file]);
     throw toWriteError(error, file.path);
   }

@@ -22,7 +22,7 @@ import { copyAttributes } from './file-attributes.ts';
 const stickyBit = 0o1000;
 
 export interface OutputFile {
-  /** Absolute, with symbolic links resolved. */
+  /** The absolute path, with symlinks resolved. */
   readonly path: string;
   readonly bytes: Buffer;
   readonly mode: number;

@@ -45,7 +45,7 @@ export class MeteredContext extends Context {
   constructor(scope: object, liquid: Liquid, budget: Budget) {
     super(scope, liquid.options, { sync: true }, { liquid });
     this.#budget = budget;
-    // Liquid calls this before every block and every tag.
+    // Charge one step per block or tag. Liquid calls this hook before rendering each of them.
     this.renderLimit.check = () => budget.spend(1);
   }
 
@@ -55,7 +55,7 @@ export class MeteredContext extends Context {
     return super.readProperty(...operands);
   }
 
-  /** Filters such as `find` and `where` call this for each item. */
+  /** Charges the step budget for each child context. Filters such as `find` and `where` create one context per item. */
   override spawn(scope?: object): Context {
     this.#budget.spend(2);
     return super.spawn(scope);

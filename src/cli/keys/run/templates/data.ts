@@ -95,7 +95,7 @@ class ValueAndFolder extends WrappedValue {
     this.#collection = collection;
   }
 
-  /** Liquid calls this before it reads a property. */
+  /** Exposes the folder's contents to Liquid, which calls this method before reading a property. */
   toLiquid(): object {
     return this.#collection;
   }

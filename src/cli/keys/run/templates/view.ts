@@ -18,7 +18,7 @@ export function createView(
   return createFolderView('', new Folder(sortListItems(entries), '', budget, createData));
 }
 
-/** Matches the 10 in `rules/10`, `rules/10/x` and `hosts[10]`. */
+/** Matches a list index in a key, such as the 10 in `rules/10`, `rules/10/x` and `hosts[10]`. */
 const listIndex = /(?<=^|\/)(?:0|[1-9]\d{0,14})(?=\/|$)|(?<=\[)(?:0|[1-9]\d{0,14})(?=\])/g;
 
 /**
@@ -47,7 +47,7 @@ function sortListItems(entries: readonly Entry[]): Entry[] {
  */
 class Folder {
   readonly #entries: readonly Entry[];
-  /** Empty for the root; otherwise it ends in a slash. */
+  /** The folder's path with a trailing slash, or an empty string for the root. */
   readonly #path: string;
   readonly #budget: Budget;
   readonly #createData: CreateData;
