@@ -93,9 +93,9 @@ describe('a snapshot file', () => {
   });
 
   it.each<[string, mokv.v1.SnapshotPart[]]>([
-    ['without its end', snapshotParts(keys).slice(0, -1)],
+    ['truncated', snapshotParts(keys).slice(0, -1)],
     ['without its summary', snapshotParts(keys).slice(1)],
-    ['whose digest is another one', [...snapshotParts(keys).slice(0, -1), wrongDigest()]],
+    ['with the wrong digest', [...snapshotParts(keys).slice(0, -1), wrongDigest()]],
   ])('that arrives %s is discarded', async (_, parts) => {
     const path = join(dir, 'partly', 'file');
     await rm(join(dir, 'partly'), { recursive: true, force: true });

@@ -102,8 +102,8 @@ beforeAll(async () => {
 afterAll(() => rm(directory, { recursive: true }));
 
 it.each([
-  ['takes connections and never says a word', () => createServer()],
-  ['speaks HTTP/2 and never answers a call', () => createHttp2Server()],
+  ['accepts connections but never sends data', () => createServer()],
+  ['speaks HTTP/2 but never responds to a call', () => createHttp2Server()],
 ])(
   'every command terminates with an explanation against a server that %s',
   async (_, create) => {

@@ -36,8 +36,8 @@ afterAll(() => rm(home, { recursive: true }));
 describe('get', () => {
   it.each<[string, string, CommandRun, string]>([
     ['exact bytes for a pipe', 'get bin', {}, '\0\x1b\xff'],
-    ['no line end for a pipe', 'get a', {}, '1'],
-    ['a line end for a terminal', 'get a', { isTerminal: true }, '1\n'],
+    ['no trailing newline for a pipe', 'get a', {}, '1'],
+    ['a trailing newline for a terminal', 'get a', { isTerminal: true }, '1\n'],
     ['no control characters for a terminal', 'get bin', { isTerminal: true }, '\\x00\\x1b\\xff\n'],
     ['exact bytes for a terminal with --raw', 'get bin --raw', { isTerminal: true }, '\0\x1b\xff'],
     [
@@ -49,9 +49,9 @@ describe('get', () => {
     ['Base64', 'get bin --base64', {}, 'ABv/\n'],
     ['hexadecimal', 'get bin --hex', {}, '001bff\n'],
     ['JSON', 'get a -j', {}, '{"key":"a","value":"1"}\n'],
-    ['JSON of what is not UTF-8', 'get bin -o json', {}, '{"key":"bin","value_b64":"ABv/"}\n'],
+    ['JSON for non-UTF-8 data', 'get bin -o json', {}, '{"key":"bin","value_b64":"ABv/"}\n'],
     ['the default for a key that is absent', 'get none --default x', {}, 'x'],
-    ['the value in spite of a default', 'get a --default x', {}, '1'],
+    ['the stored value even if a default is given', 'get a --default x', {}, '1'],
     ['a stale value without its age', 'get a --consistency stale', {}, '1'],
     [
       'the age of a stale value in JSON',

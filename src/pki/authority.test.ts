@@ -78,7 +78,7 @@ describe('issueIdentity', () => {
     });
   });
 
-  it('gives a peer the URI of its node and both purposes', async () => {
+  it('issues a peer certificate with the node URI, for both server and client use', async () => {
     const { certificatePem } = await issue({ type: 'peer', nodeId: 'N2', hosts: [] });
     expect(factsOf(certificatePem)).toEqual({
       kind: 'peer',
@@ -89,7 +89,7 @@ describe('issueIdentity', () => {
     });
   });
 
-  it('gives a client its user as common name and nothing else', async () => {
+  it('issues a client certificate whose only name is the user, as its common name', async () => {
     const { certificatePem } = await issue({ type: 'client', user: 'alice' });
     expect(factsOf(certificatePem)).toEqual({
       kind: 'client',
@@ -135,7 +135,7 @@ describe('issueIdentity', () => {
     },
   );
 
-  it('survives a handshake in which both sides are checked', async () => {
+  it('passes a mutual TLS handshake', async () => {
     const today = new Date();
     const { certificatePem, authority } = await createAuthority(builtInProfiles.ca, today);
     const made = (identity: Identity) =>

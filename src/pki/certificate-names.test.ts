@@ -34,7 +34,7 @@ describe('nodeIdOfCertificate', () => {
     [['mokv://peer/a%2e']],
     [['mokv://client/a']],
     [['mokv://peer/a', 'mokv://peer/b']],
-  ])('finds none in %j', async (uris) => {
+  ])('finds no node name in %j', async (uris) => {
     expect(nodeIdOfCertificate(await certificateWith(...uris))).toBeUndefined();
   });
 });
@@ -62,7 +62,7 @@ describe('toSubjectAltName', () => {
 });
 
 describe('parseSubjectAltNames', () => {
-  it('does not let a quoted value pass for several names', () => {
+  it('does not parse a quoted value as several names', () => {
     const text =
       'DNS:"a, DNS:root.example", IP Address:0:0:0:0:0:0:0:1, email:a@b, URI:mokv://peer/n1';
     expect(parseSubjectAltNames(text)).toEqual([

@@ -30,7 +30,7 @@ it('creates all Secrets once', async () => {
   expect(await made(59)).toEqual([]);
 });
 
-it('renews certificates in the last third of their life, and after it', async () => {
+it('renews certificates that are expired or in the last third of their lifetime', async () => {
   await made(0);
   expect(await made(61)).toEqual(leaves);
   expect(await made(400)).toEqual(leaves);

@@ -68,7 +68,7 @@ describe('makePrivateDirectory', () => {
     expect(await modeOf(path)).toBe('700');
   });
 
-  it('gives up where no directory can be made', async () => {
+  it('fails if the directory cannot be created', async () => {
     await expect(makePrivateDirectory('/proc/self/a/b')).rejects.toMatchObject({ code: 'CONFIG' });
   });
 

@@ -77,7 +77,7 @@ describe('readProfiles', () => {
       { CN: 'ca', ca: { expiry: '' } },
       'expiry: expected a duration such as "8760h", got ""',
     ],
-  ])('refuses %s with %j', async (name, content, message) => {
+  ])('rejects %s with %j', async (name, content, message) => {
     await expect(readWith(name, content)).rejects.toMatchObject({
       code: 'CONFIG',
       message: expect.stringContaining(`${join(directory, name)}: ${message}`),

@@ -29,11 +29,14 @@ describe('readRevocationFile', () => {
   it.each<[form: string, written: (pem: string) => string | Buffer]>([
     ['as openssl writes it', (pem) => pem],
     ['in DER', derOf],
-    ['with the line ends of Windows', (pem) => pem.replaceAll('\n', '\r\n')],
+    ['with Windows line endings', (pem) => pem.replaceAll('\n', '\r\n')],
     ['after a byte order mark', (pem) => `\uFEFF${pem}`],
-    ['after a text', (pem) => `Certificate Revocation List (CRL):\n  Version 2 (0x1)\n${pem}`],
-    ['without a line end', (pem) => pem.trimEnd()],
-  ])('reads a list %s', async (_, written) => {
+    [
+      'after leading text',
+      (pem) => `Certificate Revocation List (CRL):\n  Version 2 (0x1)\n${pem}`,
+    ],
+    ['without a trailing newline', (pem) => pem.trimEnd()],
+  ])('reads a CRL %s', async (_, written) => {
     const [only, ...more] = await read(written(list));
     expect(more).toEqual([]);
     expect([...(only?.revoked.keys() ?? [])]).toEqual(['01', 'C0FFEE']);
@@ -44,7 +47,7 @@ describe('readRevocationFile', () => {
   });
 
   it.each([['ec', '-pkeyopt', 'ec_paramgen_curve:P-384'], ['ed25519']])(
-    'reads the lists of several CAs, with a key of type %s too',
+    'reads CRLs from several CAs, including with key type %s',
     async (...key) => {
       const other = await OpensslAuthority.create(...key);
       try {
@@ -63,7 +66,7 @@ describe('readRevocationFile', () => {
     ['sha256', 'digest'],
     ['sha512', 'max'],
     ['sha1', '20'],
-  ])('reads a list that is signed with RSA-PSS and %s, and checks it', async (hash, salt) => {
+  ])('reads and verifies a CRL signed with RSA-PSS and %s', async (hash, salt) => {
     const options = ['rsa_padding_mode:pss', `rsa_pss_saltlen:${salt}`];
     const signing = ['-md', hash, ...options.flatMap((option) => ['-sigopt', option])];
     const der = derOf(await authority.crl([{ serial: 'C0FFEE' }], { signing }));

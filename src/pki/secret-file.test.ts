@@ -16,16 +16,12 @@ const key = (uid: number, gid: number, mode: number) => ({
 });
 
 it.each([
-  ['its own', key(999, 998, 0o600), service],
+  ['a file owned by the current user', key(999, 998, 0o600), service],
   ['a Secret with fsGroup', key(0, 998, 0o440), service],
   ['a Secret with fsGroup, as root', key(0, 2000, 0o440), root],
   ["Debian's ssl-cert", key(0, 110, 0o640), service],
-  [
-    'a credential of systemd, whose access list shows as a right of the group',
-    key(0, 0, 0o440),
-    service,
-  ],
-  ["root's, seen from a user namespace", key(65534, 998, 0o640), service],
+  ['a systemd credential, whose ACL appears as a group permission', key(0, 0, 0o440), service],
+  ['a root-owned file seen from a user namespace', key(65534, 998, 0o640), service],
 ])('accepts %s', (_, file, reader) => {
   expect(() => checkKeyPermissions(file, reader)).not.toThrow();
 });

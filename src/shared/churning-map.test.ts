@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ChurningMap } from './churning-map.ts';
 
 describe('ChurningMap', () => {
-  it('holds what a Map holds, in the same order', () => {
+  it('has the same entries as a Map, in the same order', () => {
     const step = fc.record({ key: fc.nat(20), isDelete: fc.boolean(), value: fc.nat() });
     const steps = fc.array(step, { maxLength: 300 });
     fc.assert(

@@ -13,13 +13,13 @@ it('docs/reference/errors.md lists every code, in order, and no other', () => {
 });
 
 it.each(sections)(
-  'docs/reference/errors.md gives status, exit code, cause and remedy: %s',
+  'docs/reference/errors.md lists the status, exit code, cause and fix: %s',
   (section) => {
     expect(section).toMatch(/^[A-Z_]+\n\ngRPC `[A-Z_]+`, exit \d+[^.]*\. \S.*\n_Remedy:_ \S/s);
   },
 );
 
-it('a MokvError keeps code, hint, facts and cause', () => {
+it('a MokvError keeps its code, hint, metadata and cause', () => {
   const cause = new Error('below');
   const error = new MokvError('NOT_LEADER', 'n2 leads', {
     hint: 'ask n2',
@@ -36,7 +36,7 @@ it('a MokvError keeps code, hint, facts and cause', () => {
   });
 });
 
-it('messageOf takes anything that can be thrown', () => {
+it('messageOf accepts any thrown value', () => {
   expect([messageOf(new Error('e')), messageOf('text'), messageOf(undefined)]).toEqual([
     'e',
     'text',

@@ -25,7 +25,7 @@ function toned(preview: ValuePreview, width = 80): string[] {
 }
 
 describe('JSON', () => {
-  it('keeps on one line what fits with its comma', () => {
+  it('keeps a value on one line if it fits with its comma', () => {
     const json = value('{"pool":{"min":2,"max":20},"no":[ ],"n":[1.0,9007199254740993]}');
     expect(texts(json, 34)).toEqual([
       '{',
@@ -37,7 +37,7 @@ describe('JSON', () => {
     expect(texts(json, 33).slice(1, 3)).toEqual(['  "pool": {', '    "min": 2,']);
   });
 
-  it('keeps tones and indentation where it is wrapped or cut off', () => {
+  it('preserves colors and indentation when wrapped or truncated', () => {
     expect(toned(value(`{"a":null,"b":"${'x'.repeat(70)}"}`, 45), 30)).toEqual([
       '{',
       '  name<"a">: literal<null>,',

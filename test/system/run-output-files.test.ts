@@ -109,7 +109,7 @@ describe.runIf(hasAcls)('access to an output', () => {
   const withTools = ['sh', '-c', 'PATH=$PWD/bin:$PATH exec "$@"', 'sh'];
 
   describe.each([
-    ['the cp of the system', undefined],
+    ['the system cp', undefined],
     ['a cp that rejects the options', 'exit 1'],
     ['a cp that copies only the mode', 'chmod --reference="$3" "$4"'],
   ])('with %s', (_, cp) => {

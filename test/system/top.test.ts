@@ -155,7 +155,7 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     const at = await top();
     const holder = nodes[0].run(['lock', 'job', '--', 'sleep', '100']);
     await at.type('W8');
-    expect(await at.shows('▸job')).toMatch(/job +holds +root/);
+    expect(await at.shows('▸job')).toMatch(/job +held +root/);
     await at.type('d');
     await at.shows('> lease revoke');
     await at.keys('Right', 'Enter');

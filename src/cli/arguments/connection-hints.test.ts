@@ -72,7 +72,7 @@ it('repl -e does not blame a variable', async () => {
 it.each([
   ['get a', 2],
   ['top --once --timeout 3s', 1],
-])('%s says where the refused endpoints came from', async (line, count) => {
+])('%s reports where the unreachable endpoints were configured', async (line, count) => {
   const endpoints = (await freePorts(count)).map((port) => `127.0.0.1:${port}`).join();
   const words = [...line.split(' '), '-e', endpoints, '--insecure'];
   const { stderr } = await runCommand(words, { environment: { home } });

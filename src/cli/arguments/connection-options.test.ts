@@ -28,11 +28,11 @@ afterAll(() => rm(home, { recursive: true }));
 describe('a command without TLS', () => {
   it.each([
     ['by a flag', 'get a -e SERVER --insecure', {}],
-    ['by a flag in front', '--insecure -e SERVER get a', {}],
+    ['by a flag before the command', '--insecure -e SERVER get a', {}],
     ['by a variable', 'get a -e SERVER', { insecure: 'true' }],
     ['by a context', 'get a -c lab', {}],
-    ['by a flag, in spite of a variable', 'get a -e SERVER --insecure', { cert: 'c.pem' }],
-    ['by a shell', 'repl -e SERVER --insecure --commands get\ta', { cert: 'c.pem' }],
+    ['by a flag that overrides a variable', 'get a -e SERVER --insecure', { cert: 'c.pem' }],
+    ['by the REPL', 'repl -e SERVER --insecure --commands get\ta', { cert: 'c.pem' }],
   ])('is enabled %s, and needs no certificates', async (_, line, environment) => {
     await save(`contexts:\n  lab: { endpoints: ['${server.endpoint}'], insecure: true }\n`);
     expect(await mokv(line, environment)).toMatchObject({ exit: 0, stderr: '' });
@@ -70,12 +70,15 @@ describe('TLS selection', () => {
     ['-c lab --cert c.pem', {}, false, 'flag --cert'],
     ['-c prod', { insecure: 'true' }, false, 'default'],
     ['', { insecure: 'true', context: 'prod' }, true, 'env MOKV_INSECURE'],
-  ])('with %s and %j is: without %s, says %s', async (flags, environment, insecure, source) => {
-    await save("contexts:\n  lab: { insecure: true }\n  prod: { endpoints: ['h:1'] }\n");
-    const line = `context show --resolved -j ${flags}`.trim();
-    const shown = JSON.parse((await mokv(line, environment)).stdout);
-    expect([shown.insecure?.value ?? false, shown.cert.source]).toEqual([insecure, source]);
-  });
+  ])(
+    'with %s and %j resolves to insecure: %s, source: %s',
+    async (flags, environment, insecure, source) => {
+      await save("contexts:\n  lab: { insecure: true }\n  prod: { endpoints: ['h:1'] }\n");
+      const line = `context show --resolved -j ${flags}`.trim();
+      const shown = JSON.parse((await mokv(line, environment)).stdout);
+      expect([shown.insecure?.value ?? false, shown.cert.source]).toEqual([insecure, source]);
+    },
+  );
 });
 
 describe('a context without TLS', () => {

@@ -31,7 +31,7 @@ describe('key TTL', () => {
     expect(parseTtl(text)).toBe(ttlMs);
   });
 
-  it.each(['', '30', '0s', '0.1ms', '3651d', '1y'])('refuses "%s"', (text) => {
+  it.each(['', '30', '0s', '0.1ms', '3651d', '1y'])('rejects "%s"', (text) => {
     expect(() => parseTtl(text)).toThrowError('Expected a duration such as 30s, 10m, 1h or 30d');
   });
 });

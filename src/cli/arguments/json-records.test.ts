@@ -50,7 +50,7 @@ it.each([
     'line 2: the object that starts here is not closed before the end of the file',
   ],
   ['{}\n{"a":"1}\n{"b":"2"}\n', 'line 2: unterminated string'],
-])('refuses %j', (text, message) => {
+])('rejects %j', (text, message) => {
   expect(() => [...splitJsonRecords(text)]).toThrow(message);
 });
 

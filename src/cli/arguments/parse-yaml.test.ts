@@ -109,7 +109,7 @@ it.each([
   ['{“a”: “1”}', 'the key has curly or unbalanced quotes'],
   ['\u200Ba: 1', 'the key contains an invisible character'],
   [': 1', 'missing key before the colon'],
-])('refuses %j', (text, message) => {
+])('rejects %j', (text, message) => {
   expect(() => parseYaml(text, 'it')).toThrow(
     expect.objectContaining({ code: 'USAGE', message: expect.stringContaining(message) }),
   );

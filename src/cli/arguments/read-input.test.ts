@@ -103,8 +103,8 @@ describe('readValue', () => {
     ['@x after -- literally', { argument: '@x', isLiteral: true }, '@x'],
     ['@@x as @x', { argument: '@@x' }, '@x'],
     ['Base64', { argument: 'aGk=', isBase64: true }, 'hi'],
-    ['Base64 without padding and with line ends', { argument: 'a\nGk', isBase64: true }, 'hi'],
-  ])('takes %s', async (_what, input, expected) => {
+    ['unpadded Base64 with line breaks', { argument: 'a\nGk', isBase64: true }, 'hi'],
+  ])('accepts %s', async (_what, input, expected) => {
     expect(Buffer.from(await readValue(sourceOf('in\n'), inputOf(input))).toString()).toBe(
       expected,
     );
@@ -128,10 +128,10 @@ describe('readValue', () => {
 
   it.each<[string, Partial<ValueInput>, string]>([
     ['a file that is missing', { argument: '@/no/such/file' }, 'cannot read /no/such/file'],
-    ['what is not Base64', { argument: 'a*b', isBase64: true }, 'the value is not valid Base64'],
-    ['what was not UTF-8', { argument: 'a\uFFFDb' }, 'the value is not valid UTF-8'],
+    ['invalid Base64', { argument: 'a*b', isBase64: true }, 'the value is not valid Base64'],
+    ['input that was not valid UTF-8', { argument: 'a\uFFFDb' }, 'the value is not valid UTF-8'],
     ['a long value', { argument: 'x'.repeat(limits.valueBytesMax + 1) }, 'the value is too long'],
-  ])('refuses %s', async (_what, input, message) => {
+  ])('rejects %s', async (_what, input, message) => {
     await expect(readValue(sourceOf(''), inputOf(input))).rejects.toMatchObject({
       code: 'USAGE',
       message: expect.stringContaining(message),

@@ -12,6 +12,6 @@ it.each([
   expect(parseRequestId(text)).toEqual({ client, sequence });
 });
 
-it.each(['', 'é'.repeat(33)])('refuses "%s"', (text) => {
+it.each(['', 'é'.repeat(33)])('rejects "%s"', (text) => {
   expect(() => parseRequestId(text)).toThrowError('Expected CLIENT/NUMBER or a name');
 });

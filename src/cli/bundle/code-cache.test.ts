@@ -50,8 +50,8 @@ it('does not run bytecode from a different source of the same length', () => {
 
 it.each([
   ['is empty', () => Buffer.alloc(0)],
-  ['is cut short', (saved: Buffer) => saved.subarray(0, -10)],
-  ['has other bytes', (saved: Buffer) => saved.fill(1, 60, 70)],
+  ['is truncated', (saved: Buffer) => saved.subarray(0, -10)],
+  ['has modified contents', (saved: Buffer) => saved.fill(1, 60, 70)],
 ])('replaces a file that %s', (_, damage) => {
   run('3 + 3');
   writeFileSync(savedFile(), damage(readFileSync(savedFile())));

@@ -81,13 +81,13 @@ describe('clusterChecks', () => {
       'critical there is no leader: writes are unavailable',
     ],
     [
-      'a voter that is silent',
+      'an unresponsive voter',
       { peers: peers(100, 20, 100, 9400) },
       {},
       'warning 2 of 3 voters in contact, 2 needed',
     ],
     [
-      'two voters that are silent',
+      'two unresponsive voters',
       { peers: peers(100, 3000, 100, 9400) },
       {},
       'critical 1 of 3 voters in contact, 2 needed',
@@ -101,19 +101,19 @@ describe('clusterChecks', () => {
       'warning n2 has not responded for 20ms; n3 has not responded for 20ms',
     ],
     [
-      'a certificate that ends soon',
+      'a certificate that expires soon',
       {},
       { certWarn: 31 * dayMs },
       'warning the server certificate of n1 expires in 30d',
     ],
     [
-      'a certificate that has ended',
+      'an expired certificate',
       { certificateExpiryMs: now - 1 },
       {},
       'critical the server certificate of n1 has expired',
     ],
     [
-      'a CA that ends soon, and not of an earlier certificate that lives for days',
+      'a CA that expires soon, but not a short-lived certificate that expires sooner',
       {
         certificates: [
           { use: 'server', validFromMs: now - dayMs, expiryMs: now + 2 * dayMs },
@@ -124,7 +124,7 @@ describe('clusterChecks', () => {
       'warning the CA of n1 expires in 9d',
     ],
     [
-      'new files that are refused',
+      'rejected certificate files',
       { tlsFiles: [{ use: 'peer', refusal: 'the key is of another certificate' }] },
       {},
       'warning the peer certificate files on n1 were rejected; the previous ones remain active',
@@ -152,7 +152,7 @@ describe('clusterChecks', () => {
       'warning access rules on n2 differ from those on n1, n3',
     ],
     ['different', { n1: 'a', n2: 'b' }, 'warning access rules differ between n1, n2'],
-    ['no other', { n1: 'a', n3: 'a' }, 'ok access rules match'],
+    ['matching or unknown', { n1: 'a', n3: 'a' }, 'ok access rules match'],
     [
       'refused',
       { n1: 'a', n2: 'a!' },

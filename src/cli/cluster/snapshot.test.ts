@@ -90,7 +90,7 @@ it('supports pipes, but does not write to a terminal', async () => {
   expect(await mokv('snapshot verify -', { stdin: 'terminal' })).toMatchObject({ exit: 2 });
 });
 
-it('finds a flipped byte, and then restores nothing', async () => {
+it('detects a flipped byte and restores nothing', async () => {
   const file = join(dir, 'x');
   await mokv(`snapshot save ${file}`);
   const bytes = await readFile(file);

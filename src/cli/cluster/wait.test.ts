@@ -84,10 +84,13 @@ it('--nodes returns when enough voters are reachable and alive in gossip', async
 });
 
 it.each([
-  ['answers but cannot vote yet', { withholdsVote: true }],
-  ['answers but takes no entries yet', { state: 'probe' }],
-  ['was last current before its restart', { state: 'probe', lagMs: 2900, behind: false }],
-  ['last answered an older leader before its restart', { state: 'probe', lastContactMs: 1900 }],
+  ['responds but cannot vote yet', { withholdsVote: true }],
+  ['responds but does not accept entries yet', { state: 'probe' }],
+  ['has not been up to date since its restart', { state: 'probe', lagMs: 2900, behind: false }],
+  [
+    'last responded to a previous leader, before its restart',
+    { state: 'probe', lastContactMs: 1900 },
+  ],
 ])('--nodes does not count a voter that %s', async (_, flaw) => {
   const servers = ['n1', 'n2'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
   const peer = { id: 'n2', state: 'pipeline', lastContactMs: 5 };

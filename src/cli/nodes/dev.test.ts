@@ -18,7 +18,7 @@ it.each([
   ['--nodes', 'three', 'a number from 1 to 7'],
   ['--port', '0', 'a port from 1 to 65465'],
   ['--port', '65466', 'a port from 1 to 65465'],
-])('%s %s is refused before anything is made', async (flag, value, rule) => {
+])('%s %s is rejected before anything is created', async (flag, value, rule) => {
   const result = await runCommand(['dev', '--keep', directory, flag, value]);
   expect(result).toMatchObject({ exit: 2, stdout: '', stderr: expect.stringContaining(rule) });
   expect(await readdir(directory)).toEqual([]);
@@ -29,7 +29,7 @@ it.each([
   '{}',
   '{"nodes":[]}',
   '{"nodes":[{"name":"../n1","rpcPort":1,"gossipPort":2,"metricsPort":3}]}',
-])('a directory with a strange cluster.json is left alone: %s', async (text) => {
+])('a directory with an invalid cluster.json is left unchanged: %s', async (text) => {
   await writeFile(join(directory, 'cluster.json'), text);
   const result = await runCommand(['dev', '--keep', directory]);
   expect(result).toMatchObject({ exit: 2, stdout: '' });

@@ -46,7 +46,7 @@ describe('node ok-to-stop', () => {
     server.pool = { encrypted: true, members: ids.map((name) => ({ name, status: 'alive' })) };
   });
 
-  it('does not count on a voter that is replaying, which the leader cannot see', async () => {
+  it('does not count a replaying voter as healthy, although the leader cannot detect the replay', async () => {
     server.answers.okToStop = () => verdict;
     second.status = { nodeId: 'n3', notReadyReason: 'replaying' };
     expect(await mokv('node ok-to-stop n2')).toMatchObject({
@@ -86,7 +86,7 @@ describe('node ok-to-stop', () => {
 });
 
 describe('node drain and undrain', () => {
-  it('asks the node that is named', async () => {
+  it('targets the specified node', async () => {
     expect(await mokv('node drain n2')).toEqual({ exit: 0, stdout: 'n2: drained\n', stderr: '' });
     expect([server.changes, second.changes]).toEqual([[], [['drain', { drained: true }]]]);
     expect((await mokv('node undrain n2 -j')).stdout).toBe(
@@ -94,7 +94,7 @@ describe('node drain and undrain', () => {
     );
   });
 
-  it('asks the only endpoint when none is named, and none of several', async () => {
+  it('defaults to the only endpoint, but does not choose among several', async () => {
     expect((await mokv('node drain')).stdout).toBe('n1: drained\n');
     expect(await mokv(`node drain -e ${server.endpoint},${second.endpoint}`)).toMatchObject({
       exit: 2,
@@ -117,7 +117,7 @@ describe('node drain and undrain', () => {
   });
 });
 
-it('node reload and log-level ask every node', async () => {
+it('node reload and log-level target every node', async () => {
   expect((await mokv('node reload --all')).stdout).toBe('n1: reloaded\nn2: reloaded\n');
   server.answers.setLogLevel = ({ level }: { level: string }) => ({ level: level || 'info' });
   second.answers.setLogLevel = () => ({ level: 'debug' });
@@ -128,7 +128,7 @@ it('node reload and log-level ask every node', async () => {
   );
 });
 
-it('node info shows facts, configuration and log', async () => {
+it('node info shows node details, configuration and log', async () => {
   server.answers.nodeInfo = () => ({
     nodeId: 'n1',
     version: '1.0.0',

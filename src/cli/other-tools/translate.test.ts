@@ -115,7 +115,7 @@ describe('translate', () => {
     ['MOVE session/7 1', 'cannot move a key to another database'],
     ['mkdir -p a', 'a folder exists as long as it contains keys'],
     ['hset h f v', 'hashes, lists and sets are not supported'],
-  ])('refuses %s', (line, message) => {
+  ])('rejects %s', (line, message) => {
     expect(() => shown(line)).toThrow(message);
   });
 

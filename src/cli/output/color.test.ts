@@ -10,18 +10,18 @@ interface Place extends Partial<Environment> {
 
 it.each<[string, OutputOptions, Place, number]>([
   ['a terminal', {}, { isTerminal: true }, 1],
-  ['a terminal of 256 colours', {}, { isTerminal: true, term: 'xterm-256color' }, 2],
-  ['a terminal of all colours', {}, { isTerminal: true, colorTerm: 'truecolor' }, 3],
+  ['a 256-color terminal', {}, { isTerminal: true, term: 'xterm-256color' }, 2],
+  ['a truecolor terminal', {}, { isTerminal: true, colorTerm: 'truecolor' }, 3],
   ['a pipe', {}, { isTerminal: false, colorTerm: 'truecolor' }, 0],
   ['a dumb terminal', {}, { isTerminal: true, term: 'dumb' }, 0],
   ['NO_COLOR', {}, { isTerminal: true, noColor: '1' }, 0],
   ['MOKV_NO_COLOR', {}, { isTerminal: true, mokvNoColor: '1' }, 0],
-  ['NO_COLOR against CLICOLOR_FORCE', {}, { isTerminal: true, noColor: '1', forceColor: '1' }, 0],
+  ['NO_COLOR with CLICOLOR_FORCE', {}, { isTerminal: true, noColor: '1', forceColor: '1' }, 0],
   ['CLICOLOR_FORCE on a pipe', {}, { isTerminal: false, forceColor: '1' }, 1],
   ['CLICOLOR_FORCE=0 on a pipe', {}, { isTerminal: false, forceColor: '0' }, 0],
-  ['--color always against NO_COLOR', { color: 'always' }, { isTerminal: false, noColor: '1' }, 1],
+  ['--color always with NO_COLOR', { color: 'always' }, { isTerminal: false, noColor: '1' }, 1],
   [
-    '--color never against CLICOLOR_FORCE',
+    '--color never with CLICOLOR_FORCE',
     { color: 'never' },
     { isTerminal: true, forceColor: '1' },
     0,

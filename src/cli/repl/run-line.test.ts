@@ -132,7 +132,7 @@ describe('a REPL line', () => {
     expect(server.store.items.has('c')).toBe(true);
   });
 
-  it('says that a write in a transaction is not sent yet', async () => {
+  it('reports that a write in a transaction has not been sent yet', async () => {
     expect((await run('multi; set e 1', true)).lines).toEqual([
       expect.stringContaining('not sent yet'),
     ]);

@@ -11,8 +11,8 @@ import { runScript } from './run-script.ts';
 
 describe('runScript', () => {
   it.each([
-    ['cut anywhere', ['get a\nge', 't b\n', 'get "c', '\nd"\n', 'get e'], []],
-    ['with line ends of Windows', ['get a\r\nget b\r\nget "c\nd"\r\nget e'], []],
+    ['split at arbitrary positions', ['get a\nge', 't b\n', 'get "c', '\nd"\n', 'get e'], []],
+    ['with Windows line endings', ['get a\r\nget b\r\nget "c\nd"\r\nget e'], []],
     ['with CR, after a comment', ['get a # mine\rget b\rget "c\nd"\rget e'], []],
     ['with a backslash before CRLF', ['get \\\r\na\r\nget b\r\nget "c\nd"\r\nget e'], []],
   ])('accepts a script %s', async (_, chunks) => {
@@ -228,7 +228,7 @@ describe('a script', () => {
     expect((await repl([], { stdin: 'get bin' })).stdout).toBe('\x1b\xff');
   });
 
-  it('stops where it is when it is interrupted', async () => {
+  it('stops immediately when interrupted', async () => {
     const interruption = new AbortController();
     server.fate = () => {
       interruption.abort('SIGINT');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { applySetting, defaultSettings, serializeSettings } from './settings.ts';
 
 describe('settings', () => {
-  it('change one by one', () => {
+  it('can be changed individually', () => {
     const settings = defaultSettings();
     applySetting(settings, ['mode', 'json']);
     applySetting(settings, ['complete', 'keys', 'off']);

@@ -10,8 +10,8 @@ const timeOut = () => Promise.reject(new MokvError('DEADLINE_EXCEEDED', 'no answ
 it.each([
   ['relays its status', async (id: string) => view.nodes.get(id), 60_000, 'replaying'],
   ['is too old to relay it', async () => undefined, 60_000, 'healthy'],
-  ['gets no answer either', timeOut, 60_000, 'unreachable'],
-  ['has too little time to get an answer', timeOut, 700, 'healthy'],
+  ['gets no response either', timeOut, 60_000, 'unreachable'],
+  ['has too little time to get a response', timeOut, 700, 'healthy'],
 ])(
   'assesses a member that this client cannot reach, if the leader %s',
   async (_, relayedStatus, timeoutMs, state) => {

@@ -38,7 +38,7 @@ describe('a client', () => {
   });
 
   it.each([
-    ['an answer', () => set('a')],
+    ['a response', () => set('a')],
     ['an error', () => expect(get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' })],
     ['a stream', () => firstOfWatch()],
   ])('learns its cluster from %s', async (_, call) => {

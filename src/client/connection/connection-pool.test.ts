@@ -4,9 +4,13 @@ import { listenOn } from '../../shared/net/listen.ts';
 import { ConnectionPool } from './connection-pool.ts';
 
 it.each([
-  ['its server leaves the list', (pool: ConnectionPool) => pool.keepOnly(new Set()), 'UNAVAILABLE'],
+  [
+    'its server is removed from the list',
+    (pool: ConnectionPool) => pool.keepOnly(new Set()),
+    'UNAVAILABLE',
+  ],
   ['the client is closed', (pool: ConnectionPool) => pool.close(), 'CANCELLED'],
-])('tells a call that waits for a connection that %s', async (_, happen, code) => {
+])('fails a call that is waiting for a connection when %s', async (_, happen, code) => {
   const silent = createServer((socket) => socket.resume());
   onTestFinished(() => void silent.close());
   const port = await listenOn(silent, { host: '127.0.0.1', port: 0 });

@@ -223,7 +223,7 @@ describe('a call with an idle timeout', () => {
   });
 });
 
-describe('a server that goes away', () => {
+describe('a server that disconnects', () => {
   it('finishes in-flight calls and receives new ones on another connection', async () => {
     let first: ServerHttp2Stream | undefined;
     answer = (stream) => {

@@ -78,7 +78,7 @@ it('counts any received byte as activity, even if unread', async () => {
   expect({ pings, isEnded: watch.destroyed }).toEqual({ pings: 0, isEnded: false });
 });
 
-it('does not count the silence before its first watch', async () => {
+it('does not count idle time before its first watch', async () => {
   await open('long-lived');
   await seconds(9);
   link.freeze();

@@ -70,11 +70,11 @@ describe('a client without TLS', () => {
 
   it.each([
     [
-      'answers something else',
+      'responds with another protocol',
       'HTTP/1.1 400 Bad Request\r\n\r\n',
       'the server does not speak HTTP/2',
     ],
-    ['says nothing', '', 'the server closed the connection'],
+    ['does not respond', '', 'the server closed the connection'],
   ])('reports that a server %s', async (_, answer, reason) => {
     const { endpoint, close } = await serverThatSays(answer);
     expect(await failureOf(await plainClient(endpoint))).toMatchObject({

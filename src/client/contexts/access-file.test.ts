@@ -14,7 +14,7 @@ it('is one word, which a CI system can mask', () => {
 
 it.each([
   ['wrapped', text.replace(/.{7}/g, '$&\r\n')],
-  ['quoted in a mail', `Hello Bob,\n${text.replace(/.{1,40}/g, '> $&\n')}\nbe careful`],
+  ['quoted in an email', `Hello Bob,\n${text.replace(/.{1,40}/g, '> $&\n')}\nbe careful`],
   ['in quotes, after a BOM', `\uFEFF"${text}"`],
 ])('is read when it is %s', (_, mangled) => {
   expect(parseAccess(mangled, 'f')).toEqual(access);

@@ -52,7 +52,7 @@ describe('the mokv dev cluster', () => {
     ['a context', () => save('.config/mokv/config.yaml', '{ current: a, contexts: { a: {} } }')],
     ['a mokv dev that was killed', () => announce(spawnSync('true').pid)],
     ['a mokv dev whose files are gone', () => rmSync(join(home, 'dev/ca.pem'))],
-    ['a damaged file', () => save('.config/mokv/dev.json', 'null')],
+    ['a corrupt file', () => save('.config/mokv/dev.json', 'null')],
   ])('does not replace the defaults for a user with %s', async (_, arrange) => {
     arrange();
     expect(await sources()).toEqual(['default', 'default', 'default']);

@@ -19,7 +19,7 @@ describe('gossip keys', () => {
   it.each([
     ['a missed rotation', withKeys('b', 'b', 'a'), seenBy('n1', 3), ['wrong-gossip-key n3']],
     [
-      'a leader that missed one',
+      'a leader that missed a rotation',
       withKeys('a', 'b', 'b'),
       seenBy('n1', 2, 3),
       ['wrong-gossip-key n1'],
@@ -37,7 +37,7 @@ describe('gossip keys', () => {
       seenBy('n1', 3),
       ['gossip-failed n3'],
     ],
-    ['answers from before and after a rotation', withKeys('b', 'b', 'a'), pool, []],
+    ['responses from before and after a rotation', withKeys('b', 'b', 'a'), pool, []],
   ])('%s', (_, nodes, pool, expected) => {
     const { problems } = assess(viewOf({ nodes, pool }));
     expect(problems.map(({ code, subjects }) => `${code} ${subjects}`)).toEqual(expected);

@@ -78,7 +78,7 @@ describe('import', () => {
     expect(result).toEqual({ written: 2000, skipped: 3, revision: 0 });
   });
 
-  it('does not say that nothing was written when the leader is lost halfway', async () => {
+  it('does not report that nothing was written when the leader is lost midway', async () => {
     const onProgress = () => {
       context.cluster.leader = undefined;
     };
@@ -108,7 +108,7 @@ describe('import', () => {
     expect(await importing).toMatchObject({ written: 5000 });
   });
 
-  it('does not say that a dry run may have set keys', async () => {
+  it('does not report that a dry run may have set keys', async () => {
     context.server(0).readBarrier = () => new Promise(() => undefined);
     const importing = context.client().import(numbered(1), { dryRun: true, timeoutMs: 200 });
     await expect(importing).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });

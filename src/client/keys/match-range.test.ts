@@ -39,9 +39,9 @@ const searches: [KeyRange, RangeOptions, string[], more?: true][] = [
 ];
 
 describe.each([
-  ['servers that know patterns', false],
-  ['servers that ignore them', true],
-])('a search at %s', (_, isReleased) => {
+  ['servers that support patterns', false],
+  ['servers that ignore patterns', true],
+])('a search on %s', (_, isReleased) => {
   function filled() {
     context.cluster.store.putAll(keys.map((key) => [key, twoInAMessage]));
     for (const server of context.cluster.servers) server.isReleased = isReleased;

@@ -61,7 +61,7 @@ it.each([1, 50])(
   },
 );
 
-it('never resends a change that has no request id', async () => {
+it('never resends a change that has no request ID', async () => {
   const { client } = await connected();
   freeze(0);
   context.cluster.leader = context.server(1);

@@ -18,7 +18,7 @@ it.each<[string, Partial<StallEvidence>, string]>([
   ['a silent follower', { silentMs: 400, others: [b] }, 'unresponsive'],
   ['a leader whose successor is known', { silentMs: 100, others: [a, b] }, 'deposed'],
   [
-    'the same, behind a large request',
+    'a leader whose successor is known, during a large request',
     { silentMs: 900, sentBytes: megabyte, others: [b] },
     'deposed',
   ],
@@ -27,7 +27,7 @@ it.each<[string, Partial<StallEvidence>, string]>([
   ['an election in progress', { own: nobody, others: [nobody, a] }, 'wait'],
   ['a follower that forwards', { own: b, forwards: true }, 'wait'],
   ['an unlisted name, which may be the leader', { address: 'lb:1', own: a }, 'wait'],
-  ['silence everywhere', { silentMs: 2400 }, 'wait'],
+  ['a cluster in which no node responds', { silentMs: 2400 }, 'wait'],
   ['a broken path to a healthy leader', { silentMs: 2500, others: [a, a] }, 'dead'],
   ['a distant follower', { silentMs: 900, rttMs: 300, forwards: true, others: [b] }, 'wait'],
   [
@@ -35,7 +35,7 @@ it.each<[string, Partial<StallEvidence>, string]>([
     { silentMs: 9000, sentBytes: megabyte, others: [a] },
     'wait',
   ],
-])('judges %s', (_, evidence, verdict) => {
+])('classifies %s', (_, evidence, verdict) => {
   const calm = { address: 'a:1', forwards: false, own: undefined, others: [] };
   expect(judgeStall({ ...calm, silentMs: 0, rttMs: 0, sentBytes: 0, ...evidence })).toBe(verdict);
 });

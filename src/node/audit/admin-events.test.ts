@@ -31,7 +31,7 @@ it('persists admin events across restarts, ahead of new events', async () => {
   expect(await run([])).toEqual(['1 a', '2 b', '3 c', '4 n1 stops']);
 });
 
-it('keeps the newest thousand in a file that stays small', async () => {
+it('keeps the newest 1,000 events in a file of bounded size', async () => {
   const numbers = Array.from({ length: 700 }, (_, number) => `${number}`);
   for (let runs = 0; runs < 4; runs += 1) await run(numbers);
   const events = await run([]);

@@ -97,7 +97,7 @@ describe('the schedule', () => {
     },
   );
 
-  it('has one node take over from one that dies while it saves', () => {
+  it('fails over to one other node when a node dies during a backup', () => {
     const cluster = new TestCluster();
     expect(cluster.run(0.025)).toEqual([]);
     expect(cluster.n2.report.isSaving).toBe(true);
@@ -105,7 +105,7 @@ describe('the schedule', () => {
     expect(cluster.run(0.4)).toEqual(['n3@100']);
   });
 
-  it('tries again in the same period when all have failed', () => {
+  it('retries within the same period when all nodes have failed', () => {
     const cluster = new TestCluster();
     for (const node of cluster.nodes) node.state = 'failing';
     expect(cluster.run(0.2)).toEqual([]);

@@ -261,7 +261,7 @@ describe('checkTlsFiles with corrupt files', () => {
     ['ca.pem', () => ca.keyPem + ca.certificatePem, 'FILE:1: the CA file contains a private key'],
     ['ca.pem', () => server.certificatePem, 'FILE:1: not a CA certificate'],
     ['ca.pem', () => certificate, 'FILE:1: malformed certificate'],
-  ])('refuses %s with %s', async (name, text, message) => {
+  ])('rejects %s with %s', async (name, text, message) => {
     await install(name, text());
     const expected = message.replace('FILE', path(name)).replace('SERVER', path('server.pem'));
     await expect(check()).rejects.toMatchObject({

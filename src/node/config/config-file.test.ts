@@ -147,7 +147,7 @@ describe('parseConfigText', () => {
     ['a: ~', 'f:1:1: "a": expected a value, got nothing'],
     ['a: null', 'f:1:1: "a": expected a value, got nothing'],
     ['a: [x, ~]', 'f:1:1: "a": expected a value, got nothing'],
-  ])('refuses %j', (text, message) => {
+  ])('rejects %j', (text, message) => {
     expect(() => parseConfigText(text, 'f')).toThrow(
       expect.objectContaining({ code: 'CONFIG', message }),
     );

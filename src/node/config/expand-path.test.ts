@@ -18,7 +18,7 @@ describe('expandPath', () => {
     ['./~user', '/etc/mokv/~user'],
     ['/a$/b', '/a$/b'],
     ['/price$5', '/price$5'],
-  ])('takes %s for %s', (text, path) => {
+  ])('expands %s to %s', (text, path) => {
     expect(expandPath(text, context)).toEqual({ type: 'path', path });
   });
 
@@ -28,7 +28,7 @@ describe('expandPath', () => {
     ['/a/$' + '{X}', 'only $HOME and ~ are expanded, not $' + '{X}'],
     ['/a/$' + '{X', 'only $HOME and ~ are expanded, not $' + '{X'],
     ['~user/x', 'only $HOME and ~ are expanded, not ~user'],
-  ])('refuses %s', (text, reason) => {
+  ])('rejects %s', (text, reason) => {
     expect(expandPath(text, context)).toEqual({ type: 'refused', reason });
   });
 

@@ -5,7 +5,7 @@ async function load(flags: Record<string, string>) {
   return (await loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' })).config;
 }
 
-it('has limits without any setting', async () => {
+it('has default limits', async () => {
   expect(await load({ 'memory-max': '1GiB' })).toMatchObject({
     limits: {
       writesPerUserMax: 4096,

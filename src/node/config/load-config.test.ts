@@ -18,7 +18,7 @@ const loadFlags = (flags: ConfigInput['flags']) => load({ flags });
 const unknownKeyHint = 'valid keys are the flag names listed by mokv serve --help';
 
 describe('loadConfig without a file', () => {
-  it('configures a cluster of one on this machine when nothing is configured', async () => {
+  it('defaults to a local single-node cluster', async () => {
     const { config, provisionDirectory } = await loadConfig(nothing);
     expect(config).toEqual({
       dataDir: '/home/anna/.mokv/data',
@@ -107,7 +107,7 @@ describe('loadConfig without a file', () => {
     ['10m', 600_000],
     ['23h', 82_800_000],
     ['never', undefined],
-  ])('reads %s as a time after which a dead node is removed', async (text, removeDeadAfterMs) => {
+  ])('parses %s as the timeout for removing a dead node', async (text, removeDeadAfterMs) => {
     const { config } = await load({ flags: { 'remove-dead-after': text } });
     expect(config.removeDeadAfterMs).toBe(removeDeadAfterMs);
   });
@@ -154,7 +154,7 @@ describe('loadConfig without a file', () => {
     expect((await loadFlags({ 'metrics-port': '0' })).config.metricsAddress).toBeUndefined();
   });
 
-  it('gives gossip and RPC the host of bind-addr, IPv6 too', async () => {
+  it('uses the bind-addr host for gossip and RPC, including IPv6', async () => {
     const { config } = await loadFlags({ 'bind-addr': '[::1]:7000' });
     expect([config.bindAddress, config.rpcAddress]).toEqual([
       { host: '::1', port: 7000 },
@@ -162,7 +162,7 @@ describe('loadConfig without a file', () => {
     ]);
   });
 
-  it('needs HOME only for the defaults of paths', async () => {
+  it('needs HOME only for default paths', async () => {
     await expect(load({ home: undefined })).rejects.toMatchObject({
       code: 'CONFIG',
       message: 'data-dir: cannot use the default ~/.mokv/data: HOME is not set',
@@ -192,7 +192,7 @@ describe('loadConfig without a file', () => {
   });
 });
 
-describe('loadConfig with wrong values', () => {
+describe('loadConfig with invalid values', () => {
   const aPort = 'a whole number from 1 to 65535';
   const anAddress = 'host:port or [IPv6]:port with a port from 1 to 65535';
   const addresses = 'a list of host:port or [IPv6]:port, with ports from 1 to 65535';
@@ -263,7 +263,7 @@ describe('loadConfig with wrong values', () => {
   });
 });
 
-describe('loadConfig with contradictions', () => {
+describe('loadConfig with conflicting settings', () => {
   it('accepts several founding members', async () => {
     const { config } = await loadFlags({ founders: 'n1, n2,n3' });
     expect(config).toMatchObject({ founders: ['n1', 'n2', 'n3'], bootstrap: false });
@@ -324,7 +324,7 @@ describe('loadConfig with contradictions', () => {
   it.each([
     ['server-tls-cert-file', 'server-tls-key-file'],
     ['peer-tls-key-file', 'peer-tls-cert-file'],
-  ])('refuses %s without %s', async (given, missing) => {
+  ])('rejects %s without %s', async (given, missing) => {
     const error = { code: 'CONFIG', message: `${given} is set without ${missing}` };
     await expect(loadFlags({ [given]: '/x.pem' })).rejects.toMatchObject(error);
   });
@@ -384,7 +384,7 @@ describe('loadConfig with a file', () => {
     expect(values['rpc-port']).toBe(9);
   });
 
-  it('reads the configuration of mökv', async () => {
+  it('reads a mökv config file', async () => {
     const { config } = await loadFile(
       [
         'data-dir: /tmp/mokv-data',
@@ -427,7 +427,7 @@ describe('loadConfig with a file', () => {
     ['colour: red\n', ':1: unknown key "colour"', unknownKeyHint],
     ['config-file: x\n', ':1: unknown key "config-file"', unknownKeyHint],
     ['data-dir: $X\n', ':1: data-dir: "$X": only $HOME and ~ are expanded, not $X', undefined],
-  ])('refuses %j', async (text, message, hint) => {
+  ])('rejects %j', async (text, message, hint) => {
     const error = await loadFile(text).catch((caught: unknown) => caught);
     expect(error).toMatchObject({ code: 'CONFIG', message: `${path}${message}` });
     if (hint !== undefined) expect(error).toMatchObject({ hint });

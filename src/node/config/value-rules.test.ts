@@ -26,11 +26,11 @@ describe('tls-crl-file', () => {
 });
 
 describe('tls-min-version', () => {
-  it.each(['1.3', 'TLS1.3', 'TLSv1.3', 'tlsv1.3'])('takes %s', async (text) => {
+  it.each(['1.3', 'TLS1.3', 'TLSv1.3', 'tlsv1.3'])('accepts %s', async (text) => {
     expect(await tlsWith({ 'tls-min-version': text })).toMatchObject({ minVersion: 'TLSv1.3' });
   });
 
-  it.each(['1.1', 'TLS', '', '13'])('refuses %j', async (text) => {
+  it.each(['1.1', 'TLS', '', '13'])('rejects %j', async (text) => {
     await expect(tlsWith({ 'tls-min-version': text })).rejects.toMatchObject({
       code: 'USAGE',
       message: `--tls-min-version: expected 1.2 or 1.3, got "${text}"`,
@@ -74,14 +74,14 @@ describe('tls-ciphers', () => {
   });
 });
 
-it('a path of the configuration file must not be empty', async () => {
+it('a path in the config file must not be empty', async () => {
   await expect(load({ 'config-file': '' })).rejects.toMatchObject({
     code: 'USAGE',
     message: '--config-file: expected a path, got ""',
   });
 });
 
-it('an election timeout is a time from 1 to 10 seconds', () => {
+it('the election timeout must be between 1 and 10 seconds', () => {
   const texts = ['1s', '1500ms', '10s', '999ms', '11s', '1.5s', '3', ''];
   const taken = texts.filter((text) => electionTimeoutRule.schema.safeParse(text).success);
   expect(taken.map(parseDurationOrZero)).toEqual([1000, 1500, 10_000, 1500]);

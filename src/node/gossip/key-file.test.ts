@@ -93,7 +93,7 @@ describe('readKeyFile', () => {
     ['nothing', '', 'no keys found'],
     ['an empty array', '[]', 'no keys found'],
     [
-      'a key of another length',
+      'a key of the wrong length',
       Buffer.alloc(15).toString('base64'),
       'key size must be 16, 24 or 32',
     ],
@@ -101,8 +101,8 @@ describe('readKeyFile', () => {
     ['base64 without its padding', one.toString('base64').replaceAll('=', ''), 'not valid base64'],
     ['base64 with spaces', ` A${one.toString('base64url')} b`, 'not valid base64'],
     ['broken JSON', `["${one.toString('base64')}"`, 'expected a JSON array of keys'],
-    ['JSON of something else', '[1]', 'expected a JSON array of keys'],
-    ['a long file', 'A'.repeat(70_000), 'is larger than'],
+    ['JSON of the wrong shape', '[1]', 'expected a JSON array of keys'],
+    ['an oversized file', 'A'.repeat(70_000), 'is larger than'],
   ])('rejects %s and does not quote it', async (_, text, reason) => {
     await put(text);
     const refusal: unknown = await readKeyFile(path).catch((error: unknown) => error);

@@ -32,7 +32,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it('warns once of a name without an address, and joins soon after it gets one', async () => {
+it('warns once about an unresolvable name, and joins soon after it resolves', async () => {
   await vi.advanceTimersByTimeAsync(60_000);
   expect(log.lines).toHaveLength(1);
   addresses = ['10.0.0.2'];
@@ -47,7 +47,7 @@ it('joins each newly resolved address once, even if the node already has peers',
   expect(joined).toEqual(['10.0.0.2:8401', '10.0.0.3:8401', '10.0.0.9:8401']);
 });
 
-it('does not join itself at the address that Debian gives the name of the machine', async () => {
+it('does not join itself at the address that Debian assigns to the hostname', async () => {
   addresses = ['127.0.1.1', '10.0.0.2'];
   await vi.advanceTimersByTimeAsync(1000);
   expect(joined).toEqual(['10.0.0.2:8401']);

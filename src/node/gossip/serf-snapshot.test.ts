@@ -117,7 +117,7 @@ describe('openSerfSnapshot', () => {
     expect(restored).toEqual({ ...nothing, clock: 7, previous: [{ name: 'v6', endpoint: v6 }] });
   });
 
-  it('does not append to half a line', async () => {
+  it('does not append to a partial line', async () => {
     await writeFile(path, 'alive: a 10.0.0.1:7946\nclock: 1');
     await write([{ type: 'clock', ltime: 25 }]);
     const text = await readFile(path, 'utf8');

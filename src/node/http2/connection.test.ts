@@ -159,7 +159,7 @@ describe('ServerConnection', () => {
     ['an upper-case name', errorCode.protocolError, [withField('Name', 'a')]],
     ['an HTTP/1-only header', errorCode.protocolError, [withField('connection', 'close')]],
     ['a te value other than trailers', errorCode.protocolError, [withField('te', 'gzip')]],
-    ['a line end in a value', errorCode.protocolError, [withField('a', 'b\r\nc')]],
+    ['a line break in a value', errorCode.protocolError, [withField('a', 'b\r\nc')]],
     ['an unknown pseudo-header', errorCode.protocolError, [withField(':status', '200')]],
     ['a pseudo-header after others', errorCode.protocolError, [withField(':path', '/b')]],
     ['no path', errorCode.protocolError, [requestHeaders(1, { ':path': '' })]],
@@ -180,16 +180,16 @@ describe('ServerConnection', () => {
       [requestHeaders(1, { 'content-length': '3' }), data(1, message)],
     ],
     [
-      'data after the end',
+      'DATA after END_STREAM',
       errorCode.streamClosed,
       [requestHeaders(1, {}, endStream), data(1, message)],
     ],
     [
-      'headers after the end',
+      'HEADERS after END_STREAM',
       errorCode.streamClosed,
       [requestHeaders(1, {}, endStream), requestHeaders(1, {}, endStream)],
     ],
-    ['trailers without an end', errorCode.protocolError, [requestHeaders(1), trailers('a', 0)]],
+    ['trailers without END_STREAM', errorCode.protocolError, [requestHeaders(1), trailers('a', 0)]],
     [
       'a pseudo-header in trailers',
       errorCode.protocolError,
@@ -240,17 +240,21 @@ describe('ServerConnection', () => {
     ['headers on stream 0', errorCode.protocolError, [requestHeaders(0)]],
     ['an even stream ID', errorCode.protocolError, [requestHeaders(2)]],
     [
-      'a reset of an idle stream',
+      'RST_STREAM for an idle stream',
       errorCode.protocolError,
       [frame(frameType.rstStream, 0, 1, number(8))],
     ],
     [
-      'a window of an idle stream',
+      'WINDOW_UPDATE for an idle stream',
       errorCode.protocolError,
       [frame(frameType.windowUpdate, 0, 1, number(8))],
     ],
-    ['a reset of the wrong size', errorCode.frameSizeError, [frame(frameType.rstStream, 0, 1)]],
-    ['a window of the wrong size', errorCode.frameSizeError, [frame(frameType.windowUpdate, 0, 0)]],
+    ['RST_STREAM of the wrong size', errorCode.frameSizeError, [frame(frameType.rstStream, 0, 1)]],
+    [
+      'WINDOW_UPDATE of the wrong size',
+      errorCode.frameSizeError,
+      [frame(frameType.windowUpdate, 0, 0)],
+    ],
     [
       'a zero window increment',
       errorCode.protocolError,
@@ -290,7 +294,7 @@ describe('ServerConnection', () => {
       errorCode.frameSizeError,
       [frame(frameType.settings, 0, 0, Buffer.alloc(5))],
     ],
-    ['settings of a stream', errorCode.protocolError, [frame(frameType.settings, 0, 1)]],
+    ['SETTINGS with a stream ID', errorCode.protocolError, [frame(frameType.settings, 0, 1)]],
     [
       'a SETTINGS ACK that is not empty',
       errorCode.frameSizeError,
@@ -301,24 +305,28 @@ describe('ServerConnection', () => {
       errorCode.frameSizeError,
       [frame(frameType.ping, 0, 0, Buffer.alloc(7))],
     ],
-    ['a ping of a stream', errorCode.protocolError, [frame(frameType.ping, 0, 1, Buffer.alloc(8))]],
     [
-      'a goaway of a stream',
+      'PING with a stream ID',
+      errorCode.protocolError,
+      [frame(frameType.ping, 0, 1, Buffer.alloc(8))],
+    ],
+    [
+      'GOAWAY with a stream ID',
       errorCode.protocolError,
       [frame(frameType.goAway, 0, 1, Buffer.alloc(8))],
     ],
     [
-      'a goaway of the wrong size',
+      'GOAWAY of the wrong size',
       errorCode.frameSizeError,
       [frame(frameType.goAway, 0, 0, Buffer.alloc(7))],
     ],
     [
-      'a priority on stream 0',
+      'PRIORITY on stream 0',
       errorCode.protocolError,
       [frame(frameType.priority, 0, 0, Buffer.alloc(5))],
     ],
     [
-      'a priority of the wrong size',
+      'PRIORITY of the wrong size',
       errorCode.frameSizeError,
       [frame(frameType.priority, 0, 1, Buffer.alloc(4))],
     ],
@@ -367,11 +375,7 @@ describe('ServerConnection', () => {
       errorCode.frameSizeError,
       [frame(frameType.headers, endHeaders | priority, 1, Buffer.alloc(4))],
     ],
-    [
-      'a stream below an earlier one',
-      errorCode.protocolError,
-      [requestHeaders(5), requestHeaders(3)],
-    ],
+    ['a decreasing stream ID', errorCode.protocolError, [requestHeaders(5), requestHeaders(3)]],
   ])('closes the connection on %s', (_, code, then) => {
     const connection = TestConnection.settled();
     connection.receive(...then);
@@ -394,7 +398,7 @@ describe('ServerConnection', () => {
 
   it.each([
     ['another protocol', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-    ['another first frame', Buffer.concat([clientPreface, requestHeaders(1)])],
+    ['a frame other than SETTINGS', Buffer.concat([clientPreface, requestHeaders(1)])],
     [
       'a SETTINGS ACK as its first frame',
       Buffer.concat([clientPreface, frame(frameType.settings, ack, 0)]),

@@ -135,17 +135,17 @@ describe('HpackDecoder', () => {
     ['index 0', '80'],
     ['an out-of-range index', 'be'],
     ['an out-of-range name index', '7f0001'],
-    ['a string that is cut off', '4003616201'],
+    ['a truncated string', '4003616201'],
     ['a literal without a value', '400161'],
-    ['a number that is cut off', 'ff'],
+    ['a truncated integer', 'ff'],
     ['a number that is too large', 'ffffffffffff7f'],
-    ['a number that does not end', 'ff80808080808080808000'],
+    ['an unterminated integer', 'ff80808080808080808000'],
     ['a table larger than 4096 bytes', '3fe21f'],
-    ['a change of the table between fields', '8220'],
+    ['a table size update between fields', '8220'],
     ['padding of eight bits', '400161821fff'],
     ['padding that is not all ones', '400161811e'],
     ['an EOS symbol', '40016184fffffffe'],
-  ])('refuses %s', (_, hex) => {
+  ])('rejects %s', (_, hex) => {
     expect(() => decoded(new HpackDecoder(), Buffer.from(hex, 'hex'))).toThrow(
       expect.objectContaining({ name: 'ConnectionError', code: 9 }),
     );

@@ -51,7 +51,7 @@ describe('a write that uses an overdue key', () => {
     ],
     ['read a range', txn({ type: 'range', ...prefix, revision: 0 }), { revision: 3 }],
     ['purge', { type: 'purge', ...rangeOfKey(key) }, { revision: 3 }],
-  ])('finds it absent, from cluster version 11 on: %s', (_, command, expected) => {
+  ])('treats the key as absent from cluster version 11: %s', (_, command, expected) => {
     const outcomeOf = (store: Store, timeMs: number) => applyAt(store, timeMs, command).outcomes[0];
     const store = storeWithKey();
     expect(outcomeOf(store, dueMs)).toMatchObject(expected);

@@ -104,7 +104,7 @@ describe('a store', () => {
     );
   });
 
-  it('has a history that leads from any revision to the present', () => {
+  it('can replay its history from any revision to the current state', () => {
     fc.assert(
       fc.property(arbitraryTimedBatches, fc.nat(20), (batches, back) => {
         const store = new Store();

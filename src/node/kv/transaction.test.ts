@@ -22,7 +22,7 @@ const apply = (store: Store, commands: readonly Command[]) =>
 const valuesOf = (store: Store) =>
   [...store.view().entries()].map(([key, { value }]) => [key, value]);
 
-it('does what its writes do one by one, or nothing if one of them fails', () => {
+it('is equivalent to its writes in sequence, or has no effect if one fails', () => {
   const key = fc.constantFrom('a', 'b');
   const pair = fc.tuple(key, fc.constantFrom('', '1', 'x'));
   const write: fc.Arbitrary<Write> = fc.oneof(

@@ -93,7 +93,7 @@ describe('startBootstrap', () => {
       'a member that had data and has failed',
       { ...memberNamed('n3', {}), status: 'failed' as const },
     ],
-    ['a member of mökv', { ...memberNamed('n3', {}), tags: new Map() }],
+    ['a mökv member', { ...memberNamed('n3', {}), tags: new Map() }],
   ])('does not bootstrap alongside %s', async (_, other) => {
     members = [memberNamed('n2', { founding }), other];
     start({ founders });

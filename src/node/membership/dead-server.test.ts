@@ -25,29 +25,33 @@ const verdict = {
   reason: 'without n4 3 of 4 voters would be up and caught up; a quorum needs 3; 3 voters remain',
 };
 
-describe('the next dead server to remove', () => {
+describe('dead server removal', () => {
   it.each<[what: string, changes: Partial<typeof usual>, found: typeof verdict | undefined]>([
-    ['is one that gossip and Raft have not heard from for long enough', {}, verdict],
-    ['is one that never responded to this leader', { contactMs: undefined }, verdict],
-    ['is none on a follower', { role: 'follower' }, undefined],
-    ['is none that gossip failed just now', { failedMs: afterMs - 1 }, undefined],
-    ['is none that still answers the leader', { contactMs: afterMs - 1 }, undefined],
     [
-      'is none when the leader is too new to know',
+      'selects a server that has been unreachable over gossip and Raft for long enough',
+      {},
+      verdict,
+    ],
+    ['selects a server that never responded to this leader', { contactMs: undefined }, verdict],
+    ['does nothing on a follower', { role: 'follower' }, undefined],
+    ['skips a server that gossip only just marked as failed', { failedMs: afterMs - 1 }, undefined],
+    ['skips a server that still responds to the leader', { contactMs: afterMs - 1 }, undefined],
+    [
+      'does nothing if the leader was elected too recently',
       { contactMs: undefined, leadingMs: afterMs - 1 },
       undefined,
     ],
-    ['is none that gossip sees alive', { member: 'alive' }, undefined],
-    ['is none that is about to leave', { member: 'leaving' }, undefined],
-    ['is none while another change is under way', { configurationIndex: 11 }, undefined],
-    ['is none of three voters', { voters: 3, dead: ['n3'] }, undefined],
+    ['skips a server that gossip reports as alive', { member: 'alive' }, undefined],
+    ['skips a server that is leaving', { member: 'leaving' }, undefined],
+    ['does nothing while another change is in progress', { configurationIndex: 11 }, undefined],
+    ['does not remove one of three voters', { voters: 3, dead: ['n3'] }, undefined],
     [
-      'is none when the others are no healthy quorum',
+      'does nothing unless the remaining voters form a healthy quorum',
       { voters: 5, dead: ['n3', 'n4', 'n5'] },
       undefined,
     ],
     [
-      'is one of two in five, and so the second is next',
+      'removes two dead voters out of five one at a time',
       { voters: 5, dead: ['n4', 'n5'] },
       {
         id: 'n4',
@@ -56,7 +60,7 @@ describe('the next dead server to remove', () => {
       },
     ],
     [
-      'may be a non-voter of a small cluster',
+      'may select a non-voter in a small cluster',
       { suffrage: 'nonvoter' },
       {
         id: 'n4',

@@ -25,17 +25,17 @@ describe('the leader of a cluster with an ID', () => {
 
   it.each<[string, ProbedPeer, string]>([
     [
-      'of another cluster',
+      'from another cluster',
       { speaksMokv: true, clusterId: other, clusterVersion: 2 },
       `n2 belongs to cluster ${other}, not to `,
     ],
     [
-      'with an older program',
+      'that runs an older version',
       { speaksMokv: true, clusterId: undefined, clusterVersion: 1 },
       'n2 runs an older version: it supports cluster version 1, but this cluster requires 2',
     ],
     [
-      'of mökv',
+      'that runs mökv',
       { speaksMokv: false, clusterId: undefined, clusterVersion: 1 },
       "n2 is a mökv node and cannot read this cluster's log",
     ],
@@ -66,7 +66,7 @@ describe('the leader of a cluster with an ID', () => {
     });
   });
 
-  it('gives up the promotion of a server that is removed while it catches up', async () => {
+  it('aborts the promotion of a server that is removed while catching up', async () => {
     const { replica } = harness;
     replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
     harness.settle();

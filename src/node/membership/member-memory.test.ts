@@ -61,14 +61,14 @@ const larger = { 'history-bytes-max': '100MiB' };
 
 it.each([
   [
-    'shrink for one member',
+    'shrink if one member lowers them',
     [{}, { 'history-bytes-max': '8MiB', 'sessions-bytes-max': '9MiB' }],
     [8, 9],
   ],
-  ['grow for all', [larger, larger], [100, 128]],
-  ['do not grow for one', [larger, {}], [64, 128]],
-  ['do not grow beside a member that tells nothing', [larger, undefined], [64, 128]],
-])('history and sessions %s', async (_, flags, limits) => {
+  ['grow if all members raise them', [larger, larger], [100, 128]],
+  ['do not grow if only one member raises them', [larger, {}], [64, 128]],
+  ['do not grow if a member advertises no limits', [larger, undefined], [64, 128]],
+])('history and session limits %s', async (_, flags, limits) => {
   expect((await leaderOf(...flags)).settled()).toEqual(limits);
 });
 

@@ -38,18 +38,72 @@ describe('reconnectPool', () => {
   afterEach(() => void vi.useRealTimers());
 
   it.each<[string, string, RaftStatus, Pool, string[]]>([
-    ['nobody in a whole pool', 'n1', leading(), { n2: 'alive', n3: 'alive' }, []],
-    ['failed followers', 'n1', leading(), { n2: 'failed', n3: 'failed' }, ['n2:1', 'n3:1']],
-    ['an unknown voter, and waits for an unknown non-voter', 'n1', leading(), {}, ['n2:1']],
-    ['nobody who has left', 'n1', leading(), { n2: 'left', n3: 'leaving' }, []],
-    ['the leader of a voter that came back empty', 'n2', following(true), {}, ['n1:1']],
-    ['a failed leader', 'n2', following(false), { n1: 'failed', n3: 'alive' }, ['n1:1']],
-    ['the leader for an unknown server', 'n2', following(false), { n1: 'alive' }, ['n1:1']],
-    ['nobody for a failed follower', 'n2', following(false), { n1: 'alive', n3: 'failed' }, []],
-    ['the leader of a non-voter', 'n3', following(false), {}, ['n1:1']],
-    ['nobody while a non-voter may still ask for a vote', 'n3', following(true), {}, []],
-    ['nobody before a node is in its configuration', 'n4', following(false), {}, []],
-  ])('reconnects to %s', async (_, ...[id, raft, pool, expected]) => {
+    [
+      'does not reconnect when all members are alive',
+      'n1',
+      leading(),
+      { n2: 'alive', n3: 'alive' },
+      [],
+    ],
+    [
+      'reconnects to failed followers',
+      'n1',
+      leading(),
+      { n2: 'failed', n3: 'failed' },
+      ['n2:1', 'n3:1'],
+    ],
+    [
+      'reconnects to an unknown voter, but waits for an unknown non-voter',
+      'n1',
+      leading(),
+      {},
+      ['n2:1'],
+    ],
+    [
+      'does not reconnect to members that have left',
+      'n1',
+      leading(),
+      { n2: 'left', n3: 'leaving' },
+      [],
+    ],
+    ['reconnects a voter that restarted empty to the leader', 'n2', following(true), {}, ['n1:1']],
+    [
+      'reconnects to a failed leader',
+      'n2',
+      following(false),
+      { n1: 'failed', n3: 'alive' },
+      ['n1:1'],
+    ],
+    [
+      'reconnects to the leader when a server is missing from the pool',
+      'n2',
+      following(false),
+      { n1: 'alive' },
+      ['n1:1'],
+    ],
+    [
+      'does not reconnect a follower to a failed follower',
+      'n2',
+      following(false),
+      { n1: 'alive', n3: 'failed' },
+      [],
+    ],
+    ['reconnects a non-voter to the leader', 'n3', following(false), {}, ['n1:1']],
+    [
+      'does not reconnect while a non-voter may still request promotion',
+      'n3',
+      following(true),
+      {},
+      [],
+    ],
+    [
+      'does not reconnect before the node is in its Raft configuration',
+      'n4',
+      following(false),
+      {},
+      [],
+    ],
+  ])('%s', async (_, ...[id, raft, pool, expected]) => {
     expect(await triedWithin(1000, { id, raft: () => raft, pool })).toEqual(expected);
   });
 

@@ -128,10 +128,15 @@ it('uses the memory of the machine without /proc', () => {
 
 it.each([
   ['a low soft limit', none, 256 * MiB, { source: 'heap', suitableHeapBytes: 4 * GiB }],
-  ['one below memory-max', 2 * GiB, 256 * MiB, { source: 'memory-max', suitableHeapBytes: GiB }],
+  [
+    'a soft limit below memory-max',
+    2 * GiB,
+    256 * MiB,
+    { source: 'memory-max', suitableHeapBytes: GiB },
+  ],
   ['a soft limit that does no harm', GiB, 256 * MiB, { source: 'memory-max' }],
   ['an option', none, none, { source: 'heap' }],
-])('judges a heap that is sized by %s', (_, setting, heapBasisBytes, expected) => {
+])('checks a heap sized by %s', (_, setting, heapBasisBytes, expected) => {
   const heapBytes = 259 * MiB;
   expect(findMemory(setting, { limits: [machine], heapBytes, heapBasisBytes })).toEqual({
     bytes: Math.min(setting, 8 * heapBytes),

@@ -60,7 +60,7 @@ function drainable() {
   return items.drain();
 }
 
-it('counts what many views share once', () => {
+it('counts memory shared by many views only once', () => {
   const readers = Array.from({ length: 300 }, () => read());
   drainable();
   overwrite(0, 10);

@@ -74,7 +74,7 @@ describe('with the budget of a pool', () => {
     return new StoreQuota(() => contents, computeMemberBudget('n1', pool, budget), undefined);
   }
 
-  it('clients lower the limit, and the error and the alarm say so', () => {
+  it('client memory lowers the limit, which the error and the alarm report', () => {
     expect(pooled(1024, 300, { clients: 100 }).checkGrowth(0)).toBeUndefined();
     const quota = pooled(1024, 300, { clients: 250 });
     const refusal = quota.checkGrowth(0);
@@ -110,7 +110,7 @@ describe('with the budget of a pool', () => {
     expect(quota.checkRestore(held((1.25 * quota.own.max.storeBytes) / MiB + 1))).toBeUndefined();
   });
 
-  it.each(sizes)('%i MiB admit what 0.3.0 did, next to all of its clients', (size) => {
+  it.each(sizes)('%i MiB admit as much data as 0.3.0 did, alongside all of its clients', (size) => {
     const { store, clients } = releasedBudgetOf(size);
     const quota = pooled(size, store - 0.1, { clients, staged: 1.25 * store });
     expect(quota.checkRestore(held(1.25 * store))).toBeUndefined();

@@ -45,7 +45,7 @@ describe('the metrics server', () => {
 
   afterEach(() => server.close());
 
-  it('shows the calls, the log, the state of the node and of the process', async () => {
+  it('exports call, log, node and process metrics', async () => {
     node.put('somekey', 'somevalue');
     const answer = await get('/metrics');
     expect(answer.type).toBe('text/plain; version=0.0.4; charset=utf-8');
@@ -80,7 +80,7 @@ describe('the metrics server', () => {
     expect(await get('/readyz')).toMatchObject({ code: 503, body: 'the disk failed\n' });
   });
 
-  it('is ready only when the node is, and says why not', async () => {
+  it('reports ready only when the node is ready, and the reason otherwise', async () => {
     expect(await get('/readyz')).toMatchObject({ code: 200, body: 'ok\n' });
     readiness = { type: 'notReady', code: 'no-leader', reason: 'no leader is known in term 9' };
     expect(await get('/readyz')).toMatchObject({
@@ -96,7 +96,7 @@ describe('the metrics server', () => {
     ['HEAD', '/livez', 200],
     ['POST', '/metrics', 405],
     ['DELETE', '/nothing', 405],
-  ])('answers %s %s with %i', async (method, path, code) => {
+  ])('responds to %s %s with %i', async (method, path, code) => {
     expect((await get(path, method)).code).toBe(code);
   });
 

@@ -68,11 +68,11 @@ describe('statistics', () => {
 
   it.each([
     ['a redirect', notLeaderError({ id: 'n2', address: 'host:2' }), []],
-    ['a write during a handover', toRejectionError({ type: 'transferring' }), []],
+    ['a write during a leadership transfer', toRejectionError({ type: 'transferring' }), []],
     ['an absent key', new MokvError('NOT_FOUND', 'absent'), ['set ok']],
     ['a condition', new MokvError('CONDITION_FAILED', 'no'), ['set ok']],
     ['a denial', new MokvError('PERMISSION_DENIED', 'no'), ['set refused']],
-    ['the limit of a user', new MokvError('RESOURCE_EXHAUSTED', 'many'), ['set refused']],
+    ['a per-user limit', new MokvError('RESOURCE_EXHAUSTED', 'many'), ['set refused']],
     ['a call for another cluster', unavailable('other-cluster'), ['set refused']],
     ['no leader', notLeaderError(undefined), ['set failed']],
     ['a full store', exhausted('store-full'), ['set failed']],

@@ -56,7 +56,7 @@ describe('Raft events in the journal', () => {
     });
   });
 
-  it('records who handed over, and whether a higher term deposed the leader', () => {
+  it('records which node transferred leadership, and whether a higher term deposed the leader', () => {
     const journal = new Journal(() => 1);
     const report = raftReporter('n1', new CapturedLog(), journal);
     const change = { type: 'roleChanged', cause: '' } as const;
@@ -96,7 +96,7 @@ describe('Raft events in the journal', () => {
     ]);
   });
 
-  it('raises an alarm when a peer lost what it had acknowledged', () => {
+  it('raises an alarm when a peer loses acknowledged entries', () => {
     expect(
       toldOf([{ type: 'peerLostEntries', peer: 'n2', acknowledgedIndex: 9, lastIndex: 4 }]),
     ).toEqual([['alarm', 'n2 lost entries: it had acknowledged 9 and ends at 4', undefined]]);

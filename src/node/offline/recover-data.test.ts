@@ -59,7 +59,7 @@ describe('a recovered data directory', () => {
     expect((await lookAt(dir)).store.subjects.byName.get('ann')).toEqual(someUser('ann'));
   });
 
-  it('can be recovered again, and keeps what it held each time', async () => {
+  it('can be recovered again, and keeps its previous contents each time', async () => {
     const dir = await dataOfThree();
     const asides = [await recovered(dir), await recovered(dir)];
     expect(valuesOf(await lookAt(dir))).toEqual({ a: '1', b: '2' });

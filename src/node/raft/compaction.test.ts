@@ -145,8 +145,8 @@ describe.each([
 
 describe('a peer that gets a snapshot under steady writes', () => {
   it.each([
-    ['goes on from the log', logBytes, 1],
-    ['gets another one where that is cheaper', 100_000, 2],
+    ['continues from the log', logBytes, 1],
+    ['gets a second snapshot if that is cheaper', 100_000, 2],
   ])('%s', (_, keptBytesMax, snapshots) => {
     const cluster = catchingUp();
     cluster.write(40);
@@ -194,7 +194,7 @@ describe('a peer that gets a snapshot under steady writes', () => {
   });
 });
 
-it('leaves small commands their reserve when the limit falls below the size of the log', () => {
+it('keeps the reserve for small commands when the limit falls below the log size', () => {
   const cluster = new Cluster();
   const { a } = cluster;
   cluster.write(50);

@@ -34,7 +34,7 @@ describe('Log', () => {
     expect(log.firstIndex).toBe(3);
   });
 
-  it('knows its last term when all of it was compacted', () => {
+  it('retains its last term when fully compacted', () => {
     const log = logOf(1, 2);
     log.compactThrough(2);
     expect([log.firstIndex, log.lastIndex, log.lastTerm]).toEqual([3, 2, 2]);
@@ -71,7 +71,7 @@ describe('Log', () => {
     expect(() => new Log({ index: 3, term: undefined }, [])).toThrow('last term');
   });
 
-  it('agrees with a plain array whatever is done to it', () => {
+  it('matches a plain array under any sequence of operations', () => {
     const amounts = fc.record({ append: fc.nat(5), truncate: fc.nat(3), compact: fc.nat(3) });
     fc.assert(
       fc.property(fc.array(amounts), (rounds) => {

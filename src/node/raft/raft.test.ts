@@ -175,7 +175,7 @@ describe('Raft', () => {
       return messages.map((message) => [message.term, 'granted' in message && message.granted]);
     };
 
-    it('grants one vote a term, again to the same candidate at the same address', () => {
+    it('grants one vote per term, and repeats it for the same candidate at the same address', () => {
       expect(granted([vote(), vote(), vote({ from: 'c', fromAddress: 'c:1' })])).toEqual([
         [2, true],
         [2, true],
@@ -230,7 +230,7 @@ describe('Raft', () => {
     });
   });
 
-  it('asks for pre-votes when the only voter left is not itself', () => {
+  it('requests pre-votes when the only remaining voter is another node', () => {
     const { hardState, snapshot, entries } = durableOf(voters('a', 'b'));
     const [server, ...others] = voters('a', 'b').servers;
     const demoted: Configuration = {
@@ -283,7 +283,7 @@ describe('Raft', () => {
       expect(raft.status(0).term).toBe(2);
     });
 
-    it('does not count its own vote before that is durable', () => {
+    it('does not count its own vote until the vote is durable', () => {
       const alone = { ...snapshot, configuration: voters('a') };
       const raft = raftOf({ hardState, snapshot: alone, entries: [command(1, 1, 'x')] });
       expect(raft.takeWrite()).toMatchObject({ sequence: 1, resetTo: alone });
@@ -362,7 +362,7 @@ describe('a follower whose leader disconnects', () => {
   });
 
   it.each([
-    ['somebody else disconnects', 'c', defaultRaftSettings],
+    ['a node other than the leader disconnects', 'c', defaultRaftSettings],
     ['pre-votes are off', 'b', { ...defaultRaftSettings, preVote: false }],
   ])('waits for its election timeout when %s', (_, id, settings) => {
     const raft = follower(settings);

@@ -80,7 +80,7 @@ class Sites {
   }
 }
 
-it('a leader that stays although its voters are 600 ms away confirms reads', () => {
+it('a leader that keeps leadership with 600 ms latency to its voters confirms reads', () => {
   const sites = new Sites(600, [1000, 1000, 1000]).pass(30_000);
   [...sites.nodes.values()].find(({ isLeader }) => isLeader)?.readIndex(1, 30_000);
   expect(sites.pass(3000).reads).toEqual(['confirmed']);

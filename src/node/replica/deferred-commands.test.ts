@@ -14,8 +14,13 @@ it.each<[string, Command, Command, boolean]>([
   ['a set of another key', txn(set('k')), set('l'), true],
   ['a set of a key of a held transaction', txn(txn(set('k'))), set('k'), false],
   ['a transaction that sets a held key', set('k'), txn(set('a'), set('k')), false],
-  ['a transaction that reads it', set('k'), txn({ type: 'get', key: 'k' as ByteString }), true],
-  ['a delete of its range', set('k'), range('k', 'l'), false],
+  [
+    'a transaction that reads a held key',
+    set('k'),
+    txn({ type: 'get', key: 'k' as ByteString }),
+    true,
+  ],
+  ['a range delete that covers a held key', set('k'), range('k', 'l'), false],
   ['a delete of another range', set('k'), range('a', 'k'), true],
   ['a set in a held range', range('a', 'z'), set('k'), false],
 ])('decides whether %s may overtake', (_, held, command, passes) => {

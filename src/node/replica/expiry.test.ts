@@ -22,7 +22,7 @@ describe('the batch timestamp', () => {
     expect(clock.timeMs({ storeMs: 90_030, wallMs: 5060, now: 160.25 })).toBe(90_060);
   });
 
-  it('does not go back with the wall clock, and follows it again when that is ahead', () => {
+  it('does not move backward with the wall clock, and follows it again once it catches up', () => {
     const clock = new BatchClock();
     expect(clock.timeMs({ storeMs: 0, wallMs: 50_000, now: 0 })).toBe(50_000);
     expect(clock.timeMs({ storeMs: 50_000, wallMs: 20_000, now: 10 })).toBe(50_000);
@@ -89,8 +89,8 @@ describe('the time of a read barrier', () => {
   });
 
   it.each([
-    ['what its leader tells', 5000, 5000],
-    ['that of the log under a leader that does not tell', undefined, 0],
+    ['the time reported by the leader', 5000, 5000],
+    ['the log time if the leader reports no time', undefined, 0],
   ])('on a follower is %s, regardless of the local clock', (_, timeMs, expected) => {
     const harness = new ReplicaHarness(three);
     const { replica } = harness;

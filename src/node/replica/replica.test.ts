@@ -32,7 +32,7 @@ describe('a replica that is the only voter', () => {
     );
   }
 
-  it('answers a write when it is durable and applied, not before', () => {
+  it('acknowledges a write only once it is durable and applied', () => {
     set('a', '1');
     harness.turn();
     expect(harness.write?.entries).toHaveLength(1);
@@ -88,7 +88,7 @@ describe('a replica that is the only voter', () => {
     expect(answers).toHaveLength(1);
   });
 
-  it('puts everything that arrives during a write into one entry of the next', () => {
+  it('batches commands that arrive during a disk write into one entry in the next write', () => {
     set('a');
     harness.turn();
     for (const key of ['b', 'c', 'd']) {
@@ -182,7 +182,7 @@ describe('a replica that is the only voter', () => {
     ]);
   });
 
-  it('saves a snapshot when the log is long enough, with writes going on', () => {
+  it('saves a snapshot during writes once the log is long enough', () => {
     harness = new ReplicaHarness(['n1'], { logEntriesMax: 3 });
     harness.tick();
     harness.settle();
@@ -199,7 +199,7 @@ describe('a replica that is the only voter', () => {
 
   it.each([
     ['saves a small store after ten small entries', 0, true],
-    ['does not save a larger store after as many', 10_000, false],
+    ['does not save a larger store after ten small entries', 10_000, false],
   ])('%s', (_, largestBytes, isSaved) => {
     harness = new ReplicaHarness(['n1'], { logBytesMin: 3000 });
     harness.tick();
@@ -242,9 +242,9 @@ describe('a replica among three', () => {
   });
 
   it.each([
-    ['its leader after a new batch', 1, 0],
-    ['its own after a batch that may be old', 2, 3_600_000],
-  ])('with a wall clock that is ahead uses the time of %s', (_, commit, aheadMs) => {
+    ["the leader's time after a new batch", 1, 0],
+    ['its own time after a batch that may be old', 2, 3_600_000],
+  ])('with a wall clock that is ahead uses %s', (_, commit, aheadMs) => {
     const leaderMs = harness.replica.timeMs;
     harness.wallOriginMs += 3_600_000;
     const entry = { term: 2, type: entryTypes.command, extensions: noBytes, appendedAt: noBytes };
@@ -259,7 +259,7 @@ describe('a replica among three', () => {
 
   it.each([
     ['', { ttlMs: 0 }],
-    [' that not all members may read, as far as it knows', { ttlMs: 1000 }],
+    [' that some members may not support', { ttlMs: 1000 }],
   ])('rejects a write%s and names the leader it follows', (_, { ttlMs }) => {
     append(1, [], 1);
     harness.peersReadBatches = false;
@@ -273,8 +273,8 @@ describe('a replica among three', () => {
   });
 
   it.each([
-    ['as one entry where every member reads batches', true, [2]],
-    ['as an entry each while a member does not', false, [0, 1]],
+    ['as one entry if every member supports batches', true, [2]],
+    ['as separate entries if a member does not support batches', false, [0, 1]],
   ])('writes two commands from one loop iteration %s', (_, peersReadBatches, formats) => {
     harness.peersReadBatches = peersReadBatches;
     harness.lead();
@@ -299,7 +299,7 @@ describe('a replica among three', () => {
     expect(harness.disk.entries.slice(before).map(({ data }) => data[0])).toEqual([2]);
   });
 
-  it('asks one peer to confirm a read, and the other one when that takes long', () => {
+  it('confirms a read with one peer, and falls back to the other if the first is slow', () => {
     harness.lead();
     harness.tick();
     const asked = (): string[] => {

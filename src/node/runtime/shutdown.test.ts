@@ -18,7 +18,7 @@ it('stops other components while a writer flushes, and waits for the writer last
   expect(stopped).toEqual(['first', 'writer']);
 });
 
-it('blames the disk for a write that does not return', async () => {
+it('attributes a hung write to the disk', async () => {
   const shutdown = new Shutdown();
   shutdown.addWriter(never);
   await expect(shutdown.stop(deadline)).rejects.toMatchObject({

@@ -41,7 +41,7 @@ async function zero(path: string, from: number, to: number): Promise<void> {
 }
 
 describe('the high-water mark', () => {
-  it('holds what it was created with', async () => {
+  it('stores its initial value', async () => {
     expect(await markIn(await newFile())).toEqual(mark(1));
   });
 

@@ -50,7 +50,7 @@ describe('the data directory', () => {
     }
   });
 
-  it('serves one storage at a time, and the next one after it is closed', async () => {
+  it('can be opened by only one storage instance at a time', async () => {
     const dir = await newDataDirectory();
     const { storage } = await openNode(dir);
     await expect(openNode(dir)).rejects.toMatchObject({
@@ -299,7 +299,7 @@ describe('snapshots and the log', () => {
     });
   });
 
-  it('removes what an interrupted snapshot left', async () => {
+  it('removes files left by an interrupted snapshot', async () => {
     const dir = await nodeWithLog();
     const { storage } = await openNode(dir);
     const sink = await storage.createSnapshot(snapshotMeta(4, 2));

@@ -37,13 +37,13 @@ function read(rows: readonly Row[]): LoadedLog {
   return reader.finish();
 }
 
-describe('what LevelDB holds', () => {
+describe('the data in LevelDB', () => {
   const entries = entriesBetween(11, 14, 2);
   const { rows, last } = rowsOf(entries);
   const head = headRow(last);
   const [first, second, third, fourth] = rows as [Row, Row, Row, Row];
 
-  it('is the log when it is exactly what the last batch left', () => {
+  it('is accepted as the log if it exactly matches the state after the last batch', () => {
     const found = read([head, ...rows]);
     expect(found.entries).toEqual(entries);
     expect(found.head.last).toEqual(last);
@@ -53,12 +53,12 @@ describe('what LevelDB holds', () => {
   const other = rowsOf([...entriesBetween(11, 13, 2), entry(14, 2, 'another')]).rows.at(-1) as Row;
   it.each<[string, Row[], string]>([
     ['nothing', [], 'the head record (term, vote and log bounds) is missing or corrupt'],
-    ['no head', rows, 'the head record (term, vote and log bounds) is missing or corrupt'],
-    ['no first entry', [head, second], 'entry 11 is missing'],
-    ['no entry in the middle', [head, first, third, fourth], 'entry 12 is missing'],
-    ['no last entry', [head, first, second, third], 'the log ends at index 13, expected 14'],
+    ['a missing head', rows, 'the head record (term, vote and log bounds) is missing or corrupt'],
+    ['a missing first entry', [head, second], 'entry 11 is missing'],
+    ['a missing middle entry', [head, first, third, fourth], 'entry 12 is missing'],
+    ['a missing last entry', [head, first, second, third], 'the log ends at index 13, expected 14'],
     [
-      'another last entry',
+      'a mismatched last entry',
       [head, first, second, third, other],
       'entry 14 does not match the last entry written',
     ],

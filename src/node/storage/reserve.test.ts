@@ -15,9 +15,9 @@ it.each([
   ['a large disk', disk(1, 1e6), disk(1, 1e6), 256 + 7],
   ['a disk that has grown', disk(1, 2000), disk(1, 1000), 100 + 7],
   ['a subvolume', disk(2, 1000), disk(1, 1000), 50 + 7],
-  ['another file system of ZFS', disk(2, 2000, zfs), disk(1, 1000, zfs), 100 + 7],
+  ['another ZFS file system', disk(2, 2000, zfs), disk(1, 1000, zfs), 100 + 7],
   ['another disk', disk(2, 2000), disk(1, 1000), 0],
-  ['one that does not tell its size', disk(1, 0), disk(1, 0), 0],
+  ['a disk that does not report its size', disk(1, 0), disk(1, 0), 0],
 ])('is kept on %s', (_, target, data, mebibytes) => {
   expect(reservedBytes(target, data, 7 * mib) / mib).toBe(mebibytes);
 });

@@ -54,7 +54,7 @@ it('matches an in-memory log after any writes and restarts, with and without seg
   );
 });
 
-it('finds entries that keep no more memory than their records', async () => {
+it('loads entries that retain no more memory than their records', async () => {
   const dir = await newDataDirectory();
   const { storage } = await openNode(dir);
   await new Writer(storage).write({ hardState: hardState(1), entries: entriesBetween(1, 10, 1) });

@@ -183,7 +183,7 @@ describe('a crash', () => {
     return { before, old, written };
   }
 
-  it('leaves all of an append or nothing, whichever sectors reached the disk', async () => {
+  it('keeps an append atomic, whichever sectors reached the disk', async () => {
     const { before, old, written } = await around({ entries: threeSectors(4, 1) });
     for (let sectors = 0; sectors < 8; sectors += 1) {
       const crashed = await copyOf(before);

@@ -151,7 +151,7 @@ describe('the snapshot directory', () => {
     expect((await stat(`${path}.kept`)).size).toBeGreaterThan(large.length);
   });
 
-  it('leaves nothing of a snapshot that was aborted', async () => {
+  it('cleans up an aborted snapshot', async () => {
     const snapshots = await newDirectory();
     const sink = await snapshots.createSink(snapshotMeta(5, 2));
     await sink.write(Buffer.alloc(100));

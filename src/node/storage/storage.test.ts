@@ -136,7 +136,7 @@ describe('a reopened storage', () => {
     expect((await readDurableState(dir)).entries).toEqual(entriesBetween(701, 802, 1));
   });
 
-  it('finds only what came after a reset to a snapshot', async () => {
+  it('recovers only entries written after a reset to a snapshot', async () => {
     const { dir, writer } = await newWriter();
     await writer.write({ hardState: hardState(1), entries: entriesBetween(1, 20, 1) });
     await writer.saveSnapshot(snapshotMeta(100, 4), Buffer.from('state at 100'));
@@ -155,7 +155,7 @@ describe('a reopened storage', () => {
 });
 
 describe('a storage', () => {
-  it('streams a snapshot whose size it knows', async () => {
+  it('streams a snapshot of known size', async () => {
     const { writer } = await newWriter();
     const payload = Buffer.alloc(300_000, 'abc');
     await writer.saveSnapshot(snapshotMeta(1, 1), payload);
@@ -203,12 +203,12 @@ describe('a storage', () => {
 
   it.each([
     ['a gap', { entries: [entry(3, 1)] }],
-    ['a term that goes back', { entries: [entry(2, 0)] }],
+    ['a decreasing term', { entries: [entry(2, 0)] }],
     ['an entry of a term that is not in the hard state', { entries: [entry(2, 2)] }],
     ['a hard state of an earlier term', { hardState: hardState(0), entries: [] }],
-    ['a reset to a snapshot that is not there', { resetTo: snapshotMeta(9, 1), entries: [] }],
+    ['a reset to a missing snapshot', { resetTo: snapshotMeta(9, 1), entries: [] }],
     ['a compaction that no snapshot covers', { compactTo: 1, entries: [] }],
-  ])('refuses %s', async (_, change) => {
+  ])('rejects %s', async (_, change) => {
     const { writer } = await newWriter();
     await writer.write({ hardState: hardState(1), entries: [entry(1, 1)] });
     await expect(writer.write(change)).rejects.toThrow(InvariantViolation);

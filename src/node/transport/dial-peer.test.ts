@@ -32,7 +32,7 @@ describe('the identity of a dialed server', () => {
     expect(two.messages).toEqual([]);
   });
 
-  it('may be that of a Go node: a server certificate for its host', async () => {
+  it('may be a server certificate for the host, as Go nodes use', async () => {
     const server = await peers.pki.issue({ type: 'server', hosts: [] });
     const go = await peers.startWith('go', peersOnly(server));
     const one = await peers.start('n1');

@@ -26,9 +26,9 @@ describe('normalizeAppendedAt', () => {
     ['17 bytes', '00'.repeat(17)],
     ['another version', `03${'00'.repeat(14)}`],
     ['version 1 in 16 bytes', `01${'00'.repeat(15)}`],
-    ['a second of nanoseconds in 8 bytes', 'ffffffff00000000'],
-    ['a second of nanoseconds in 12 bytes', `3b9aca00${'00'.repeat(8)}`],
-  ])('refuses %s', (_, given) => {
+    ['a nanosecond overflow in the 8-byte format', 'ffffffff00000000'],
+    ['a nanosecond overflow in the 12-byte format', `3b9aca00${'00'.repeat(8)}`],
+  ])('rejects %s', (_, given) => {
     expect(() => normalized(given)).toThrow('Raft peer sent a time');
   });
 

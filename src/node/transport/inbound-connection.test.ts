@@ -76,7 +76,7 @@ describe('an inbound connection', () => {
     vi.useRealTimers();
   });
 
-  it('stays open between requests, however long', async () => {
+  it('stays open indefinitely between requests', async () => {
     const { peer, connection, requests, ended } = serve();
     peer.write(readIndex);
     await vi.advanceTimersByTimeAsync(1);
@@ -112,7 +112,7 @@ describe('an inbound connection', () => {
     expect(requests).toHaveLength(10);
   });
 
-  it('closes when a snapshot stops coming', async () => {
+  it('closes when a snapshot stalls', async () => {
     const { peer, received, ended } = serve();
     peer.write(encodeRequest(install, 1000));
     peer.write(Buffer.alloc(999));

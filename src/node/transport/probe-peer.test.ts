@@ -25,11 +25,15 @@ afterEach(() => peers.close());
 describe('a probe', () => {
   it.each([
     [
-      'of its cluster and of what it can follow',
+      'its cluster ID and supported cluster version',
       { clusterId: '0123456789abcdef', clusterVersion: 2 },
       { clusterId: '0123456789abcdef', clusterVersion: 2 },
     ],
-    ['nothing of that, as the first release does', {}, { clusterId: undefined, clusterVersion: 1 }],
+    [
+      'no cluster ID or version, like the first release',
+      {},
+      { clusterId: undefined, clusterVersion: 1 },
+    ],
   ])('accepts a node that reports %s', async (_, said, found) => {
     const probed = leader.transport.probe(asked, 7);
     const [question] = await until('the question', () => some(asked.requests));

@@ -150,7 +150,7 @@ describe('two transports', () => {
     expect(response?.rpcId).toBe(2);
   });
 
-  it('find each other again after the peer was down', async () => {
+  it('reconnect after the peer was down', async () => {
     const one = await peers.start('n1');
     const first = await peers.start('n2');
     one.transport.send(heartbeat(one, first, 1));
@@ -281,7 +281,7 @@ describe('two transports', () => {
     socket.destroy();
   });
 
-  it('drop what exceeds the bounded queue, and report it', async () => {
+  it('drop and report messages that overflow the queue', async () => {
     const one = await peers.start('n1');
     const two = await peers.start('n2');
     const { pendingMax } = limits;

@@ -77,16 +77,16 @@ describe('encodeRequest', () => {
   it.each([
     ['a gap before the entries', { entries: [entry({ index: 12 })] }],
     ['a gap between entries', { entries: [entry(), entry({ index: 13 })] }],
-    ['a term that goes back', { entries: [entry(), entry({ index: 12, term: 4 })] }],
-    ['a term older than that of the entry before', { entries: [entry({ term: 3 })] }],
-    ['an entry of a term to come', { entries: [entry({ term: 6 })] }],
+    ['a decreasing term', { entries: [entry(), entry({ index: 12, term: 4 })] }],
+    ["a term older than the previous entry's", { entries: [entry({ term: 3 })] }],
+    ['an entry from a future term', { entries: [entry({ term: 6 })] }],
     ['an empty command', { entries: [entry({ data: noBytes })] }],
     [
-      'garbage for a configuration',
+      'a malformed configuration',
       { entries: [entry({ type: entryTypes.configuration, data: Uint8Array.of(1) })] },
     ],
     ['a commit index that the entries do not prove', { entries: [entry()], leaderCommit: 12 }],
-    ['a heartbeat with a place in the log', { heartbeat: true }],
+    ['a heartbeat with a log position', { heartbeat: true }],
   ])('never sends %s', (_, overrides) => {
     expect(() => encodeRequest(append(overrides))).toThrow(
       expect.objectContaining({ name: 'InvariantViolation' }),

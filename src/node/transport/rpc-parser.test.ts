@@ -40,7 +40,7 @@ const hex = (frames: readonly Buffer[]) => frames.map((frame) => frame.toString(
 describe('the parsers', () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 200 }), { minLength: 1, maxLength: 5 });
 
-  it('find the same requests however the stream is cut', () => {
+  it('parse the same requests however the stream is split', () => {
     fc.assert(
       fc.property(fc.array(raftRequest, { maxLength: 5 }), sizes, (requests, chunkSizes) => {
         const frames = requests.map((request) => encodeRequest(request));
@@ -51,7 +51,7 @@ describe('the parsers', () => {
     );
   });
 
-  it('find the same responses however the stream is cut', () => {
+  it('parse the same responses however the stream is split', () => {
     const responses = fc.array(raftRequest.chain(raftResponseTo), { maxLength: 5 });
     fc.assert(
       fc.property(responses, sizes, (messages, chunkSizes) => {
@@ -87,7 +87,7 @@ describe('the parsers', () => {
     expect(framesOf(new RequestParser(), cut(frame, [1]))).toEqual(hex([frame]));
   });
 
-  it('leave the bytes of a snapshot to be taken raw', () => {
+  it('leave snapshot bytes unparsed for the caller', () => {
     const parser = new RequestParser();
     const request = encodeRequest({ ...envelope, type: 'readIndex' });
     parser.push(Buffer.concat([request, Buffer.from('raw'), request]));
@@ -133,7 +133,7 @@ describe('hostile requests', () => {
     ['a fixext', `0081${field('X')}d8`],
     ['a number for a name', '00810701'],
     ['a nil for a name', '0081c001'],
-    ['a field twice', `00${map(sender, term, term)}`],
+    ['a duplicate field', `00${map(sender, term, term)}`],
     ['a term of 0', `00${map(sender, `${field('Term')}00`)}`],
     ['a negative term', `00${map(sender, `${field('Term')}ff`)}`],
     ['a term of 2^53', `00${map(sender, `${field('Term')}cf0020000000000000`)}`],
@@ -145,7 +145,7 @@ describe('hostile requests', () => {
       'more entries than Go ever sends',
       `00${map(sender, `${field('Entries')}dc0401${'80'.repeat(1025)}`)}`,
     ],
-    ['entries of nil', `00${map(sender, term, `${field('Entries')}dc0400${'c0'.repeat(1024)}`)}`],
+    ['nil entries', `00${map(sender, term, `${field('Entries')}dc0400${'c0'.repeat(1024)}`)}`],
     ['a snapshot of negative size', `02${map(sender, term, `${field('Size')}ff`)}`],
     ['a snapshot of 2^63 bytes', `02${map(sender, term, `${field('Size')}cf8000000000000000`)}`],
     [

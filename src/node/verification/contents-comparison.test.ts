@@ -92,8 +92,8 @@ const outvoted =
   'the data on n1 has diverged from the majority, so the node has stopped serving keys';
 
 it.each([
-  ['nobody writes', false],
-  ['the nodes never stand at one index', true],
+  ['the cluster is idle', false],
+  ['the nodes are never at the same index', true],
 ])('detects a diverged node while %s', async (_, hasWrites) => {
   const { nodes, alarms, set, pass } = await clusterOf(['n1', 'n2', 'n3']);
   set('key', 'wrong', nodes.slice(0, 1));

@@ -69,7 +69,7 @@ async function runningNode() {
 
 it.each([
   ['a full segment', /02\.entries$/, 50],
-  ['the zeros of a full segment', /02\.entries$/, 100_000],
+  ['the zero padding of a full segment', /02\.entries$/, 100_000],
   ['the newest segment', /\.entries$/, 50],
   ['the header of the snapshot', /\.snap$/, 20],
   ['the payload of the snapshot', /\.snap$/, 5000],

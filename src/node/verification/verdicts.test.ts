@@ -24,15 +24,15 @@ function standingsAfter(voters: number, ...rounds: string[]): string {
 }
 
 it.each([
-  ['all agree', 3, ['aaa1 aaa1 aaa1'], ''],
-  ['another has other values', 3, ['aaa1 baa1 aaa1'], 'n2 outvoted'],
-  ['this one has other metadata', 3, ['aba1 aaa1 aaa1'], 'n1 outvoted'],
-  ['it has applied other entries', 3, ['aaa1 bbb1 aaa1'], 'n2 outvoted'],
-  ['one began with a snapshot of mökv', 3, ['aaa1 abb1 aaa1'], ''],
-  ['reports are of other indices', 3, ['baa2 aaa1 aaa1'], ''],
-  ['the third runs an older release', 3, ['aaa1 baa1 -'], 'n2 disputed'],
-  ['the third reports later', 3, ['aaa1 baa1 -', 'aaa1 baa1 baa1'], 'n1 outvoted'],
-  ['all differ', 3, ['aaa1 baa1 caa1'], 'n2 disputed,n3 disputed'],
+  ['all nodes agree', 3, ['aaa1 aaa1 aaa1'], ''],
+  ['a peer has different values', 3, ['aaa1 baa1 aaa1'], 'n2 outvoted'],
+  ['the local node has different metadata', 3, ['aba1 aaa1 aaa1'], 'n1 outvoted'],
+  ['a peer has applied different entries', 3, ['aaa1 bbb1 aaa1'], 'n2 outvoted'],
+  ['a node started from a mökv snapshot', 3, ['aaa1 abb1 aaa1'], ''],
+  ['reports are for different indices', 3, ['baa2 aaa1 aaa1'], ''],
+  ['the third node runs an older release', 3, ['aaa1 baa1 -'], 'n2 disputed'],
+  ['the third node reports later', 3, ['aaa1 baa1 -', 'aaa1 baa1 baa1'], 'n1 outvoted'],
+  ['all nodes differ', 3, ['aaa1 baa1 caa1'], 'n2 disputed,n3 disputed'],
   ['two of five agree', 5, ['aaa1 baa1 aaa1 - -'], 'n2 disputed'],
   ['a non-voter differs from the only voter', 1, ['aaa1 baa1'], 'n2 disputed'],
   ['a non-voter differs from the voters', 2, ['aaa1 aaa1 baa1'], 'n3 outvoted'],
@@ -42,11 +42,11 @@ it.each([
     ['aaa1 aaa1 baa1 baa1 baa1'],
     'n3 outvoted,n4 outvoted,n5 outvoted',
   ],
-  ['the next round is under way', 3, ['baa1 aaa1 aaa1', 'aaa2 aaa1 aaa1'], 'n1 outvoted'],
+  ['the next round is in progress', 3, ['baa1 aaa1 aaa1', 'aaa2 aaa1 aaa1'], 'n1 outvoted'],
   ['the next round has no majority', 3, ['aaa1 baa1 aaa1', 'aaa2 baa2 aaa1'], 'n2 outvoted'],
-  ['it agrees again', 3, ['baa1 aaa1 aaa1', 'aaa2 aaa2 aaa1'], ''],
-  ['it has started anew', 3, ['aaa1 baa1 aaa1', 'aaa1 - aaa1'], ''],
-  ['a dispute ends', 2, ['aaa1 baa1', 'aaa2 aaa2'], ''],
+  ['a diverged node agrees again', 3, ['baa1 aaa1 aaa1', 'aaa2 aaa2 aaa1'], ''],
+  ['a diverged node has restarted', 3, ['aaa1 baa1 aaa1', 'aaa1 - aaa1'], ''],
+  ['a dispute is resolved', 2, ['aaa1 baa1', 'aaa2 aaa2'], ''],
 ])('reaches a verdict when %s', (_, voters, rounds, expected) => {
   expect(standingsAfter(voters, ...rounds)).toBe(expected);
 });

@@ -36,14 +36,14 @@ describe('a cluster identity', () => {
   });
 
   it.each([
-    ['no id', { id: '', version: 2 }],
-    ['an id that is none', { id: '../../etc/passwd', version: 2 }],
-    ['a version that has none', { id: '0123456789abcdef', version: 1 }],
+    ['an empty ID', { id: '', version: 2 }],
+    ['a malformed ID', { id: '../../etc/passwd', version: 2 }],
+    ['a version that predates cluster IDs', { id: '0123456789abcdef', version: 1 }],
   ])('is rejected with %s', (_, wrong) => {
     expect(() => decodeClusterIdentity(encodeClusterIdentity(wrong))).toThrow('malformed');
   });
 
-  it('is new each time', () => {
+  it('is unique each time', () => {
     const ids = new Set(Array.from({ length: 1000 }, () => newClusterId(Math.random)));
     expect(ids.size).toBe(1000);
   });

@@ -28,10 +28,10 @@ describe('a certificate, its CA and its key', () => {
     ['with CRLF', (pem) => pem.replaceAll('\n', '\r\n')],
     ['with CR, after a comment', (pem) => `# mine\n${pem}`.replaceAll('\n', '\r')],
     ['between text', (pem) => Buffer.from(`Bag Attributes\n  name: café\n${pem}end`, 'latin1')],
-    ['joined without line ends', (pem) => pem.replaceAll('\n-----BEGIN', '-----BEGIN')],
+    ['joined without line breaks', (pem) => pem.replaceAll('\n-----BEGIN', '-----BEGIN')],
     ['indented', (pem) => pem.replace(/^/gm, '    ')],
     ['on one line', (pem) => pem.replaceAll('\n', ' ')],
-    ['with the line breaks of JSON', (pem) => pem.replaceAll('\n', '\\n')],
+    ['with JSON-escaped line breaks', (pem) => pem.replaceAll('\n', '\\n')],
   ])('are read from one file %s', (_, written) => {
     const source = file(written(chain + user.keyPem));
     const trusted = buildCaBundle(parseCertificates(source).slice(1), Date.now());
@@ -61,7 +61,7 @@ describe('certificates', () => {
     expect(pemsIn(appended).join('')).toBe(chain);
   });
 
-  it('do not count in a comment', () => {
+  it('are ignored in a comment', () => {
     const off = ca.certificatePem.replace(/^/gm, '# ');
     expect(pemsIn(`${off}\n${user.certificatePem}`)).toEqual([user.certificatePem]);
   });

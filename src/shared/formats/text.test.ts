@@ -44,12 +44,8 @@ it('strips BOMs from concatenated files, and accepts very short files', () => {
 it.each([
   ['gzip', gzipSync('a'), 'f:1: the input is gzip-compressed'],
   ['Latin-1', latin1('a\r\nb: café\n'), 'f:2: the line is not valid UTF-8'],
-  [
-    'UTF-8 that is cut off',
-    Buffer.from('a\né').subarray(0, -1),
-    'f:2: the line is not valid UTF-8',
-  ],
-  ['UTF-16 that is cut off', utf16('a\n😀').subarray(0, -2), 'f:2: the line is not valid UTF-16'],
+  ['truncated UTF-8', Buffer.from('a\né').subarray(0, -1), 'f:2: the line is not valid UTF-8'],
+  ['truncated UTF-16', utf16('a\n😀').subarray(0, -2), 'f:2: the line is not valid UTF-16'],
   [
     'UTF-16 after UTF-8',
     Buffer.concat([Buffer.from('a\n'), utf16('# b\n')]),

@@ -60,7 +60,7 @@ describe('encode', () => {
       ]),
       '82a16202a16101',
     ],
-  ] as const)('writes what Go writes: %#', (codec, value, expected) => {
+  ] as const)('matches the Go encoding: %#', (codec, value, expected) => {
     expect(encode<unknown>(codec, value).toString('hex')).toBe(expected);
   });
 
@@ -85,7 +85,7 @@ describe('encode', () => {
     expect(encode(optional, all)[0]).toBe(0x84);
   });
 
-  it('writes raw32 and array16 headers for what is long', () => {
+  it('writes raw32 and array16 headers for long values', () => {
     expect(encode(bytes, Buffer.alloc(65_536)).subarray(0, 5).toString('hex')).toBe('db00010000');
     expect(encode(list(uint, 16), Array(16).fill(0)).subarray(0, 3).toString('hex')).toBe('dc0010');
   });
@@ -154,7 +154,7 @@ describe('decode', () => {
     ['a float32 for a float64', float64, 'ca3fc00000', 1.5],
     ['an integer for a float', float64, '07', 7],
     [
-      'a map with a key that is not UTF-8, without it',
+      'a map with a non-UTF-8 key, dropping that key',
       map(uint, 9),
       '82a1ff01a16102',
       new Map([['a', 2]]),
@@ -181,20 +181,20 @@ describe('decode', () => {
     ['a map longer than the input', server, 'dfffffffff'],
     ['more elements than the schema allows', list(uint, 1), '920101'],
     ['a positional array for a struct', server, '93a161a16200'],
-    ['a nested value without its end', server, '81a15a93c0c0'],
+    ['a truncated nested value', server, '81a15a93c0c0'],
     ['the reserved byte', server, '81a15ac1'],
     ['an ext in an unknown field', server, '81a15ac7020501ff'],
     ['a fixext in an unknown field', server, '81a15ad6ff00000001'],
-    ['a field that comes twice', server, '82a24944a161a24944a162'],
-    ['a field that comes again after its place', server, '82a741646472657373a0a741646472657373a0'],
+    ['a duplicate field', server, '82a24944a161a24944a162'],
+    ['an out-of-order duplicate field', server, '82a741646472657373a0a741646472657373a0'],
     ['deep nesting of an unknown field', server, `81a15a${'91'.repeat(17)}c0`],
     ['an ext where a string must be', text, 'd40161'],
     ['more pairs than the schema allows', map(uint, 1), '82a16101a16201'],
     ['a string for a float', float64, 'a161'],
     ['a byte value above 255 in an array', bytes, '91cd0100'],
     ['bytes after the value', uint, '0707'],
-    ['nothing at all', uint, ''],
-  ] as const)('refuses %s', (_, codec, digits) => {
+    ['empty input', uint, ''],
+  ] as const)('rejects %s', (_, codec, digits) => {
     expect(() => decode<unknown>(codec, hex(digits))).toThrow('malformed msgpack');
   });
 

@@ -5,14 +5,14 @@ import { ValueScanner } from './value-scanner.ts';
 const value = Buffer.from('83a141c4020102a142930102cd0100a143ca3ff00000', 'hex');
 
 describe('ValueScanner', () => {
-  it('finds the end of a value and leaves what follows', () => {
+  it('finds the end of a value without consuming later bytes', () => {
     const scanner = new ValueScanner(100);
     expect(scanner.scan(Buffer.concat([Buffer.from([9]), value, Buffer.from([1, 2])]), 1)).toBe(
       value.length + 1,
     );
   });
 
-  it('begins anew after each value', () => {
+  it('resets after each value', () => {
     const scanner = new ValueScanner(4, 3);
     const values = Buffer.from('92010293a1', 'hex');
     expect(scanner.scan(values)).toBe(3);
@@ -36,7 +36,7 @@ describe('ValueScanner', () => {
     );
   });
 
-  it('asks for more until the last byte is there', () => {
+  it('needs more input until the last byte arrives', () => {
     const scanner = new ValueScanner(100);
     expect(scanner.scan(value.subarray(0, -1))).toBeUndefined();
     expect(scanner.scan(value.subarray(-1))).toBe(1);
@@ -44,7 +44,7 @@ describe('ValueScanner', () => {
 
   it.each([
     ['a string longer than allowed', 'dbffffffff'],
-    ['an array with element count exceeds the remaining bytes allowed', 'ddffffffff'],
+    ['an array with more elements than bytes allowed', 'ddffffffff'],
     ['a map with more pairs than bytes allowed', 'de0033'],
     ['nesting deeper than 16', '91'.repeat(17)],
     ['the reserved byte', 'c1'],

@@ -45,7 +45,7 @@ describe('parseHostPort', () => {
     'http://host:80',
     'user@host:80',
     `${'x'.repeat(254)}:80`,
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseHostPort(text)).toBeUndefined();
   });
 });

@@ -14,7 +14,7 @@ beforeAll(async () => {
   office = await issued('office', company, { isCa: true });
 });
 
-it('trusts what an issuing CA has signed, with or without the chain after it', async () => {
+it('trusts certificates signed by an issuing CA, with or without the rest of the chain', async () => {
   expect(await trusts([office], [office])).toEqual(both);
   expect(await trusts([office], [office, company])).toEqual(both);
   expect(await trusts([office], [office], { sendsChain: false })).toEqual(both);
@@ -28,7 +28,7 @@ it('does not trust a sibling CA, a CA with the same name, or the root', async ()
   expect(await trusts([office], [company])).toEqual([]);
 });
 
-it('trusts no issuing CA that has expired, unless it was renewed', async () => {
+it('does not trust an expired issuing CA unless it was renewed', async () => {
   const ended = await issued('ended', company, { isCa: true, days: -1 });
   expect(await trusts([ended], [ended])).toEqual([]);
   expect(await trusts([ended, office], [office])).toEqual(both);

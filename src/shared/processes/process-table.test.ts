@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { findProcess, listWithPs } from './process-table.ts';
 
-it('reads the same facts from ps as from /proc', ({ skip }) => {
+it('reads the same process details from ps as from /proc', ({ skip }) => {
   if (!existsSync('/bin/ps')) skip('there is no /bin/ps');
   const own = listWithPs()?.find(({ pid }) => pid === process.pid);
   const { group } = findProcess(process.pid) ?? {};

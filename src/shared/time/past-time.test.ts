@@ -55,7 +55,7 @@ it.each([
   '1M',
   '1 month',
   'ago',
-])('refuses "%s"', (text) => {
+])('rejects "%s"', (text) => {
   expect(tryParsePastTime(text, nowMs)).toBeUndefined();
 });
 

@@ -103,7 +103,7 @@ it('does not block commands on the preview of a canceled change', async () => {
 it.each([
   ['y\r', 'you said "y"'],
   ['\x03', 'you said ""'],
-])('answers the question of a command with %j', async (keys, said) => {
+])("answers a command's prompt with %j", async (keys, said) => {
   await at.press(':ask\r');
   await at.shows('Delete 2 keys? [y/N]');
   await at.press(keys);
@@ -135,7 +135,7 @@ it.each([
   'echo\r',
   '1txn\t\r',
   '1x\r\t\r',
-])('lets %j in a pane change nothing', async (text) => {
+])('does not let %j in a pane change anything', async (text) => {
   const dialogs = new Set<unknown>();
   at.store.subscribe(() => dialogs.add(at.store.getState().ui.dialog?.type));
   await at.press(`Wjj${text}\x1b\x1b:last\r`);

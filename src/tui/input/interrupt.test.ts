@@ -47,13 +47,16 @@ it.each(['dev', 'serve'] as const)('under %s only two Ctrl-C in a row quit', asy
   expect(keyActions(store.getState(), 'ctrl-c')).toEqual(quit);
 });
 
-it.each(['OK', 'KEYS'])('the K of %s kills nothing, but a K alone does', async (text) => {
-  const control = vi.fn(async () => 'done');
-  const { press, shows, store } = await start('dev', control);
-  await press('4', '\x1b[B', text);
-  await shows(text === 'OK' ? 'ignored the K' : '> KEYS');
-  store.dispatch({ type: 'promptAccepted' });
-  await press('\x1b[B', '1', '\x1b[B', 'K');
-  await shows('done');
-  expect(control.mock.calls).toEqual([['kill', 'n2']]);
-});
+it.each(['OK', 'KEYS'])(
+  'the K in %s does not kill a node, but a standalone K does',
+  async (text) => {
+    const control = vi.fn(async () => 'done');
+    const { press, shows, store } = await start('dev', control);
+    await press('4', '\x1b[B', text);
+    await shows(text === 'OK' ? 'ignored the K' : '> KEYS');
+    store.dispatch({ type: 'promptAccepted' });
+    await press('\x1b[B', '1', '\x1b[B', 'K');
+    await shows('done');
+    expect(control.mock.calls).toEqual([['kill', 'n2']]);
+  },
+);

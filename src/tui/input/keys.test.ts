@@ -113,7 +113,7 @@ describe('keys', () => {
     expect(terminal.text()).not.toContain('FROZEN');
   });
 
-  it('go into a prefix and out of it, and hide values in production until they are asked for', async () => {
+  it('enter and leave a prefix, and hide production values until requested', async () => {
     const at = await start({ isProduction: true });
     await at.press('4');
     answerKeys(at);

@@ -44,7 +44,7 @@ function table(width: number, change: { readonly wide?: boolean } = {}): readonl
 }
 
 describe('fitTable', () => {
-  it('gives each column its widest cell, and the flexible one the rest', () => {
+  it('sizes each column to its widest cell and gives the flexible column the remaining width', () => {
     expect(table(80)).toEqual([
       'NAME   WEIGHT  NOTE',
       'pear       12  ripens after the harvest',

@@ -55,7 +55,7 @@ it('shows the last part of a pattern, and the end of the name', async () => {
   expect((await searched('serv*primary')).terminal.text()).toMatch(/▸….*primary.*….*size /);
 });
 
-it('says how much of a long value was searched', async () => {
+it('reports how much of a long value was searched', async () => {
   const screen = await searched('');
   await open(screen, createPreview(Buffer.from(`${'hay '.repeat(20_000)}needle`), 64 * 1024));
   await screen.press('/needle\r');

@@ -173,7 +173,7 @@ describe('the nodes pane', () => {
       .join(' ');
   }
 
-  it('shows no role and no numbers of a lost node', () => {
+  it('shows no role or metrics for an unreachable node', () => {
     const members = [member('n10', 'failed')];
     expect(rowOf('n10', heardOf({ members }))).toBe('✗ - failed - - last seen 3 s ago');
   });

@@ -30,7 +30,7 @@ it.each([
   },
 );
 
-it('gives up a replay that is larger than the present value suggests', async () => {
+it('aborts a replay that is larger than the current value suggests', async () => {
   write(40, 100_000);
   write(1, 1);
   expect(await open().versions()).toHaveLength(11);

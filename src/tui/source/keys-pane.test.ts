@@ -31,7 +31,7 @@ it('lists folders first, with short values and the sizes of others', async () =>
 
 it.each([
   ['with its folders first', 150],
-  ['that is too large for that by name', 2001],
+  ['in name order if it is too large to list folders first', 2001],
 ])('pages in both directions through a level %s', async (_, length) => {
   const names = Array.from({ length }, (_, at) => `${1000 + at}${at % 2 ? '/' : ''}`);
   const { act } = browse(Object.fromEntries(names.map((name) => [name, ''])));

@@ -13,7 +13,7 @@ function clusterAt(atMs: number, leaderId: string | undefined): Update {
   return { type: 'cluster', value: { ...exampleCluster, atMs, heard, leaderId } };
 }
 
-it('dates watched data from the start of an outage, and polled data from its last answer', () => {
+it('dates watched data from the start of an outage, and polled data from its last response', () => {
   const read = arrive(exampleDashboard({ size: { columns: 80, rows: 24 } }), exampleNowMs, [
     { type: 'sessions', value: { sessions: [], total: 0 } },
   ]);

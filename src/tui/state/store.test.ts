@@ -196,7 +196,7 @@ describe('keys', () => {
     expect(selectedEntry(back)).toMatchObject({ type: 'group', prefix: 'cfg/' });
   });
 
-  it('that are deeper are left one step at a time', () => {
+  it('that are nested are exited one level at a time', () => {
     const deep = played(keys, { type: 'prefixEntered', prefix: 'a/b/c/' }, { type: 'prefixLeft' });
     expect(deep.ui.keys.prefix).toBe('a/b/');
     expect(played(deep, { type: 'prefixLeft' }, { type: 'prefixLeft' }).ui.keys.prefix).toBe('');
@@ -226,7 +226,7 @@ describe('keys', () => {
     expect(selectedEntry(withPage(end, ['y', 'z'], { more: false }))).toMatchObject({ key: 'z' });
   });
 
-  it('select the next one when the selected one is gone', () => {
+  it('move the selection to the next row when the selected row disappears', () => {
     const second = played(withPage(keys, ['a', 'b', 'c'], { more: false }), {
       type: 'selectionMoved',
       to: 'down',
@@ -308,7 +308,7 @@ describe('panes', () => {
     ]);
   });
 
-  it('forget one node when the detail of another is opened', () => {
+  it("discard a node's details when another node is opened", () => {
     const detail = { type: 'key', key: 'a', format: 'auto', scroll: 0 } as const;
     const known = { key: 'a', item: undefined, history: [] };
     const opened = played(state, { type: 'detailOpened', detail });
@@ -327,7 +327,7 @@ describe('panes', () => {
     expect(pageHeader(fast, 200)).toContain('⟳0.5s');
   });
 
-  it('show the load of every node, then of one after the other', () => {
+  it('show the load of all nodes, then of each node in turn', () => {
     const step: Action = { type: 'loadNodeStepped' };
     const ids = [1, 2, 3].map((steps) => played(state, ...Array(steps).fill(step)).ui.loadNodeId);
     expect(ids).toEqual(['n1', 'n2', undefined]);

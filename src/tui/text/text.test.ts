@@ -184,7 +184,7 @@ describe('changeLines', () => {
         'n2: leader',
         'n3: alive in gossip',
         'n3: recovered',
-        'n4 is gone',
+        'n4 is no longer in the cluster',
         'resolved: n3 is not responding',
         'event: n2 leads (asked)',
         'load: denied: not for you',

@@ -124,7 +124,7 @@ describe('the zone check and the search', () => {
     expect(linearizability(historyOf(rows))).toBe('linearizable');
   });
 
-  it.each(bad)('refuse %s', (_, rows) => {
+  it.each(bad)('reject %s', (_, rows) => {
     expect(zoneProblem(historyOf(rows))).toBeTypeOf('string');
     expect(linearizability(historyOf(rows))).toBe('not linearizable');
   });

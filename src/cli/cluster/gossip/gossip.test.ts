@@ -38,7 +38,7 @@ afterEach(() => server.stop());
 afterAll(() => rm(home, { recursive: true }));
 
 describe('gossip members', () => {
-  it('is a table on a terminal and lines in a pipe', async () => {
+  it('prints a table on a terminal and plain lines when piped', async () => {
     expect((await mokv('gossip members', { isTerminal: true })).stdout).toBe(
       'NAME  STATUS  ADDR           RTT    TAGS\n' +
         'n1    alive   10.0.0.1:8401  0.3ms  mokv=1.2.0,rpc_addr=10.0.0.1:8400\n' +

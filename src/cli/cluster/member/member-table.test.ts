@@ -44,7 +44,7 @@ describe('member list', () => {
     );
   });
 
-  it('is one line for each member in a pipe', async () => {
+  it('prints one line per member when piped', async () => {
     expect((await mokv('member list')).stdout.split('\n')).toEqual([
       'n1*\tleader\talive\t127.0.0.1:9\t121\t0\t-\t0.0ms\t1.2.0\t-\t',
       'n2\tvoter\talive\t127.0.0.2:9\t121\t0\t12ms\t0.4ms\t1.2.0\t-\t',

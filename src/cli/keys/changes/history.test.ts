@@ -126,7 +126,7 @@ it('prints the changes since a revision or a time, and the latest ones', async (
   expect(await values(`--since ${new Date(Number(last?.time_ms)).toISOString()}`)).toMatch(/4$/);
 });
 
-it('exports keys as they were', async () => {
+it('exports a past state of the keys', async () => {
   await node.kv.set('app/a', '1');
   await node.kv.set('app/a', '2');
   await node.kv.set('app/b', '3');

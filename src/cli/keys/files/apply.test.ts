@@ -107,7 +107,7 @@ it('clears a value that the file leaves blank, with a warning', async () => {
   expect(cluster.store.items.get('proxy')?.value).toBe('');
 });
 
-it('neither empties nor prunes what is null in the file', async () => {
+it('neither clears nor prunes keys that are null in the file', async () => {
   cluster.setKeys({ 'p/a': '1', 'p/ab': '2', 'p/b/c': '3' });
   expect(
     await cluster.run('apply - --prefix p/ --prune -y', { stdin: 'a: null\nb: ~' }),

@@ -19,7 +19,7 @@ it.each([
     `${long}2${long}`,
     `\n\t-…${near}1${near}…\n\t+…${near}2${near}…`,
   ],
-  ['a line end', `${start}z\n`, `${start}z`, '\n\t(the last line end is removed)'],
+  ['a line ending', `${start}z\n`, `${start}z`, '\n\t(the last line end is removed)'],
   ['a CR', `${start}z\n`, `${start}z\r\n`, '\n\t-z\n\t+z\\x0d'],
 ])('shows the change of %s', async (_, before, after, shown) => {
   cluster.setKeys({ k: before });

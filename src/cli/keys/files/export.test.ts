@@ -33,7 +33,7 @@ describe('mokv export from a mökv server', () => {
     expect(await exportOf('a\nb', 'b')).toMatchObject({ exit: 0, items: ['b=2'] });
   });
 
-  it('prints what it has and fails when keys are missing', async () => {
+  it('prints the keys it found and fails if any are missing', async () => {
     const stderr = expect.stringContaining('found 1 of 2 keys');
     expect(await exportOf('a')).toEqual({ exit: 4, items: ['a=1'], stderr });
   });

@@ -83,7 +83,7 @@ describe('a Consul export', () => {
   }));
 
   it.each([
-    ['as it comes', JSON.stringify(records, undefined, '\t')],
+    ['in its original form', JSON.stringify(records, undefined, '\t')],
     ['on one line', JSON.stringify(records)],
     ['after jq', lines(records)],
     [
@@ -178,7 +178,7 @@ describe('an etcd export', () => {
   const header = { cluster_id: 1, revision: 3 };
 
   it.each([
-    ['as it comes', JSON.stringify({ header, kvs, count: 3 })],
+    ['in its original form', JSON.stringify({ header, kvs, count: 3 })],
     ['indented', JSON.stringify({ header, kvs, count: 3 }, undefined, 2)],
     ['after jq', lines(kvs)],
     ['as an array', JSON.stringify(kvs)],

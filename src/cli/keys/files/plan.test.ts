@@ -27,7 +27,7 @@ const desired = new Map([
 ]);
 
 describe('a plan', () => {
-  it('creates what is missing, updates what differs, and leaves the rest', () => {
+  it('creates missing keys, updates changed keys, and leaves the rest unchanged', () => {
     const before = item('b', 'old');
     expect(planChanges(desired, itemsOf(before, item('c', '3'), item('x', '')))).toEqual([
       { action: 'create', key: 'a', after: Buffer.from('1') },

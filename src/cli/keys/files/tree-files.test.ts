@@ -54,7 +54,7 @@ it.each([
   ['A=#fff', 'a value or a comment'],
   ['A=“x”', 'unsupported quote character'],
   [`A=x\n${'A=$A$A\n'.repeat(30)}`, 'too large'],
-])('refuses %j', async (text, message) => {
+])('rejects %j', async (text, message) => {
   await expect(valuesIn(text)).rejects.toMatchObject({
     code: 'USAGE',
     message: expect.stringContaining(message),

@@ -220,7 +220,7 @@ describe('a command that took several revisions', () => {
     expect(await values()).toEqual(tree(3, 'old'));
   });
 
-  it('keeps what others wrote in between', async () => {
+  it('preserves interleaved writes from other clients', async () => {
     await change({ 'c/a': '1' });
     const changeset = await node.kv.newChangeset();
     await node.kv.set('c/a', '2', { changeset });

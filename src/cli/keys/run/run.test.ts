@@ -177,7 +177,7 @@ describe('variables', () => {
 });
 
 describe('a program', () => {
-  it('is restarted once for a burst', async () => {
+  it('is restarted once for a burst of changes', async () => {
     start(`--prefix c/ --settle 700ms -- ${logging}`);
     await holds('log', '1');
     for (const value of '2345') await cluster.run(`set c/a ${value}`);

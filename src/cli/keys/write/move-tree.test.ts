@@ -14,7 +14,7 @@ function comeBetween(values: Readonly<Record<string, string>>): void {
   });
 }
 
-it('copies a folder at one revision, and has nothing to do the second time', async () => {
+it('copies a folder at one revision, and is a no-op when repeated', async () => {
   expect(await cluster.run('copy -r a b')).toEqual({
     exit: 0,
     stdout: '+ b/x\n+ b/y/z\n2 created, 0 updated, 0 deleted, 0 unchanged, rev 4\n',

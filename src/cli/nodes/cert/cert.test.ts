@@ -35,7 +35,7 @@ it('mokv cert client names --dir when the directory has no CA', async () => {
 });
 
 describe('mokv cert init', () => {
-  it("makes mökv's files, a peer identity and a gossip key, and keeps them the next time", async () => {
+  it("creates mökv's files, a peer identity and a gossip key, and keeps them on a rerun", async () => {
     const names = [
       ...['ca-key.pem', 'ca.pem', 'server-key.pem', 'server.pem', 'peer-key.pem', 'peer.pem'],
       ...['root-client-key.pem', 'root-client.pem', 'nobody-client-key.pem', 'nobody-client.pem'],
@@ -50,7 +50,7 @@ describe('mokv cert init', () => {
     expect(kept.sort()).toEqual(names.map(inHome).sort());
   });
 
-  it('puts the hosts into the certificates of the node', async () => {
+  it('adds the hosts to the node certificates', async () => {
     await cert(['init', '--node-name', 'n1', '--host', 'node1.example.com, 10.0.0.1']);
     const hosts = [
       { type: 'dns', value: 'localhost' },
@@ -67,7 +67,7 @@ describe('mokv cert init', () => {
     });
   });
 
-  it('takes names and expiry from the files of cfssl', async () => {
+  it('reads names and expiry from cfssl files', async () => {
     const profiles = await mkdtemp(join(tmpdir(), 'mokv-profiles-'));
     const csr = (CN: string) => JSON.stringify({ CN, hosts: ['my-node'], names: [{ O: 'Org' }] });
     const config = { signing: { default: { expiry: '48h' } } };
@@ -108,7 +108,7 @@ describe('mokv cert ca, server, peer and client', () => {
     expect(await inspected('n2-peer.pem')).toMatchObject({ kind: 'peer', common_names: ['n2'] });
   });
 
-  it('replaces a certificate only when told to', async () => {
+  it('replaces a certificate only on request', async () => {
     const before = await readFile(inHome('server.pem'), 'utf8');
     expect(await cert(['server', '--host', 'a'])).toEqual({
       exit: 4,
@@ -124,7 +124,7 @@ describe('mokv cert ca, server, peer and client', () => {
   it.each([
     ['server', ['server']],
     ['peer', ['peer', 'n1', '--name', 'peer']],
-  ])('renews a %s certificate for the hosts that it had', async (name, words) => {
+  ])('renews a %s certificate with the same hosts', async (name, words) => {
     await cert([...words, '--host', '10.0.0.1,node1.example.com', '--force']);
     const before = await inspected(`${name}.pem`);
     expect(await cert([...words, '--force'])).toMatchObject({ exit: 0 });
@@ -133,7 +133,7 @@ describe('mokv cert ca, server, peer and client', () => {
     expect(after.serial).not.toBe(before.serial);
   });
 
-  it('replaces a damaged certificate', async () => {
+  it('replaces a corrupt certificate', async () => {
     await writeFile(inHome('server.pem'), 'x');
     expect(await cert(['server', '--force'])).toMatchObject({ exit: 0 });
     expect(await inspected('server.pem')).toMatchObject({ kind: 'server' });
@@ -173,7 +173,7 @@ describe('mokv cert ca, server, peer and client', () => {
       [],
       'cert requires a subcommand: init, node, kubernetes, ca, server, peer, client, inspect, expiry, renew, revoke, rotate-ca',
     ],
-  ])('refuses %j', async (argv, message) => {
+  ])('rejects %j', async (argv, message) => {
     const { exit, stdout, stderr } = await cert(argv);
     expect([exit, stdout, stderr.split('\n')[0]]).toEqual([2, '', `mokv: ${message}`]);
   });
@@ -214,7 +214,7 @@ describe('mokv cert inspect', () => {
     ]);
   });
 
-  it('says what to do when there is nothing to inspect', async () => {
+  it('prints a hint when there is nothing to inspect', async () => {
     expect(await cert(['inspect', '--dir', home])).toEqual({
       exit: 3,
       stdout: '',
@@ -228,7 +228,7 @@ describe('mokv cert inspect', () => {
     expect((await cert(['inspect', file])).stderr).toBe(`mokv: ${file}:1: malformed certificate\n`);
   });
 
-  it('asks for a directory when HOME is not set', async () => {
+  it('requires a directory when HOME is not set', async () => {
     expect(await runCommand(['cert', 'inspect'])).toEqual({
       exit: 2,
       stdout: '',
@@ -246,7 +246,7 @@ describe('mokv cert revoke', () => {
     await cert(['client', 'alice']);
   });
 
-  it('adds certificates to the list of the CA, by file and by number', async () => {
+  it('adds certificates to the CRL by file and by serial number', async () => {
     const { serial } = await inspected('alice-client.pem');
     expect(await cert(['revoke', inHome('alice-client.pem')])).toMatchObject({
       exit: 0,
@@ -262,7 +262,7 @@ describe('mokv cert revoke', () => {
     expect([list?.number, [...(list?.revoked.keys() ?? [])]]).toEqual([2n, [serial, '0ABC']]);
   });
 
-  it('makes an empty list that later ones extend, and leaves inspection alone', async () => {
+  it('creates an empty CRL that can be extended later and does not affect inspect', async () => {
     expect(await cert(['revoke', '-j'])).toMatchObject({ exit: 0 });
     expect(await cert(['inspect', ...directoryOption()])).toMatchObject({ exit: 0 });
     expect(JSON.parse((await cert(['revoke', '01', '-j'])).stdout)).toMatchObject({ number: 2 });

@@ -24,7 +24,7 @@ async function contents(): Promise<Record<string, string>> {
   );
 }
 
-it("gives each node what it needs, and not the CA's key", async () => {
+it('writes the files that each node needs, without the CA key', async () => {
   const { stdout } = await node('n1', 'n2', '--host', '10.0.0.1', '--days', '1w');
   expect(stdout).toContain('next: copy the files in');
   expect((await readdir(path('nodes/n2'))).sort()).toEqual([
@@ -43,7 +43,7 @@ it("gives each node what it needs, and not the CA's key", async () => {
   expect(files[path('nodes/n2/gossip.key')]).toBe(files[path('nodes/n1/gossip.key')]);
 });
 
-it('changes nothing that exists when a node is added', async () => {
+it('leaves existing files unchanged when a node is added', async () => {
   await node('n1');
   const before = await contents();
   const { made } = JSON.parse((await node('n1', 'n2', '-o', 'json')).stdout);
@@ -53,7 +53,7 @@ it('changes nothing that exists when a node is added', async () => {
   );
 });
 
-it('completes what an interrupted run has left', async () => {
+it('completes an interrupted run', async () => {
   await node('n1');
   await rm(path('nodes/n1/peer.pem'));
   expect((await node('n1')).stdout).toContain(`${path('nodes/n1')}: peer-key.pem peer.pem\n`);

@@ -55,7 +55,7 @@ async function statesAfter(days: number): Promise<Record<string, string>> {
 }
 
 describe('mokv cert renew', () => {
-  it('renews what is in the last third of its life, and nothing else', async () => {
+  it('renews only certificates in the last third of their lifetime', async () => {
     expect((await cert('renew')).stdout).toContain('nothing is due');
     expect(Object.values(await statesAfter(19))).not.toContain('renewed');
     expect(await statesAfter(21)).toEqual({
@@ -67,7 +67,7 @@ describe('mokv cert renew', () => {
     expect(daysOf(await read('nodes/n1/peer.pem'))).toBe(21 + 30);
   });
 
-  it('finds a certificate behind its CA, in UTF-16', async () => {
+  it('finds a certificate that follows its CA in a UTF-16 file', async () => {
     const bundle = `\uFEFF${await read('ca.pem')}${await read('alice-client.pem')}`;
     await writeFile(path('alice-client.pem'), bundle, 'utf16le');
     expect(await statesAfter(80)).toMatchObject({ 'alice-client.pem': 'renewed' });
@@ -85,7 +85,7 @@ describe('mokv cert renew', () => {
     expect(daysOf(await read('nodes/n1/server.pem'))).toBe(30);
   });
 
-  it('completes a renewal that ended between key and certificate', async () => {
+  it('completes a renewal interrupted between writing the key and the certificate', async () => {
     await cert('renew', '--force');
     await copyFile(path('alice-client.pem.old'), path('alice-client.pem'));
     expect(await statesAfter(0)).toMatchObject({ 'alice-client.pem': 'renewed' });
@@ -134,7 +134,7 @@ describe('mokv cert rotate-ca', () => {
   const rotate = (step: string) => cert('rotate-ca', step, '--force');
   const trusted = () => readCertificates(path('nodes/n1/ca.pem'));
 
-  it('refuses steps out of their order', async () => {
+  it('rejects out-of-order steps', async () => {
     const refused = (next: string) => ({
       exit: 2,
       stderr: expect.stringContaining(`hint: mokv cert rotate-ca ${next}`),
@@ -164,7 +164,7 @@ describe('mokv cert rotate-ca', () => {
     expect(await readdir(directory)).not.toContain('rotation');
   });
 
-  it('works without the key of the old CA, when told to', async () => {
+  it('works without the old CA key on request', async () => {
     await rm(path('ca-key.pem'));
     expect((await cert('rotate-ca', 'trust')).stderr).toContain('not a CA directory');
     for (const step of ['trust', 'issue', 'drop'])

@@ -15,6 +15,6 @@ it.each([
     },
     null,
   ],
-])('judges a node that says %j', (status, lack) => {
+])('determines the progress of a node that reports %j', (status, lack) => {
   expect(pendingReason(status, { step: 'issue', old: 'a', new: 'b' })).toBe(lack);
 });

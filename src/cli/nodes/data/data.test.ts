@@ -81,7 +81,7 @@ describe('restore', () => {
       environment: { home },
     });
 
-  it('makes a cluster of one node with everything that the released program saved', async () => {
+  it('creates a single-node cluster with all data saved by the released version', async () => {
     dir = join(home, 'new', 'data');
     const restored = JSON.parse((await restore(backup, dir)).stdout);
     expect(restored.rev).toBeGreaterThan(1e12);
@@ -98,7 +98,7 @@ describe('restore', () => {
     expect(await keysIn(again)).toEqual(saved);
   });
 
-  it('refuses a damaged file, and makes no directory', async () => {
+  it('rejects a corrupt file without creating a directory', async () => {
     const bytes = readFileSync(backup);
     bytes[bytes.length >> 1] = ~(bytes[bytes.length >> 1] ?? 0);
     await writeFile(join(home, 'damaged.snap'), bytes);
@@ -107,7 +107,7 @@ describe('restore', () => {
     expect(await readdir(home)).not.toContain('new');
   });
 
-  it('refuses a directory with data, and leaves every byte of it', async () => {
+  it('rejects a directory that contains data and leaves it unchanged', async () => {
     const archive = () => execFileSync('tar', ['-cz', '-C', dir, '.']);
     const before = archive();
     const { exit, stderr } = await restore(backup, dir);
@@ -116,7 +116,7 @@ describe('restore', () => {
   });
 
   it.for(['.', 'not/there'])(
-    "as root, leaves only files of the service's user in its directory %s",
+    'as root, leaves all files owned by the service user in its directory %s',
     async (below, { skip }) => {
       skip(process.getuid?.() !== 0, 'only root can give files away');
       const ofService = join(home, 'service');

@@ -9,19 +9,31 @@ const failure = 'backup-command exited with code 3: denied';
 
 it.each<[string, (mokv.v1.IBackupStatus | null)[], string | undefined]>([
   ['no backup-dir', [null, null], undefined],
-  ['the newest that any node knows', [aged(90), null, aged(3)], 'ok last backup 3h0m ago by n2'],
-  ['a backup of the period before', [aged(25)], 'ok last backup 1d1h ago by n2'],
-  ['a late one', [aged(37)], 'warning last backup 1d13h ago by n2, expected every 1d0h'],
-  ['missing ones', [aged(73)], 'critical last backup 3d1h ago by n2, expected every 1d0h'],
-  ['none yet', [{}], 'warning no backup has succeeded yet'],
-  ['none, and a failure', [{ failure }], `critical no backup has succeeded yet; on n1 ${failure}`],
   [
-    'a failure beside a good backup',
+    'the newest backup across all nodes',
+    [aged(90), null, aged(3)],
+    'ok last backup 3h0m ago by n2',
+  ],
+  ['a backup from the previous period', [aged(25)], 'ok last backup 1d1h ago by n2'],
+  ['a late backup', [aged(37)], 'warning last backup 1d13h ago by n2, expected every 1d0h'],
+  [
+    'several missed backups',
+    [aged(73)],
+    'critical last backup 3d1h ago by n2, expected every 1d0h',
+  ],
+  ['that no backup exists yet', [{}], 'warning no backup has succeeded yet'],
+  [
+    'a failure with no successful backup',
+    [{ failure }],
+    `critical no backup has succeeded yet; on n1 ${failure}`,
+  ],
+  [
+    'a failure alongside a successful backup',
     [aged(3), { failure }],
     `warning last backup 3h0m ago by n2; on n2 ${failure}`,
   ],
   [
-    'one from the future',
+    'a backup with a future timestamp',
     [aged(-48)],
     'warning the last backup, by n2, is dated in the future (2026-01-12T00:00:00.000Z); check the clocks',
   ],

@@ -13,7 +13,7 @@ import {
 import { encodeTags } from './codec/tags.ts';
 
 describe('a gossip core', () => {
-  it('is a pool of one at first, at incarnation 1', () => {
+  it('starts as a single-member pool at incarnation 1', () => {
     const core = new GossipCore({ tags: new Map([['id', 'a']]) });
     expect(core.gossip.members()).toEqual([
       {

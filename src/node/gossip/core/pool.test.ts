@@ -61,7 +61,7 @@ describe('a pool', () => {
   it.each([
     [3, 8000],
     [20, 12_000],
-  ])('of %i members sees one fail within %i ms', (size, msMax) => {
+  ])('of %i members detects a failure within %i ms', (size, msMax) => {
     const { pool, node } = poolOf(size);
     pool.kill(node(1));
     expect(pool.runUntil(() => pool.allSee('n1', 'failed'), msMax)).toBeDefined();
@@ -114,7 +114,7 @@ describe('a pool', () => {
     expect(pool.runUntil(() => pool.isConverged(), 120_000)).toBeDefined();
   });
 
-  it('finds a member alive that half of it cannot reach', () => {
+  it('keeps a member alive that half of the pool cannot reach', () => {
     const { pool } = poolOf(9);
     const isCut = (name: string) => name !== 'n0' && Number(name.slice(1)) % 2 === 0;
     pool.partition((from, to) => !(from === 'n0' && isCut(to)) && !(to === 'n0' && isCut(from)));

@@ -78,16 +78,16 @@ describe('LZW', () => {
 
   it.each([
     ['nothing', ''],
-    ['data without its end', '000304'],
-    ['a code without a meaning', '00ffff'],
-    ['a code for itself at the start', '000502'],
-  ])('refuses %s', (_, digits) => {
+    ['truncated data', '000304'],
+    ['an undefined code', '00ffff'],
+    ['a self-referencing first code', '000502'],
+  ])('rejects %s', (_, digits) => {
     expect(() => decompress(Buffer.from(digits, 'hex'))).toThrow(
       /malformed gossip: (truncated|invalid code in) compressed data/,
     );
   });
 
-  it('stops a bomb at its limit, before it reserves memory for more', () => {
+  it('stops a decompression bomb at the limit, before allocating more memory', () => {
     const bomb = compressLzw(Buffer.alloc(2 * mebibyte));
     expect(bomb.length).toBeLessThan(4096);
     expect(() => decompress(bomb, mebibyte)).toThrow('decompressed size exceeds 1048576 bytes');

@@ -165,7 +165,7 @@ describe('GossipTransport', () => {
   });
 
   it.each([
-    ['another key', encrypted(keyTwo), encrypted(keyOne), 'encryption'],
+    ['traffic encrypted with another key', encrypted(keyTwo), encrypted(keyOne), 'encryption'],
     ['plaintext in an encrypted pool', plain, encrypted(keyOne), 'encryption'],
   ] as const)('drops, counts and reports %s', async (_, foreign, own, reason) => {
     const [stranger, member] = [await start(foreign), await start(own)];
@@ -219,7 +219,7 @@ describe('GossipTransport', () => {
     await dropped(one, 'encryption');
   });
 
-  it('answers a ping for another node by closing', async () => {
+  it('closes the stream on a ping for another node', async () => {
     const [one, two] = [await start(plain), await start(plain)];
     await expect(pingOver(one, two, 'somebody')).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
@@ -246,7 +246,7 @@ describe('GossipTransport', () => {
     await arrived(one, 1);
   });
 
-  it('gives up an exchange when the peer does not answer in time', async () => {
+  it('aborts an exchange when the peer does not respond in time', async () => {
     const one = await start(plain);
     const server = createServer((accepted) => sockets.push(accepted)).listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -284,7 +284,7 @@ describe('GossipTransport under attack', () => {
       Buffer.from('0683a44a6f696ec2a54e6f646573ce3b9aca00ac5573657253746174654c656e00', 'hex'),
     ],
     ['half a push/pull', encodePushPull(state('client')).subarray(0, 30)],
-    ['an answer', encodeStream({ type: 'ackResp', seqNo: 1, payload: none }, plain)],
+    ['a response', encodeStream({ type: 'ackResp', seqNo: 1, payload: none }, plain)],
   ])('closes a stream that begins with %s and serves the next one', async (_, bytes) => {
     const one = await start(plain);
     await answerTo(one, bytes);

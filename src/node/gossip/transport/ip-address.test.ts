@@ -44,7 +44,7 @@ describe('parseIp', () => {
     expect(Buffer.from(parseIp(text) ?? []).toString('hex')).toBe(digits);
   });
 
-  it.each(['', 'localhost', '1.2.3', '1.2.3.256', '::1::', 'fe80'])('refuses %j', (text) => {
+  it.each(['', 'localhost', '1.2.3', '1.2.3.256', '::1::', 'fe80'])('rejects %j', (text) => {
     expect(parseIp(text)).toBeUndefined();
   });
 });

@@ -39,7 +39,7 @@ describe('Keyring', () => {
     expect(() => new Keyring([key(2, length)])).toThrow('key size must be 16, 24 or 32 bytes');
   });
 
-  it('holds sixteen keys and no more', () => {
+  it('holds at most 16 keys', () => {
     const keyring = new Keyring([key(0)]);
     for (let fill = 1; fill < 16; fill += 1) keyring.install(key(fill));
     expect(() => keyring.install(key(16))).toThrow('the keyring is full (limit 16 keys)');

@@ -66,28 +66,38 @@ describe('a packet', () => {
 
   it.each([
     ['an empty packet', none, plain, 'empty'],
-    ['one with a label', Buffer.from('f404626c75650b', 'hex'), plain, 'label'],
-    ['one with a label in an encrypted pool', Buffer.from('f404', 'hex'), encrypted, 'label'],
+    ['an unexpected label', Buffer.from('f404626c75650b', 'hex'), plain, 'label'],
+    ['an unexpected label in an encrypted pool', Buffer.from('f404', 'hex'), encrypted, 'label'],
     ['plaintext in an encrypted pool', message, encrypted, 'encryption'],
-    ['another key', encrypt(Buffer.alloc(16, 2), message), encrypted, 'encryption'],
-    ['an encrypted packet of another label', encrypt(key, message, blue), encrypted, 'encryption'],
+    ['the wrong key', encrypt(Buffer.alloc(16, 2), message), encrypted, 'encryption'],
+    [
+      'an encrypted packet with a different label',
+      encrypt(key, message, blue),
+      encrypted,
+      'encryption',
+    ],
     [
       'a wrong checksum',
       Buffer.concat([Buffer.from('0c00000001', 'hex'), message]),
       plain,
       'checksum',
     ],
-    ['a checksum of nothing', Buffer.from('0c00000000', 'hex'), plain, 'checksum'],
-    ['half a checksum', Buffer.from('0c0000', 'hex'), plain, 'checksum'],
-    ['compressed nothing', compressed(none), plain, 'empty'],
+    ['a checksum without a payload', Buffer.from('0c00000000', 'hex'), plain, 'checksum'],
+    ['a truncated checksum', Buffer.from('0c0000', 'hex'), plain, 'checksum'],
+    ['a payload that decompresses to zero bytes', compressed(none), plain, 'empty'],
     ['a broken compressed frame', Buffer.from('0982a4416c676f00', 'hex'), plain, 'compression'],
-    ['another algorithm', Buffer.from('0982a4416c676f01a3427566a100', 'hex'), plain, 'compression'],
+    [
+      'an unknown compression algorithm',
+      Buffer.from('0982a4416c676f01a3427566a100', 'hex'),
+      plain,
+      'compression',
+    ],
     ['a compressed frame that is empty', Buffer.from('09', 'hex'), plain, 'compression'],
     ['a bomb', compressed(Buffer.alloc(200_000)), plain, 'compression'],
     ['a type byte alone', Buffer.from('07', 'hex'), plain, 'compound'],
     ['a compound of 255 parts with no data', Buffer.from('07ff', 'hex'), plain, 'compound'],
-    ['a part longer than the rest', Buffer.from('0701000508', 'hex'), plain, 'compound'],
-  ] as const)('is dropped when it is %s', (_, packet, keyring, refusal) => {
+    ['a part longer than the remaining data', Buffer.from('0701000508', 'hex'), plain, 'compound'],
+  ] as const)('is dropped: %s', (_, packet, keyring, refusal) => {
     expect(decodePacket(Buffer.from(packet), keyring)).toMatchObject({ messages: [], refusal });
   });
 
@@ -138,7 +148,7 @@ describe('a packet', () => {
     expect(spentMs / 2000).toBeLessThan(0.5);
   });
 
-  it('holds a thousand messages and no more', () => {
+  it('holds at most 1,000 messages', () => {
     const many = encodeCompound(Array.from({ length: 255 }, () => message));
     const packet = encodeCompound(Array.from({ length: 5 }, () => many));
     const decoded = decodePacket(packet, plain);

@@ -33,7 +33,7 @@ function framed(
 }
 
 describe('StreamFramer', () => {
-  it('finds the same message however the stream is cut, compressed and encrypted', async () => {
+  it('decodes the same message however the stream is split, compressed and encrypted', async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 5 });
     const keyrings = fc.constantFrom(plain, encrypted);
     await fc.assert(
@@ -45,7 +45,7 @@ describe('StreamFramer', () => {
     );
   });
 
-  it('waits as long as a byte is missing', () => {
+  it('waits until the message is complete', () => {
     fc.assert(
       fc.property(pushPull, (message) => {
         const bytes = encodePushPull(message);
@@ -89,7 +89,7 @@ describe('StreamFramer', () => {
     ['a ping above 64 KiB', '0081a44e6f6465db00100000', plain, 'value longer than'],
     ['compressed data of 4 GiB', '0982a4416c676f00a3427566dbffffffff', plain, 'value longer than'],
     ['an unknown type', '0f', plain, 'stream message type 15'],
-    ['a type of packets', '0480', plain, 'stream message type 4'],
+    ['a packet-only message type', '0480', plain, 'stream message type 4'],
     ['an HTTP request', Buffer.from('GET / HTTP/1.1').toString('hex'), plain, 'type 71'],
     ['a TLS hello', '1603010200', plain, 'type 22'],
     ['the reserved byte of msgpack', '06c1', plain, 'malformed msgpack'],
@@ -130,12 +130,12 @@ describe('decodeStream', () => {
   });
 
   it.each([
-    ['nothing in compressed form', '0982a4416c676f00a3427566a3000302'],
-    ['a frame in a frame', '0982a4416c676f00a3427566a400030404'],
+    ['an empty compressed payload', '0982a4416c676f00a3427566a3000302'],
+    ['a nested frame', '0982a4416c676f00a3427566a400030404'],
     ['a packet message', '0b81a55365714e6f05'],
     ['a user message shorter than announced', '0881aa557365724d73674c656e0568656c6c'],
-    ['a cut push/pull', '0683a44a6f696ec2a54e6f64657305ac5573657253746174654c656e00'],
-  ])('refuses %s', async (_, digits) => {
+    ['a truncated push/pull', '0683a44a6f696ec2a54e6f64657305ac5573657253746174654c656e00'],
+  ])('rejects %s', async (_, digits) => {
     await expect(decodeStream(hex(digits), plain)).rejects.toMatchObject({ code: 'CORRUPT' });
   });
 

@@ -85,7 +85,7 @@ describe('the mökv formats', () => {
 });
 
 describe('a batch', () => {
-  it('is read back as it was written', () => {
+  it('round-trips', () => {
     fc.assert(
       fc.property(fc.array(arbitraryAnyCommand), fc.maxSafeNat(), (commands, timeMs) => {
         const read = decodeCommands(encodeBatch(timeMs, commands));
@@ -184,11 +184,11 @@ describe('a batch', () => {
 
 describe('malformed entries', () => {
   it.each([
-    ['nothing at all', '', 'empty entry'],
-    ['a format of the future', '03', 'unknown command format 3'],
-    ['a key that is cut', '000a0561', 'malformed command: index out of range: 2 + 5 > 3'],
+    ['empty input', '', 'empty entry'],
+    ['a future format version', '03', 'unknown command format 3'],
+    ['a truncated key', '000a0561', 'malformed command: index out of range: 2 + 5 > 3'],
     [
-      'a length without an end',
+      'an unterminated length',
       '02ffffffffffff',
       'malformed command: index out of range: 6 + 10 > 6',
     ],

@@ -6,7 +6,7 @@ import { Events, type PackedEvent } from './events.ts';
 import { noHistory, RecentChanges, type RevisionChange } from './history.ts';
 
 describe('recent changes', () => {
-  it('are all those after the revision at which they begin', () => {
+  it('include every change after their start revision', () => {
     const changes = new RecentChanges(noHistory(7));
     expect([...changes.since(8)]).toEqual([]);
     for (const revision of [8, 9, 10]) changes.add(change(revision, 1));
@@ -16,7 +16,7 @@ describe('recent changes', () => {
     expect(revisionsOf(changes, 11)).toEqual([]);
   });
 
-  it('are those of the last 100,000 revisions', () => {
+  it('cover the last 100,000 revisions', () => {
     const changes = new RecentChanges(noHistory(7));
     for (let revision = 8; revision <= 250_007; revision += 1) changes.add(change(revision, 1));
     expect(changes.compactedRevision).toBe(150_007);
@@ -25,7 +25,7 @@ describe('recent changes', () => {
     expect(revisions).toEqual(revisions.toSorted((one, other) => one - other));
   });
 
-  it('hold fewer of them when each changed very many keys, however small these are', () => {
+  it('cover fewer revisions when each changes many keys, even small keys', () => {
     const changes = new RecentChanges(noHistory(0));
     const events = new Events(new Array(4000).fill(change(1, 0).events.parts[0]));
     for (let revision = 1; revision <= 100; revision += 1) changes.add({ revision, events });

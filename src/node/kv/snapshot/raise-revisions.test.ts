@@ -12,8 +12,8 @@ const timeMs = 1_800_000_000_000;
 describe('the revision of a jump', () => {
   it.each([
     ['a cluster that never jumped', 5000],
-    ['one that jumped a minute ago', unusedRevision(0, timeMs - 60_000) + 5000],
-    ['one whose clock was years ahead', unusedRevision(0, timeMs + 1e11)],
+    ['a cluster that jumped a minute ago', unusedRevision(0, timeMs - 60_000) + 5000],
+    ['a cluster whose clock was years ahead', unusedRevision(0, timeMs + 1e11)],
   ])('exceeds all revisions derived from the same backup of %s', (_, saved) => {
     const writes = 1e6;
     const first = unusedRevision(saved, timeMs);

@@ -109,14 +109,14 @@ describe('cluster version `etcd`', () => {
   const empty = { type: 'txn', compares: [], success: [], failure: [] } as const;
 
   it.each<[string, Command]>([
-    ['a key of any bytes', set('')],
+    ['a binary key', set('')],
     ['a long value', { type: 'set', key: text, value: long }],
     [
       'a long value in a transaction',
       { ...empty, failure: [{ type: 'set', key: text, value: long }] },
     ],
     [
-      'a restored key of any bytes',
+      'a restored binary key',
       {
         type: 'stageRestore',
         restoreId: text,
@@ -128,7 +128,7 @@ describe('cluster version `etcd`', () => {
       'a comparison of a range',
       { ...empty, compares: [{ key: text, end: Buffer.of(), version: 0 }] },
     ],
-    ['a chosen lease', grant],
+    ['a client-chosen lease ID', grant],
     ['a compaction', { type: 'compact', revision: 0 }],
   ])('is the first to accept %s', (_, command) => {
     const batch = [{ timeMs: 0, commands: [command] }];

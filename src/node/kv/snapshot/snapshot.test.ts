@@ -30,7 +30,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('passes verification exactly if it can be loaded', () => {
+  it('passes verification if and only if it can be loaded', () => {
     const batches = fc.array(fc.array(arbitraryAnyCommand, { maxLength: 8 }), { maxLength: 12 });
     const flips = fc.array(fc.tuple(fc.nat(), fc.nat(7)), { minLength: 20, maxLength: 20 });
     fc.assert(
@@ -262,7 +262,7 @@ describe('a corrupt snapshot', () => {
     }
   });
 
-  it('gives a store or CORRUPT, never another error', () => {
+  it('either loads or fails with CORRUPT, never another error', () => {
     const bytes = snapshotOf(storeOf([manyKeys(4, 8)]));
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.nat(255), (at, byte) => {

@@ -71,7 +71,7 @@ describe('a packed item', () => {
     );
   });
 
-  it('is read as it was written', () => {
+  it('round-trips', () => {
     fc.assert(
       fc.property(records, (record) => {
         const packed = pack(record.key, record);

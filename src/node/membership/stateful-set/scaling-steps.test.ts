@@ -23,45 +23,55 @@ function steps(replicas: number, view: Partial<View> & Pick<View, 'status'>): st
 
 describe('scaling down', () => {
   it.each([
-    ['those beyond the replicas', 3, leaderStatus('kv-0', five), ['remove kv-3', 'remove kv-4']],
-    ['nobody at 0 replicas', 0, leaderStatus('kv-0', three), []],
     [
-      'no member that is no pod of the set',
+      'removes pods beyond the replica count',
+      3,
+      leaderStatus('kv-0', five),
+      ['remove kv-3', 'remove kv-4'],
+    ],
+    ['removes nothing at 0 replicas', 0, leaderStatus('kv-0', three), []],
+    [
+      'keeps members that do not belong to the StatefulSet',
       1,
       leaderStatus('kv-0', ['kv-0', 'kv-01', 'kv-b-2']),
       [],
     ],
     [
-      'one that is down before one that is needed',
+      'removes a pod that is down before one needed for quorum',
       1,
       leaderStatus('kv-0', three, { 'kv-2': down }),
       ['remove kv-2'],
     ],
     [
-      'nobody while the pod that stays is down',
+      'removes nothing while the remaining pod is down',
       1,
       leaderStatus('kv-1', three, { 'kv-0': down }),
       [],
     ],
     [
-      'nobody while it has lost its disk',
+      'removes nothing if the remaining pod has lost its disk',
       1,
       leaderStatus('kv-1', three, { 'kv-0': { acceptsHeartbeats: false } }),
       [],
     ],
-    ['the others before the leader', 1, leaderStatus('kv-1', three), ['remove kv-2']],
-    ['the leader by its successor', 1, leaderStatus('kv-1', ['kv-0', 'kv-1']), ['handOver kv-1']],
+    ['removes followers before the leader', 1, leaderStatus('kv-1', three), ['remove kv-2']],
     [
-      'nobody during another change',
+      'transfers leadership before removing the leader',
+      1,
+      leaderStatus('kv-1', ['kv-0', 'kv-1']),
+      ['handOver kv-1'],
+    ],
+    [
+      'removes nothing during another membership change',
       3,
       { ...leaderStatus('kv-0', five), configurationIndex: 10 },
       [],
     ],
-  ])('removes %s', (_, replicas, status, expected) => {
+  ])('%s', (_, replicas, status, expected) => {
     expect(steps(replicas, { status })).toEqual(expected);
   });
 
-  it('does not count on a voter that was allowed to stop', () => {
+  it('does not count a voter with a stop permit as healthy', () => {
     const status = leaderStatus('kv-0', five, { 'kv-1': down });
     expect(steps(3, { status })).toHaveLength(2);
     expect(steps(3, { status, stopping: ['kv-2'] })).toEqual([]);
@@ -77,17 +87,21 @@ describe('scaling up', () => {
   const status = leaderStatus('kv-0', ['kv-0']);
 
   it.each([
-    ['a pod with its old volume', poolMember('kv-1', withData), ['add kv-1']],
-    ['no empty pod: that asks by itself', poolMember('kv-1', { ...withData, ...empty }), []],
-    ['no pod with the data of another cluster', poolMember('kv-1', { cluster: 'other' }), []],
-    ['no pod that is down', poolMember('kv-1', withData, 'failed'), []],
-    ['no pod that is scaled away', poolMember('kv-3', withData), []],
-    ['no other node', poolMember('n1', withData), []],
-  ])('adds %s', (_, member, expected) => {
+    ['adds a pod that still has its old volume', poolMember('kv-1', withData), ['add kv-1']],
+    [
+      'skips an empty pod, which sends its own join request',
+      poolMember('kv-1', { ...withData, ...empty }),
+      [],
+    ],
+    ['skips a pod with data from another cluster', poolMember('kv-1', { cluster: 'other' }), []],
+    ['skips a pod that is down', poolMember('kv-1', withData, 'failed'), []],
+    ['skips a pod beyond the replica count', poolMember('kv-3', withData), []],
+    ['skips a node outside the StatefulSet', poolMember('n1', withData), []],
+  ])('%s', (_, member, expected) => {
     expect(steps(3, { status, members: [member] })).toEqual(expected);
   });
 
-  it('adds no pod that an operator has removed', () => {
+  it('does not add a pod that an operator has removed', () => {
     const members = [poolMember('kv-1', withData)];
     expect(steps(3, { status: { ...status, expelled: new Set(['kv-1']) }, members })).toEqual([]);
   });
@@ -95,32 +109,32 @@ describe('scaling up', () => {
 
 it.each([
   [
-    'nobody when all are there and empty',
+    'does not wait when all pods are present and empty',
     { replicas: 3, pods: 3 },
     [poolMember('kv-1', empty), poolMember('kv-2', empty)],
     [],
   ],
   [
-    'the last one, although a majority is there',
+    'waits for the last pod even if a majority is present',
     { replicas: 3, pods: 3 },
     [poolMember('kv-1', empty)],
     ['kv-2'],
   ],
   [
-    'an empty one that has failed',
+    'waits for an empty pod that has failed',
     { replicas: 2, pods: 2 },
     [poolMember('kv-1', empty, 'failed')],
     ['kv-1'],
   ],
-  ['one that is scaled away and still stopping', { replicas: 1, pods: 2 }, [], ['kv-1']],
-  ['nobody when it is alone', { replicas: 1, pods: 1 }, [], []],
+  ['waits for a scaled-down pod that is still terminating', { replicas: 1, pods: 2 }, [], ['kv-1']],
+  ['does not wait when it is the only pod', { replicas: 1, pods: 1 }, [], []],
   [
-    'its cluster when one has data',
+    'waits for the existing cluster when another pod has data',
     { replicas: 2, pods: 2 },
     [poolMember('kv-1', withData, 'failed')],
     undefined,
   ],
-  ['ever when the set is gone', { replicas: 0, pods: 0 }, [], undefined],
-])('an empty first pod waits for %s', (_, scale, members, missing) => {
+  ['waits indefinitely when the StatefulSet is deleted', { replicas: 0, pods: 0 }, [], undefined],
+])('an empty first pod %s', (_, scale, members, missing) => {
   expect(missingFounders({ self: 'kv-0', members }, { name: 'kv', ...scale })).toEqual(missing);
 });

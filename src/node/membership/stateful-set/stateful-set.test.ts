@@ -7,11 +7,16 @@ const set = { metadata: {}, spec: { replicas: 3 }, status: { replicas: 5 } };
 const gone = { name: 'kv', replicas: 0, pods: 0 };
 
 it.each([
-  ['a set that shrinks', set, { name: 'kv', replicas: 3, pods: 5 }, 0],
-  ['one that is being deleted', { ...set, metadata: { deletionTimestamp: 'now' } }, gone, 0],
+  ['a StatefulSet that is scaling down', set, { name: 'kv', replicas: 3, pods: 5 }, 0],
+  [
+    'a StatefulSet that is being deleted',
+    { ...set, metadata: { deletionTimestamp: 'now' } },
+    gone,
+    0,
+  ],
   ['none', undefined, gone, 1],
   ['a refusal', new MokvError('PERMISSION_DENIED', 'no'), undefined, 1],
-  ['no answer', new MokvError('UNAVAILABLE', 'down'), undefined, 1],
+  ['a missing response', new MokvError('UNAVAILABLE', 'down'), undefined, 1],
 ])('reads %s, and warns about it once at most', async (_, answer, scale, warnings) => {
   const log = new CapturedLog();
   const get = async <Found>() => {

@@ -18,7 +18,7 @@ it('permits only the first of two concurrent requesters, even on repeated reques
   expect(answers).toEqual([true, false, true]);
 });
 
-it('lets the second stop when the first is back', () => {
+it('lets a second pod stop once the first is back', () => {
   const permits = ofOldLeader();
   permits.request('kv-1', healthy, later);
   const without = leaderStatus('kv-0', voters, { 'kv-1': { lastContactMs: later } });
@@ -29,7 +29,7 @@ it('lets the second stop when the first is back', () => {
   expect(permits.request('kv-2', healthy, 2 * later).ok).toBe(true);
 });
 
-it('lets two of five stop', () => {
+it('lets two of five pods stop', () => {
   const permits = ofOldLeader();
   const status = leaderStatus('kv-0', [...voters, 'kv-3', 'kv-4']);
   expect(voters.map((id) => permits.request(id, status, later).ok)).toEqual([true, true, false]);

@@ -9,7 +9,7 @@ import { encodeConfiguration, type Server } from './configuration.ts';
 const fromB = { rpcId: 7, from: 'b', fromAddress: 'b:1', to: 'a', toAddress: 'a:1', term: 2 };
 
 describe('a node that started with an empty disk', () => {
-  it('starts with nothing, and grants neither votes nor pre-votes', () => {
+  it('starts empty and grants neither votes nor pre-votes', () => {
     const node = new Node();
     expect(node.isBlank).toBe(true);
     const lastLog = { lastLogIndex: 9, lastLogTerm: 1 };
@@ -25,7 +25,7 @@ describe('a node that started with an empty disk', () => {
     );
   });
 
-  it('does not campaign, though its configuration says that it is a voter', () => {
+  it('does not campaign even if its configuration lists it as a voter', () => {
     const node = new Node();
     node.take(append([configuration(1, 'voter')], 1));
     node.raft.tick(100_000);
@@ -53,7 +53,7 @@ describe('a node that started with an empty disk', () => {
     expect(node.isBlank).toBe(true);
   });
 
-  it('stays blank over restarts, from its first write on', () => {
+  it('stays blank across restarts, starting with its first write', () => {
     const node = new Node();
     node.take(append([configuration(1, 'voter')], 1));
     expect(node.disk.hardState).toEqual({
@@ -67,7 +67,7 @@ describe('a node that started with an empty disk', () => {
     expect(node.disk.hardState.blank).toBe(true);
   });
 
-  it('stays blank when a crash came between the file of its first snapshot and the reset of the log', () => {
+  it('stays blank after a crash between saving its first snapshot and resetting the log', () => {
     const servers = [{ id: 'a', address: 'a:1', suffrage: 'voter' } as const];
     const snapshot = { index: 5, term: 4, configuration: { servers }, configurationIndex: 1 };
     expect(new Node({ snapshot }).isBlank).toBe(true);
@@ -86,7 +86,7 @@ describe('a node that started with an empty disk', () => {
 describe('a node clears its blank flag', () => {
   it.each<[what: string, requests: readonly AppendEntries[], isOver: boolean]>([
     [
-      'when it is no voter in the configuration at the leader’s commit index',
+      "when it is not a voter in the configuration at the leader's commit index",
       [append([noop(1), configuration(2, 'nonvoter')], 2), append([], 2, 2)],
       true,
     ],
@@ -96,17 +96,17 @@ describe('a node clears its blank flag', () => {
       true,
     ],
     [
-      'not by an old configuration, of a request that may go on',
+      'but not based on an old configuration that more entries may follow',
       [append([noop(1), configuration(2, 'nonvoter')], 2)],
       false,
     ],
     [
-      'not before the leader has committed an entry of its own term',
+      'but not before the leader has committed an entry in its own term',
       [append([noop(1, 1), configuration(2, 'voter')], 1)],
       false,
     ],
     [
-      'not by being a voter',
+      'but not merely because it is a voter',
       [append([configuration(1, 'voter'), command(2)], 2), append([], 2, 2)],
       false,
     ],
@@ -116,18 +116,22 @@ describe('a node clears its blank flag', () => {
       true,
     ],
     [
-      'not when an earlier leader has made it a voter',
+      'but not when an earlier leader made it a voter',
       [append([{ ...configuration(1, 'voter'), term: 1 }, noop(2)], 2), append([], 2, 2)],
       false,
     ],
-    ['when the only other voter leads', [append([pair(1), command(2)], 2), append([], 2, 2)], true],
     [
-      'not by that while a third voter is added',
+      'when the only other voter is the leader',
+      [append([pair(1), command(2)], 2), append([], 2, 2)],
+      true,
+    ],
+    [
+      'but not in a two-voter cluster that is adding a third voter',
       [append([pair(1), command(2), configuration(3, 'voter')], 2)],
       false,
     ],
     [
-      'as a voter, when something is committed after what was all of the log',
+      'as a voter, when an entry past the previous end of the log is committed',
       [
         append([configuration(1, 'voter'), command(2)], 2),
         append([], 2, 2),
@@ -137,12 +141,16 @@ describe('a node clears its blank flag', () => {
       ],
       true,
     ],
-    ['by that also under steady writes, when requests have room left', steadyWrites(3, 3), true],
-    ['not when the requests are full', steadyWrites(9, 2), false],
-    ['not when their room is unknown', steadyWrites(9), false],
-    ['not by the first end of the log that it sees, which may be old', steadyWrites(2, 3), false],
+    ['as a voter under steady writes, when requests are not full', steadyWrites(3, 3), true],
+    ['but not when requests are full', steadyWrites(9, 2), false],
+    ['but not when the request capacity is unknown', steadyWrites(9), false],
     [
-      'not when that was of another term',
+      'but not based on the first observed end of the log, which may be stale',
+      steadyWrites(2, 3),
+      false,
+    ],
+    [
+      'but not when the end of the log was observed in another term',
       [
         append([configuration(1, 'voter'), command(2)], 2),
         append([], 2, 2),

@@ -75,9 +75,9 @@ describe('the configuration codec', () => {
       'an unknown suffrage',
       '81a7536572766572739183a741646472657373a161a24944a16ea8537566667261676503',
     ],
-    ['an empty id', '81a7536572766572739183a741646472657373a161a24944a0a8537566667261676500'],
-    ['bytes after it', `${goBytes}00`],
-  ])('refuses %s', (_, digits) => {
+    ['an empty ID', '81a7536572766572739183a741646472657373a161a24944a0a8537566667261676500'],
+    ['trailing bytes', `${goBytes}00`],
+  ])('rejects %s', (_, digits) => {
     expect(() => decodeConfiguration(hex(digits))).toThrow('malformed');
   });
 });

@@ -34,7 +34,7 @@ describe('configurationAfter', () => {
       [server('a'), server('b'), server('n')],
     ],
     [
-      'changes the address of a voter, who stays one',
+      "changes a voter's address without demoting it",
       { type: 'addNonvoter', id: 'b', address: 'moved:1' },
       [server('a'), { ...server('b'), address: 'moved:1' }, server('n', 'nonvoter')],
     ],

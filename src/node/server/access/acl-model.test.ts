@@ -91,7 +91,7 @@ describe('parseAclModel', () => {
       mokvInGo.replace('some(where (p.eft == allow))', 'priority(p.eft) || deny'),
       'm:9: "e" must be',
     ],
-  ])('refuses %j', (text, reason) => {
+  ])('rejects %j', (text, reason) => {
     expect(() => parseAclModel(text, 'm')).toThrow(reason);
   });
 });

@@ -105,9 +105,9 @@ describe('openAuthorization', () => {
 
   it.each([
     ['without an admin', 'p, alice, a, consume, allow\n'],
-    ['whose admins are a role of nobody', 'p, ops, cluster, admin, allow\n'],
+    ['whose admin role has no members', 'p, ops, cluster, admin, allow\n'],
     [
-      'that denies it to the last',
+      'that denies admin permission to the last admin',
       'p, ops, cluster, admin, allow\np, alice, cluster, admin, deny\ng, alice, ops\n',
     ],
   ])('keeps a policy that has an admin when given one %s', async (_, next) => {

@@ -9,7 +9,7 @@ const full: AclModel = { roles: true, denies: true, text: '' };
 const withRoles: AclModel = { roles: true, denies: false, text: '' };
 
 describe('parsePolicy', () => {
-  it('reads rules, comments, blank lines and both line ends', () => {
+  it('parses rules, comments, blank lines, and LF and CRLF line endings', () => {
     const text =
       '# rights\r\n\r\np, root, *, produce\r\n  p,alice,app/*,consume\np, op, cluster, admin';
     expect(parsePolicy(text, 'p', plain)).toEqual({

@@ -33,7 +33,7 @@ describe('Policy', () => {
     expect(actions.map((action) => policy.mayCluster('root', action))).toEqual([true, true, false]);
   });
 
-  it('denies everything to everybody when it is empty', async () => {
+  it('denies all access when empty', async () => {
     const policy = await compile('');
     expect(policy.mayKey('root', 'consume', 'a')).toBe(false);
     expect(policy.hasGrant('root')).toBe(false);

@@ -108,8 +108,8 @@ describe('mokv.v1.Access', () => {
   });
 
   it.each([
-    ['a line that nobody understands', 'p, root', 'INVALID_ARGUMENT'],
-    ['one that locks its author out', 'p, other, cluster, admin', 'FAILED_PRECONDITION'],
+    ['an unparsable line', 'p, root', 'INVALID_ARGUMENT'],
+    ['a policy that locks out its author', 'p, other, cluster, admin', 'FAILED_PRECONDITION'],
   ])('changes nothing for %s', async (_, text, code) => {
     const client = await asRoot();
     expect((await call(client, accessService.setPolicy, { policy: text })).code).toBe(code);

@@ -61,7 +61,7 @@ describe('mokv.v1.Gossip', () => {
   it.each([
     ['no address', gossipService.join, {}, 'expected 1 to 32 addresses to join, got 0'],
     [
-      'an operation that is none',
+      'an invalid operation',
       gossipService.keys,
       { operation: 'burn' },
       'unknown keyring operation "burn"',
@@ -73,14 +73,14 @@ describe('mokv.v1.Gossip', () => {
       'the key must be 16, 24 or 32 bytes, got 5',
     ],
     [
-      'a key to list',
+      'a list operation with a key',
       gossipService.keys,
       { operation: 'list', key: Buffer.alloc(16) },
       'the list operation does not accept a key',
     ],
     ['an event without a name', gossipService.sendEvent, {}, 'an event name is required'],
     ['a query without a name', gossipService.query, {}, 'a query name is required'],
-  ] as const)('refuses %s', async (_, method, request, details) => {
+  ] as const)('rejects %s', async (_, method, request, details) => {
     const client = await server.connectAs('op');
     const { code, details: seen } = await call<object, unknown, object, unknown>(
       client,
@@ -126,7 +126,7 @@ describe('mokv.v1.Gossip', () => {
     });
   });
 
-  it('ends the stream of a caller that does not read', async () => {
+  it('closes the stream of a caller that does not read', async () => {
     const client = await server.connectAs('op');
     const stream = client.makeServerStreamRequest(
       gossipService.events.path,

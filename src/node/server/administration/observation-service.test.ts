@@ -17,7 +17,7 @@ afterAll(() => server.stop());
 it.each([
   ['root', ['{"level":"debug","key":"secret"}', 'three']],
   ['guest', ['one', 'three']],
-])('shows %s what the node logged, keys to admins only', async (user, log) => {
+])('shows the node log to %s, with keys visible only to admins', async (user, log) => {
   const client = await server.connectAs(user);
   const { response } = await call(client, clusterService.nodeInfo, { logLines: 2 });
   expect(response?.log).toEqual(log);

@@ -71,8 +71,11 @@ describe('a snapshot over the API', () => {
 
   it.each([
     ['another cluster', { clusterId: 'f'.repeat(16), revision: 1 }],
-    ['a cluster without an id', { revision: 1 }],
-    ['a time that this cluster has forgotten', { clusterId: '0123456789abcdef', revision: 2 }],
+    ['a cluster without an ID', { revision: 1 }],
+    [
+      "a part of this cluster's history that was lost",
+      { clusterId: '0123456789abcdef', revision: 2 },
+    ],
   ])('advances revisions and lease IDs if it comes from %s', async (_, origin) => {
     const { node } = server;
     node.apply({ type: 'firstRevision' });
@@ -210,7 +213,7 @@ describe('a snapshot over the API', () => {
     expect((await restored(parts)).code).toBe(code);
   });
 
-  it('has the users without the login key, and restores them only on request', async () => {
+  it('includes users but not the login key, and restores them only on request', async () => {
     const { node } = server;
     node.apply(setUser(0, 'ann'));
     const [, ...parts] = await saved();
@@ -258,13 +261,13 @@ describe('a snapshot over the API', () => {
     ],
     ['no digest', 'ended before the digest', (parts) => parts.slice(0, -1)],
     [
-      'less than its header announces',
+      'less data than its header declares',
       'found 1 keys, but the header declares 2',
       (parts) => withDigest(Buffer.from(parts[0]?.data ?? []).subarray(0, -lengthOfLastRecord)),
     ],
-    ['bytes that are no snapshot', 'record length of', () => withDigest(Buffer.alloc(64, 0xee))],
+    ['data that is not a snapshot', 'record length of', () => withDigest(Buffer.alloc(64, 0xee))],
     [
-      'a format of the future',
+      'a future format version',
       'unsupported format 5 (this version supports up to 4)',
       () => withDigest(recordOf({ header: { format: 5 } })),
     ],
@@ -274,7 +277,7 @@ describe('a snapshot over the API', () => {
       () => backupOf(1, { staged: { key: Buffer.from('k'), leaseId: 1 } }),
     ],
     [
-      'two leases of one name',
+      'two leases with the same name',
       'duplicate lease -1',
       () =>
         backupOf(

@@ -192,7 +192,7 @@ describe.each(httpVersions)('over %s', (version) => {
     await expect.poll(() => server.calls).toMatchObject([{ code: 1 }]);
   });
 
-  it('ends watches and idle connections when the node stops', async () => {
+  it('closes watches and idle connections when the node stops', async () => {
     using reader = await clientOf('reader');
     const watch = reader.stream('/v3/watch');
     watch.request.end(watchKey);
@@ -222,7 +222,7 @@ describe('an HTTP/1.1 connection', () => {
     expect(server.calls.length).toBeLessThan(200);
   });
 
-  it('is closed when the head of a request never ends', async () => {
+  it('is closed when the request headers never complete', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const socket = await open();
     socket.write(`${get('/version')}GET /`);

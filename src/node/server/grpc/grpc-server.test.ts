@@ -81,7 +81,7 @@ describe('the gRPC server', () => {
     ['two CNs', 'the certificate has more than one CN'],
     ['a CN that is no user name', 'the CN "root\\n" is not a valid user name'],
     ['no CN', 'the certificate has no CN'],
-  ])('answers %s with UNAUTHENTICATED', async (kind, details) => {
+  ])('responds to %s with UNAUTHENTICATED', async (kind, details) => {
     const client = server.connect(await oddClient(kind));
     expect(await call(client, kvService.get, { key: 'a' })).toMatchObject({
       code: 'UNAUTHENTICATED',

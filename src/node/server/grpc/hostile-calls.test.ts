@@ -49,15 +49,15 @@ describe('a hostile client', () => {
     ['a declared length of 4 GiB', Buffer.from('00ffffffff00', 'hex'), status.RESOURCE_EXHAUSTED],
     ['two messages', Buffer.concat([frame(getA), frame(getA)]), status.UNIMPLEMENTED],
     ['no message', Buffer.alloc(0), status.UNIMPLEMENTED],
-    ['a message that is cut off', frame(getA).subarray(0, -1), status.INTERNAL],
-    ['a prefix that is cut off', frame(getA).subarray(0, 3), status.INTERNAL],
-    ['a flag that there is none of', frame(getA, 2), status.INTERNAL],
+    ['a truncated message', frame(getA).subarray(0, -1), status.INTERNAL],
+    ['a truncated prefix', frame(getA).subarray(0, 3), status.INTERNAL],
+    ['an unknown flag', frame(getA, 2), status.INTERNAL],
     [
       'a message and the start of another',
       Buffer.concat([frame(getA), Buffer.of(0)]),
       status.UNIMPLEMENTED,
     ],
-    ['a message that is no protobuf', frame(Buffer.from([0xff])), status.INVALID_ARGUMENT],
+    ['invalid protobuf', frame(Buffer.from([0xff])), status.INVALID_ARGUMENT],
     ['a field longer than the message', frame(Buffer.from([0x0a, 99])), status.INVALID_ARGUMENT],
   ])('gets an error for %s', async (_, body, code) => {
     expect(await send(body, { 'grpc-encoding': 'gzip' })).toBe(code);
@@ -74,11 +74,11 @@ describe('a hostile client', () => {
   });
 
   it.each([
-    ['a flag that there is none of', frame(Buffer.alloc(0), 2), status.INTERNAL],
+    ['an unknown flag', frame(Buffer.alloc(0), 2), status.INTERNAL],
     ['a declared length of 4 GiB', Buffer.from('00ffffffff00', 'hex'), status.RESOURCE_EXHAUSTED],
-    ['a message that is cut off', Buffer.from('000000000400', 'hex'), status.INTERNAL],
+    ['a truncated message', Buffer.from('000000000400', 'hex'), status.INTERNAL],
     ['bad gzip', frame(Buffer.from('no gzip'), 1), status.INTERNAL],
-    ['a message that is no protobuf', frame(Buffer.from([0xff])), status.INVALID_ARGUMENT],
+    ['invalid protobuf', frame(Buffer.from([0xff])), status.INVALID_ARGUMENT],
   ])('gets an error for %s in a stream', async (_, body, code) => {
     const root = connect(`https://127.0.0.1:${server.port}`, await server.authority.client('root'));
     const { path } = keysService.pipeline;

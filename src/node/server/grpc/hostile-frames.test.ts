@@ -42,7 +42,7 @@ describe('hostile HTTP/2 frames', () => {
   });
 
   it.each([
-    ['no gRPC', { ':method': 'GET', ':path': '/' }],
+    ['a non-gRPC request', { ':method': 'GET', ':path': '/' }],
     ['an unknown method', { ':path': '/api.KV/Purge' }],
     ['a malformed timeout', { ':path': kvService.get.path, 'grpc-timeout': 'soon' }],
     ['a unary method', { ':path': kvService.get.path, 'grpc-timeout': '1S' }],
@@ -68,7 +68,7 @@ describe('hostile HTTP/2 frames', () => {
     expect(await answersPing(socket)).toBe(true);
   });
 
-  it('end the connection in the middle of a call', async () => {
+  it('close the connection in the middle of a call', async () => {
     const fields = { ':path': keysService.pipeline.path };
     const headers = requestHeaders(1, fields);
     const half = data(1, Buffer.from('0000', 'hex'));

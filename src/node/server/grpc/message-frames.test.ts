@@ -65,7 +65,7 @@ describe('FrameReader', () => {
     expect(reader.take()?.bytes.equals(message.subarray(5))).toBe(true);
   });
 
-  it('is empty when nothing is left of a message', () => {
+  it('is empty when no partial message remains', () => {
     const reader = new FrameReader(messageBytesMax);
     const [first = 0, ...rest] = frameResponse(Buffer.from('a'));
     expect(reader.isEmpty).toBe(true);
@@ -95,12 +95,17 @@ describe('decompressMessage', () => {
   });
 
   it.each([
-    ['no compression after all', 'identity', text, 'INTERNAL'],
-    ['another encoding', 'br', text, 'UNIMPLEMENTED'],
+    ['a compressed message with identity encoding', 'identity', text, 'INTERNAL'],
+    ['an unsupported encoding', 'br', text, 'UNIMPLEMENTED'],
     ['no encoding', undefined, text, 'INTERNAL'],
-    ['damaged bytes', 'gzip', text, 'INTERNAL'],
-    ['what grows too large', 'gzip', gzipSync(Buffer.alloc(101)), 'RESOURCE_EXHAUSTED'],
-  ])('refuses %s', async (_, encoding, bytes, code) => {
+    ['corrupt data', 'gzip', text, 'INTERNAL'],
+    [
+      'a message that decompresses beyond the limit',
+      'gzip',
+      gzipSync(Buffer.alloc(101)),
+      'RESOURCE_EXHAUSTED',
+    ],
+  ])('rejects %s', async (_, encoding, bytes, code) => {
     await expect(decompressMessage(bytes, encoding, messageBytesMax)).rejects.toMatchObject({
       code,
     });

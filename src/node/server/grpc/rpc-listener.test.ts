@@ -32,7 +32,7 @@ describe('listenRpc', () => {
 
   afterEach(() => listener.close());
 
-  it('hands TLS over unread and Raft without its first byte', async () => {
+  it('dispatches TLS connections intact and Raft connections without their first byte', async () => {
     const tls = connect(listener.port, '127.0.0.1').setEncoding('latin1');
     tls.write(Buffer.from([0x16, 3, 1]));
     expect(await once(tls, 'data')).toEqual(['tls']);

@@ -69,7 +69,7 @@ it.each([
   ['sets that return a value', 'responses', grpc(kvService.set, { ...item, returnPrevious: true })],
   ['batches', 'responses', grpc(keysService.batch, { operations: [{ get: { key: 'k' } }] })],
   ['lists', 'responses', grpc(keysService.range, {})],
-  ['ranges of etcd', 'responses', grpc(kvMethods.range, allKeys)],
+  ['etcd range requests', 'responses', grpc(kvMethods.range, allKeys)],
   ['gets in JSON', 'responses', json('range', { key: 'aw==' })],
 ] as const)('%s wait for memory, while small calls pass', async (_, queue, request) => {
   const session = await connected();

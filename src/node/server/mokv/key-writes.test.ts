@@ -63,8 +63,8 @@ describe('writes', () => {
     ['another revision', { revision: 9 }, 'CONDITION_FAILED'],
     ['the right value', { value: one }, 'OK'],
     ['another value', { value: two }, 'CONDITION_FAILED'],
-    ['none of these', {}, 'INVALID_ARGUMENT'],
-    ['not absent', { absent: false }, 'INVALID_ARGUMENT'],
+    ['an empty condition', {}, 'INVALID_ARGUMENT'],
+    ['absent set to false', { absent: false }, 'INVALID_ARGUMENT'],
   ])('enforce the condition: %s', async (_, condition, code) => {
     await set({ key: 'a', value: one });
     expect(codeOf(await set({ key: 'a', value: two, condition }))).toBe(code);
@@ -108,14 +108,14 @@ describe('writes', () => {
   });
 
   it.each<[string, api.ISetRequest]>([
-    ['more than ten years', { ttlMs: 10 * 365 * 24 * 3_600_000 + 1 }],
-    ['keeping and giving a time', { ttlMs: 1, keepTtl: true }],
-    ['keeping a time and joining a lease', { leaseId: 1, keepTtl: true }],
-    ['a request id without a client', { requestId: { sequence: 1 } }],
-    ['a client of 65 bytes', { requestId: { client: `${'é'.repeat(32)}x`, sequence: 1 } }],
-    ['a request id without a sequence', { requestId: { client: 'c' } }],
+    ['a TTL over ten years', { ttlMs: 10 * 365 * 24 * 3_600_000 + 1 }],
+    ['both keeping and setting a TTL', { ttlMs: 1, keepTtl: true }],
+    ['both keeping a TTL and attaching a lease', { leaseId: 1, keepTtl: true }],
+    ['a request ID without a client', { requestId: { sequence: 1 } }],
+    ['a 65-byte client ID', { requestId: { client: `${'é'.repeat(32)}x`, sequence: 1 } }],
+    ['a request ID without a sequence', { requestId: { client: 'c' } }],
     ['a first_open above the sequence', { requestId: { client: 'c', sequence: 1, firstOpen: 2 } }],
-  ])('refuse %s', async (_, request) => {
+  ])('reject %s', async (_, request) => {
     expect((await set({ key: 'a', ...request })).code).toBe('INVALID_ARGUMENT');
     expect(server.node.commands).toEqual([]);
   });

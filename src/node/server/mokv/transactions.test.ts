@@ -106,7 +106,7 @@ describe('Txn', () => {
     expect(server.node.revision).toBe(revision);
   });
 
-  it('takes 4,096 comparisons, and 4,096 sets', async () => {
+  it('accepts 4,096 comparisons, and 4,096 sets', async () => {
     const { response } = await txn({
       compares: Array.from({ length: 4096 }, (_, at) => ({ key: `new/${at}`, version: 0 })),
       success: Array.from({ length: 4096 }, (_, at) => ({ set: { key: `new/${at}` } })),
@@ -125,21 +125,24 @@ describe('Txn', () => {
   it.each<[string, mokv.v1.ITxnRequest]>([
     ['4,097 comparisons', { compares: Array(4097).fill({ key: 'a', version: 1 }) }],
     ['4,097 sets', { success: Array(4097).fill({ set: { key: 'a' } }) }],
-    ['a note inside', { success: [{ set: { key: 'a', note: 'why' } }] }],
+    ['a note on an inner operation', { success: [{ set: { key: 'a', note: 'why' } }] }],
     ['129 gets', { success: Array(129).fill({ get: { key: 'a' } }) }],
-    ['a comparison with nothing', { compares: [{ key: 'a' }] }],
+    ['a comparison without a target', { compares: [{ key: 'a' }] }],
     ['an unknown relation', { compares: [{ key: 'a', relation: 9, version: 1 }] }],
     ['an empty key', { success: [{ set: { key: '' } }] }],
-    ['a condition inside', { success: [{ set: { key: 'a', condition: { absent: true } } }] }],
     [
-      'a request id inside',
+      'a condition on an inner operation',
+      { success: [{ set: { key: 'a', condition: { absent: true } } }] },
+    ],
+    [
+      'a request ID on an inner operation',
       { success: [{ delete: { key: 'a', requestId: { client: 'c', sequence: 1 } } }] },
     ],
-    ['a transaction inside', { success: [{ txn: {} }] }],
-    ['a read of the past', { success: [{ get: { key: 'a', revision: 1 } }] }],
+    ['a nested transaction', { success: [{ txn: {} }] }],
+    ['a read at a past revision', { success: [{ get: { key: 'a', revision: 1 } }] }],
     ['a dry run', { success: [{ deleteRange: { dryRun: true } }] }],
     ['an operation of no kind', { success: [{}] }],
-  ])('refuses %s', async (_, request) => {
+  ])('rejects %s', async (_, request) => {
     expect((await txn(request)).code).toBe('INVALID_ARGUMENT');
     expect(server.node.commands).toEqual([]);
   });

@@ -229,10 +229,10 @@ describe('Watch', () => {
   });
 
   it.each<[string, mokv.v1.IWatchRequest]>([
-    ['initial keys of the past', { initial: true, fromRevision: 1 }],
-    ['a range without keys', { range: { start: 'b', end: 'a' } }],
-    ['progress all the time', { progressIntervalMs: 1 }],
-  ])('refuses %s', async (_, request) => {
+    ['initial keys combined with a start revision', { initial: true, fromRevision: 1 }],
+    ['an empty range', { range: { start: 'b', end: 'a' } }],
+    ['a progress interval that is too short', { progressIntervalMs: 1 }],
+  ])('rejects %s', async (_, request) => {
     expect((await (await watch(request)).ended).code).toBe('INVALID_ARGUMENT');
   });
 
@@ -376,7 +376,7 @@ describe('Watch', () => {
 });
 
 describe('the number of watches', () => {
-  it('is limited for each user, and for all of them', async () => {
+  it('is limited per user and in total', async () => {
     const limits = { watchesPerUserMax: 2, watchesMax: 3 };
     await using server = await TestServer.start({ policy, limits });
     const open = async (user: string) =>

@@ -45,7 +45,7 @@ it.each([
   ['{{ key.db | nothing }}', 'undefined filter'],
   ['{% include "package.json" %}', 'tag "include" not found'],
   ['{% for n in (1..9999999999) %}{% endfor %}', 'limit exceeded'],
-])('refuses %j', async (text, message) => {
+])('rejects %j', async (text, message) => {
   await expect(async () => fill(text)).rejects.toThrow(message);
 });
 

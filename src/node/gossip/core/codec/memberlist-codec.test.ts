@@ -82,13 +82,13 @@ describe('decodeMessage', () => {
   it.each([
     ['nothing', hex('')],
     ['an unknown type', hex('0e80')],
-    ['the type of a stream', hex('0683')],
+    ['a stream-only message type', hex('0683')],
     ['a type byte alone', hex('04')],
     ['bytes after the message', hex(`0b81${raw('SeqNo')}0500`)],
     ['a sequence number above 2^32-1', hex(`0b81${raw('SeqNo')}cf0000000100000000`)],
     ['a negative incarnation', alive({ Incarnation: 'ff' })],
     ['an incarnation above 2^32-1', alive({ Incarnation: 'cf0000000100000000' })],
-    ['an alive without a name', alive({ Node: 'a0' })],
+    ['an alive message without a name', alive({ Node: 'a0' })],
     ['a name of 300 bytes', alive({ Node: `da012c${'61'.repeat(300)}` })],
     ['a name that is not UTF-8', alive({ Node: 'a1ff' })],
     ['more than 512 bytes of metadata', alive({ Meta: `da0201${'00'.repeat(513)}` })],
@@ -102,7 +102,7 @@ describe('decodeMessage', () => {
     ['an IPv6 multicast address', alive({ Addr: `b0ff02${'00'.repeat(14)}` })],
     ['port 0', alive({ Port: '00' })],
     ['port 65536', alive({ Port: 'ce00010000' })],
-  ])('refuses %s', (_, bytes) => {
+  ])('rejects %s', (_, bytes) => {
     expect(() => decodeMessage(bytes)).toThrow(expect.objectContaining({ code: 'CORRUPT' }));
   });
 

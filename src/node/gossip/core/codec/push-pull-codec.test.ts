@@ -48,8 +48,8 @@ describe('PushPullDecoder', () => {
   it.each([
     ['without a name', { name: '' }],
     ['with a name of 300 bytes', { name: 'n'.repeat(300) }],
-    ['with too much meta', { meta: Buffer.alloc(513) }],
-    ['at nowhere', { address: hex('00000000') }],
+    ['with oversized metadata', { meta: Buffer.alloc(513) }],
+    ['with an unusable address', { address: hex('00000000') }],
     ['without an address', { address: hex('') }],
     ['without a port', { port: 0 }],
   ])('omits a node %s and keeps the others', (_, fault) => {
@@ -70,14 +70,14 @@ describe('PushPullDecoder', () => {
     hex(`0683a44a6f696ec2a54e6f646573${nodes}ac5573657253746174654c656e${userState}`);
   it.each([
     ['nothing', hex('')],
-    ['another message', hex('0080')],
+    ['a different message type', hex('0080')],
     ['10^9 nodes', header('ce3b9aca00', '00')],
     ['more nodes than bytes', header('05', '00')],
-    ['a user state that is not there', header('00', 'ce01400000')],
+    ['a missing user state', header('00', 'ce01400000')],
     ['a user state longer than announced', Buffer.concat([header('00', '01'), hex('0280')])],
     ['another Serf message as the user state', Buffer.concat([header('00', '02'), hex('0180')])],
     ['a negative number of nodes', header('ff', '00')],
-  ])('refuses %s', (_, bytes) => {
+  ])('rejects %s', (_, bytes) => {
     expect(() => decode(bytes)).toThrow(expect.objectContaining({ code: 'CORRUPT' }));
   });
 });

@@ -23,7 +23,7 @@ describe('encodeSerfMessage', () => {
 });
 
 describe('decodeSerfMessage', () => {
-  it('clamps Lamport times that no pool reaches', () => {
+  it('clamps implausibly high Lamport times', () => {
     const bytes = hex(`0182${raw('LTime')}cfffffffffffffffff${raw('Node')}${raw('n')}`);
     expect(decodeSerfMessage(bytes)).toEqual({
       type: 'joinIntent',
@@ -86,12 +86,12 @@ describe('decodeSerfMessage', () => {
     ['an unknown type', '0a80'],
     ['a type byte alone', '01'],
     ['an empty relay message', `0982${raw('DestAddr')}c0${raw('DestName')}a0`],
-    ['a relay to nowhere', `0982${raw('DestAddr')}c0${raw('DestName')}a00180`],
-    ['a query from nowhere', '0480'],
+    ['a relay without a valid destination', `0982${raw('DestAddr')}c0${raw('DestName')}a00180`],
+    ['a query without a valid source', '0480'],
     ['a thousand filters', `0481${raw('Filters')}dc03e8${'c0'.repeat(1000)}`],
-    ['an event slot list without end', `0281${raw('Events')}ddffffffff`],
+    ['an oversized event slot list', `0281${raw('Events')}ddffffffff`],
     ['a negative Lamport time', `0181${raw('LTime')}ff`],
-  ])('refuses %s', (_, digits) => {
+  ])('rejects %s', (_, digits) => {
     expect(() => decodeSerfMessage(hex(digits))).toThrow(
       expect.objectContaining({ code: 'CORRUPT' }),
     );

@@ -15,7 +15,7 @@ describe('tags', () => {
     );
   });
 
-  it('are ff 80 when there are none', () => {
+  it('are encoded as ff 80 when empty', () => {
     expect(encodeTags(new Map()).toString('hex')).toBe('ff80');
   });
 
@@ -35,11 +35,7 @@ describe('tags', () => {
     ['a list', 'ff90', []],
     ['a nil value', 'ff81a161c0', [['a', '']]],
     ['a value that is not UTF-8', 'ff81a161a1ff', [['a', '\ufffd']]],
-    [
-      'names that mean something to JavaScript',
-      'ff81a95f5f70726f746f5f5fa178',
-      [['__proto__', 'x']],
-    ],
+    ['names that are special in JavaScript', 'ff81a95f5f70726f746f5f5fa178', [['__proto__', 'x']]],
   ])('are read from %s', (_, digits, expected) => {
     expect([...decodeTags(Buffer.from(digits, 'hex'))]).toEqual(expected);
   });

@@ -121,7 +121,7 @@ describe('an alive message', () => {
       expect(core.nodeOf('n2')?.address).toEqual(peerEndpoint(2).address);
     });
 
-    it('moves the name of a dead node, unless the message is from before its death', () => {
+    it("updates a dead node's address, unless the message predates its death", () => {
       const core = new GossipCore().receive(alive(2, 5), dead('n2', 'n3', 5)).forget();
       core.receive(alive(2, 5, moved));
       const told = core.sentOf('dead').map(({ to }) => to);
@@ -131,7 +131,7 @@ describe('an alive message', () => {
       expect([address, state]).toEqual([moved.address, 'alive']);
     });
 
-    it('moves the name of a node that left, whatever the incarnation', () => {
+    it('updates the address of a node that left, regardless of incarnation', () => {
       const core = new GossipCore().receive(alive(2, 5), dead('n2', 'n2', 5), alive(2, 1, moved));
       const { address, incarnation, state } = core.nodeOf('n2') ?? {};
       expect([address, incarnation, state]).toEqual([moved.address, 1, 'alive']);
@@ -181,9 +181,9 @@ describe('a suspicion', () => {
   });
 
   it.each([
-    ['of its past', suspect('n2', 'n3', 4)],
-    ['of an unknown node', suspect('n9', 'n3', 5)],
-    ['absurdly far ahead', suspect('n2', 'n3', 0xffff_ffff)],
+    ['with an old incarnation', suspect('n2', 'n3', 4)],
+    ['about an unknown node', suspect('n9', 'n3', 5)],
+    ['with an implausibly high incarnation', suspect('n2', 'n3', 0xffff_ffff)],
   ])('%s is ignored', (_, message) => {
     const core = new GossipCore().receive(alive(2, 5)).forget().receive(message);
     expect([core.events, core.nodeOf('n2')?.state]).toEqual([[], 'alive']);

@@ -11,7 +11,7 @@ describe('awareness', () => {
     expect(scores).toEqual([0, 1, 4, 7, 5, 0]);
   });
 
-  it('gives others more time the less healthy this node is', () => {
+  it('scales timeouts up as local health degrades', () => {
     const awareness = new Awareness(8);
     awareness.apply(2);
     expect(awareness.scale(1000)).toBe(3000);

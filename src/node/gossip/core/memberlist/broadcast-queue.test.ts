@@ -14,7 +14,7 @@ function numbers(messages: readonly Uint8Array[]): (number | undefined)[] {
 }
 
 describe('a broadcast queue', () => {
-  it('sends what was sent least first, then the longest, then the newest', () => {
+  it('orders messages by fewest transmissions, then longest, then newest', () => {
     const queue = new BroadcastQueue();
     for (const number of [1, 2]) queue.push(message(number, 10));
     queue.take(fill);
@@ -65,7 +65,7 @@ describe('a broadcast queue', () => {
     expect(numbers(queue.take({ ...fill, budget: 60 }))).toEqual([2, 3]);
   });
 
-  it('drops what was sent most often when it grows too long', () => {
+  it('drops the most-transmitted messages on overflow', () => {
     const queue = new BroadcastQueue();
     queue.push(message(1, 10));
     queue.take(fill);
@@ -74,7 +74,7 @@ describe('a broadcast queue', () => {
     expect([queue.prune(2), numbers(queue.take(fill))]).toEqual([1, [3, 2]]);
   });
 
-  it('never exceeds a budget and sends everything in the end', () => {
+  it('never exceeds the budget and eventually sends every message', () => {
     const lengths = fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 60 });
     const budgets = fc.integer({ min: 62, max: 400 });
     fc.assert(

@@ -41,7 +41,7 @@ describe('the node table', () => {
     expect(nodes.nextToProbe(0)).toBe(undefined);
   });
 
-  it('forgets nodes at the end of a round that have been gone for long', () => {
+  it('reaps long-departed nodes at the end of a round', () => {
     const nodes = table('a', 'b', 'c');
     setGone(nodes, 'a', 5);
     setGone(nodes, 'b', 50);
@@ -49,7 +49,7 @@ describe('the node table', () => {
     expect([...nodes.all()].map(({ name }) => name)).toEqual(['self', 'b', 'c']);
   });
 
-  it('picks different nodes and never this one', () => {
+  it('picks distinct nodes, excluding the local node', () => {
     const nodes = table('a', 'b', 'c', 'd');
     for (let count = 0; count < 50; count += 1) {
       const picked = nodes.pick(3, ({ name }) => name !== 'd').map(({ name }) => name);

@@ -57,7 +57,7 @@ describe('a probe', () => {
     });
   });
 
-  it('that is answered sends no indirect pings', () => {
+  it('sends no indirect pings if acknowledged', () => {
     const { core, ping } = probed(poolOf(2, 3));
     core.receive({ type: 'ackResp', seqNo: ping.seqNo, payload: nothing }).forget().advance(900);
     expect([core.sentOf('indirectPing'), core.exchanges, core.eventsOf('memberSuspected')]).toEqual(
@@ -92,7 +92,7 @@ describe('a probe', () => {
     expect(core.sentOf('indirectPing').map(({ message }) => message.nack)).toEqual([false]);
   });
 
-  it('that an indirect ping answers raises no suspicion', () => {
+  it('raises no suspicion if an indirect ping succeeds', () => {
     const { core, ping } = probed(poolOf(2, 3));
     core
       .advance(600)
@@ -116,7 +116,7 @@ describe('a probe', () => {
     expect(core.events).toEqual([{ type: 'udpUnreachable', name: `n${target}` }]);
   });
 
-  it('that nothing answers raises a suspicion', () => {
+  it('raises a suspicion if no ack arrives', () => {
     const { core, target } = probed(poolOf(2, 3));
     core.advance(500).call((now) => core.gossip.exchangeFailed(1, 'refused', now));
     core.forget().advance(500);
@@ -134,7 +134,7 @@ describe('a probe', () => {
     expect(core.eventsOf('memberSuspected').length).toBe(1);
   });
 
-  it('lasts longer the less healthy this node is', () => {
+  it('waits longer as local health degrades', () => {
     const core = poolOf(2, 3).receive(suspect(selfName, 'n3'));
     expect(probed(core).core.advance(1950).eventsOf('memberSuspected')).toEqual([]);
     expect(core.advance(50).eventsOf('memberSuspected').length).toBe(1);

@@ -115,9 +115,13 @@ describe('a push/pull', () => {
   });
 
   it.each([
-    ['holds it left', { leftMembers: [selfName], statusLTimes: new Map([[selfName, 8]]) }, 10],
-    ['has a newer intent about it', { statusLTimes: new Map([[selfName, 8]]), ltime: 9 }, 9],
-  ])('of a node that %s makes this node join again', (_, userState, ltime) => {
+    [
+      'lists this node as left',
+      { leftMembers: [selfName], statusLTimes: new Map([[selfName, 8]]) },
+      10,
+    ],
+    ['has a newer intent about this node', { statusLTimes: new Map([[selfName, 8]]), ltime: 9 }, 9],
+  ])('from a peer that %s triggers a rejoin', (_, userState, ltime) => {
     const core = new GossipCore().receive(alive(2)).forget();
     served(core, pushPull([], userState));
     core.advance(200);

@@ -29,7 +29,7 @@ describe('a suspicion', () => {
     expect(expiresAt(suspicion) - 100).toBe(expected);
   });
 
-  it('shortens with each accuser that is new, and counts no more than it needs', () => {
+  it('shortens with each new confirmation, up to the required number', () => {
     const suspicion = startSuspicion({ settings, nodes: 9, from: 'a', now: 0 });
     const course = ['a', 'b', 'b', 'c', 'd'].map((from) => [
       confirm(suspicion, from),

@@ -82,7 +82,7 @@ describe('decodeCoordinate', () => {
     ['nine dimensions', encodeCoordinate({ ...fresh, vec: [...fresh.vec, 0] })],
     ['not a number', encodeCoordinate({ ...fresh, error: Number.NaN })],
     ['infinity', encodeCoordinate({ ...fresh, height: Number.POSITIVE_INFINITY })],
-  ])('refuses %s', (_, payload) => {
+  ])('rejects %s', (_, payload) => {
     expect(() => decodeCoordinate(payload)).toThrow(expect.objectContaining({ code: 'CORRUPT' }));
   });
 });

@@ -35,7 +35,7 @@ describe('an intent', () => {
     expect([core.statusOf('n2'), passedOn(core)]).toEqual(['alive', 2]);
   });
 
-  it('moves the clock', () => {
+  it('advances the clock', () => {
     const core = new GossipCore().receiveSerf(joins('n2', 41));
     expect(core.gossip.status().clock).toBe(42);
   });
@@ -105,7 +105,7 @@ describe('forceLeave', () => {
 });
 
 describe('intents about unknown nodes', () => {
-  it('are kept, the newest one of each node', () => {
+  it('are buffered, keeping the newest per node', () => {
     const state = emptyState();
     const isNew = [onJoinIntent(state, joins('a', 3)), onLeaveIntent(state, leaves('a', 3))];
     state.now = 2;
@@ -114,7 +114,7 @@ describe('intents about unknown nodes', () => {
     expect(state.recentIntents.get('a')).toEqual({ type: 'leave', ltime: 4, receivedAt: 2 });
   });
 
-  it('are forgotten after a while', () => {
+  it('expire after a timeout', () => {
     const state = emptyState();
     onJoinIntent(state, joins('a', 3));
     state.now = 10;

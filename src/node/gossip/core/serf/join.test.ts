@@ -75,7 +75,7 @@ describe('joining', () => {
     expect(core.eventsOf('userEvent').map(({ name }) => name)).toEqual(['new']);
   });
 
-  it('that fails is reported, and tried again while this node is alone', () => {
+  it('that fails is reported, and retried while this node is alone', () => {
     const core = joining(2);
     core.call((now) => core.gossip.exchangeFailed(1, 'refused', now));
     expect(core.events).toEqual([
@@ -118,7 +118,7 @@ describe('starting with a snapshot file', () => {
     expect(core.records[0]).toEqual({ type: 'incarnation', incarnation: 7 });
   });
 
-  it('tries the members that were alive one after the other until one answers', () => {
+  it('tries previously alive members in order until one responds', () => {
     const core = new GossipCore({ restored });
     expect(core.exchanges.length).toBe(1);
     core.call((now) => core.gossip.exchangeFailed(1, 'refused', now));
@@ -159,7 +159,7 @@ describe('starting with a snapshot file', () => {
 });
 
 describe('reconnecting', () => {
-  it('tries the failed members, which are alive again when they answer', () => {
+  it('retries failed members and marks them alive when they respond', () => {
     const core = new GossipCore().receive(alive(2), dead('n2', 'n3')).forget().advance(30_000);
     const [attempt] = core.exchanges;
     expect([attempt?.to, attempt?.type]).toEqual([peerEndpoint(2), 'pushPull']);
@@ -168,7 +168,7 @@ describe('reconnecting', () => {
     expect(core.statusOf('n2')).toBe('alive');
   });
 
-  it('tries rarely when many others can try too', () => {
+  it('retries less often when many other members can also retry', () => {
     const core = new GossipCore();
     let tries = 0;
     for (let round = 0; round < 60; round += 1) {

@@ -53,7 +53,7 @@ describe("this node's name, claimed by another address", () => {
     expect([query?.name, query?.payload]).toEqual(['_serf_conflict', Buffer.from(selfName)]);
   });
 
-  it('is lost when the majority is for the other address and a node answers there', () => {
+  it('is lost when the majority votes for the other address and a node responds there', () => {
     const { core, vote } = contested();
     vote('n2', 9);
     vote('n3', 9);

@@ -239,7 +239,7 @@ describe('an incoming query', () => {
 });
 
 describe('a relayed message', () => {
-  it('goes to its destination as it is', () => {
+  it('is forwarded unchanged to its destination', () => {
     const message = encodeSerfMessage(response(nothing));
     const relay = { type: 'relay', destination: peerEndpoint(5), destinationName: 'n5', message };
     const node = core().receiveSerf(relay as { type: 'relay' } & typeof relay);
@@ -248,7 +248,7 @@ describe('a relayed message', () => {
 });
 
 describe('an internal query', () => {
-  it('to ping needs no more than its ack', () => {
+  it('to ping gets only an ack', () => {
     const node = core().receiveSerf(query({ name: '_serf_ping', wantsAck: true }));
     expect([node.events, node.sent.length]).toEqual([[], 1]);
   });
@@ -279,7 +279,7 @@ describe('an internal query', () => {
     ]);
   });
 
-  it('to list keys is answered with as many as fit', () => {
+  it('to list keys returns as many keys as fit', () => {
     const node = core()
       .receiveSerf(query({ name: '_serf_list-keys' }))
       .forget();

@@ -27,7 +27,7 @@ describe('a user event', () => {
     expect([core.events, core.gossip.status().queued.events]).toEqual([[], 1]);
   });
 
-  it('of our own is reported here too and goes out under the next Lamport time', () => {
+  it('from this node is delivered locally and broadcast with the next Lamport time', () => {
     const core = new GossipCore().receive(alive(2)).receiveSerf(event()).forget();
     const own = { name: 'reload', payload: Buffer.of(1), coalesce: false };
     core.call((now) => core.gossip.userEvent(own, now));
@@ -40,7 +40,7 @@ describe('a user event', () => {
     ).toContain('reload');
   });
 
-  it('of our own must be short', () => {
+  it('from this node must fit the size limit', () => {
     const { gossip } = new GossipCore();
     const long = { name: 'e', payload: Buffer.alloc(512), coalesce: false };
     expect(() => gossip.userEvent(long, 0)).toThrow('(limit 512)');

@@ -152,7 +152,7 @@ describe('Batch', () => {
     });
   });
 
-  it('takes 4 MiB', async () => {
+  it('accepts 4 MiB', async () => {
     const set = { set: { key: 'k', value: Buffer.alloc(1000 * 1000) } };
     expect((await batch([set, set, set, set])).code).toBe('OK');
   });
