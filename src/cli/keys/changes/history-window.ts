@@ -17,7 +17,7 @@ const limits = {
   /** Factor by which the number of revisions grows with each step of the scan. */
   growth: 8,
   /**
-   * Maximum number of changes that one scan step may read beyond what --limit needs. A step that reaches this number is
+   * Maximum number of changes that one scan step may read beyond what --limit needs. A step that exceeds this number is
    * retried over fewer revisions.
    */
   surplusMax: 500,
