@@ -358,7 +358,8 @@ export class RoutedCalls {
     this.#redials = 0;
     this.#table.served(address);
     this.#discovery.start();
-    // Only calls that need a leader prove that the cluster is ready. This includes calls routed to followers, such as linearizable reads.
+    // Only calls that need a leader prove that the cluster is ready. This includes calls routed to followers, such as
+    // linearizable reads.
     if (prefers === 'leader' || prefers === 'follower') this.state.change('ready');
   }
 
