@@ -47,7 +47,10 @@ export class BackupDirectory {
     await onSpareThread(() => mkdir(this.#path, { recursive: true, mode: 0o700 }));
   }
 
-  /** The file is renamed into place only after it has been synced and verified. A failed save leaves no file behind. */
+  /**
+   * Saves a backup under a temporary name and renames it once it is synced and verified. A failed save leaves no file
+   * behind.
+   */
   async save(
     { node, timeMs, index }: BackupOrigin,
     parts: SnapshotParts,

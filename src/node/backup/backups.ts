@@ -32,7 +32,10 @@ import {
 
 const limits = {
   pollMs: 200,
-  /** The save and backup-command each time out after a third of the period, clamped to these bounds. */
+  /**
+   * Saving a backup and running backup-command each time out after a third of the backup interval, clamped to these
+   * bounds.
+   */
   stepMsMin: 60_000,
   stepMsMax: 3_600_000,
 } as const;
@@ -252,7 +255,7 @@ export class Backups {
       return { timeMs, file, bytes, durationMs };
     } catch (error) {
       this.#recordFailure(`no backup was saved: ${messageOf(error)}`, { ofCommand: false });
-      // Let other nodes take over now, since the directory may hang for hours.
+      // Let another node take over the backup now, since I/O on this node's backup directory may hang for hours.
       this.#isSaving = false;
       await saving?.catch(() => undefined);
       return undefined;

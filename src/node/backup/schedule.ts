@@ -82,8 +82,8 @@ export function advance(schedule: Schedule, input: ScheduleInput): Schedule {
 
 export function isOwnTurn({ queue }: Schedule, clock: Clock): boolean {
   if (queue === undefined) return false;
-  // Even the first node in the queue waits half a time slot, because right after startup it has not yet received the
-  // other nodes' backup reports.
+  // Even the first node in the backup queue waits half of `turnMs`, because a node that has just started has not yet
+  // received the other nodes' backup reports.
   return clock.monotonicMs - queue.sinceMs >= (queue.position + 0.5) * turnMs(clock.everyMs);
 }
 
@@ -133,7 +133,7 @@ function queuePosition(input: ScheduleInput): number | undefined {
     .findIndex(({ node }) => node === self);
 }
 
-/** The value of the gossip tag. Later versions may append fields. */
+/** Encodes a node's backup status as a gossip tag value. Later versions may append fields. */
 export function formatReportTag({ savedMs, failedMs, isSaving }: Report): string {
   return [savedMs, failedMs, isSaving ? 1 : 0].join();
 }

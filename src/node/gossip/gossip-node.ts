@@ -109,7 +109,7 @@ interface GossipNodeParts {
   readonly endpoint: Endpoint;
 }
 
-/** Runs the gossip core with its sockets, its timer and its files. */
+/** Connects the gossip state machine to its sockets, timer and files. */
 export class GossipNode {
   /** The bound address. */
   readonly address: HostPort;
@@ -209,7 +209,7 @@ export class GossipNode {
     return endpoints;
   }
 
-  /** Like `join`, for a member that should be in the pool: the address is tried once, and not remembered. */
+  /** Tries once to reconnect to a known member. Unlike `join`, does not save the address for retries. */
   async reconnect(address: HostPort): Promise<void> {
     const endpoints = await resolveEndpoints(address, this.address.host);
     this.#guardedInput((now) => this.#gossip.reconnect(endpoints, now));

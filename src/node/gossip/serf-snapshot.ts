@@ -82,7 +82,7 @@ export class SerfSnapshot {
     }
   }
 
-  /** Writes the remaining lines. */
+  /** Flushes pending lines and closes the file. */
   async close(): Promise<void> {
     this.#timer.close();
     this.#flush();
@@ -153,7 +153,7 @@ function formatRecord(record: SnapshotRecord): string {
   }
 }
 
-/** The members and clocks that the lines of a snapshot file describe. */
+/** The members and Lamport clocks recorded in a snapshot file. */
 class SnapshotState {
   readonly #alive = new Map<string, Endpoint>();
   #incarnation = 0;

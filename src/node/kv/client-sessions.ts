@@ -22,8 +22,8 @@ const limits = {
    */
   bytesPerClient: 2048,
   /**
-   * Maximum number of clients remembered only by name and `firstOpen`, as a multiple of the maximum number of clients
-   * with cached responses.
+   * Maximum ratio of tombstones to the limit on clients with cached responses. A tombstone is a session whose responses
+   * were evicted; it keeps the client name and `firstOpen` to detect retries.
    */
   namesPerClient: 2,
   /** Maximum cached responses per client. Higher than the number of requests a client ever has in flight. */
@@ -50,7 +50,7 @@ export interface ClientSession {
   readonly firstOpen: number;
   /** State machine time at which the client's last request was applied, rounded down to a second. */
   readonly seenMs: number;
-  /** Ascending by sequence. */
+  /** Sorted by sequence number. */
   readonly requests: readonly CompletedRequest[];
 }
 
@@ -82,10 +82,9 @@ export interface RequestContext {
  * replicated state, so eviction depends only on the log. A response is evicted when the client acknowledges it, or,
  * lowest sequence first, when the client exceeds its limit.
  *
- * When the global limit is exceeded, eviction targets the user with the largest share: first the responses of that
- * user's least recently seen client, and much later the client's name. While the name is retained, a retry cannot be
- * mistaken for a new request. Before cluster version `guarded`, the least recently seen client is evicted entirely,
- * regardless of user.
+ * When the global limit is exceeded, the user with the largest share loses the responses of its least recently seen
+ * client. The session remains as a tombstone for much longer, so that a retry cannot be mistaken for a new request.
+ * Before cluster version 3, the least recently seen client is evicted entirely, regardless of user.
  */
 export class ClientSessions {
   /** Size limit for all cached responses. Change it with `resize`, which evicts the excess. */
@@ -100,7 +99,10 @@ export class ClientSessions {
   #bytes = 0;
   /** Caches the most recent session, since consecutive requests often come from the same client. */
   #latest: StoredSession | undefined;
-  /** Incremented for each view. A session from an older generation is shared with a view and is copied on write. */
+  /**
+   * Copy-on-write generation, incremented by each `view()` call. Older sessions are shared with a view and must be
+   * copied before modification.
+   */
   #generation = 0;
 
   get size(): number {
@@ -189,9 +191,9 @@ export class ClientSessions {
   }
 
   /**
-   * Chooses the session that caches this request's response. Once a response is evicted, its session rejects all lower
-   * sequence numbers. A client that does not acknowledge responses (no `firstOpen`) may still send those numbers, so a
-   * request from it that skips a number gets a session of its own.
+   * Chooses the session that caches this request's response. After evicting a response, a session rejects all lower
+   * sequence numbers, but a client that sends no acknowledgments (`firstOpen`) may still use them. Out-of-order
+   * requests from those clients therefore each get a separate session.
    */
   #sessionNameFor(request: LoggedRequest, { clusterVersion }: RequestContext): ByteString {
     const { client, sequence, firstOpen } = request;
@@ -257,7 +259,7 @@ export class ClientSessions {
     this.#bytes += bytes;
   }
 
-  /** Moves the session to the right eviction queue, depending on whether it has cached responses or only a name. */
+  /** Moves the session to the matching eviction queue: one for sessions with cached responses, one for tombstones. */
   #queue(session: StoredSession): void {
     const queue = session.requests.length > 0 ? session.user.withResponses : session.user.names;
     if (session.queue === queue) return;
@@ -340,13 +342,16 @@ interface StoredSession extends ClientSession {
   bytes: number;
   readonly generation: number;
   readonly user: UserSessions;
-  /** One of the user's two eviction queues. Undefined while the first request is being applied. */
+  /** The eviction queue that holds this session. Undefined while the session's first request is being applied. */
   queue: TimeOrder<ByteString> | undefined;
 }
 
 type RequestName = Pick<RequestKey, 'client' | 'sequence'>;
 
-/** Whether the session may already have handled this sequence number, or has handled every earlier one. */
+/**
+ * Whether a request belongs in the client's main session: it is either a possible retry or next in an unbroken
+ * sequence.
+ */
 function belongsTo(session: StoredSession | undefined, sequence: number): boolean {
   if (session === undefined) return sequence === 1;
   if (sequence < session.firstOpen || findRequest(session, sequence)) return true;

@@ -4,8 +4,8 @@ import { pageWasteMax } from './tree/leaf-items.ts';
 import type { ItemShape } from './tree/packed-item.ts';
 
 /**
- * An upper bound on memory usage. It depends only on the contents, not on how full one node's pages currently are, so
- * it holds for every member, even after overwrites.
+ * An upper bound on memory usage. It depends only on the stored data, not on how full a node's buffers are, so it holds
+ * for every member, even after overwrites.
  */
 export interface Footprint {
   readonly bytes: number;

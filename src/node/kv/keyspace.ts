@@ -115,8 +115,8 @@ export class Keyspace {
   }
 
   /**
-   * Advances both clocks monotonically. Without `elapsedMs`, the lease clock equals the state machine time, as in
-   * cluster versions before `etcd`.
+   * Advances the state machine clock and the lease clock monotonically. Without `elapsedMs`, the two clocks are equal,
+   * as they were before cluster version 4.
    */
   advance(timeMs: number, elapsedMs: number | undefined): void {
     if (timeMs > this.#timeMs) this.#timeMs = timeMs;

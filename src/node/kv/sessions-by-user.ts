@@ -7,7 +7,7 @@ export interface UserSessions {
   readonly name: string;
   /** Clients with cached responses. */
   readonly withResponses: TimeOrder<ByteString>;
-  /** Clients with no cached responses. */
+  /** Tombstones: clients with no cached responses left. */
   readonly names: TimeOrder<ByteString>;
   bytes: number;
 }
@@ -16,7 +16,10 @@ export interface UserSessions {
 export class SessionsByUser {
   readonly #users = new Map<string, UserSessions>();
 
-  /** A client name starts with the user name followed by a NUL (server/store/sessions.ts). */
+  /**
+   * Returns the sessions of the client's user. A client name starts with the user name and a NUL
+   * (server/store/sessions.ts).
+   */
   of(client: ByteString): UserSessions {
     const name = client.slice(0, Math.max(0, client.indexOf('\0')));
     let user = this.#users.get(name);

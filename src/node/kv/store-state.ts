@@ -86,7 +86,7 @@ export function cloneView(view: StoreView): StoreView {
   return { ...view, ...readsOf(view.items.clone()), retention: view.retention.clone() };
 }
 
-/** The trees that a view or a state keeps in memory. */
+/** Returns the B-trees that a `StoreView` or `StateView` keeps in memory. */
 export function treesOf({ items, retention }: { items: Tree; retention: Retention }): Tree[] {
   return [items, retention.kept];
 }

@@ -118,7 +118,7 @@ export class Store {
     return this.#staged.footprint;
   }
 
-  /** The live trees, used to measure how much extra memory a view pins. */
+  /** The store's current B-trees. Used to measure how much extra memory is pinned by older point-in-time views. */
   get trees(): Tree[] {
     return [this.#keys, this.#retention.kept, ...treesOf(this.#staged)];
   }
@@ -133,7 +133,7 @@ export class Store {
     return this.#timeline.wallMs;
   }
 
-  /** The lease clock as of the last batch. */
+  /** The clock used for lease expiry, as of the last applied batch. */
   get leaseClockMs(): number {
     return this.#keys.leaseClockMs;
   }
@@ -201,7 +201,7 @@ export class Store {
     return nextMs === never ? undefined : nextMs;
   }
 
-  /** Time until the next lease expires. Undefined if there are no leases, or before cluster version `etcd`. */
+  /** Time until the next lease expires. Undefined if there are no leases, or before cluster version 4. */
   get firstLeaseLeftMs(): number | undefined {
     const leftMs = this.#keys.leases.firstExpiryMs - this.#keys.leaseClockMs;
     return this.#supports('etcd') && Number.isFinite(leftMs) ? leftMs : undefined;

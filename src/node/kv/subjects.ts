@@ -62,7 +62,7 @@ export function withSubjectChange(before: Subjects, change: SubjectChange): Subj
 /** The users and roles that replace the existing ones in a restore. */
 export interface RestoredSubjects {
   readonly subjects: Subject[];
-  /** A new key, so that the restore invalidates all logins. */
+  /** A new token signing key, so that the restore invalidates all existing login tokens. */
   readonly loginKey: string;
 }
 

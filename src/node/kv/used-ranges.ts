@@ -5,7 +5,10 @@ import type { Lease } from './leases.ts';
 import { operationsOf } from './transaction.ts';
 
 const limits = {
-  /** A lease with more keys is treated as one range spanning them all. This limit affects replicated state. */
+  /**
+   * Above this many keys, a lease's keys are approximated by a single range that spans them. This limit affects
+   * replicated state.
+   */
   leaseKeysMax: 1000,
 } as const;
 
@@ -36,7 +39,10 @@ function rangesOf(part: Part): KeyRange[] {
   }
 }
 
-/** A lease's keys must be included because they can also have their own TTL. */
+/**
+ * Returns the ranges that cover a lease's keys. Leased keys need an expiry check too, because they can have their own
+ * TTL.
+ */
 function rangesOfLease(lease: Lease | undefined): KeyRange[] {
   const keys = lease?.keys;
   const span = keys?.span;

@@ -3,12 +3,15 @@ import type { Progress } from './progress.ts';
 import type { RaftState } from './state.ts';
 
 const limits = {
-  /** The fractions of `logBytesMax` at which the log enters the `short` and `reserve` states of `LogCapacity`. */
+  /**
+   * Thresholds as fractions of the log's memory limit. Above the first, a snapshot is urgent; above the second, only
+   * small commands are accepted.
+   */
   shortShare: 5 / 8,
   reserveShare: 7 / 8,
   /**
-   * After timing out while waiting for a lagging peer to catch up, the leader does not wait again for this multiple of
-   * the timeout. This keeps a persistently slow peer from throttling writes.
+   * Cooldown after a lagging peer fails to catch up in time, as a multiple of the catch-up timeout. During the cooldown
+   * the leader does not wait for peers, so a persistently slow peer cannot throttle writes.
    */
   cooldownFactor: 4,
 } as const;

@@ -33,13 +33,13 @@ const limits = {
   /** A leader that stepped down for lack of progress does not campaign for this many election timeouts. */
   abstainTimeouts: 5,
   /**
-   * Extends `abstainTimeouts` by the duration of this many disk writes once the other nodes have started an election.
-   * This gives them time to retry after a split vote.
+   * Once other nodes start an election, a leader that stepped down delays its own campaign by a further N times the
+   * disk write latency. This gives the other nodes time to retry after a split vote.
    */
   abstainWrites: 8,
   /**
-   * Caps the disk write duration used for `abstainWrites` at the time that three fsyncs take on the slowest tested
-   * disk. A longer write means that the disk hung, which says nothing about its normal latency.
+   * Cap on the disk write latency used for `abstainWrites`: three fsyncs on the slowest tested disk. A longer write
+   * indicates a hang and is not representative.
    */
   abstainWriteMsMax: 15_000,
   /** Interval between a candidate's repeated vote requests, in election timeouts. */
@@ -221,8 +221,8 @@ function count(
 }
 
 /**
- * Called when a write becomes durable. If it contained the vote, the election deadline is extended by the write's
- * duration, to give the other nodes' disks the same time.
+ * Called when a disk write completes. If it persisted this node's vote, the election deadline is extended by the
+ * write's duration, so that other voters have as long to persist theirs.
  */
 export function onWritten(state: RaftState, sequence: WriteSequence): void {
   const { role, persistence } = state;

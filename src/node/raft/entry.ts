@@ -22,7 +22,7 @@ export interface Entry {
   readonly term: number;
   readonly type: EntryType;
   readonly data: Uint8Array;
-  /** Opaque to Raft: stored and forwarded as a Go peer sent it. */
+  /** Opaque extension data, stored and forwarded unchanged. */
   readonly extensions: Uint8Array;
   /** The append time as a Go time.Time in its 15-byte binary form, or empty. Informational only. */
   readonly appendedAt: Uint8Array;

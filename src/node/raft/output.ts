@@ -98,7 +98,7 @@ export type RaftEvent =
 
 export type RoleName = 'follower' | 'candidate' | 'leader';
 
-/** How the leader sends to a peer: one request at a time, a bounded window, or a snapshot. */
+/** The replication mode for a peer: one request at a time, pipelined requests, or a snapshot transfer. */
 export type ProgressState = 'probe' | 'pipeline' | 'snapshot';
 
 export type RaftRejection =

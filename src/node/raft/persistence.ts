@@ -93,7 +93,7 @@ export class Persistence {
     return sequence <= this.#writtenSequence;
   }
 
-  /** Changes the term and the vote, and keeps the rest. */
+  /** Updates the term and vote, leaving the other hard state fields unchanged. */
   setHardState(next: Pick<HardState, 'term' | 'votedFor' | 'votedForAddress'>): void {
     const { term, votedFor } = this.#hardState;
     const hardState = { ...this.#hardState, ...next };

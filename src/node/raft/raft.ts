@@ -107,7 +107,7 @@ export class Raft {
     return bootstrap(this.#state, configuration);
   }
 
-  /** Reports the result of probing the status's `addressToProbe`. */
+  /** Reports the result of checking for another node with this name at `RaftStatus.addressToProbe`. */
   addressProbed(address: string, answer: ProbeResult, now: number): void {
     advanceClock(this.#state, now);
     onAddressProbed(this.#state, address, answer);
@@ -339,7 +339,7 @@ export class Raft {
     return this.#state.commitIndex;
   }
 
-  /** Whether any retained log entry, which could be sent to a new server, passes the test. */
+  /** Whether any retained log entry matches the predicate. Any of these entries may be replicated to a new server. */
   someEntry(test: (entry: Entry) => boolean): boolean {
     return this.#state.log.some(test);
   }

@@ -46,7 +46,7 @@ export interface RaftState {
   isRetiring: boolean;
   /** When this node last received a message from a leader or was the leader itself. Undefined if never. */
   leaderContactAt: number | undefined;
-  /** Everything up to this index is on a quorum of disks, though not necessarily on this node's. */
+  /** The highest index that is durable on a quorum, though not necessarily on this node. */
   commitIndex: number;
   /** The newest snapshot. The log holds the entries after it. */
   snapshot: SnapshotMeta | undefined;
@@ -89,8 +89,8 @@ export interface RaftState {
   /** The number of process pauses detected since the last on-time tick (clock.ts). */
   consecutiveGaps: number;
   /**
-   * Servers that a committed configuration removed, each with the index of that configuration or of
-   * a later one (membership/removed-members.ts).
+   * Maps each removed server to the index of the committed configuration that removed it, or an upper bound on that
+   * index (membership/removed-members.ts).
    */
   removedMembers: Map<ServerId, number>;
   /** The removed members that may join again only when an operator adds them. */
@@ -148,7 +148,7 @@ export interface Candidate {
 }
 
 export interface VoteTally {
-  /** Only responses to this request and to later ones count. */
+  /** The ID of this election's first vote request. Responses to earlier requests are ignored. */
   readonly firstRpcId: number;
   askedAt: number;
   /** For each voter that has responded, whether it granted the vote. */

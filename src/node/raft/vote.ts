@@ -142,10 +142,7 @@ function isUpToDate(state: RaftState, request: RequestVote | PreVote): boolean {
   return compareLogs(state, request) >= 0;
 }
 
-/**
- * Returns more than 0 when the candidate's log is newer than ours, and 0 when they are equal (Raft
- * paper §5.4.1).
- */
+/** Returns a positive number if the candidate's log is newer than ours, and 0 if they are equal (Raft paper §5.4.1). */
 function compareLogs({ log }: RaftState, request: RequestVote | PreVote): number {
   return request.lastLogTerm - log.lastTerm || request.lastLogIndex - log.lastIndex;
 }

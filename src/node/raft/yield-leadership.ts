@@ -24,10 +24,7 @@ const limits = {
   slowWriteTimeouts: 0.5,
   /** A disk is slow once its consecutive slow writes add up to this many election timeouts. */
   slowDiskTimeouts: 5,
-  /**
-   * Minimum time, in election timeouts, before a leader that stepped down for lack of progress and was re-elected steps
-   * down again because of stalled replication.
-   */
+  /** Cooldown, in election timeouts, before a re-elected leader may step down again because of stalled replication. */
   retryTimeouts: 20,
 } as const;
 
@@ -59,7 +56,8 @@ function recordYield(state: RaftState, { peers }: Leadership): void {
 
 /** Whether a peer that responds to heartbeats is missing entries that it should be receiving. */
 function awaitsEntries(state: RaftState, peer: Progress): boolean {
-  // A large snapshot can take arbitrarily long, so it is not a stall unless the link has already failed.
+  // Sending a large snapshot can take arbitrarily long, so it counts as stalled replication only if the link to the
+  // peer has already failed.
   const hasLinkFailed = peer.hasLostSnapshot || isReplicationStalled(state, peer);
   const getsSnapshot = peer.state === 'snapshot' && !hasLinkFailed;
   const isExcused = isSilent(state, peer) || getsSnapshot || peer.snapshotFrom !== undefined;

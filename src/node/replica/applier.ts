@@ -18,7 +18,10 @@ const limits = {
    */
   entryBytes: 64,
   commandBytes: 128,
-  /** How many maximum-size stores fit on the JavaScript heap at the same time, as needed when loading a snapshot. */
+  /**
+   * Number of maximum-size stores that fit on the JavaScript heap. The old and new stores can coexist while a snapshot
+   * loads.
+   */
   storesOnHeap: 2,
 } as const;
 
@@ -138,7 +141,7 @@ export class Applier {
     this.#waiting = this.#waiting.slice(count);
   }
 
-  /** Returns how many commands the entry had. */
+  /** Applies an entry and returns its command count. */
   #apply(entry: Entry): number {
     const { store } = this;
     invariant(entry.index === store.appliedIndex + 1, 'entries are applied without a gap');

@@ -10,7 +10,7 @@ import type { Raft } from '../raft/raft.ts';
 export class CommandFormats {
   readonly #raft: Raft;
   readonly #readsBatches: (server: ServerId) => boolean;
-  /** The index of the last known batch, or 0 if there is none. */
+  /** The log index of the last known batch-format entry, or 0 if there is none. */
   #lastBatchIndex = 0;
   /** The configuration index at the time of the last scan of the log for batch entries. Avoids repeating the scan. */
   #searchedFor: number | undefined;

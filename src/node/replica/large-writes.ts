@@ -70,8 +70,8 @@ export class LargeWrites {
    */
   applied(index: number, endedAt: number): number | undefined {
     if (this.#inFlight?.index !== index) return undefined;
-    // If there were any recent small requests, use `background` priority, whose pause does not shrink when traffic is
-    // light. A large value is written in one piece, so the only chance to yield to other requests is between writes.
+    // If small requests arrived recently, pause at `background` priority, which keeps the full pause even under light
+    // traffic. A large write cannot be interrupted, so small requests can run only in the pauses between writes.
     const priority = this.#pacer.hasForegroundTraffic ? 'background' : 'call';
     const pauseMs = this.#pacer.pauseMs(priority, endedAt - this.#inFlight.since);
     this.#heldUntil = Math.min(this.#heldUntil, endedAt + pauseMs);

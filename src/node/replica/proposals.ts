@@ -32,7 +32,7 @@ const limits = {
    * write.
    */
   iterationBytesMax: 2 * 1024 * 1024,
-  /** How many bytes of small commands may overtake deferred commands in one write. */
+  /** Maximum bytes of small commands per disk write that may skip ahead of deferred commands. */
   overtakingBytesMax: 64 * 1024,
   /** Maximum commands waiting to be proposed. Additional commands are rejected. */
   waitingMax: 65_536,
@@ -69,8 +69,8 @@ export class Proposals {
   #appliedTerm = 0;
 
   /**
-   * Requests reserve memory before they get here, but the queue needs its own limit: if the disk hangs, commands
-   * outlive their calls.
+   * `waitingBytesMax` bounds the queue. Per-request memory reservations are not enough, because on a hung disk commands
+   * stay queued after their requests have finished.
    */
   constructor(waitingBytesMax = Number.POSITIVE_INFINITY) {
     this.#waitingBytesMax = waitingBytesMax;

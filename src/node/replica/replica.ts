@@ -103,7 +103,7 @@ export class Replica {
     });
   }
 
-  /** @throws UNAVAILABLE unless `hasStore`. Timers, status and metrics read `summary` instead. */
+  /** @throws UNAVAILABLE if `hasStore` is false. Timers, status and metrics use `summary`, which never throws. */
   get store(): Store {
     return this.#applier.store;
   }

@@ -12,9 +12,9 @@ import type { Done, ReplicaPorts } from './ports.ts';
 
 /** Thresholds on log growth since the last snapshot that trigger the next snapshot. */
 export interface SnapshotLimits {
-  /** Lower bound on the log memory that triggers a snapshot. The threshold grows with the store size. */
+  /** Minimum snapshot threshold, in bytes of log memory. The threshold grows with the store size. */
   readonly logBytesMin: number;
-  /** Upper bound on the log memory that triggers a snapshot. */
+  /** Maximum snapshot threshold, in bytes of log memory. */
   readonly logBytesMax: number;
   /** A snapshot is also due after this many entries, to bound replay time at startup. */
   readonly logEntriesMax: number;
@@ -39,13 +39,12 @@ export const catchUpWaitMs = { min: 3000, max: 15_000 } as const;
 
 const costs = {
   /**
-   * Scales the limits for a lagging peer that is catching up. The leader retains up to this multiple of the log size
-   * that triggers a snapshot, and blocks large writes for up to this multiple of the time it takes to save one.
+   * Multiplier N for the catch-up limits. For a lagging peer, the leader lets the log grow to N times the snapshot
+   * threshold, and blocks large writes for up to N times the duration of a snapshot save.
    */
   snapshotsPerCatchUp: 4,
   /**
-   * For a small store, the log may grow to this multiple of the store size before a snapshot is taken. This keeps
-   * snapshot overhead at about 1%.
+   * Snapshot threshold for a small store, as a ratio of log size to store size. Keeps snapshot overhead at about 1%.
    */
   logPerStore: 16,
   /** Caps the log size allowed by `logPerStore`, unless the store itself is larger. */
@@ -61,8 +60,8 @@ const costs = {
    */
   revisionsPerKey: 0.2,
   /**
-   * When a write burst ends, the revision count that triggers a snapshot is lowered to this fraction, because a
-   * snapshot has little impact while the node is quiet.
+   * After a write burst, the snapshot threshold (in revisions) is scaled by this factor, because a snapshot has little
+   * impact on a quiet node.
    */
   shareAfterBurst: 0.25,
   /**
@@ -74,7 +73,7 @@ const costs = {
   quietShare: 0.1,
 } as const;
 
-/** Takes a snapshot when the log is long enough, one at a time. */
+/** Takes a snapshot whenever the log reaches the snapshot threshold. Only one snapshot runs at a time. */
 export class Snapshots {
   readonly #ports: ReplicaPorts;
   readonly #limits: SnapshotLimits;
@@ -188,8 +187,8 @@ export class Snapshots {
 }
 
 /**
- * Returns the log size that triggers a snapshot. This trades snapshot time, which is proportional to the store and its
- * history, against log memory.
+ * Returns the snapshot threshold in bytes of log. It trades log memory against snapshot time, which is proportional to
+ * the size of the store and its history.
  */
 function dueBytesOf(store: Store): number {
   const bytes = store.bytes + store.stagedBytes;

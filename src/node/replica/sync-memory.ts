@@ -3,8 +3,8 @@ import type { MemoryPool } from '../memory/pool.ts';
 import type { Raft } from '../raft/raft.ts';
 
 /**
- * Reports the memory usage of the store and the Raft core, which have no access to the pool, and updates the log's
- * limit.
+ * Reports the store's and the Raft core's usage to the memory pool, which they cannot access directly. Also updates the
+ * Raft log's memory limit.
  */
 export function syncMemory(pool: MemoryPool, store: Store | undefined, raft: Raft): void {
   const { used } = pool;

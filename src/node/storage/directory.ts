@@ -19,7 +19,7 @@ export async function exists(path: string): Promise<boolean> {
   }
 }
 
-/** Makes a directory and the files in it durable. */
+/** Fsyncs a directory and the files in it. */
 export async function syncFilesIn(path: string): Promise<void> {
   for (const file of await readdir(path)) await syncPath(join(path, file));
   await syncPath(path);

@@ -13,7 +13,7 @@ const limits = {
    */
   readBytes: 260 * 1024,
   bytesPerSecond: 8 * 1024 * 1024,
-  /** Pause for at least this multiple of each read's duration, so that a slow disk stays available for log writes. */
+  /** Minimum ratio of pause time to read time, so that a slow disk stays available for Raft log writes. */
   pausePerRead: 4,
 } as const;
 

@@ -29,8 +29,7 @@ export class HighWaterMark {
   #slot: number;
   #pending: Mark | undefined;
   /**
-   * Delays the write of the pending mark, so that not every append costs a trip through the thread
-   * pool.
+   * Coalesces updates to the high-water mark file, so that log appends do not each cost an extra thread pool operation.
    */
   #markTimer: NodeJS.Timeout | undefined;
   #syncDue = false;
@@ -52,7 +51,7 @@ export class HighWaterMark {
     await writeDataFile(path, bytes);
   }
 
-  /** Throws CORRUPT when the file is missing or neither slot is intact. */
+  /** Opens the high-water mark file. Throws CORRUPT if it is missing or both of its copies of the mark are corrupt. */
   static async open(
     path: string,
     failure: FailureLatch,
@@ -154,7 +153,7 @@ async function findMark(path: string): Promise<FoundMark> {
   }
 }
 
-/** Throws CORRUPT when neither slot of the file is intact. */
+/** Returns the newer intact copy of the two marks in the file. Throws CORRUPT if both are corrupt. */
 export function newestMark(path: string, file: Buffer): Omit<FoundMark, 'handle'> {
   const first = decodeMark(file.subarray(0, slotBytes));
   const second = decodeMark(file.subarray(slotBytes));

@@ -34,7 +34,7 @@ export interface OpenFiles {
   readonly snapshots: SnapshotDirectory;
 }
 
-/** Lists the files of an open storage, each with the check that runs on it at startup. */
+/** Lists the files needed for a restart, each with the integrity check that startup runs on it. */
 export async function neededFiles({ paths, log, snapshots }: OpenFiles): Promise<NeededFile[]> {
   const levelDbFiles = (await readdir(log.path)).flatMap(
     (name) => levelDbFile(log.path, name) ?? [],

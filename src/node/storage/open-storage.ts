@@ -36,7 +36,7 @@ export interface StorageOptions {
 export interface OpenedStorage {
   readonly storage: Storage;
   readonly durable: DurableState;
-  /** Nothing was ever written to this directory: no vote and no entry. */
+  /** Whether the directory is new: no vote or log entry has ever been written to it. */
   readonly firstStart: boolean;
   /** Errors for corrupt snapshots that were skipped because the log covers them. Reported to the operator. */
   readonly repairs: readonly MokvError[];
@@ -100,7 +100,7 @@ async function openChecked(context: OpenContext): Promise<OpenedStorage> {
   const failure = new FailureLatch(context.onFailure);
   await prepareLog(context);
   await verifyTables(paths.log);
-  // From here on LevelDB's lock keeps every other process out.
+  // Opening LevelDB acquires its lock, which gives this process exclusive access to the directory.
   const database = await openLogDatabase(paths.log, { createIfMissing: false });
   opened.push(database);
   const found = await readLog(database, paths.log);

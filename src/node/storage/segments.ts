@@ -18,7 +18,7 @@ const limits = {
   largeFrameBytes: 64 * 1024,
 } as const;
 
-/** A file in the log directory that holds frames. */
+/** A log segment file. It holds one frame (a checksummed batch of entries) per write. */
 export interface Segment {
   readonly number: number;
   /** Start and end offsets of the last frame. */
@@ -87,7 +87,7 @@ export class Segments {
     if (this.#newest?.segment.end) await this.#startSegment();
   }
 
-  /** The frame is durable when this resolves. */
+  /** Appends a frame and resolves once it is durable. */
   async append(frame: Frame): Promise<void> {
     const newest = this.#newest;
     const hasCapacity = newest !== undefined && newest.segment.end < this.#segmentBytes;

@@ -9,8 +9,8 @@ import { diskError } from './disk-error.ts';
 export const dataParts = ['node.json', 'log', 'high-water', 'snapshots'] as const;
 
 /**
- * Moves the cluster's data into a directory inside the data directory, so that it stays on the same
- * volume. The node is empty afterwards.
+ * Moves the cluster data into a subdirectory of the data directory, so that it stays on the same volume. The node is
+ * left with no state.
  * @returns the path of the new directory
  */
 export async function setAside(dir: string, clusterId: string): Promise<string> {
@@ -67,7 +67,7 @@ async function copyTo(unfinished: string, dir: string): Promise<void> {
   for (const part of ['log', 'snapshots']) {
     await mkdir(join(unfinished, part), { recursive: true, mode: 0o700 });
     for (const file of await readdir(join(dir, part))) {
-      // Snapshots never change and may be large, so both directories can share one file.
+      // Hard-link snapshots instead of copying them, since they are immutable and may be large.
       const copy = part === 'snapshots' ? linkOrCopy : cloneOrCopy;
       await copy(join(dir, part, file), join(unfinished, part, file));
     }
@@ -79,7 +79,7 @@ async function copyTo(unfinished: string, dir: string): Promise<void> {
   await syncFilesIn(unfinished);
 }
 
-/** Some file systems have no hard links. */
+/** Falls back to copying on file systems that do not support hard links. */
 function linkOrCopy(from: string, to: string): Promise<void> {
   return link(from, to).catch(() => cloneOrCopy(from, to));
 }

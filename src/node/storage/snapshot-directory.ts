@@ -15,16 +15,13 @@ export interface SnapshotName {
   readonly term: number;
 }
 
-/** A snapshot that is being read. If it is removed meanwhile, its last reader frees it. */
+/** Tracks a snapshot's active readers. If the file is deleted while in use, the last reader frees its disk space. */
 interface Reading {
   readers: number;
   readonly removed: UnlinkedFile[];
 }
 
-/**
- * The snapshot files of a node. Their names are `<index>-<term>.snap`, with `.tmp` added while they
- * are written.
- */
+/** Manages a node's snapshot files, named `<index>-<term>.snap` with a `.tmp` suffix while being written. */
 export class SnapshotDirectory {
   readonly path: string;
   /** Newest first. */

@@ -93,7 +93,7 @@ const limits = {
   unsyncedBytesMax: 1024 * 1024,
 } as const;
 
-/** The metadata in the file, where the removed members are called `former`. */
+/** The on-disk form of the metadata, in which the `removed` field is named `former`. */
 type StoredMeta = Omit<SnapshotMeta, 'removed'> & { readonly former?: readonly ServerId[] };
 
 /** Copies only the declared fields, because the object may have extra properties. */

@@ -54,10 +54,7 @@ export class Storage {
     this.#watch.after(await this.#checkFiles());
   }
 
-  /**
-   * The write is durable when this resolves. After a rejection with DISK every later call is
-   * rejected, too.
-   */
+  /** Resolves once the write is durable. After a DISK error, all later calls fail too. */
   async write(write: Write): Promise<void> {
     this.#requireOpen();
     invariant(this.#writing === undefined, 'writes must not overlap');
@@ -102,7 +99,7 @@ export class Storage {
     return neededFiles(this.#files);
   }
 
-  /** Rejects with DISK when the file cannot be created. The storage itself can still be used. */
+  /** Starts writing a snapshot. Rejects with DISK if the file cannot be created, but the storage remains usable. */
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotSink> {
     this.#requireOpen();
     return this.#files.snapshots.createSink(meta);

@@ -7,8 +7,8 @@ const limits = {
 } as const;
 
 /**
- * A queue of bytes in one buffer. Each byte is copied a limited number of times, however small the
- * chunks are. A chunk that is taken as a whole is not copied.
+ * A byte queue backed by one buffer. Copying is amortized O(1) per byte, regardless of chunk size. A chunk that is
+ * consumed whole is never copied.
  */
 export class ByteQueue {
   /**

@@ -69,8 +69,8 @@ export async function dialPeer(
  * Connects without TLS. A Go mökv node treats the greeting as an unknown request and closes the connection, so it is
  * redialed without a greeting. A node that requires TLS also closes the connection, so check for that case first.
  *
- * Connecting to a mökv node thus takes three attempts, and that node logs two errors. An overloaded mokv node that
- * drops the greeting can be mistaken for a mökv node until it is redialed.
+ * Connecting to a Go node thus takes three attempts and causes two errors in its log. An overloaded mokv node that
+ * drops the greeting can be mistaken for a Go node until it is redialed.
  */
 async function dialPlain(
   id: ServerId,

@@ -297,7 +297,7 @@ interface Slot {
   answer: Buffer | undefined;
 }
 
-/** The responses of one connection. They are sent in the order of the requests (raft-wire §1). */
+/** Queues a connection's responses so that they are sent in request order (raft-wire §1). */
 export class ResponseQueue {
   readonly #slots: Slot[] = [];
 

@@ -14,7 +14,7 @@ export const limits = {
   /** Maximum requests awaiting a response per connection. The core sends far fewer. */
   pendingMax: 64,
   pendingBytesMax: 64 * 1024 * 1024,
-  /** An unused connection is closed after this time. The next request opens another one. */
+  /** Idle timeout for the connection. The next request reconnects. */
   idleMs: 60_000,
   /** Event loop ticks to wait after a timeout, so that buffered responses are read before the connection is failed. */
   readTicks: 3,

@@ -53,10 +53,10 @@ export type DecodedRequest =
   | {
       readonly type: 'accepted';
       readonly message: RaftRequest;
-      /** How many bytes of a snapshot follow the request. 0 for all but InstallSnapshot. */
+      /** Size of the snapshot data that follows the request. 0 except for InstallSnapshot. */
       readonly bodyBytes: number;
     }
-  /** A valid request of an unsupported version. `answer` must be sent after the body was read. */
+  /** A well-formed request with an unsupported version. Read its body, then send `answer` as the response. */
   | {
       readonly type: 'refused';
       readonly reason: string;

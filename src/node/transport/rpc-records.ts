@@ -14,9 +14,8 @@ import { malformed } from '../../shared/msgpack/layout.ts';
 import { noBytes } from '../raft/entry.ts';
 
 /**
- * The msgpack maps of hashicorp/raft 1.7 (raft-wire §2, §3). They have Go's field names in
- * ascending byte order, contain the fields of RPCHeader (Addr, ID, ProtocolVersion), and always
- * have all fields.
+ * The msgpack message schemas of hashicorp/raft 1.7 (raft-wire §2, §3). Keys are Go's field names, sorted bytewise.
+ * Each message embeds RPCHeader (Addr, ID, ProtocolVersion). Go's fields are always present.
  */
 /**
  * The first byte of each request. 0x40 exists only in mokv. Go peers close the connection when they

@@ -50,7 +50,7 @@ export async function sendSnapshot(
       ...snapshot,
       signal: deadline,
     });
-    // A response before the end of the file is a rejection, and the peer does not need the rest.
+    // If the peer responds before the whole file is sent, it has rejected the snapshot, so stop sending.
     return await Promise.race([response, file.then(() => response)]);
   } finally {
     socket.destroy();
@@ -123,9 +123,8 @@ async function readResponse(
 type ReadBody = (count: number) => Promise<Uint8Array | undefined>;
 
 /**
- * The bytes of a received snapshot, read only as fast as the consumer needs them. They can be
- * iterated once. `drain` must then remove what the consumer did not read, because the next request
- * follows (raft-wire §8.6).
+ * Streams an incoming snapshot with backpressure. It can be iterated only once. Call `drain` afterward to discard
+ * unread bytes, because the next request follows on the same connection (raft-wire §8.6).
  */
 export class SnapshotBody implements AsyncIterable<Uint8Array> {
   readonly #read: ReadBody;

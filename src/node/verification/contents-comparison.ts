@@ -80,7 +80,9 @@ export class ContentsComparison {
   #isDiverged = false;
   #timer: Interval | undefined;
   #notBeforeMs = Number.POSITIVE_INFINITY;
-  /** The check period that the last applied entry falls in: the store clock divided by `everyMs`. */
+  /**
+   * The number of the consistency check period that contains the last applied entry: store time divided by `everyMs`.
+   */
   #appliedPeriod = 0;
   #hashedPeriod = 0;
   /** The state waiting to be hashed. */

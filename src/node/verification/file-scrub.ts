@@ -9,7 +9,10 @@ import type { NeededFile } from '../storage/needed-files.ts';
 import type { Storage } from '../storage/storage.ts';
 
 const limits = {
-  /** Pause for at least this multiple of each pass's duration, regardless of file size. */
+  /**
+   * Minimum ratio of idle time to scrub time, so that scrubbing runs at most 10% of the time, however large the files
+   * are.
+   */
   pausePerPass: 9,
   /**
    * Maximum repair attempts. An attempt can fail if a corrupt segment holds entries newer than the snapshot taken to
@@ -35,7 +38,7 @@ export interface FileScrubOptions {
 
 interface Corruption {
   readonly file: NeededFile;
-  /** Includes the file path. */
+  /** A description of the corruption, including the file path. */
   readonly problem: string;
 }
 

@@ -23,8 +23,8 @@ export interface Comparison {
 }
 
 /**
- * Compares the reports at this node's reported index. A node that reported a different index keeps its previous
- * verdict. A peer with no report has restarted or left the cluster, so its verdict is cleared.
+ * Compares the state hashes that nodes reported for the same log index as this node. A node that reported a different
+ * index keeps its previous verdict. A peer with no report has restarted or left the cluster, so its verdict is cleared.
  */
 export function compareReports(before: Verdicts, comparison: Comparison): Verdicts {
   const { self, voters, reports, nowMs } = comparison;

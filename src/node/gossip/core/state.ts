@@ -90,7 +90,7 @@ export interface Probing {
   readonly pingsForOthers: Map<number, PingForOther>;
 }
 
-/** The probe of one node (serf-wire §4.3). */
+/** An in-progress failure detection probe (serf-wire §4.3). */
 export interface Probe {
   readonly ping: Ping;
   readonly sentAt: number;
@@ -112,7 +112,7 @@ export interface PingForOther {
   readonly until: number;
 }
 
-/** Broadcasts are queued by their kind (serf-wire §4.4). */
+/** Each kind of broadcast has its own queue (serf-wire §4.4). */
 export type QueueName = 'memberlist' | 'intents' | 'queries' | 'events';
 
 export type PendingExchange =
@@ -148,7 +148,7 @@ export interface Joining {
   previousMembers: readonly Endpoint[];
   /** A stack of the `previousMembers` not yet tried. */
   rejoin: Endpoint[];
-  /** When to repeat the join intent if the clock has advanced (serf-wire §7.10). */
+  /** When to rebroadcast the join intent, provided that the Lamport clock has advanced since (serf-wire §7.10). */
   repeatIntentAt: number | undefined;
 }
 
@@ -176,7 +176,7 @@ export interface OwnQuery {
   readonly until: number;
   readonly ackedBy: Set<string>;
   readonly respondedBy: Set<string>;
-  /** In a name conflict vote, the number of responses that gave this node's address. */
+  /** For a name conflict query, the number of members that voted for this node. */
   votes: number;
 }
 

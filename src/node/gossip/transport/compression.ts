@@ -3,7 +3,7 @@ import { bytes, decode, encode, struct, uint } from '../../../shared/msgpack/cod
 import { malformed } from '../core/codec/fields.ts';
 
 const limits = {
-  /** A longer message is sent uncompressed, because compressing it would block the event loop. */
+  /** Messages above this size are sent uncompressed, because compressing them would block the event loop. */
   inputBytesMax: 256 * 1024,
   /** Bounds on log2 of the encoder's table size: four slots per code, or fewer for short inputs. */
   slotBitsMin: 6,
@@ -17,7 +17,7 @@ const limits = {
 export const compressType = 9;
 const lzwAlgorithm = 0;
 
-/** LZW as Go's compress/lzw writes it, with the least significant bit first (serf-wire §1.3). */
+/** LZW parameters matching Go's compress/lzw in LSB-first order (serf-wire §1.3). */
 const lzw = {
   /** The code that clears the table. */
   clear: 256,
@@ -52,7 +52,7 @@ export function decompressor(frame: Uint8Array, outputMax: number): LzwDecoder {
   return new LzwDecoder(Buf ?? Buffer.alloc(0), outputMax);
 }
 
-/** Spreads keys over the slots (Knuth, multiplicative hashing). */
+/** The multiplier for Knuth's multiplicative hash. */
 const hashFactor = 0x9e37_79b1;
 
 /** Matches the output of Go's encoder byte for byte. */
@@ -130,7 +130,7 @@ class CodeTable {
     this.#width = lzw.widthMin;
   }
 
-  /** The slot of the key, or the free slot for it. At most half of the slots are in use. */
+  /** Returns the slot that holds the key, or the empty slot where it belongs. The load factor never exceeds 50%. */
   #slotOf(key: number): number {
     const slotMask = this.#keys.length - 1;
     let slot = Math.imul(key, hashFactor) >>> (32 - this.#slotBits);

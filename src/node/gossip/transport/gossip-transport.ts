@@ -22,7 +22,7 @@ const limits = {
   packetsPerWindow: 500,
   windowMs: 100,
   sendQueueBytesMax: 4 * 1024 * 1024,
-  /** Packets that arrive while the event loop is busy wait in this buffer. */
+  /** Size of the UDP receive buffer, which holds packets that arrive while the event loop is busy. */
   receiveBufferBytes: 2 * 1024 * 1024,
   /**
    * How many ports to try when binding to port 0. The OS picks a free TCP port, which may already be in use for UDP.
@@ -40,7 +40,7 @@ export interface GossipTransportOptions {
 }
 
 export interface GossipReceiver extends StreamReceiver {
-  /** The messages of one packet, as plain bytes. */
+  /** Called with the decrypted and decompressed messages from one packet. */
   messagesReceived(from: Endpoint, messages: readonly Uint8Array[]): void;
 }
 
@@ -93,7 +93,10 @@ export class GossipTransport {
     });
   }
 
-  /** Rejects with UNAVAILABLE or CORRUPT. */
+  /**
+   * Performs a TCP exchange. Rejects with UNAVAILABLE if the peer is unreachable, or CORRUPT if its response is
+   * invalid.
+   */
   exchange(exchange: Exchange): Promise<ExchangeResponse> {
     const { host } = this.address;
     return dialExchange(exchange, {
@@ -137,7 +140,7 @@ export class GossipTransport {
     }
   }
 
-  /** An IPv6 socket sends to an IPv4 address in its mapped form. */
+  /** Returns the destination IP. An IPv6 socket requires IPv4 destinations in IPv4-mapped form. */
   #hostOf({ address }: Endpoint): string {
     const ip = formatIp(address);
     return isIPv6(this.address.host) && isIPv4(ip) ? `::ffff:${ip}` : ip;

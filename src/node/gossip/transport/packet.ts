@@ -103,7 +103,9 @@ function rejectedPacket(refusal: PacketRejection): DecodedPacket {
   return { messages: [], refusal };
 }
 
-/** Only the outermost plain frame may have a checksum (serf-wire §1.4). */
+/**
+ * Verifies and strips the optional CRC header, which is allowed only on the outermost decrypted frame (serf-wire §1.4).
+ */
 function withoutChecksum(plain: Buffer): Buffer | undefined {
   if (plain[0] !== crcType) return plain;
   if (plain.length <= crcHeaderBytes) return undefined;

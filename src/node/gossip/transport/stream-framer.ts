@@ -14,7 +14,7 @@ const limits = {
   messageBytesMax: 64 * 1024,
 } as const;
 
-/** The types of messages in streams, besides push/pull and compressed messages (serf-wire §1.1). */
+/** Type bytes for TCP stream messages, other than push/pull and compressed messages (serf-wire §1.1). */
 export const streamTypes = {
   ping: 0,
   ackResp: 2,
@@ -24,7 +24,7 @@ export const streamTypes = {
   label: 0xf4,
 } as const;
 
-/** The type byte and the length before an encrypted frame. */
+/** Size of an encrypted frame's header: a type byte and a 4-byte length. */
 export const encryptionHeaderBytes = 5;
 
 export const userHeader = struct({ UserMsgLen: uint });

@@ -42,7 +42,7 @@ export function isBatch(data: Uint8Array): boolean {
   return data[0] === formats.batch;
 }
 
-/** Whether Go mökv nodes can apply the command. They support only plain sets and deletes without a request key. */
+/** Whether Go mökv nodes can apply the command. They support only plain sets and deletes without a request ID. */
 export function fitsSingle(command: Command): boolean {
   if (command.request !== undefined) return false;
   switch (command.type) {

@@ -45,7 +45,7 @@ type WriteMessage = Pick<mokv.v1.ICommand, 'set' | 'delete' | 'deleteRange' | 't
  */
 export const revisionMax = 2 ** 52;
 
-/** Builds the log message, without the request key and author. */
+/** Builds the log message, without the request ID and author. */
 export function toCommandMessage(command: Command): mokv.v1.ICommand {
   switch (command.type) {
     case 'txn':
@@ -137,9 +137,7 @@ function toWriteMessage(write: Write): WriteMessage {
   }
 }
 
-/**
- * These commands cannot be deduplicated with a request key, because snapshots could not encode their cached outcomes.
- */
+/** These commands cannot be deduplicated by request ID, because snapshots cannot encode their cached outcomes. */
 const uncacheableCommands = new Set<Command['type']>([
   'setLimits',
   'setRetention',
@@ -350,7 +348,7 @@ function checked(bytes: Uint8Array, read: (bytes: Uint8Array) => unknown): Uint8
   }
 }
 
-/** Throws INVALID_ARGUMENT. */
+/** Throws INVALID_ARGUMENT if the message is invalid. */
 export function readStagedKey(
   message: mokv.v1.IStagedKey,
 ): LoggedOf<'stageRestore'>['keys'][number] {
@@ -365,7 +363,7 @@ export function readStagedKey(
   };
 }
 
-/** Throws INVALID_ARGUMENT. */
+/** Throws INVALID_ARGUMENT if the message is invalid. */
 export function readStagedLease({ id, alias, ttlMs, leftMs }: mokv.v1.IStagedLease): StagedLease {
   if (!id || !ttlMs || !leftMs) throw invalidCommandError('a lease without an ID or TTL');
   if (alias && !isAlias(alias)) throw invalidCommandError('a non-numeric lease alias');

@@ -6,7 +6,7 @@ import { hasEmptyCondition } from './condition.ts';
 import { isIncrement } from './increment.ts';
 
 const limits = {
-  /** The value size limit before cluster version `etcd`. */
+  /** The value size limit before cluster version 4. */
   valueBytesMax: 1024 * 1024,
 } as const;
 
@@ -56,7 +56,7 @@ function restoresMoreThanValues(part: Part): boolean {
 }
 
 /**
- * Whether the command is specific to the etcd API. These commands have no request key, so their outcomes are never
+ * Whether the command is specific to the etcd API. These commands have no request ID, so their outcomes are never
  * cached.
  */
 export function isEtcdOnly(part: Part): boolean {
@@ -95,7 +95,7 @@ function findUnsupportedData(part: Part): string | undefined {
   }
 }
 
-/** Describes why cluster versions before `etcd` cannot store this key and value, or returns undefined. */
+/** Describes why cluster versions before 4 cannot store this key and value, or returns undefined if they can. */
 export function describeUnsupportedItem(item: {
   readonly key: ByteString;
   readonly value: Value;

@@ -35,8 +35,8 @@ export interface RequestKey {
 
 export interface LoggedRequest extends RequestKey {
   /**
-   * Hash of the encoded command, excluding its request key (running-hash.ts). Detects reuse of the key for a different
-   * command. The user is also excluded, so that a leader running another release recognizes a retry.
+   * Hash of the encoded command (running-hash.ts), used to detect a request ID that is reused for a different command.
+   * It excludes the request ID. It also excludes the user, so that a leader running another release recognizes a retry.
    */
   readonly commandHash: number;
 }
@@ -80,7 +80,9 @@ type Change<Value> =
       readonly keys: number;
       readonly leases?: number;
       readonly kept?: number;
-      /** The new revision will be higher than this one, and new lease IDs higher than `lastLeaseId`. */
+      /**
+       * After the restore, the store revision will exceed this value. New lease IDs will likewise exceed `lastLeaseId`.
+       */
       readonly revision: number;
       readonly lastLeaseId?: number;
       /** If omitted, the cluster keeps its current users and roles. */
@@ -211,7 +213,7 @@ export interface TransactionOutcome {
 export type TransactionResult =
   | WriteOutcome
   | { readonly type: 'get'; readonly item: Item | undefined }
-  /** Entries are read lazily from a view, so only the node that responds to the client does the work. */
+  /** A range read result. Entries are read lazily, so only the node that responds to the client pays for the scan. */
   | {
       readonly type: 'range';
       readonly revision: number;
@@ -258,7 +260,7 @@ export type FailedOutcome =
   | { readonly type: 'noCounter'; readonly key: ByteString; readonly overflows: boolean }
   | { readonly type: 'leaseExists' }
   | { readonly type: 'noRevision'; readonly why: 'compacted' | 'future' }
-  /** The request key was already used for a different command. */
+  /** The request ID was already used for a different command. */
   | { readonly type: 'requestReused' }
   /** The request was applied before a restore, which may have undone its effect. */
   | { readonly type: 'requestBeforeRestore' }

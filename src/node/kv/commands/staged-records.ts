@@ -2,13 +2,14 @@ import { lengthBytes, RecordSplitter, writeLength } from '../../../api/record-sp
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { KeyRecord } from '../tree/key-record.ts';
 
-// StageRestoreCommand.records holds keys in the store's page format, so nodes can copy them without re-encoding.
+// Builds StageRestoreCommand.records. Keys use the store's in-memory encoding, so nodes can copy them without
+// re-encoding.
 
 export class StagedRecordsWriter {
   #bytes = Buffer.alloc(0);
   #used = 0;
 
-  /** Clears the fields that a restore does not preserve, in place, and appends the backup record. */
+  /** Appends a key record from a backup, after clearing (in place) the fields that a restore does not preserve. */
   add(record: KeyRecord): void {
     record.dropLease();
     record.modRevision = 0;

@@ -9,7 +9,10 @@ const limits = {
   pageBytesMax: 1024 * 1024,
   /** Maximum block size. Kept small because a block stays in memory until its last revision is evicted. */
   bytesMax: 512 * 1024,
-  /** A full block releases its unused capacity if it exceeds this, because the history size does not account for it. */
+  /**
+   * A full block is shrunk if it has more unused capacity than this, because unused capacity is not counted toward the
+   * history size limit.
+   */
   slackBytesMax: 8 * 1024,
 } as const;
 
@@ -17,7 +20,10 @@ const limits = {
 const absent = -1;
 const expired = -2;
 
-/** Events of consecutive revisions, with their items stored in a page. Append-only, so history views can share it. */
+/**
+ * Holds the events of consecutive revisions, with their items in one off-heap buffer. Append-only, so it can be shared
+ * with point-in-time views.
+ */
 export class HistoryBlock {
   readonly #first: number;
   #page: Page;
@@ -35,7 +41,8 @@ export class HistoryBlock {
   constructor(revision: number, events: Events, bytes: number) {
     this.#first = revision;
     const needed = Math.min(totalPageBytes(events), limits.pageBytesMax);
-    // Large items have their own buffers, so allocate an empty page if the first revision has only large items.
+    // Large items have their own buffers, so allocate no shared buffer space if the first revision has only large
+    // items.
     this.#page = new Page(needed === 0 ? 0 : Math.max(needed, limits.pageBytes));
     this.#push(events, bytes);
   }

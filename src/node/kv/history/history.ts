@@ -209,9 +209,9 @@ function eventsIn(blocks: readonly HistoryBlock[], revision: number): Events {
 
 /** A run of revisions during which the clock never moved backward, so their timestamps are sorted. */
 export interface RevisionSpan {
-  /** This revision was written before the span began. */
+  /** The last revision written before the span began. */
   readonly first: number;
-  /** Infinite for the latest span. */
+  /** The last revision in the span, or Infinity if the span is still open. */
   readonly last: number;
 }
 

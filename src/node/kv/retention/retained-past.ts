@@ -55,7 +55,9 @@ function wasCurrentAt({ item, endRevision }: RetainedVersion, revision: number):
   return item.modRevision <= revision && revision < endRevision;
 }
 
-/** Leased keys have no retained versions, but the current item shows whether the key already existed at `revision`. */
+/**
+ * Whether the key's current item already existed at `revision`. Used for leased keys, which have no retained versions.
+ */
 function hasExisted(item: Item | undefined, revision: number): boolean {
   return item !== undefined && item.createRevision <= revision;
 }

@@ -169,7 +169,7 @@ export class Retention {
     yield* this.kept.records();
   }
 
-  /** Like `records`, but removes versions while iterating, so that a clone releases its pages incrementally. */
+  /** Like `records`, but removes versions while iterating, so that a clone releases its memory incrementally. */
   *drain(): Generator<Uint8Array> {
     yield* this.#rules.map(encodeRule);
     yield* this.kept.drain();

@@ -103,7 +103,7 @@ export class UndoReader {
 /** Checks the undo log as `UndoReader` does, but keeps only a revision for each key that has events. */
 export class UndoChecker {
   size = 0;
-  /** For each key, the mod revision that the next event read must have produced. */
+  /** For each key, the mod revision that its next undo record must match. Records are read newest first. */
   readonly #resultRevisions = new Map<ByteString, number>();
   #revisionAfter = Number.POSITIVE_INFINITY;
 
@@ -126,7 +126,7 @@ export class UndoChecker {
 interface EventContext {
   /** The key's mod revision after the event, or 0 if the key was deleted. */
   readonly resultRevision: number;
-  /** The revision of the next event of any key. */
+  /** The revision of the chronologically next event, on any key. */
   readonly revisionAfter: number;
   readonly compactedRevision: number;
 }

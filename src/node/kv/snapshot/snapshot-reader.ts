@@ -270,7 +270,10 @@ export class SnapshotReader {
     }
   }
 
-  /** Adds a key from a Go mökv snapshot. It must be valid in the first cluster version, which Go mökv clusters use. */
+  /**
+   * Adds a key from a Go mökv snapshot, validating it against the limits of cluster version 1, which Go mökv clusters
+   * use.
+   */
   #addMigrated(key: ByteString, value: Buffer): void {
     this.#rejectIfInvalid(
       validateSizes(key.length, value.length) ?? describeUnsupportedItem({ key, value }),

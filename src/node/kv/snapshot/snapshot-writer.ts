@@ -20,7 +20,7 @@ import { toOutcomeMessage } from './snapshot-outcome.ts';
 const { SnapshotRecord } = mokv.v1;
 
 const limits = {
-  /** A chunk exceeds this size only if a single record or leaf does. */
+  /** Target chunk size. Exceeded only if a single record or B-tree leaf is larger. */
   chunkBytes: 256 * 1024,
   /** Maximum records per chunk, so that encoding a chunk of small records takes at most about a millisecond. */
   chunkRecords: 1024,
@@ -32,8 +32,8 @@ const limits = {
 const tags = { staged: 0x11a, stagedExpiry: 0x18 } as const;
 
 /**
- * Format 2 adds the cluster identity, format 3 the state introduced by cluster version `etcd`, and format 4 retention.
- * Older versions reject formats they do not know, since they could not apply the log either.
+ * Format 2 adds the cluster identity, format 3 adds the state for the etcd API (cluster version 4), and format 4 adds
+ * retention. Older releases reject unknown formats, since they could not apply the log either.
  */
 export const snapshotFormats = {
   first: 1,
@@ -113,7 +113,7 @@ export function encodeKeys(view: StoreView): Generator<Uint8Array, void, undefin
   return drainKeys(cloneView(view));
 }
 
-/** Like `encodeKeys`, but empties the view as it goes. */
+/** Like `encodeKeys`, but removes keys from `view` as they are encoded, to free memory early. */
 export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
   const { revision, keys, appliedHash, cluster, retention } = view;
   const subjects = [...view.subjects.byName.values()];

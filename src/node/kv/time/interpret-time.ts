@@ -19,7 +19,10 @@ const limits = {
    * timestamps.
    */
   referenceMs: 24 * 3600_000,
-  /** When the clocks of two periods disagree, one is trusted if it is this many times closer to the reference clock. */
+  /**
+   * When timestamps from before and after a clock jump conflict, the side that is this many times closer to the
+   * reference clock is trusted.
+   */
   closerFactor: 10,
   /**
    * Safety factor for the measured clock error. If the clock is set back while the cluster is down, the downtime
@@ -136,8 +139,9 @@ function interpretAsShown(
   // A time copied from history output has second precision and is treated as the end of that second, so it can be up to
   // 999 ms past the end of the period.
   if (timeMs < startMs || timeMs > endMs + (errorMs > 0 ? 999 : 0)) return undefined;
-  // Clock jumps were not recorded before cluster version 10. If the clock was ahead in the first period, it may have
-  // jumped over `timeMs`, so require a change between `correctedMs` and `timeMs` as evidence that it did not.
+  // Clock jumps were not recorded before cluster version 10, so a clock that was ahead in the first period may have
+  // skipped `timeMs` unnoticed. Require a write between `correctedMs` and `timeMs` as evidence that the clock covered
+  // that range.
   const correctedMs = index === 0 && isAhead ? periods[1]?.startMs : undefined;
   const ifChangedSinceMs = correctedMs && correctedMs <= timeMs ? correctedMs : undefined;
   return { span: spanOf(periods, period), timeMs, ifChangedSinceMs };
@@ -153,7 +157,8 @@ function interpretAsSkipped(periods: readonly RatedPeriod[], timeMs: number): In
   return periods.slice(Math.max(first, 0), after.index).flatMap((period) => {
     const shownMs = timeMs + period.offsetMs - after.offsetMs;
     if (shownMs < period.startMs || shownMs > period.endMs) return [];
-    // The first period extends back to before the first write, so it matches only if something was written by then.
+    // The first period has no real start time, so accept this interpretation only if the store had a write by
+    // `shownMs`.
     const ifChangedSinceMs = period.index === 0 ? 0 : undefined;
     return { span: spanOf(periods, period), timeMs: shownMs, ifChangedSinceMs };
   });

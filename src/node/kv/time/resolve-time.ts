@@ -16,7 +16,10 @@ type Resolution =
   | { readonly type: 'ambiguous'; readonly revisions: readonly number[] }
   | { readonly type: 'forgotten' };
 
-/** Finds a revision that fits every interpretation of a time. It yields often, so that other requests are served. */
+/**
+ * Resolves a timestamp to a revision. After a clock jump, a timestamp can have several interpretations, and the
+ * revision must fit them all. Yields often so that other requests can run.
+ */
 export function* resolveTime(
   source: Source,
   interpretations: readonly (Interpretation | undefined)[],

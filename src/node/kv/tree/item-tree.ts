@@ -47,7 +47,7 @@ export function resize(node: TreeNode, key: ByteString, from: Summary, to: Summa
   if (!isLeaf(node)) resize(childAt(node, findChildIndex(node, key)), key, from, to);
 }
 
-/** How many keys come before this one. */
+/** Returns the number of keys that sort before `key`. */
 export function rank(node: TreeNode, key: ByteString): number {
   if (isLeaf(node)) return lowerBound(node, key);
   const index = findChildIndex(node, key);
@@ -65,7 +65,7 @@ export interface Walk {
   skips?(node: TreeNode): boolean;
 }
 
-/** The leaves that may have keys within the bounds of the walk. */
+/** Yields the leaves that may contain keys within the traversal's bounds. */
 export function* leavesOf(node: TreeNode, walk: Walk): Generator<TreeNode> {
   if (walk.skips?.(node)) return;
   if (isLeaf(node)) {
@@ -113,7 +113,7 @@ interface Write {
   readonly packed: PackedItem | undefined;
   readonly added: Summary;
   removed: Summary;
-  /** Whether the key was inserted at the end of every node updated so far. */
+  /** Whether the key was appended at the right edge of the subtree, which indicates sequential inserts. */
   isLast: boolean;
 }
 

@@ -225,7 +225,7 @@ export class Items implements ItemsView {
     this.#root = write(owned(this.#root, this.#owner), key, packed);
   }
 
-  /** Adds the items of a leaf, whose keys come after all others. */
+  /** Appends a whole leaf. Its keys must sort after all existing keys. */
   append(itemsFor: (owner: Owner) => LeafItems, summary: Summary): void {
     this.#root = append(owned(this.#root, this.#owner), createLeaf(itemsFor(this.#owner), summary));
   }

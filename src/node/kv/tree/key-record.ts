@@ -57,7 +57,7 @@ export class KeyRecord {
     return numbersEnd + bytes.copy(target, numbersEnd, this.#aliasStart, end);
   }
 
-  /** Reads what `pack` writes. Returns false for any other record. */
+  /** Decodes a record encoded by `pack`. Returns false for any other record. */
   read(bytes: Buffer, start: number, end: number): boolean {
     if (bytes !== this.bytes) this.#fields = new FieldReader(bytes);
     const fields = this.#fields;

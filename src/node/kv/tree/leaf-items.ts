@@ -13,13 +13,16 @@ const limits = {
    * footprint.ts depends on this value.
    */
   wasteMax: 1.28,
-  /** Capacity factor after shrinking a page. Leaves slack for the leaf to grow or shrink again. */
+  /**
+   * Ratio of capacity to used bytes after shrinking a leaf's buffer. The slack avoids reallocating on the next small
+   * change.
+   */
   shrunk: 1.1,
 } as const;
 
 export const pageWasteMax = limits.wasteMax;
 
-/** A leaf's items, sorted by key. Only the owner may call the mutating functions. */
+/** A leaf's items, sorted by key. Only the leaf's copy-on-write owner may modify them. */
 export interface LeafItems {
   readonly owner: Owner;
   /**
@@ -74,7 +77,7 @@ export function insertItem(
   leaf.fingerprints = spliced(leaf.fingerprints, index, index, fingerprint);
 }
 
-/** The new item must have the same key. */
+/** Replaces the item at `index`. The new item must have the same key. */
 export function replaceItem(leaf: LeafItems, index: number, packed: PackedItem): void {
   if (leaf.page.overwrite(leaf.slots[index] as Slot, packed, leaf.owner)) return;
   const slot = addToPage(leaf, packed);
@@ -96,7 +99,7 @@ export function removeItems(leaf: LeafItems, indexes: readonly number[]): void {
   shrinkIfSparse(leaf);
 }
 
-/** Builds a leaf's contents in an exactly sized page. The items must be sorted by key. */
+/** Builds a leaf's contents in a buffer with no spare capacity. The items must be sorted by key. */
 export function createLeafItems(owner: Owner, items: readonly PackedItem[]): LeafItems {
   const page = new Page(
     items.reduce((sum, packed) => sum + pageBytesOf(packed), 0),

@@ -17,7 +17,7 @@ import { isStampSize, type Stamp, stampBytesMax } from '../stamp.ts';
 /** A key's value and metadata. Revisions are assigned by the state machine and are the same on every node. */
 export interface Item {
   readonly value: StoredBytes;
-  /** The author of the last change. Undefined if the change predates cluster version `authors`. */
+  /** The author of the last change. Undefined if the change predates cluster version 7. */
   readonly stamp?: Stamp | undefined;
   readonly createRevision: number;
   readonly modRevision: number;
@@ -161,7 +161,7 @@ export interface ItemRecord extends EventFields {
 }
 
 interface EventFields {
-  /** 0 for a key record. */
+  /** The event's revision, or 0 if the record holds a key instead of an event. */
   readonly eventRevision: number;
   readonly expired: boolean;
   readonly eventStamp: Stamp | undefined;

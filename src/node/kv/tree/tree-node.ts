@@ -19,7 +19,7 @@ export interface Summary {
   size: number;
   /** The size of the keys and values. */
   bytes: number;
-  /** The subtree's `StoreFootprint`, flattened. */
+  /** The subtree's estimated memory usage: the fields of `StoreFootprint`, stored inline. */
   memoryBytes: number;
   heapBytes: number;
   legacyBytes: number;

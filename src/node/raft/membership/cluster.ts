@@ -111,7 +111,7 @@ export function raiseClusterVersion(state: RaftState, leadership: Leadership): v
   ]);
 }
 
-/** Whether the log has a cluster version that is not committed yet. */
+/** Whether the log contains an uncommitted cluster version upgrade. */
 export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leadership): boolean {
   const committed = persistence.hardState.cluster?.version ?? clusterVersions.first;
   return cluster !== undefined && cluster.version > committed;

@@ -3,8 +3,8 @@ import { type Configuration, isOnlyVoter, serverOf } from './configuration.ts';
 
 const limits = {
   /**
-   * A node whose address has changed assumes that no copy of it is running at the old address, and resumes voting,
-   * after this many election timeouts with no response from that address and no contact with a leader.
+   * How long a node whose address has changed waits before voting again, in election timeouts. It resumes only if, for
+   * that long, it had no contact with a leader and no clone responded at its old address.
    */
   unansweredTimeouts: 2,
   /**
@@ -53,8 +53,8 @@ export function addressToProbe(state: RaftState): string | undefined {
 }
 
 /**
- * The result of probing `addressToProbe`: `pending` while the probe is pending, `itself` if the address reaches this
- * process, and `nobody` if no node with this name is there.
+ * The result of probing `addressToProbe`: `pending` while in flight, `itself` if the address reaches this process, and
+ * `nobody` if no node with this name responds.
  */
 export type ProbeResult = 'pending' | 'itself' | 'nobody';
 

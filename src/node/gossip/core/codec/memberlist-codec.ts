@@ -97,7 +97,7 @@ export function encodeMessage(message: MemberlistMessage): Buffer {
   }
 }
 
-/** The returned message's byte fields are views into `bytes`. Throws CORRUPT. */
+/** Decodes a memberlist message without copying its byte fields. Throws CORRUPT if it is malformed. */
 export function decodeMessage(bytes: Uint8Array): MemberlistMessage {
   const body = bytes.subarray(1);
   switch (bytes[0]) {

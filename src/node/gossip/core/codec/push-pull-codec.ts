@@ -15,7 +15,7 @@ import { decodeSerfMessage, encodeSerfMessage } from './serf-codec.ts';
 const limits = {
   /** Maximum number of nodes in a push/pull message (serf-wire §3.2). */
   nodesMax: 1024 * 1024,
-  /** Nodes decoded per step. A step takes a few milliseconds. */
+  /** Nodes decoded before yielding to the event loop. Decoding this many takes a few milliseconds. */
   stepNodes: 1000,
 } as const;
 

@@ -99,7 +99,7 @@ function encodeBody(message: SerfMessage): Buffer {
   }
 }
 
-/** The returned message's byte fields are views into `bytes`. Throws CORRUPT. */
+/** Decodes a Serf message without copying its byte fields. Throws CORRUPT if it is malformed. */
 export function decodeSerfMessage(bytes: Uint8Array): SerfMessage {
   const body = bytes.subarray(1);
   switch (bytes[0]) {

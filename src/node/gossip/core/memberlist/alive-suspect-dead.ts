@@ -140,7 +140,10 @@ function mayMove(node: NodeState, message: Alive): boolean {
   return status.type === 'left' || (status.type === 'dead' && isNewer(node, message));
 }
 
-/** Adds the node as dead with the previous incarnation, so that the alive message always counts as newer. */
+/**
+ * Adds a newly discovered node. It starts as dead, one incarnation behind the alive message, so that the message is
+ * then applied like any other update.
+ */
 function addNode(state: GossipState, message: Alive): NodeState | undefined {
   if (message.incarnation === 0) return undefined;
   if (state.nodes.isFull) {

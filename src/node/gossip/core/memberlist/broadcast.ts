@@ -14,7 +14,7 @@ const limits = {
   /** A compound message starts with a type byte and a count byte. Each part adds a length field. */
   compoundHeaderBytes: 2,
   partHeaderBytes: 2,
-  /** Queues are pruned to this length, or to twice the pool size if that is larger (serf-wire §7.11). */
+  /** Broadcast queues are pruned to this length, or to twice the member count if that is larger (serf-wire §7.11). */
   queueMax: 4096,
 } as const;
 

@@ -29,8 +29,8 @@ interface KnownNode {
 }
 
 /**
- * Places this node in a space in which distance is round-trip time (Dabek et al., "Vivaldi", with the adjustments and
- * the gravity of Ledlie et al., "Network Coordinates in the Wild").
+ * Maintains this node's network coordinate. The distance between two coordinates estimates the round-trip time (Dabek
+ * et al., "Vivaldi", with the adjustment and gravity terms from Ledlie et al., "Network Coordinates in the Wild").
  */
 export class CoordinateClient {
   readonly #random: Random;

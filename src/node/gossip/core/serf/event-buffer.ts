@@ -48,7 +48,7 @@ export class EventBuffer<T> {
     if (ltime < this.#ignoreBefore || ltime < clock - limits.ltimes) return 'tooOld';
     const at = ltime % limits.ltimes;
     let slot = this.#slots[at];
-    // A later time in this slot means that `ltime` has already been evicted.
+    // If the ring buffer slot already holds a later Lamport time, `ltime` is too old to be deduplicated.
     if (slot !== undefined && slot.ltime > ltime) return 'tooOld';
     if (slot === undefined || slot.ltime < ltime) {
       this.#bytes -= slot?.bytes ?? 0;

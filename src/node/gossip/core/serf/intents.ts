@@ -54,7 +54,10 @@ export function reapIntents({ recentIntents, settings, now }: GossipState): void
   }
 }
 
-/** A member that is still leaving gets time to finish, as in the Serf agent, and is then erased by memberGone. */
+/**
+ * Removes a member from the list. As in the Serf agent, a member that is still leaving gets a grace period, and is
+ * removed later by `memberGone`.
+ */
 function pruneMember(state: GossipState, member: MemberState): void {
   if (member.name === state.name) return;
   const { broadcastTimeoutMs, leavePropagateMs } = state.settings;

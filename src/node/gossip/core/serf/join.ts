@@ -16,7 +16,10 @@ const limits = {
    * partitioned for longer than the reconnect timeout (serf-wire §7.13).
    */
   seedRetryMsMax: 10 * 60_000,
-  /** Delay before repeating the join intent, long enough for the pool's intents to arrive (serf-wire §7.10). */
+  /**
+   * Delay before rebroadcasting this node's join intent, long enough to receive other members' intents first (serf-wire
+   * §7.10).
+   */
   repeatIntentMs: 2000,
 } as const;
 
@@ -75,7 +78,7 @@ export function onPushPullFailure(
   if (purpose === 'rejoin') rejoinNext(state);
 }
 
-/** Repeats the join intent if the pool's clock turns out to be ahead of the original intent. */
+/** Rebroadcasts this node's join intent if the pool's Lamport clock turns out to be ahead of the original intent. */
 export function repeatJoinIntent(state: GossipState): void {
   const { joining, members, clocks } = state;
   if (joining.repeatIntentAt === undefined || state.now < joining.repeatIntentAt) return;
