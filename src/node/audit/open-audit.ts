@@ -44,8 +44,8 @@ export async function openAudit(
   const alarms = new Alarms(log, journal);
   const writer = new LineWriter({
     file,
-    // Bypass the shared I/O queue if the audit file is in the data directory. Such a file hangs only if the whole node
-    // does, so it should not wait behind I/O on other mounts.
+    // Bypass the shared I/O queue if the audit file is in the data directory, so that a hung mount elsewhere cannot
+    // block audit writes. If the data directory hangs, the whole node hangs anyway.
     onThread: dirname(settings.file) === dataDir ? (work) => work() : onSpareThread,
     lostLine: (count) => audit.formatLostRecords(count),
     onLost: () => metrics.auditRecordLost(),

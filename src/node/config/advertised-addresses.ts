@@ -106,7 +106,10 @@ export function chooseAddress(
     .sort((a, b) => a.rank - b.rank)[0]?.address;
 }
 
-/** Link-local addresses are only valid together with an interface (RFC 3927, RFC 4291 §2.5.6). */
+/**
+ * Whether the address is link-local, and therefore unusable without specifying an interface (RFC 3927, RFC 4291
+ * §2.5.6).
+ */
 function isLinkLocal(address: string): boolean {
   return address.startsWith('169.254.') || /^fe[89ab]/i.test(address);
 }

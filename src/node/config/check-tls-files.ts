@@ -213,7 +213,7 @@ function renewalHint(pair: Pair, hosts: readonly string[]): string {
   return `mokv cert server --dir ${dirname(path)} --name ${basename(path, '.pem')} --host ${hosts.join(',')} --force`;
 }
 
-/** Guesses from the certificate's kind and file names whether `mokv cert` issued it. */
+/** Infers whether `mokv cert` issued the certificate, based on its kind and file names. */
 function isIssuedByMokv({ path, keyPath, facts }: Pair): boolean {
   const isNodeCertificate = facts.kind === 'server' || facts.kind === 'peer';
   return (

@@ -6,7 +6,10 @@ import { parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
 const limits = {
-  /** Far larger than any real config. The YAML parser takes seconds on a megabyte of brackets. */
+  /**
+   * Maximum config file size, far above any real config. Without a limit, a megabyte of brackets would take seconds to
+   * parse.
+   */
   configFileBytesMax: 64 * 1024,
 } as const;
 

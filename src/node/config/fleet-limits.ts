@@ -34,7 +34,7 @@ export function computeFleetLimits(
   const watches = clamp(minimums.watches, memory.clientBytes / costs.watchBytes, 100_000);
   return {
     connections,
-    // etcd tools open many connections: `etcdctl check perf` uses up to 1,000.
+    // Allow at least 1,024 connections per address, because `etcdctl check perf` opens up to 1,000.
     connectionsPerAddress: clamp(1024, addressShare * connections, connections),
     watches,
     watchesPerUser: Math.floor(watches / 2),

@@ -21,7 +21,7 @@ const limits = {
    */
   deadServerMsMax: 23 * 3_600_000,
   backupIntervalMsMin: 1000,
-  /** Node.js timers are limited to 24.8 days. */
+  /** Stays below the maximum Node.js timer delay of 24.8 days. */
   backupIntervalMsMax: 24 * 86_400_000,
 } as const;
 
@@ -52,7 +52,7 @@ export const optionalPathRule: ValueRule<string> = {
   words: [''],
 };
 
-/** An empty string means the default file. A dash means stdout. */
+/** Accepts a file path or stream name. An empty string selects the default file, and `-` means stdout. */
 export const fileOrStreamRule: ValueRule<string> = {
   form: 'path',
   schema: optionalPathRule.schema.transform((text) => (text === '-' ? 'stdout' : text)),
@@ -123,7 +123,7 @@ export interface AdvertisedAddress {
   readonly port: number | undefined;
 }
 
-/** An empty string parses to undefined. */
+/** Parses an advertised address. An empty string means unset (undefined). */
 export const advertisedAddressRule: ValueRule<AdvertisedAddress | undefined> = {
   schema: parsedBy(parseAdvertisedAddress).transform(({ place }) => place),
   expected: 'a reachable host, host:port or [IPv6]:port (not 0.0.0.0, :: or port 0)',
@@ -260,7 +260,7 @@ export const ciphersRule: ValueRule<readonly string[]> = {
   placeholder: 'NAME:...',
 };
 
-/** The ciphers that authenticate with certificates, not with shared keys or passwords. */
+/** Returns the ciphers that use certificate authentication, excluding pre-shared key and password ciphers. */
 function usableCiphers(): ReadonlySet<string> {
   const names = getCiphers().map((name) => name.toUpperCase());
   return new Set(names.filter((name) => !/PSK|SRP/.test(name)));

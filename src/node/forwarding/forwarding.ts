@@ -104,8 +104,8 @@ export class Forwarding implements LeaderCalls {
   }
 
   /**
-   * Abandons calls to former leaders, which may be frozen or partitioned, if the calls are safe to resend to the new
-   * leader.
+   * Abandons pending calls to former leaders if they are safe to resend to the new leader. A former leader may be hung
+   * or partitioned.
    */
   leaderChanged(): void {
     const leaderId = this.#options.node.leader?.id;
@@ -122,7 +122,7 @@ export class Forwarding implements LeaderCalls {
     this.#connections.close();
   }
 
-  /** Resends a call that is safe to retry when its leader is lost. */
+  /** Executes a call. If the leader is lost, resends the call provided that it is safe to retry. */
   async #executeWithResends(call: ForwardedCall): Promise<ForwardingResult> {
     let ending = await this.#executeWhenLeaderAvailable(call);
     for (let resends = 0; resends < resendsMax && this.#canResend(call, ending); resends += 1) {

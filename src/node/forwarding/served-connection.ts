@@ -49,6 +49,6 @@ export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Ex
     applyBackpressure();
   });
   socket.on('drain', applyBackpressure);
-  socket.on('error', () => {}); // handled through 'close'
+  socket.on('error', () => {}); // errors are handled through the 'close' event
   socket.on('end', () => socket.destroy());
 }

@@ -57,7 +57,7 @@ export class AbuseLimits {
   }
 }
 
-/** A token bucket. The caller passes the time. */
+/** A token bucket rate limiter. The caller supplies the current time. */
 export class RateLimit {
   readonly #burst: number;
   readonly #perMs: number;

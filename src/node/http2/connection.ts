@@ -24,9 +24,9 @@ import { type StreamOpened, Streams } from './streams.ts';
 /** Callbacks invoked by a `ServerConnection`. */
 export interface ConnectionEvents {
   readonly opened: StreamOpened;
-  /** Returns the maximum number of bytes to accept before a reader requests them. */
+  /** Returns the maximum number of inbound bytes to buffer ahead of the stream readers. */
   readonly unrequestedBytesMax: () => number;
-  /** The peer has sent its preface and its first SETTINGS. */
+  /** Called when the peer's connection preface and first SETTINGS frame have arrived. */
   settingsReceived(): void;
   /** Called when output first becomes available after a call to `takeOutput`. */
   hasOutput(): void;
@@ -89,7 +89,7 @@ export class ServerConnection {
     return this.#streams.size;
   }
 
-  /** Whether the connection is established, no stream is open, and no frame or header block has partly arrived. */
+  /** Whether the connection is established and has no open streams or partially received frames or header blocks. */
   get isIdle(): boolean {
     const isReceiving = this.#reader.hasPartialFrame || this.#headerBlocks.isOpen;
     return this.#state === 'open' && this.#streams.size === 0 && !isReceiving;

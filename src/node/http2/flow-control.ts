@@ -28,7 +28,7 @@ const limits = {
   narrowMsMin: 1000,
 } as const;
 
-/** Data that did not fit into the window. */
+/** Outbound data that is queued because it did not fit in the flow-control window. */
 interface QueuedData {
   bytes: Uint8Array;
   readonly sent: (() => void) | undefined;
@@ -249,10 +249,13 @@ export class ReceiveState {
 
 /** The connection interface that `ReceiveFlow` depends on. */
 export interface ReceivingConnection {
-  /** Returns the maximum number of bytes to accept before a reader requests them. HTTP/2 always allows 64 KiB. */
+  /**
+   * Returns the maximum number of inbound bytes to buffer ahead of the stream readers. HTTP/2 always allows the peer to
+   * send 64 KiB.
+   */
   unrequestedBytesMax(): number;
   all(): Iterable<{ readonly id: number; readonly receive: ReceiveState }>;
-  /** Sends SETTINGS that change the windows of all streams. */
+  /** Sends a SETTINGS frame that changes the receive window of every stream. */
   announceWindow(bytes: number): void;
 }
 

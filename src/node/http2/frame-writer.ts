@@ -3,8 +3,8 @@ import { type ErrorCode, flag, frameHeaderBytes, frameType, payloadBytesMax } fr
 
 const limits = {
   /**
-   * Small frames are copied into a shared buffer (a slab). A new slab holds this many writes of the current size, so
-   * low-traffic connections get small slabs.
+   * Small frames are copied into a shared buffer (a slab). A new slab is this many times the size of the current write,
+   * so low-traffic connections get small slabs.
    */
   writesPerSlab: 8,
   slabBytesMin: 1024,
@@ -15,7 +15,7 @@ const limits = {
 
 const emptyBuffer = Buffer.alloc(0);
 
-/** Collects the frames to write in as few buffers as possible. */
+/** Coalesces outgoing frames into as few buffers as possible. */
 export class FrameWriter {
   /** Total payload bytes in all DATA frames written so far. */
   dataBytes = 0;
@@ -25,7 +25,7 @@ export class FrameWriter {
   #pieces: Buffer[] = [];
   #pieceBytes = 0;
   #slab = emptyBuffer;
-  /** The part of the slab that is not in `#pieces` yet. */
+  /** Start and end offsets of the slab bytes that have not been added to `#pieces` yet. */
   #start = 0;
   #end = 0;
 

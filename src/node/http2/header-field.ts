@@ -17,10 +17,7 @@ export type FieldKind =
   | 'other'
   | 'malformed';
 
-/**
- * A header field and its kind. The kind is determined once, because most fields repeat those of
- * earlier requests.
- */
+/** A header field and its kind. The kind is cached on the field, because most fields are reused across requests. */
 export interface HeaderField {
   readonly name: string;
   readonly value: string;
@@ -76,7 +73,7 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
 
 const fieldOverheadBytes = 32;
 
-/** A token (RFC 9110 §5.6.2) in lower case (RFC 9113 §8.2.1). */
+/** Matches a valid header name: a lowercase token (RFC 9110 §5.6.2, RFC 9113 §8.2.1). */
 const fieldName = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/;
 
 /**

@@ -25,7 +25,7 @@ export class HpackDecoder {
   #at = 0;
   #end = 0;
 
-  /** @throws ConnectionError COMPRESSION_ERROR */
+  /** Decodes a header block into `fields`. @throws ConnectionError (COMPRESSION_ERROR) if it is malformed */
   decode(bytes: Buffer, start: number, end: number, fields: FieldSink): void {
     this.#bytes = bytes;
     this.#at = start;
@@ -35,7 +35,7 @@ export class HpackDecoder {
     this.#bytes = emptyBuffer;
   }
 
-  /** Size updates may come only before the first field (RFC 7541 §4.2). */
+  /** Applies dynamic table size updates, which are only allowed before a block's first field (RFC 7541 §4.2). */
   #sizeUpdates(): void {
     while (this.#at < this.#end && (byteAt(this.#bytes, this.#at) & 0xe0) === 0x20) {
       if (!this.#table.resize(this.#integer(0x1f)))
@@ -125,7 +125,7 @@ function compressionError(reason: string): ConnectionError {
 /** The maximum number of table entries (a power of two), since each entry has 32 bytes of overhead. */
 const slots = limits.sizeBytesMax / 32;
 
-/** The fields that the peer's encoder has added, newest first (RFC 7541 §2.3.2). */
+/** The HPACK dynamic table: header fields added by the peer's encoder, newest first (RFC 7541 §2.3.2). */
 class DynamicTable {
   readonly #fields: (HeaderField | undefined)[] = new Array(slots).fill(undefined);
   /** The position of the newest field. */

@@ -20,7 +20,7 @@ export class RequestFields {
   timeout: string | undefined;
   encoding: string | undefined;
   clusterId: string | undefined;
-  /** The raw header value of the token that the caller presents instead of a certificate. */
+  /** The raw value of the auth token header, used instead of a client certificate. */
   token: string | undefined;
   asksToForward = false;
   requiresLeader = false;
@@ -132,7 +132,7 @@ export class RequestFields {
     return value;
   }
 
-  /** The values of a repeated field form a list (RFC 9110 §5.3). */
+  /** Adds a non-gRPC header. Values of a repeated header are combined into a list (RFC 9110 §5.3). */
   #addPlain({ name, value }: HeaderField): void {
     if (this.isTooLarge) return;
     this.plain ??= {};

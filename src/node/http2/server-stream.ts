@@ -6,12 +6,9 @@ export interface StreamReader {
    * Delivers request data. For flow control, the bytes count as unread until `ServerStream.read` is called for them.
    */
   received(bytes: Buffer): void;
-  /** The peer has sent the whole request. */
+  /** Called when the peer has sent the whole request. */
   ended(): void;
-  /**
-   * The stream ended before the response was complete: the peer reset it, or the connection was
-   * lost.
-   */
+  /** Called if the peer resets the stream, or the connection is lost, before the response is complete. */
   aborted(): void;
 }
 

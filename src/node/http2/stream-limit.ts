@@ -33,7 +33,10 @@ export class StreamLimit {
     this.#announce();
   }
 
-  /** Sends a setting. All settings must be counted here, because an ACK does not identify its SETTINGS frame. */
+  /**
+   * Sends a SETTINGS frame with one setting. Every setting change must go through this method, because ACKs can only be
+   * matched to SETTINGS frames by counting.
+   */
   send(id: number, value: number): void {
     this.#unacknowledged += 1;
     this.#writer.settings([[id, value]]);

@@ -17,11 +17,14 @@ import { foundersTagOf, gossipTags, hasClusterData } from './reconcile-steps.ts'
 /** All values except `pollMs` scale with the election timeout. */
 const limits = {
   /**
-   * How long to wait before bootstrapping. If this node is a cluster member that lost its disk, its leader contacts it
-   * within a second, which keeps it from creating a second cluster.
+   * How long to wait before bootstrapping. If this node is an existing member that lost its disk, the leader will
+   * contact it within a second, which prevents a second cluster from being created.
    */
   leaderContactMs: 1200,
-  /** How long a majority waits for the remaining founding members, in case one already belongs to a cluster. */
+  /**
+   * Once a majority of the founding members are up, how long to wait for the rest, in case one of them already belongs
+   * to a cluster.
+   */
   missingFounderMs: 2000,
   pollMs: 100,
   /**
@@ -210,7 +213,7 @@ function initialConfiguration(
   return { servers };
 }
 
-/** Whether nothing is committed yet and the log holds only the bootstrap entries of this node. */
+/** Whether the log contains only this node's bootstrap entries, none of them committed yet. */
 export function isBootstrapPending({ commitIndex, lastIndex, snapshotIndex }: RaftStatus): boolean {
   return commitIndex === 0 && lastIndex <= 2 && snapshotIndex === 0;
 }

@@ -6,8 +6,8 @@ import { voterStates } from '../raft/voter-health.ts';
 
 const limits = {
   /**
-   * At least this many voters must remain, so that the cluster survives one more failure. A cluster of three voters
-   * therefore never removes one.
+   * Minimum number of voters left after a removal, so that the cluster can survive another failure. Dead voters are
+   * therefore never removed from a three-voter cluster.
    */
   votersMin: 3,
 } as const;

@@ -43,7 +43,7 @@ const limits = {
 
 type Address = Pick<NewMember, 'id' | 'address'>;
 
-/** A server that responded at this address with a certificate for its name, along with its probe response. */
+/** A server whose certificate was verified against its node name at this address, with its probe response. */
 export type VerifiedMember = Address & ProbedPeer;
 
 type Probe = (peer: Address, term: number) => Promise<ProbedPeer>;
@@ -116,8 +116,8 @@ export class MemberChanges implements ClusterMembership {
   }
 
   /**
-   * To remove the leader, transfers leadership first to avoid a leaderless period, then redirects the caller to the new
-   * leader, which makes the change.
+   * Removes a member. If the member is the leader, transfers leadership first to avoid a leaderless period, then
+   * redirects the caller to the new leader for the removal.
    */
   async remove(id: ServerId, isExpulsion = false): Promise<void> {
     await this.#rejectQuorumLoss(this.#server(id));

@@ -30,9 +30,9 @@ const limits = {
    */
   shrinkBytesMax: 16 * 1024 * 1024,
   /**
-   * Fraction of the store's memory ceiling (`StoreCeiling`) above which the leader commits the ceiling to the log. A
-   * smaller store cannot reach the ceiling through deletes: recording them grows memory use by less than 16x, even with
-   * the smallest keys and the longest change note.
+   * The leader replicates the store's memory ceiling (`StoreCeiling`) once the store exceeds this fraction of it. A
+   * smaller store cannot reach the ceiling through deletes: retaining the deleted versions increases memory use by less
+   * than 16x, even with the smallest keys and the longest change note.
    */
   ceilingShareMin: 1 / 16,
 } as const;

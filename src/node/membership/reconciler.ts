@@ -90,7 +90,7 @@ export class MembershipReconciler {
   readonly #moves = new Map<string, string>();
   #leadingSince: number | undefined;
   #tags: NodeTags;
-  /** Removed nodes whose request to join again has been logged. */
+  /** Removed nodes whose rejoin attempt has already been logged. */
   readonly #warned = new Set<string>();
   #joined: readonly string[] = [];
 

@@ -93,7 +93,10 @@ function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contac
     : [];
 }
 
-/** Versions up to 0.2.0 don't report their gossip address, so fall back to the last known one. */
+/**
+ * Re-establishes gossip with a peer. Versions up to 0.2.0 don't report their gossip address, so the last known address
+ * is used for them.
+ */
 async function reconnect(peer: Peer, options: ReconnectOptions): Promise<void> {
   const { raft, transport, pool } = options;
   const { gossipAddress = '' } = await transport.probe(peer, raft().term);

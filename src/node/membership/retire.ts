@@ -18,8 +18,8 @@ const limits = {
   /** Timeout per phase while writes are in flight and a quorum is reachable. Long enough for a regular election. */
   phaseWithWritesMs: 5000,
   /**
-   * Each phase's timeout is extended by the duration of this many disk writes. The candidate's vote, the other nodes'
-   * votes and the new leader's first entry each need up to three fsyncs.
+   * Each transfer phase's timeout is extended by this many times the disk write latency. Persisting the candidate's
+   * vote, the other nodes' votes and the new leader's first entry takes up to three fsyncs each.
    */
   phaseWrites: 9,
 } as const;

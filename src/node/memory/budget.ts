@@ -23,7 +23,7 @@ export interface Floors {
 export interface MemoryBudget extends Memory {
   /** Allowance for uncollected garbage. */
   readonly garbageBytes: number;
-  /** Memory remaining after the runtime and the garbage allowance. */
+  /** Size of the memory pool: total memory minus runtime overhead and `garbageBytes`. */
   readonly poolBytes: number;
   readonly floors: Floors;
   /** Memory for connections and watches while the store is small. Their default limits are derived from this. */
@@ -44,7 +44,7 @@ const costs = {
   storeHeapShare: 1 / 4,
 } as const;
 
-/** The minimum store budget, even if history and sessions leave less. */
+/** Minimum memory budget for the store, regardless of how much is allocated to history and client sessions. */
 export const storeBytesMin = 32 * mebibyte;
 
 /** Approximate memory usage of idle clients. */

@@ -18,7 +18,7 @@ interface Limit {
   readonly bytes: number;
 }
 
-/** `source` identifies the lowest limit. */
+/** The memory available to the process. `source` identifies the limit that determines it. */
 export interface DetectedMemory extends Memory, Limit {
   /** The heap size appropriate for the real limit. Set only if V8 sized its heap from a cgroup v1 soft limit. */
   readonly suitableHeapBytes?: number;
@@ -28,7 +28,10 @@ export interface DetectedMemory extends Memory, Limit {
 export interface MemoryFacts {
   readonly limits: readonly Limit[];
   readonly heapBytes: number;
-  /** The limit from which V8 has derived `heapBytes`. Infinity if there is none, or an option sets the size. */
+  /**
+   * The memory limit from which V8 derived `heapBytes`. Infinity if there is no limit or the heap size was set
+   * explicitly.
+   */
   readonly heapBasisBytes: number;
 }
 

@@ -17,7 +17,9 @@ const limits = {
    * node (about 40 ms on a 512 MiB node).
    */
   trimShare: 13 / 16,
-  /** Trimming also requires that unused resident memory has grown by this share since the last trim. */
+  /**
+   * The allocator is trimmed again only after unused resident memory has grown by this fraction of the memory limit.
+   */
   slackShare: 1 / 32,
 } as const;
 
@@ -52,7 +54,10 @@ export function monitorHeadroom(
   return () => timer.close();
 }
 
-/** How much the process can still grow. Negative if usage exceeds the usable share or cannot be measured. */
+/**
+ * Returns how many more bytes of memory the process can use. Negative if usage exceeds `usableShare` of the limit or
+ * cannot be measured.
+ */
 export function measureHeadroom(limitBytes: number): number {
   return limits.usableShare * limitBytes - (readResidentBytes() ?? limitBytes);
 }

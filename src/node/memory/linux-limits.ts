@@ -4,7 +4,7 @@ import { join } from 'node:path';
 export interface LinuxLimit {
   /** `container` is the process's own cgroup, which may also belong to a systemd service. */
   readonly source: 'container' | 'parent-cgroup' | 'ulimit';
-  /** Infinity if none is set. */
+  /** The limit in bytes, or Infinity if unlimited. */
   readonly bytes: number;
 }
 
@@ -98,7 +98,7 @@ function unescapeOctal(field: string): string {
   );
 }
 
-/** A file that is missing or unreadable sets no limit. */
+/** Returns the file's contents. A missing or unreadable file is treated as empty (no limit). */
 function read(directory: string, file: string): string {
   try {
     return readFileSync(join(directory, file), 'utf8');

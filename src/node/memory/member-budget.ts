@@ -9,14 +9,14 @@ const limits = {
    */
   steps: 64,
   /**
-   * If the existing store is small, a restore may use this multiple of the store budget. In-flight writes can push a
-   * full store over its budget, and this factor is high enough that a backup of that store can still be restored.
+   * If the existing store is small, a restore may exceed the store budget by this factor. In-flight writes can push a
+   * full store over budget, and its backups must still be restorable.
    */
   restoreOvershoot: 1.3,
   /**
-   * The limit that mokv 0.3.0 put on the store plus a restore, as a multiple of the memory not reserved for clients:
-   * half for the store, and 1.25 times that for the restore. It is kept as a lower bound on the current limit. On nodes
-   * with more than about 20 GiB, it exceeds the memory pool.
+   * mokv 0.3.0 limited the store plus a staged restore to this factor times the memory not reserved for clients (0.5
+   * for the store, 0.625 for the restore). The current limit is never lower, although this exceeds the memory pool on
+   * nodes with more than about 20 GiB of memory.
    */
   legacyStoresShare: 2.25 / 2,
 } as const;
@@ -38,7 +38,10 @@ export interface MemberBudget {
   readonly present: StoreSpace;
   /** The space available to the store with no clients connected. Used while the member is down. */
   readonly max: StoreSpace;
-  /** Whether the member runs version 0.3.0, in which case its sizes are compared with `legacyBytes`. */
+  /**
+   * Whether the member runs mokv 0.3.0. If so, its budget is checked against that version's store size estimate
+   * (`legacyBytes`).
+   */
   readonly isLegacy: boolean;
 }
 

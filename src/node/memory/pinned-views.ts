@@ -27,13 +27,13 @@ const limits = {
    */
   readersShare: 3 / 4,
   /**
-   * While the store is well below its budget, read calls may always pin this multiple of its size: enough for one slow
-   * list request and a few fast ones.
+   * While the store is well below its memory budget, reads may always pin up to this many times the store size. This is
+   * enough for one slow list request and a few fast ones.
    */
   readerStoresMin: 1.25,
   /**
-   * Writes are throttled once tasks that cannot be canceled, such as snapshots, pin this fraction of the memory that
-   * read calls leave free.
+   * Writes are throttled once non-cancelable tasks, such as snapshots, use this fraction of the pinned memory allowance
+   * left over by reads.
    */
   throttleShare: 3 / 4,
   /** While writes are throttled, the replica pauses this long between time slices of applying log entries. */
@@ -43,11 +43,14 @@ const limits = {
   /** How often pinned memory is measured while writes are paused. */
   pausedIntervalMs: 5,
   /**
-   * While writes are paused, the interval between measurements is at least this multiple of the time one takes. This
-   * leaves CPU for snapshots and backups to release memory, so that writes can resume.
+   * While writes are paused, wait at least this many times the duration of a memory measurement before measuring again.
+   * This leaves CPU time for snapshots and backups to release memory, so that writes can resume.
    */
   intervalPerMeasurement: 8,
-  /** Caps the recorded duration of a measurement. Anything longer is assumed to have been interrupted. */
+  /**
+   * Upper bound on the recorded duration of a pinned memory measurement. A longer measurement is assumed to have been
+   * interrupted.
+   */
   measurementMsMax: 10,
   /**
    * Worst-case bytes pinned per byte written. A write can trigger a copy of a whole tree leaf, which holds up to this
@@ -103,7 +106,9 @@ export class PinnedViews {
     this.#meter = new ViewMeter(options.pool.floors.pinned, options.store);
   }
 
-  /** Whether so much memory is pinned that tasks holding a view should run at full speed. */
+  /**
+   * Whether pinned memory is high enough that tasks holding a store view, such as snapshots, should run at full speed.
+   */
   get isUrgent(): boolean {
     return this.#isUrgent;
   }

@@ -17,8 +17,8 @@ const limits = {
   /** Fraction of the store's budget that connections and watches may never use, even when the store is empty. */
   storeShareMin: 1 / 3,
   /**
-   * Fraction of the unused memory that the log, calls and views may borrow. It is below 1 because the allocator keeps
-   * freed memory, partly in fragments too small to reuse.
+   * Fraction of unused memory that the Raft log, in-flight calls and store views may borrow. Less than 1 to allow for
+   * allocator fragmentation.
    */
   lentShare: 3 / 4,
   /**
@@ -27,16 +27,16 @@ const limits = {
    */
   logSpareShare: 1 / 2,
   /**
-   * Caps the Raft log's memory at this multiple of its guaranteed minimum, because the allocator retains memory that
-   * the log has freed.
+   * The Raft log may use at most this many times its guaranteed memory. The cap exists because the allocator retains
+   * memory after the log frees it.
    */
   logGrowthMax: 4,
   clientHeapShare: 1 / 2,
 } as const;
 
 /**
- * New connections are accepted up to this multiple of the client memory limit, so that an operator can still connect
- * when watches have exhausted it.
+ * New connections may exceed the client memory limit by this factor, so that an operator can still connect when watches
+ * have used up the limit.
  */
 export const clientOvershoot = 17 / 16;
 
@@ -84,9 +84,9 @@ export class MemoryPool {
   /** The memory limit of the whole process. */
   readonly processBytes: number;
   readonly floors: Floors;
-  /** The store's budget when it is not constrained by clients. */
+  /** The store's maximum memory budget, which applies unless clients need the memory. */
   readonly storeMax: Footprint;
-  /** The part of the clients' memory that may be on V8's heap. */
+  /** Maximum V8 heap usage for clients, in bytes. */
   readonly clientHeapBytesMax: number;
   /** Memory shared between the store and clients. */
   readonly longLivedBytes: number;
@@ -95,8 +95,8 @@ export class MemoryPool {
 
   constructor(budget: MemoryBudget, stateLimits: StateLimits) {
     const fittingBytes = longLivedBytesOf(budget, stateLimits);
-    // A node with too little memory for its settings honors them anyway, and warns at startup. The minimum store size
-    // is counted twice to allow for a restore or one slow reader.
+    // If the configured limits do not fit in memory, honor them anyway (the node warns at startup). Count the minimum
+    // store size twice to allow for a restore or one slow reader.
     const neededBytes = budget.clientBytes + 2 * storeBytesMin;
     this.longLivedBytes = Math.max(fittingBytes, neededBytes);
     this.bytes = budget.poolBytes + this.longLivedBytes - fittingBytes;
@@ -114,10 +114,7 @@ export class MemoryPool {
     );
   }
 
-  /**
-   * Memory that is neither in use nor guaranteed to a consumer. Negative while consumers have borrowed more than is now
-   * spare.
-   */
+  /** Memory that is neither in use nor guaranteed to a consumer. Negative if the pool is overcommitted. */
   get #freeBytes(): number {
     const { used, floors } = this;
     return (
@@ -174,7 +171,7 @@ export class MemoryPool {
     }
   }
 
-  /** Memory that the log, calls and views may borrow on top of their guaranteed minimums. */
+  /** Memory that the Raft log, in-flight calls and store views may borrow beyond their guaranteed minimums. */
   get #spareBytes(): number {
     const { used, floors } = this;
     const longLived = used.store + used.incoming + used.history + used.sessions + used.clients;

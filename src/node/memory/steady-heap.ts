@@ -27,17 +27,18 @@ const limits = {
    */
   newBufferShare: 0.4,
   /**
-   * If V8 does not count buffers toward its heap limit, 64 MB of them trigger a full collection. Stay safely below
-   * that.
+   * When V8 does not count buffers toward its heap limit, allocating 64 MB of buffers triggers a full GC. This
+   * threshold stays safely below 64 MB.
    */
   uncountedBytesMax: 48 * mebibyte,
   /**
-   * Buffers count toward V8's heap limit only while total usage is below this multiple of the limit, because V8 13.6
-   * collects continuously at twice the limit.
+   * Stop counting buffers toward V8's heap limit once total usage reaches this many times the limit, because V8 13.6
+   * runs GC continuously at twice the limit.
    */
   countedHeapsMax: 1.75,
   /**
-   * Poll each time usage changes by this share of `garbageBytes`, capped at `pollBytesMax`. A poll takes up to 0.1 ms.
+   * The poll interval adapts so that memory usage changes by about this fraction of `garbageBytes` (at most
+   * `pollBytesMax`) between polls. A poll takes up to 0.1 ms.
    */
   pollShare: 1 / 32,
   pollBytesMax: 8 * mebibyte,
@@ -83,7 +84,10 @@ export function keepHeapSteady(budget: MemoryBudget): void {
   poll(limits.pollMsMin, 0);
 }
 
-/** Heap space sizes are fixed at startup, but V8 rereads the growth factors at each collection. */
+/**
+ * Returns the V8 flags that control heap growth. Unlike heap space sizes, which are fixed at startup, these flags are
+ * reread at each GC.
+ */
 function growthFlags(used: UsedBytes, budget: MemoryBudget): string {
   const isCounted = countsBuffers(used, budget);
   const growth = growthBytes(used, budget) / (isCounted ? used.all : used.heap);

@@ -9,8 +9,7 @@ import { type MemberBudget, restoreOvershoot, withoutClients } from './member-bu
 
 const limits = {
   /**
-   * The store may grow to this multiple of its budget through in-flight writes, and through deletes that add retained
-   * versions.
+   * The store may exceed its budget by this factor because of in-flight writes, or deletes that add retained versions.
    */
   overshoot: 1.25,
   /**
@@ -31,7 +30,7 @@ export interface QuotaStore extends StoreSize {
   readonly stagedFootprint?: StoreFootprint;
 }
 
-/** The store size limit: `store-bytes-max` if set, otherwise what the member with the least memory can hold. */
+/** The store size limit: `store-bytes-max` if set, otherwise the capacity of the member with the least memory. */
 export class StoreQuota {
   /** The known budgets of the other members. */
   others: readonly MemberBudget[] = [];
@@ -51,7 +50,7 @@ export class StoreQuota {
     return this.#setting ?? this.#smallest().bytes;
   }
 
-  /** The store size this node has memory for, regardless of the configured limit. */
+  /** The maximum store size that fits in this node's memory, regardless of the configured limit. */
   get ownBytesMax(): number {
     return fittingBytes(this.#store(), this.own);
   }
@@ -96,9 +95,7 @@ export class StoreQuota {
     return `${close}${this.shrinkHint}, or ${addMemoryHint(budget)}; store-bytes-max overrides this limit`;
   }
 
-  /**
-   * Whether the member's connections and watches have lowered its store budget, and the store could grow without them.
-   */
+  /** Whether the memory used by the member's connections and watches is what limits the store's growth. */
   isLimitedByClients(budget: MemberBudget): boolean {
     const store = this.#store();
     const isLowered = budget.present.storeBytes < budget.max.storeBytes;

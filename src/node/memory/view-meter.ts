@@ -7,19 +7,23 @@ const limits = {
   /** Maximum number of samples used to estimate the memory that one store view pins. */
   samplesMax: 256,
   /**
-   * Small views need fewer samples: each sample covers at least the memory guaranteed to views divided by this number.
+   * The memory guaranteed to store views is divided by this number to get the minimum sampling stride in bytes, so
+   * small views need fewer samples.
    */
   floorSteps: 64,
   /**
-   * Two store views count as similar if the writes between them could have pinned less than this fraction of the memory
-   * guaranteed to views.
+   * Measurement granularity, as a fraction of the memory guaranteed to store views. Two views count as similar if the
+   * writes between them can have pinned less than this.
    */
   stepShare: 1 / 8,
-  /** Maximum number of new views that one pass measures even though they are similar to an already measured view. */
+  /**
+   * Views that are similar to an already measured view (see `stepShare`) are measured gradually, at most this many per
+   * pass.
+   */
   similarViewsAtOnce: 4,
 } as const;
 
-/** A call that holds a view until its client finishes reading. */
+/** A read call that holds a store view until its client has received the response. */
 export interface Reader {
   cancel(error: MokvError): void;
   isStalled?(): boolean;
@@ -36,8 +40,8 @@ export interface ViewHolder {
    */
   readonly reader?: Reader | undefined;
   /**
-   * Asks the holder to release its view faster. Called at each measurement while `isUrgent`, before any reader is
-   * canceled.
+   * Asks the holder to release its store view sooner. Called at each measurement while `PinnedViews.isUrgent` is true,
+   * before any read is canceled.
    */
   hurry?(): void;
   readonly history?: HistoryState;
@@ -69,7 +73,10 @@ export interface Usage {
 export class ViewMeter {
   /** Oldest first. */
   readonly held = new Set<TrackedView>();
-  /** The minimum amount of memory that writes must potentially have pinned to trigger a new measurement. */
+  /**
+   * Measurement granularity in bytes. Writes trigger a new measurement only if they could have pinned at least this
+   * much memory.
+   */
   readonly stepBytes: number;
   readonly #strideBytesMin: number;
   readonly #store: () => Store;

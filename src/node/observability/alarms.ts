@@ -46,7 +46,7 @@ export interface Alarm {
 
 export interface RaisedAlarm extends Alarm {
   readonly severity: Severity;
-  /** When it was raised, in Unix milliseconds. */
+  /** When the alarm was raised, in Unix milliseconds. */
   readonly sinceMs: number;
 }
 
@@ -81,7 +81,7 @@ export class Alarms {
     this.#journal.record({ code: 'alarm-raised', kind, state: 'raised', subject, message });
   }
 
-  /** Does nothing if there is no such alarm. */
+  /** Clears an alarm. No-op if it is not active. */
   clear(kind: AlarmKind, subject?: string): void {
     const known = this.#find(kind, subject);
     if (known === undefined) return;

@@ -5,7 +5,10 @@ const callBoundsSeconds: readonly number[] = [
   0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30,
 ];
 
-/** A lightweight Prometheus histogram. prom-client's validates and joins labels on every observation. */
+/**
+ * A lightweight Prometheus histogram. Avoids prom-client's overhead of validating and joining labels on every
+ * observation.
+ */
 export class DurationHistogram {
   readonly #boundsSeconds: readonly number[];
   /** Observations per bucket. The last element is the overflow bucket. */

@@ -81,7 +81,7 @@ export class LineFile {
     );
   }
 
-  /** Resolves with the number of written bytes: 0 while a pipe is full. */
+  /** Resolves with the number of bytes written, which is 0 if the destination is a full pipe. */
   async write(bytes: Uint8Array): Promise<number> {
     if (this.#file === undefined) return 0;
     try {

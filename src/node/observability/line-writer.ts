@@ -32,7 +32,7 @@ export interface LineWriterOptions {
   readonly lowSpaceLine?: (reason: string) => string;
 }
 
-/** Appends lines in the background. The caller never waits and never gets an error. */
+/** Appends lines to a file or stream in the background. Writes never block or throw. */
 export class LineWriter {
   readonly #options: LineWriterOptions;
   readonly #closing = new AbortController();
@@ -55,7 +55,7 @@ export class LineWriter {
     return this.#failure;
   }
 
-  /** The line must end with a line feed. */
+  /** Queues a line, which must end with a newline. */
   write(line: string): void {
     if (this.#isClosed) return;
     if (this.#waitingBytes + line.length > limits.waitingBytesMax) {

@@ -10,7 +10,7 @@ export interface Sample {
 /** Undefined if the metric currently has no value. */
 type Reading = number | readonly Sample[] | undefined;
 
-/** A metric that is read at each scrape, and costs nothing in between. */
+/** A metric whose value is computed on demand at scrape time. */
 export interface MetricFamily {
   readonly name: string;
   readonly help: string;

@@ -105,7 +105,7 @@ export function processMetrics(): Registry {
   return processRegistry;
 }
 
-/** A histogram for each method and status code that has occurred. */
+/** Call latency histograms by method and status code, created on first use. */
 class CallDurations {
   readonly #byMethod = new Map<string, Map<number, DurationHistogram>>();
 

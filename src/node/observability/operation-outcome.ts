@@ -2,10 +2,10 @@ import { clusterReasons } from '../../api/cluster-header.ts';
 import { leaderChange, overload } from '../../shared/cluster/leader-errors.ts';
 
 /**
- * How an operation ended:
- * - `ok`: it completed, possibly with a negative result.
- * - `refused`: it was rejected because of a client error.
- * - `failed`: it failed because of a cluster error.
+ * An operation's outcome:
+ * - `ok`: completed, possibly with a negative result.
+ * - `refused`: rejected because of a client error.
+ * - `failed`: failed because of a cluster error.
  */
 export type Outcome = 'ok' | 'refused' | 'failed';
 

@@ -17,7 +17,7 @@ const limits = {
 export class ConnectionScheduler {
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
-  /** When the first step of the current event loop tick ran. */
+  /** When the first callback (step) ran in the current event loop tick. */
   #firstStepMs: number | undefined;
   /** When the most recent queued step finished. */
   #lastStepMs = Number.NEGATIVE_INFINITY;
@@ -28,7 +28,7 @@ export class ConnectionScheduler {
     this.#now = now;
   }
 
-  /** Whether a step may run now. If not, queue it with `later`. */
+  /** Whether a connection's work may run immediately. If not, queue it with `later`. */
   mayStep(): boolean {
     this.#schedule();
     return this.#waiting.length === 0 && !this.#hasAccepted && this.#hasTime();

@@ -21,12 +21,9 @@ export const pacing = {
 const limits = {
   /** Foreground traffic counts as active for this long after a small call. */
   activeMs: 200,
-  /**
-   * Fraction of full load that each small call in the last `activeMs` represents. 5,000 calls per second count as full
-   * load.
-   */
+  /** Load contributed by each small call in the last `activeMs`, where 1 is full load (5,000 calls per second). */
   demandPerCall: 1 / 1000,
-  /** Under full load, a long-running task pauses for this multiple of the time it just spent working. */
+  /** Ratio of pause time to work time for a long-running task under full foreground load. */
   pausePerWork: 2,
   pauseMsMax: 50,
   /**
@@ -50,10 +47,13 @@ export class Pacer {
   /** Monotonic milliseconds. */
   readonly now: () => number;
   readonly connectionScheduler = new ConnectionScheduler();
-  /** The `heavyStep` queue of each caller that ran a step in this event loop tick or has one pending. */
+  /**
+   * Queues of expensive work (see `heavyStep`), by caller. Includes only callers with work that is pending or ran in
+   * this event loop tick.
+   */
   readonly #callers = new Map<string, HeavySteps>();
   #lastCallMs = Number.NEGATIVE_INFINITY;
-  /** Decaying count of small calls, approximating the number in the `activeMs` before the latest call. */
+  /** A decaying counter that approximates the number of small calls per `activeMs` window, as of the latest call. */
   #calls = 0;
 
   constructor(now: () => number = () => performance.now()) {

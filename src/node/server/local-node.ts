@@ -16,7 +16,10 @@ import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
 
 /** The clock used for key expiry. */
 export interface StoreClock {
-  /** Unix milliseconds. Stays ahead of the wall clock if a leader has logged a future timestamp. */
+  /**
+   * Current time in Unix milliseconds. Stays ahead of the wall clock if a leader has written a future timestamp to the
+   * log.
+   */
   readonly timeMs: number;
 }
 
@@ -80,7 +83,7 @@ export interface LocalNode extends StoreClock {
   readonly elapsedMs: number;
   /** The cluster version, which determines the store's enabled features. */
   readonly clusterVersion: number;
-  /** Bytes of the keys and values in the store. */
+  /** Total size of the keys and values in the store. */
   readonly storeBytes: number;
   readonly quota: StoreQuota;
   readonly memory: MemoryPool;

@@ -11,9 +11,9 @@ const hint =
   "copy the keys to a new cluster with 'mokv export --keys-from DIR' and 'mokv import' (docs/from-mokv.md)";
 
 /**
- * Checks entries from a Go mökv leader before they are stored, and returns an error if this node cannot join that
- * cluster. A write that exceeds this node's limits is only logged, because otherwise any client could shut down every
- * mokv node.
+ * Validates entries from a Go mökv leader before they are stored. Returns an error if this node cannot join that
+ * cluster. A write that exceeds this node's limits is logged rather than treated as fatal, because otherwise any client
+ * could shut down every mokv node.
  */
 export function checkGoEntries(
   { from, entries }: AppendEntries,

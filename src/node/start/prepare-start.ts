@@ -73,7 +73,7 @@ async function checkPathsAndAddresses(
 
 const pairKeys = securityKeys.filter((key) => key.includes('-tls-'));
 
-/** Loads each file the way the node will, ignoring the absence of those in `missing`. */
+/** Validates the files by loading them as the node will. Files listed in `missing` are allowed not to exist. */
 async function checkFiles(
   loaded: LoadedConfig,
   log: Logger,
@@ -147,8 +147,8 @@ async function checkAuditFile({ audit: { file }, dataDir }: NodeConfig): Promise
 }
 
 /**
- * Rejects only a path that can never be a directory. An unmounted, read-only or hung volume must not block startup,
- * because all voters may share it. Backups keep reporting the problem until it is fixed.
+ * Checks backup-dir, failing only if the path can never be a directory. An unmounted, read-only or hung volume must not
+ * block startup, because all voters may share it. Backups keep reporting the problem until it is fixed.
  */
 async function checkBackupDirectory(directory: string, log: Logger): Promise<void> {
   const checking = checkDirectory(directory).then(

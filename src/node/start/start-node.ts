@@ -367,8 +367,8 @@ function hasBootstrapConfiguration(replica: Replica): boolean {
 }
 
 /**
- * Whether the cluster is known to have no Go mökv members. A cluster is assigned an ID only when it has none, and
- * rejects them from then on.
+ * Whether the cluster is known to have no Go mökv members. A cluster gets an ID only when all its members run mokv, and
+ * rejects Go nodes from then on.
  */
 function hasOnlyMokvNodes({ summary }: Replica): boolean {
   return summary.clusterVersion >= clusterVersions.withId;

@@ -20,7 +20,7 @@ export function certificateInfos({ server, peer }: Certificates): mokv.v1.ICerti
 }
 
 function toCertificateInfo(use: string, certificate: X509Certificate): mokv.v1.ICertificateInfo {
-  // A certificate that has only alternative names has no subject.
+  // The subject may be missing if the certificate has only subject alternative names.
   const subject = (certificate.subject ?? '').replaceAll('\n', ', ');
   return { use, subject, ...validityOf(certificate) };
 }

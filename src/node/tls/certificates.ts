@@ -39,7 +39,7 @@ export interface Certificates {
   readonly peer: WatchedCertificate;
 }
 
-/** Resolves with undefined for a node without TLS. */
+/** Loads the node's certificates and watches them for changes. Resolves with undefined if TLS is disabled. */
 export async function watchCertificates(
   shutdown: Shutdown,
   options: CertificatesOptions,
@@ -106,7 +106,10 @@ export class WatchedCertificate {
     });
   }
 
-  /** Rejects with CONFIG or FILE_PERMISSION. */
+  /**
+   * Loads the TLS files and starts the periodic checks. Rejects with CONFIG or FILE_PERMISSION if a file is invalid or
+   * unreadable.
+   */
   async start(): Promise<void> {
     await this.#load();
     this.#timers.push(

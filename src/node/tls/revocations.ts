@@ -26,7 +26,7 @@ export interface RevocationsOptions {
   readonly reloads: (() => Promise<void>)[];
 }
 
-/** Resolves with undefined if no revocation lists are configured. */
+/** Loads the CRL file and watches it for changes. Resolves with undefined if no CRL file is configured. */
 export async function watchRevocations(
   shutdown: Shutdown,
   { config: { security }, log, journal, audit, reloads }: RevocationsOptions,

@@ -29,8 +29,8 @@ const limits = {
    */
   leaderlessMs: 10_000,
   /**
-   * Minimum number of voters for a pod to wait for permission to stop. A smaller cluster loses quorum whenever a voter
-   * stops.
+   * Pods wait for permission to stop only in clusters with at least this many voters. A smaller cluster loses quorum
+   * whenever a voter stops.
    */
   votersMin: 3,
 } as const;
@@ -229,7 +229,7 @@ export class Pod {
     }
   }
 
-  /** Logs only when the reason to wait has changed. */
+  /** Logs why the pod is waiting, unless the reason is unchanged. */
   #logWait(facts: object, message: string): void {
     const wait = JSON.stringify([facts, message]);
     if (wait !== this.#loggedWait) this.#options.log.info(facts, message);
@@ -238,9 +238,9 @@ export class Pod {
 }
 
 /**
- * Whether the cluster may need this node for a quorum, now or after a pending promotion. If no leader is known, this is
- * true only for a voter with data. Such a voter would learn of its own removal when it starts an election, whereas
- * other nodes never would.
+ * Whether the cluster may need this node for quorum, now or after a pending promotion. With no known leader, only a
+ * voter that has data counts as needed: if it has been removed, it will find out when it starts an election. Other
+ * nodes would never find out.
  */
 function isNeededForQuorum(id: string, status: RaftStatus): boolean {
   const { configuration, configurationIndex, commitIndex, leader, isBlank, isRemoved } = status;

@@ -48,7 +48,7 @@ export class Authentication {
     this.#now = now;
   }
 
-  /** @throws UNAUTHENTICATED */
+  /** Returns the caller's user name. @throws UNAUTHENTICATED if the credentials are missing or invalid */
   userOf(call: AuthenticatedCall): string {
     const { sslPeerCertificate: certificate, refusal, token } = call.getAuthContext();
     if (refusal !== undefined) throw refusal;

@@ -172,8 +172,8 @@ export class Policy {
 
   #enforce(rules: readonly Rule[], user: string, action: Action, object: string): boolean {
     const { enforcer, model } = this.#compiled;
-    // Casbin sees only the policy file's roles, and the model may not support roles at all. When cluster subjects are
-    // involved, pass all rules as the user's own.
+    // Casbin sees only the policy file's roles, and the model may not support roles at all. If cluster users or roles
+    // are involved, flatten the roles by assigning every rule directly to the user.
     const own = this.dependsOnCluster(user) ? user : undefined;
     this.#casbinRules.policy = rules.map((rule) => {
       const fields = [own ?? rule.subject, rule.object, rule.action];
@@ -217,7 +217,7 @@ class RuleIndexCache {
   }
 }
 
-/** The rules that match an object, and Casbin's decision about them. */
+/** The rules that match an object, with Casbin's cached decision. */
 interface Matching {
   readonly rules: readonly Rule[];
   allowed: boolean | undefined;
@@ -225,7 +225,7 @@ interface Matching {
 
 const noMatch: Matching = { rules: [], allowed: false };
 
-/** The rules of one user for one action, indexed by their objects. */
+/** One user's rules for one action, indexed by object. */
 class RuleIndex {
   readonly #rules: readonly Rule[];
   readonly #byKey: ReadonlyMap<string, readonly Rule[]>;

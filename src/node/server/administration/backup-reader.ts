@@ -59,7 +59,7 @@ export interface BackupSummary {
 
 /**
  * Validates streamed restore data and groups it into batches. The data consists of a header, the keys, and then
- * retention records (or leases, when migrating from etcd). Throws INVALID_ARGUMENT.
+ * retention records (or leases, when migrating from etcd). Throws INVALID_ARGUMENT if the data is invalid.
  */
 export class BackupReader {
   /** Running totals for the keys read so far. */
@@ -199,7 +199,7 @@ function toStagedKey(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): Staged
   };
 }
 
-/** Validates a backup's users and roles and prepares them for the restore. Throws INVALID_ARGUMENT. */
+/** Prepares a backup's users and roles for the restore. Throws INVALID_ARGUMENT if they are invalid. */
 export function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
   if (subjects.length === 0) throw noUsersToRestore();
   const restored = { subjects, loginKey: newLoginKey() };

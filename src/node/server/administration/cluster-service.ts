@@ -304,9 +304,11 @@ export function administrationRpcs(administration: NodeAdministration): Rpc[] {
 /** Admin operations on a single node, implemented in start/administration.ts. */
 export interface NodeAdministration {
   readonly isDrained: boolean;
-  /** A drained node transfers leadership whenever it becomes the leader, and reports that it is not ready. */
+  /**
+   * Drains or undrains the node. A drained node reports not ready and transfers leadership away whenever it is elected.
+   */
   drain(drained: boolean): Promise<void>;
-  /** Writes a snapshot, drops the log entries that it covers, and resolves with the last index in it. */
+  /** Takes a snapshot and compacts the log. Resolves with the snapshot's last included index. */
   compact(): Promise<number>;
   /** Reloads certificates and access control files. On failure, rejects with CONFIG and keeps the previous ones. */
   reload(): Promise<void>;
@@ -314,7 +316,7 @@ export interface NodeAdministration {
   setLogLevel(level: string): void;
   readonly logLevel: string;
   facts(): Promise<NodeFacts>;
-  /** The newest lines of the node's log, oldest first. */
+  /** Returns the node's most recent log lines, oldest first. */
   logLines(count: number): readonly string[];
 }
 
@@ -326,7 +328,7 @@ export interface NodeFacts {
 }
 
 /**
- * Membership changes, implemented in membership/membership.ts. Each method resolves once the change is committed. All
+ * Membership changes, implemented in membership/member-changes.ts. Each method resolves once the change is committed. All
  * reject with NOT_LEADER if this node is not the leader, INVALID_ARGUMENT for bad arguments, and OUTCOME_UNKNOWN if
  * leadership is lost in the meantime.
  */

@@ -216,7 +216,8 @@ export interface GossipOperations {
   /** @throws INVALID_ARGUMENT if the name and payload exceed 512 bytes. */
   sendEvent(name: string, payload: Uint8Array): void;
   /**
-   * Sends a query to all members. Reports responses until `ended` or the returned function is called.
+   * Sends a query to all members and passes their responses to the listener until the query ends. Returns an
+   * unsubscribe function.
    * @throws INVALID_ARGUMENT if the query is too long, RESOURCE_EXHAUSTED if too many queries are in flight.
    */
   query(
@@ -224,7 +225,9 @@ export interface GossipOperations {
     payload: Uint8Array,
     listener: PoolListener<mokv.v1.IQueryAnswer>,
   ): () => void;
-  /** Reports changes from now on until the returned function is called. `ended` is called when the node stops. */
+  /**
+   * Subscribes to gossip pool changes and returns an unsubscribe function. Calls `listener.ended` when the node stops.
+   */
   subscribe(listener: PoolListener<PoolChange>): () => void;
 }
 

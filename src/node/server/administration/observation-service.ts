@@ -213,7 +213,7 @@ export interface Feed<Item, Response> {
   readonly past: readonly Item[];
   /** Whether to keep streaming new items until the client cancels. */
   readonly follow: boolean;
-  /** Calls the listener with each new item until the returned function is called. */
+  /** Subscribes to new items and returns an unsubscribe function. */
   subscribe(listener: (item: Item) => void): () => void;
   toResponse(item: Item): Response;
   /** The approximate size of a response. */
@@ -261,13 +261,13 @@ async function send<Item, Response>(
   }
 }
 
-/** The parts of the replica that operators can inspect besides the store, implemented in start/inspection.ts. */
+/** Read-only access to the Raft log and state hashes for operators, implemented in start/inspection.ts. */
 export interface LogInspection {
   /** The running hash after this index was applied; undefined if it has been evicted or is not applied yet. */
   hashAt(index: number): number | undefined;
-  /** Resolves once the node has applied this index; rejects with DEADLINE_EXCEEDED. */
+  /** Resolves once the node has applied this index. Rejects with DEADLINE_EXCEEDED after `timeoutMs`. */
   whenApplied(index: number, timeoutMs: number): Promise<void>;
-  /** The newest entries of the Raft log, oldest first, and the first index that the log still holds. */
+  /** Returns the last `count` Raft log entries, oldest first, along with the log's first index. */
   lastEntries(count: number): {
     readonly entries: readonly LogEntry[];
     readonly firstIndex: number;

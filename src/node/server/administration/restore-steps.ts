@@ -19,7 +19,8 @@ const stepMethod = method(
 );
 
 /**
- * The node serving the call parses the snapshot. A follower forwards each command to the leader on the caller's behalf.
+ * Returns a function that applies restore commands. The node serving the call parses the snapshot itself. If it is a
+ * follower, it forwards each command to the leader on the caller's behalf.
  */
 export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreStep {
   const { leaderCalls, identity, clientRetries } = call;

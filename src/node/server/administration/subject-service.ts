@@ -295,9 +295,9 @@ class SubjectService {
 }
 
 /**
- * Each node authorizes from its own copy of the users. Waits until every follower has either replicated the change and
- * been contacted since the commit, or fallen behind and stopped trusting its copy. Near the deadline, resolves with a
- * warning for each follower that is still pending.
+ * Waits for a user or role change to propagate, because each node authorizes calls from its local copy. A follower is
+ * done once it has replicated the change and been contacted since the commit, or is so far behind that it no longer
+ * trusts its copy. Near the deadline, resolves with a warning for each pending follower.
  */
 async function waitForPropagation(node: LocalNode, { deadline }: ServedCall): Promise<string[]> {
   const notifiedAtMs = performance.now() + limits.propagationPollMs;

@@ -109,7 +109,10 @@ function memberList({ node, member, scheme }: ClusterContext) {
   return { header: member.header(0), members: members.sort((a, b) => Number(a.ID - b.ID)) };
 }
 
-/** Unlike etcd, which adds unnamed members before they start, mokv requires a running node with a verified name. */
+/**
+ * Implements MemberAdd. Unlike etcd, which adds unnamed members before they start, mokv requires a running node with a
+ * verified name.
+ */
 async function add(
   context: ClusterContext,
   { peerURLs, isLearner: nonVoter }: pb.MemberAddRequest,

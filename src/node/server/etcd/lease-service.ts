@@ -120,7 +120,10 @@ async function grant(
   return { header: member.header(revision), ID: wideLeaseId(name), TTL };
 }
 
-/** Generates an ID well above the small ones that users choose, but exact as a double for languages without int64. */
+/**
+ * Generates a random lease ID. It is large enough not to collide with small user-chosen IDs, but exactly representable
+ * as a double for languages without int64.
+ */
 function randomId(): number {
   return 2 ** 52 + Number(randomBytes(8).readBigUInt64BE() >> 12n);
 }

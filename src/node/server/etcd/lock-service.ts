@@ -155,7 +155,7 @@ class Contender {
     this.#call = call;
   }
 
-  /** Resolves when the caller's key is the oldest one. */
+  /** Resolves once the caller holds the lock, i.e. its key is the oldest in the queue. */
   async campaign(
     request: lock.LockRequest & Pick<election.ICampaignRequest, 'value'>,
   ): Promise<{ header: pb.IResponseHeader; leader: election.LeaderKey }> {

@@ -138,7 +138,10 @@ async function status(context: MaintenanceContext, call: ServedCall): Promise<pb
   };
 }
 
-/** Alarms are not stored. They are derived from the current state and clear when the cause is fixed. */
+/**
+ * Implements the Alarm RPC. Alarms are derived from the current state rather than stored, so they clear when the cause
+ * is fixed.
+ */
 async function alarm(
   context: MaintenanceContext,
   { action, alarm: type }: pb.AlarmRequest,

@@ -12,7 +12,7 @@ const limits = {
   sortEntryBytes: 96,
 } as const;
 
-/** Called at each yield with the sort buffer's entry count and size. */
+/** Called whenever the scan yields, with the sort buffer's entry count and size in bytes. */
 type YieldCallback = (entries: number, bytes: number) => Promise<void> | undefined;
 
 export interface Selection {

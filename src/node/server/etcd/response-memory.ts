@@ -12,8 +12,8 @@ import { messageLimits } from './method.ts';
 
 const limits = {
   /**
-   * Maximum in-memory copies to reserve for a response over 4 MiB. Even the JSON gateway needs only two, the encoded
-   * parts and their concatenation, because it streams the JSON text.
+   * A response over 4 MiB reserves at most this many times its size. Even the JSON gateway holds only two copies (the
+   * encoded parts and their concatenation), because it streams the JSON text.
    */
   hugeCopiesMax: 2,
   /**

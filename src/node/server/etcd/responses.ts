@@ -14,7 +14,7 @@ import type { ResponseMemory } from './response-memory.ts';
 // concatenated messages as one. The gateway requires the keys to be contiguous, with no other field between them.
 
 const limits = {
-  /** A part is complete when it has reached this size. */
+  /** Target size of each encoded response part. */
   partBytesMin: 256 * 1024,
   /** Approximate encoding overhead per entry, excluding the key and value. */
   entryBytes: 32,

@@ -61,7 +61,7 @@ export class HttpCall implements CallStream {
   #reader: RequestReader | undefined;
   #unreadBytes = 0;
   #allRead: (() => void) | undefined;
-  /** Resolves when everything so far has been sent. */
+  /** Resolves when all queued replies have been sent. */
   #sending = Promise.resolve();
   #unsentReplies = 0;
   #keepAlive: NodeJS.Timeout | undefined;
@@ -233,7 +233,7 @@ export function etcdFailureReply(
   return jsonReply(httpStatuses[code] ?? 500, [responseStream ? `{"error":${error}}\n` : error]);
 }
 
-/** The HTTP mapping defined by google.rpc.Code. */
+/** Maps gRPC status codes to HTTP statuses, as defined by google.rpc.Code. */
 const httpStatuses: Readonly<Record<number, number>> = {
   [statusCodes.CANCELLED]: 499,
   [statusCodes.INVALID_ARGUMENT]: 400,

@@ -4,7 +4,10 @@ import { JsonScanner } from '../../../shared/formats/json-scanner.ts';
 const limits = {
   /** Maximum size of one JSON request. The largest valid etcd request is 2 MiB when base64-encoded. */
   objectBytesMax: 4 * 1024 * 1024,
-  /** Limits on an object's fields and elements and on its depth, which bound how long parsing blocks the event loop. */
+  /**
+   * Limits on a JSON object's field and element count and nesting depth. They bound how long parsing blocks the event
+   * loop.
+   */
   partsMax: 50_000,
   depthMax: 512,
   /** Bytes are scanned as text in chunks of this size, so a large body is never held twice. */

@@ -9,7 +9,7 @@ import { ObjectSplitter, objectBytesMax } from './object-splitter.ts';
 const limits = {
   /** Timeout for receiving a unary request's body, or each streamed request, measured from its first byte. */
   receiveTimeoutMs: 60_000,
-  /** Read-ahead size once an object's memory is reserved. */
+  /** Bytes to read ahead once memory has been reserved for a request. */
   aheadBytes: 64 * 1024,
 } as const;
 

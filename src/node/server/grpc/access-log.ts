@@ -9,7 +9,10 @@ import type { CallRecord } from './call-context.ts';
 const limits = {
   /** Limits denial events per second, so that one misconfigured client cannot flood the journal. */
   perSecondMax: 5,
-  /** Burst limit for unauthenticated calls. After that, one is logged per second and one is journaled per minute. */
+  /**
+   * Burst limit for logging unauthenticated calls. The sustained rate is one log line per second and one journal event
+   * per minute.
+   */
   unauthenticatedLinesMax: 20,
 } as const;
 

@@ -109,7 +109,7 @@ interface Call {
 
 /** A unary call, either received directly or forwarded by another node. */
 export interface UnaryCall extends Call {
-  /** Ends the call with its response. */
+  /** Sends the response and completes the call. */
   sendOnly(message: MessageParts): void;
   sendStatus(failure: CallStatus): void;
 }
@@ -393,7 +393,7 @@ function notJoinedError(error: unknown, node: Interceptor['node']): MokvError | 
   );
 }
 
-/** Returns the address at which clients reach a server. */
+/** Looks up a server's advertised client address. */
 export type ClientAddresses = Pick<LocalNode, 'clientAddressOf'>;
 
 /** Replaces the leader's peer address in a NOT_LEADER error with its client address. */

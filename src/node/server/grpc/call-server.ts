@@ -58,7 +58,7 @@ export type Handler<Request, Response> =
     }
   | {
       readonly type: 'bidi';
-      /** Whether the call continues after the client's last request. */
+      /** Whether the call stays open after the client half-closes the stream. */
       readonly isEndless?: boolean;
       handle(call: StreamingCall<Request, Response>): Promise<void>;
     };
@@ -69,7 +69,7 @@ export type Handler<Request, Response> =
  */
 export type RejectCall = (call: TransportCall, method: string, error: MokvError) => void;
 
-/** Handles a non-gRPC request, either directly or by opening a call for it. */
+/** Handles a non-gRPC request, either directly or by dispatching it as an RPC. */
 export type ServeHttp = (
   exchange: HttpExchange,
   connection: Connection,

@@ -23,7 +23,7 @@ export interface CallStream {
   onClosed(listener: () => void): void;
   /** Adds the cluster ID to the response headers. Must be called before anything is sent. */
   sendClusterId?(id: string): void;
-  /** Sends the headers, unless they were sent or depend on the first message. */
+  /** Sends the response headers, unless they were already sent or depend on the first message. */
   sendHead?(): void;
   /** @param sent called once the frames are written to the socket or discarded */
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void;

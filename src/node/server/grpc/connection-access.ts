@@ -7,7 +7,7 @@ import { type ProtocolSocket, UnauthenticatedConnection } from './unauthenticate
 import type { UnauthenticatedConnections } from './unauthenticated-connections.ts';
 
 const limits = {
-  /** How long the calls in flight have to finish after their credential has become invalid. */
+  /** Grace period for in-flight calls after their credential becomes invalid. */
   graceMs: 2000,
 } as const;
 

@@ -139,7 +139,7 @@ function describeField(field: protobuf.Field, oneofs: readonly protobuf.OneOf[])
   };
 }
 
-/** A map is described as a list of messages with a key and a value. */
+/** Describes a map field's entry type. Protobuf represents a map as a repeated key/value message. */
 function describeEntry(map: protobuf.MapField): object {
   const label = 'LABEL_OPTIONAL';
   const keyType = typeOf({ type: map.keyType, resolvedType: null });

@@ -20,7 +20,7 @@ export interface ForwardedExchange {
   readonly retrySafety: () => RetrySafety;
   /** Set for a read forwarded only because this node is slow. It can still be served locally. */
   readonly isTooSlowForReads?: boolean;
-  /** This node proposed the write while it was the leader, and does not know the outcome. */
+  /** Set if this node proposed the write while it was the leader and the outcome is unknown. */
   readonly mayBeApplied?: boolean;
 }
 

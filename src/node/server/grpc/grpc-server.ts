@@ -25,7 +25,7 @@ export interface PlainGrpcServerOptions {
   readonly rpcs: readonly Rpc[];
   /** Handlers for HTTP endpoints such as /health, which are not part of a gRPC service. */
   readonly probes?: readonly Rpc[];
-  /** Serves the requests that are not gRPC. */
+  /** Handles non-gRPC requests. */
   readonly gateway: ServeHttp;
   readonly interceptor: Interceptor;
   readonly log: Logger;
@@ -43,7 +43,7 @@ export interface GrpcServerOptions extends PlainGrpcServerOptions {
 export interface PlainGrpcServer {
   /** Serves a connection from which nothing has been read yet. */
   readonly accept: ConnectionHandler;
-  /** Waits for the calls in flight as long as `grace` allows, then closes the remaining connections. */
+  /** Waits for in-flight calls until the grace period ends, then closes the remaining connections. */
   close(grace: GracePeriod): Promise<void>;
 }
 

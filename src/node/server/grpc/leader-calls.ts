@@ -35,7 +35,10 @@ export function leaderWaitDeadline(
   );
 }
 
-/** Whether a possibly executed call is safe to resend: always, only by request ID deduplication, or never. */
+/**
+ * Whether it is safe to resend a call that may already have been executed. `by id` means safe only because the request
+ * ID deduplicates it.
+ */
 export type RetrySafety = 'always' | 'by id' | 'never';
 
 /** A unary call that the leader executes, whichever node received it. */
@@ -158,8 +161,8 @@ export function isLeaderLost(error: unknown): boolean {
 }
 
 /**
- * Whether the result of a resent write also determines the earlier attempt's outcome. An error raised before the write
- * reached the log does not.
+ * Whether a resent write's result also determines the outcome of the earlier attempt. False if the resend failed before
+ * reaching the Raft log.
  */
 export function isConclusive(result: Awaited<ReturnType<LeaderCalls['execute']>>): boolean {
   if (result.type !== 'failure') return result.type === 'response';

@@ -9,8 +9,8 @@ const limits = {
   /** The stream limit is adjusted in steps of this size. */
   stepStreams: 128,
   /**
-   * A connection's limit on long-lived streams is this multiple of `watches-per-user-max`, so that a client hits the
-   * watch limit first.
+   * The per-connection limit on long-lived streams is `watches-per-user-max` times this factor, so that a client hits
+   * the watch limit first.
    */
   streamsPerWatch: 2,
   /** Additional streams per connection. Keep-alives get more, so that watches can never block lease renewal. */
@@ -21,11 +21,11 @@ type Connection = Pick<Http2Socket, 'limitStreams'>;
 
 /**
  * Tracks the long-lived calls on one connection. A client at the HTTP/2 stream limit silently waits for a stream to
- * close, which these may never do. The limit therefore scales with their number, and calls are rejected once it cannot
- * grow.
+ * close, but long-lived streams may never close. The limit therefore grows with the number of long-lived calls, up to a
+ * maximum at which new ones are rejected.
  *
- * jetcd opens a stream per watch, and etcd has no limit. mokv keeps one so that a burst of short requests queues in the
- * client, where it uses no server memory.
+ * jetcd opens a stream per watch, which works with etcd because etcd has no stream limit. mokv keeps a limit so that a
+ * burst of short requests queues in the client, where it uses no server memory.
  */
 export class LongLivedCalls {
   readonly #connection: Connection;

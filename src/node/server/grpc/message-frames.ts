@@ -17,7 +17,7 @@ const emptyBuffer = Buffer.alloc(0);
 /** Compression encodings accepted from clients. */
 export const acceptedEncodings = 'identity,gzip,deflate';
 
-/** @throws RESOURCE_EXHAUSTED when the message is larger than callers accept. */
+/** Adds the gRPC length prefix. @throws RESOURCE_EXHAUSTED if the message exceeds `messageBytesMax` */
 export function frameResponse(
   message: Uint8Array,
   messageBytesMax: number = limits.messageBytesMax,

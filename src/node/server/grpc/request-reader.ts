@@ -38,7 +38,7 @@ export class RequestReader implements StreamReader, Transfer {
   #isStopped = false;
   #failure: MokvError | undefined;
 
-  /** `encoding` is the grpc-encoding of the call. */
+  /** `encoding` is the call's grpc-encoding header. */
   constructor(
     stream: Pick<ServerStream, 'read'>,
     { encoding, bytesMax }: { readonly encoding: string | undefined; readonly bytesMax: number },
@@ -128,7 +128,7 @@ export class RequestReader implements StreamReader, Transfer {
     });
   }
 
-  /** See TransportCall.onlyMessage. It must be called before anything arrives. */
+  /** See TransportCall.onlyMessage. Must be called before any request data arrives. */
   onlyMessage(done: (message: Buffer | MokvError) => void): void {
     this.#isSingle = true;
     this.#onMessage = (message) => {
@@ -169,7 +169,7 @@ export class RequestReader implements StreamReader, Transfer {
     return frames.take();
   }
 
-  /** Moves early chunks into `#frames` until it holds at least `bytes`. */
+  /** Moves buffered chunks from `#early` into `#frames` until `#frames` holds at least `bytes`. */
   #feed(bytes: number): void {
     while (this.#early !== undefined && this.#frames.bufferedBytes < bytes) {
       const chunk = this.#early.shift();

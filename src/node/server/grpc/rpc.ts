@@ -89,14 +89,14 @@ export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc 
 }
 
 interface ServerStreamRpc<Request, Response> extends Declaration<Request, Response> {
-  /** The stream continues until its caller disconnects, so the server ends it when the node stops. */
+  /** Marks a stream that stays open until the client disconnects. The server terminates it on shutdown. */
   readonly isEndless?: true;
   /**
    * Whether the request must wait for this node to apply the Raft log (see `UnaryRpc.awaitsLog`). Streams cannot be
    * forwarded, so a slow node only redirects clients that route to the leader themselves.
    */
   readonly awaitsLog?: (request: Request) => boolean;
-  /** Resolves when everything has been written. */
+  /** Handles the call. Resolves when all responses have been written. */
   handle(request: Request, stream: ResponseStream<Response>, call: ServedCall): Promise<void>;
 }
 
@@ -149,7 +149,7 @@ async function retryAcrossElection(
 
 interface ClientStreamRpc<Request, Response> extends Declaration<Request, Response> {
   readonly requires: UserRequirement;
-  /** `requests` applies backpressure: the client can send only as fast as it is consumed. */
+  /** Handles the call. `requests` applies backpressure, so the client can send only as fast as the handler reads. */
   handle(requests: AsyncIterable<Request>, call: ServedCall): Promise<Response>;
 }
 
@@ -342,11 +342,11 @@ interface StreamExchange<Request, Response> {
   readonly rpc: Declaration<Request, Response>;
   readonly audit: CallAudit<Request> | undefined;
   readonly call: StreamingCall<Request, Response>;
-  /** The request, for methods that take exactly one. */
+  /** The request. Set only for server-streaming RPCs. */
   readonly received?: Request | MokvError;
 }
 
-/** Records the call, and ends it with the error if `serve` rejects. */
+/** Runs a streaming handler and logs the call. If `serve` rejects, the call fails with that error. */
 async function serveStream<Request, Response>(
   { interceptor, rpc, audit, call, received }: StreamExchange<Request, Response>,
   serve: (context: CallContext) => Promise<unknown>,

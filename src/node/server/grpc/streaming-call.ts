@@ -31,7 +31,7 @@ interface Written<Response> {
   readonly sent: () => void;
 }
 
-/** A call that streams its responses, its requests or both. */
+/** A server-streaming, client-streaming or bidirectional streaming RPC. */
 export class StreamingCall<Request, Response> extends EventEmitter {
   readonly transport: TransportCall;
   readonly #codec: MessageCodec<Request, Response>;

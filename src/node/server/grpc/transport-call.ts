@@ -30,7 +30,7 @@ export interface AccessChecks {
    * logins.
    */
   trackLogin(login: Promise<string | undefined>): void;
-  /** Looks for credentials that have become invalid, and enforces deadlines. */
+  /** Checks for expired or revoked credentials and enforces the authentication deadline. */
   poll(nowMs: number): void;
 }
 
@@ -90,7 +90,7 @@ export class TransportCall implements Transfer {
   #isCancelled = false;
   #isLongLived = false;
   #hasResponded = false;
-  /** Memory charged for this call as a short request; 0 if it is not counted as one. */
+  /** Per-call overhead charged to the connection, in bytes. 0 unless the call is counted as a short request. */
   #shortCallBytes = 0;
   #cancelled: (() => void) | undefined;
   #served: Promise<void> | undefined;
@@ -160,7 +160,7 @@ export class TransportCall implements Transfer {
     this.#stream.sendClusterId?.(id);
   }
 
-  /** Ends the call after this time if it is still open. To be called at most once. */
+  /** Sets the call's deadline to `timeoutMs` from now. Must be called at most once. */
   expireIn(timeoutMs: number): void {
     this.#deadlineMs = Date.now() + timeoutMs;
     if (timeoutMs > timerMsMax) return;
@@ -221,7 +221,7 @@ export class TransportCall implements Transfer {
     this.#isLongLived = true;
   }
 
-  /** Calls the listener when `cancelled` becomes true. There is only one listener. */
+  /** Sets the listener to call on cancellation. Only one listener is supported. */
   onCancelled(listener: () => void): void {
     this.#cancelled = listener;
   }
@@ -251,7 +251,7 @@ export class TransportCall implements Transfer {
     this.#stream.sendFrames(frames, sent);
   }
 
-  /** Sends the only message of a successful call, and ends it. @throws RESOURCE_EXHAUSTED when it is too large */
+  /** Sends a unary response and completes the call. @throws RESOURCE_EXHAUSTED if the response is too large */
   sendOnly(parts: MessageParts): void {
     const bytes = sizeOfParts(parts);
     checkResponseSize(bytes, this.dialect?.responseBytesMax);
@@ -285,7 +285,8 @@ export class TransportCall implements Transfer {
   }
 
   /**
-   * Cancels the call as a lost connection would. Unlike a mokv error, this signals that a write's outcome is unknown.
+   * Aborts the call as if the connection had been lost. Unlike a regular mokv error, this signals to the client that a
+   * write's outcome is unknown.
    */
   abort(reason: string): void {
     const stream = this.#stream;

@@ -43,14 +43,14 @@ export const unauthenticatedLimits = {
 
 const limits = unauthenticatedLimits;
 
-/** The HTTP/1.1 or HTTP/2 server of a connection. */
+/** The HTTP/1.1 or HTTP/2 protocol handler for a connection. */
 export interface ProtocolSocket {
   readonly openRequests: number;
   /** True if there are no open or partially received requests. */
   readonly isIdle: boolean;
   /** Buffered request body bytes. HTTP/1.1 only: HTTP/2 bounds them with flow control. */
   readonly unreadBytes?: number;
-  /** Asks the client to disconnect. Requests that it has already sent are served. */
+  /** Starts a graceful close. Requests that the client has already sent are still served. */
   close(): void;
   /** Stops accepting requests, and closes the connection once the open ones complete. */
   dismiss(): void;
@@ -133,7 +133,7 @@ export class UnauthenticatedConnection implements TrackedConnection {
     if (this.#failedLogins >= limits.failedLoginsMax) this.#close();
   }
 
-  /** Enforces the deadline. To be called a few times per second. */
+  /** Enforces the connection's deadline. Call a few times per second. */
   poll(nowMs: number): void {
     if (!this.#isTracked) return;
     this.#work = Math.max(this.#work - limits.workPerPoll, 0);

@@ -21,7 +21,7 @@ export const sizes = {
 interface QueueSize {
   /** The queue's guaranteed minimum. The minimums of all queues sum to 1. */
   readonly floor: number;
-  /** The most a queue may use. More data in flight would only add latency. */
+  /** The queue's maximum capacity. Allowing more data in flight would only add latency. */
   readonly ceiling: number;
   /** Memory used per message, as a multiple of its size. */
   readonly copies: number;
@@ -34,7 +34,7 @@ const defaultSize = { floor: 1 / 7, ceiling: 4 / 7, copies: 1 } as const;
  * response memory. Small messages have their own queues so that large ones do not block them.
  */
 const queueSizes = {
-  // Requests count three times their size, because they are copied on their way to the log or to the leader.
+  // Requests are charged three times their size, because they are copied when appended to the log or forwarded.
   smallRequests: { ...defaultSize, copies: 3 },
   requests: { ...defaultSize, copies: 3 },
   smallResponses: defaultSize,
@@ -103,9 +103,8 @@ interface User {
 }
 
 /**
- * Manages memory for a node's in-flight calls (docs/internals/decisions.md, "Calls wait for memory"). Two things are
- * not counted: about 128 KiB buffered for each frozen client's socket, and the request of a call that streams
- * responses.
+ * Manages memory for a node's in-flight calls (docs/internals/decisions.md, "Calls wait for memory"). It does not count
+ * the socket buffers of stalled clients (about 128 KiB each) or the requests of server-streaming RPCs.
  */
 export class CallMemory {
   readonly pool: MemoryPool;
@@ -184,8 +183,8 @@ export class ConnectionMemory {
   }
 
   /**
-   * Returns the `Share` in which responses of unknown size reserve memory. They can hold it for a long time, so all of
-   * a user's connections count as one connection for these responses.
+   * Returns the `Share` used to reserve memory for responses of unknown size. These reservations can be long-lived, so
+   * all of a user's connections use a single `Share`.
    */
   forGrowingResponse(): Share {
     this.user.growing ??= this.node.queues.responses.share(this.user);

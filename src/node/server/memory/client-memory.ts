@@ -70,7 +70,10 @@ export class ClientMemory {
     this.#report();
   }
 
-  /** Counts a long-lived stream until `removeStream`. @throws RESOURCE_EXHAUSTED */
+  /**
+   * Accounts for a long-lived stream until `removeStream` is called.
+   * @throws RESOURCE_EXHAUSTED if the client memory limit is reached
+   */
   addStream(kind: LongLivedKind): void {
     this.#checkCapacity(kind);
     this.streams += 1;
@@ -82,7 +85,10 @@ export class ClientMemory {
     this.#report();
   }
 
-  /** Counts a watch, or a call that waits for a lock, until the result is disposed of. @throws RESOURCE_EXHAUSTED */
+  /**
+   * Accounts for a watch or lock waiter until the result is disposed.
+   * @throws RESOURCE_EXHAUSTED if the memory or watch limit is reached
+   */
   addWatch(user: string): Disposable {
     this.#checkCapacity('watch');
     const slot = this.#watchSlots.take(user);
@@ -120,8 +126,8 @@ export class ClientMemory {
   }
 
   /**
-   * Throws RESOURCE_EXHAUSTED if there is no memory for another stream or watch. Unauthenticated connections are not
-   * counted; instead, one of them is closed if memory is full.
+   * Throws RESOURCE_EXHAUSTED if there is no memory for another stream or watch. Memory used by unauthenticated
+   * connections counts as available: if memory is full, one of those connections is evicted.
    */
   #checkCapacity(kind: LongLivedKind): void {
     const pool = this.#pool;

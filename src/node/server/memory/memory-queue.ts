@@ -1,7 +1,9 @@
 import { StallDetector, type Transfer } from './stall-detector.ts';
 
 const limits = {
-  /** A user may hold up to this multiple of the remaining free memory, i.e. 7/8 of an otherwise empty queue. */
+  /**
+   * Maximum ratio of one user's memory to the queue's free memory. A single user can therefore fill 7/8 of the queue.
+   */
   userPerFree: 7,
   /**
    * Stalled clients may together hold this fraction of a queue's capacity, provided that other clients make progress.
@@ -195,7 +197,7 @@ export class Share {
     );
   }
 
-  /** Counts memory that is already in use. */
+  /** Creates a reservation for memory that is already in use, without waiting. */
   take(bytes: number): Reservation {
     return new Reservation(this, bytes, undefined);
   }

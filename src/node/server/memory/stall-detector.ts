@@ -2,7 +2,7 @@ import { ChurningMap } from '../../../shared/churning-map.ts';
 
 const limits = {
   pollMs: 500,
-  /** A connection has stalled when none of its transfers has moved `progressBytes` for this long. */
+  /** A connection counts as stalled if none of its transfers advances by `progressBytes` within this time. */
   stalledMs: 5000,
   progressBytes: 4 * 1024,
 } as const;
@@ -59,14 +59,14 @@ export class StallDetector<Held extends Holder> {
     this.#timer ??= setTimeout(() => this.#poll(), limits.pollMs).unref();
   }
 
-  /** Returns the transfer, if there was one. */
+  /** Stops monitoring `held` and returns its transfer, if any. */
   unwatch(held: Held): Transfer | undefined {
     const transfer = this.#watched.get(held)?.transfer;
     if (transfer !== undefined) this.#watched.delete(held);
     return transfer;
   }
 
-  /** Time since this transfer last moved a byte, regardless of other transfers on its connection. */
+  /** Time since this transfer last sent or received data, regardless of other transfers on its connection. */
   idleMs(held: Held): number {
     return this.#nowMs - (this.#watched.get(held)?.movedAtMs ?? this.#nowMs);
   }

@@ -8,7 +8,7 @@ import { RangeItems } from './range-items.ts';
 import { itemMessage } from './responses.ts';
 
 const limits = {
-  /** A message is sent when it has reached this size. */
+  /** Buffered items are flushed as one response message at this size. */
   chunkBytesMin: 64 * 1024,
   /** Approximate encoding overhead per item. */
   itemBytes: 32,

@@ -31,7 +31,7 @@ export function toGetResponse(
   return response;
 }
 
-/** Like the other write response builders, throws if the outcome is a rejection. */
+/** Builds a Set response. Like the other write response builders, throws if the write was rejected. */
 export function toSetResponse(
   { key }: KeyRequest,
   outcome: CommandOutcome,

@@ -22,7 +22,7 @@ import { entryMessage } from './responses.ts';
 import { deletionMessage } from './watch-messages.ts';
 
 const limits = {
-  /** A message is sent when it has reached this size. */
+  /** Buffered results are flushed as one response message at this size. */
   chunkBytesMin: 64 * 1024,
   /** Approximate encoding overhead for a version and its deletion event, excluding keys and value. */
   versionBytes: 256,

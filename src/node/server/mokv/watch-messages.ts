@@ -26,7 +26,7 @@ export class WatchMessages {
     this.#name = Symbol.for(`mokv ${keysOnly} ${previous}`);
   }
 
-  /** A response without events. */
+  /** Encodes a watch response with no events, such as a progress notification. */
   mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind: boolean): Buffer {
     return encodeResponse({ kind, revision, behind: isBehind || null });
   }

@@ -22,7 +22,7 @@ const limits = {
   progressMsDefault: 10_000,
   progressMsMin: 100,
   progressMsMax: 10 * 60_000,
-  /** A message of initial keys is sent when it has reached this size. */
+  /** A watch's initial keys are sent in messages of about this size. */
   chunkBytesMin: 64 * 1024,
   /** Poll interval while a new watch waits for the node to be up to date. */
   pollMs: 100,

@@ -14,7 +14,7 @@ import { type KeyUse, type NamedRange, nameOfRange } from './key-uses.ts';
  */
 export type ForbiddenKeys = 'omit' | 'refuse';
 
-/** @throws PERMISSION_DENIED */
+/** @throws PERMISSION_DENIED unless the policy allows every key access in `uses` */
 export function checkUses(policy: Policy, user: string, uses: readonly KeyUse[]): void {
   for (const { keys, writes, reads } of uses) {
     invariant(keys !== undefined, 'an operation must specify its keys');
@@ -35,7 +35,7 @@ function checkPermission(
   } else if (!mayAll(policy, user, action, keys)) throw rangeDenied(policy, user, action, keys);
 }
 
-/** Whether the user may access the whole range. An empty range requires only some permission on any key. */
+/** Whether the user may access the whole range. For an empty range, having the permission on any key is enough. */
 function mayAll(policy: Policy, user: string, action: KeyAction, range: KeyRange): boolean {
   if (!isEmpty(range)) return policy.mayRange(user, action, range);
   return policy.maySomeKey(user, 'consume') || policy.maySomeKey(user, 'produce');
@@ -82,7 +82,7 @@ export class ReadPermission {
     return this.#allowsAll && this.#authorization.policy === this.#checked;
   }
 
-  /** Whether the rules permit every key of this part of the range. */
+  /** Whether the user may read every key in the subrange `part`. */
   covers(part: KeyRange): boolean {
     return this.allowsAll || this.#authorization.policy.mayRange(this.#user, 'consume', part);
   }

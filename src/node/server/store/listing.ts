@@ -73,7 +73,7 @@ interface ListSummary {
 
 /**
  * Scans a range, yielding periodically to other calls. Resolves with undefined if the client cancels. Rejects with
- * INVALID_ARGUMENT.
+ * INVALID_ARGUMENT if the options are invalid.
  */
 export async function walk(
   listing: Listing,
@@ -197,7 +197,7 @@ class Groups {
     this.#left = options.limit || Number.POSITIVE_INFINITY;
   }
 
-  /** Returns false when the limit was reached before this key. */
+  /** Adds an item to the results. Returns false if the limit has already been reached. */
   add(item: ItemCursor, keys: number): boolean {
     if (this.#open !== undefined && item.key().startsWith(this.#open.prefix)) {
       this.#open.keys += 1;

@@ -34,7 +34,7 @@ export function commandFor<Change extends Command>(
   return change;
 }
 
-/** Returns the key under which the state machine records a request's outcome. */
+/** Returns the user-scoped request ID under which the state machine records a request's outcome. */
 export function requestKeyOf(user: string, { client, sequence, firstOpen }: RequestId): RequestKey {
   const name = prefixOf(user) + byteStringOfText(client ?? '');
   return { client: name as ByteString, sequence: sequence ?? 0, firstOpen: firstOpen ?? 0 };

@@ -101,7 +101,7 @@ export class StoreLeases {
     );
   }
 
-  /** The keys of the lease that the caller may read, in byte order. */
+  /** Returns the lease's keys that the caller may read, in byte order. */
   keysOf(
     { user }: Caller,
     { keys }: Lease,

@@ -123,8 +123,8 @@ export class StoreReads {
   }
 
   /**
-   * Waits for memory for the response and, for a large value, for the pacer to schedule copying it. Callers read the
-   * key again afterwards, so that waiting reads do not keep overwritten values in memory.
+   * Waits until response memory is available and, for a large value, until the pacer schedules the copy. Callers reread
+   * the key afterwards, so that waiting reads do not keep overwritten values in memory.
    */
   #waitForCapacity(bytes: number, { peer, memory }: Reader): Promise<void> | undefined {
     if (bytes <= pacing.smallBytesMax) return memory.reserveForResponse(bytes);
@@ -309,7 +309,10 @@ export function isLinearizable({ revision, isStale }: Consistency): boolean {
   return !revision && !isStale;
 }
 
-/** Returns the key if the query is equivalent to a single get, in which case it waits for memory as a get does. */
+/**
+ * Returns the key if the query is equivalent to a single get. These queries reserve response memory the same way as a
+ * get.
+ */
 export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
   const [only] = success;
   if (only?.type !== 'range' || success.length + failure.length > 1) return undefined;
@@ -320,7 +323,7 @@ function lookUpIn(view: KeysView, key: ByteString): LookupResult {
   return { item: view.get(key), revision: view.revision };
 }
 
-/** @throws NOT_FOUND */
+/** @throws NOT_FOUND if the key does not exist */
 function requireItem(key: ByteString, { item, revision }: LookupResult): Found {
   if (item === undefined) throw keyNotFound(textOf(key), revision);
   return { item, revision };

@@ -21,9 +21,9 @@ import { type Wait, Waits } from './waits.ts';
  */
 const extraRenewalsMax = 1024;
 /**
- * Maximum keys under a retention rule that one command may delete, because their last versions are saved in a single
- * state machine step. Larger deletes are rejected, since skipping retention would lose data exactly when a user deletes
- * too much.
+ * Maximum number of keys with a retention rule that one command may delete, because their last versions are saved in a
+ * single state machine step. Larger deletes are rejected rather than applied without retention, which would make an
+ * accidental mass deletion unrecoverable.
  */
 const retainedDeletionsMax = 10_000;
 

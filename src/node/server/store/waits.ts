@@ -8,12 +8,12 @@ const limits = {
 
 export interface Wait<Listener> {
   readonly dueMs: number;
-  /** Undefined after the wait has ended. */
+  /** Undefined once the operation has completed or timed out. */
   listener: Listener | undefined;
 }
 
 /**
- * Times out listeners that are waiting for the cluster. A single timer is enough, because all have the same timeout.
+ * Times out operations that are waiting for the cluster. They all have the same timeout, so a single timer is enough.
  */
 export class Waits<Listener> {
   readonly #onTimeout: (listener: Listener) => void;

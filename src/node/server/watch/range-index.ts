@@ -70,7 +70,7 @@ function reaches(end: ByteString | undefined, key: ByteString): boolean {
   return end === undefined || end > key;
 }
 
-/** Splits a tree into the ranges before (start, arrival) and the others. */
+/** Splits a tree into the ranges that sort before (`start`, `arrival`) and the rest. */
 function split<Member extends Indexed>(
   tree: Tree<Member>,
   start: ByteString,

@@ -11,7 +11,7 @@ const limits = {
 
 /** Lazily produces event batches for a single watch, as fast as its client reads them. */
 export class Replay {
-  /** Bytes pinned by this replay that may not be in the history. */
+  /** Bytes that this replay keeps in memory and that may not be shared with the store's history. */
   readonly bytes: number;
   readonly #batches: Iterator<EventBatch, EventBatch>;
   #revision: number;
@@ -43,7 +43,7 @@ export class Replay {
     return this.#next?.value.revision || this.#revision;
   }
 
-  /** The size of the next batch. @throws like `next` */
+  /** The size of the next batch in bytes. Throws the same errors as `next`. */
   get nextBytes(): number {
     this.#next ??= this.#batches.next();
     return this.#next.value.bytes;
@@ -86,7 +86,10 @@ function* readHistory(node: LocalNode, first: number, last: number): Generator<R
   }
 }
 
-/** A separate function, so that a suspended replay does not pin the history of a replaced store. */
+/**
+ * Looks up a revision in the history. This is a separate function so that a suspended generator holds no reference to
+ * the history, which would keep it in memory after the store is replaced.
+ */
 function changeAt(node: LocalNode, revision: number): RevisionChange {
   const { history } = node;
   if (revision <= history.compactedRevision) throw compactedError(node, revision);

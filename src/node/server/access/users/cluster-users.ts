@@ -127,7 +127,10 @@ export class ClusterUsers {
       : `the token ${id} was revoked`;
   }
 
-  /** Resolves with a login token, or undefined if the name or password is wrong. Rejects with UNAVAILABLE. */
+  /**
+   * Resolves with a login token, or undefined if the name or password is wrong. Rejects with UNAVAILABLE if this node
+   * is stale or has diverged, or if the login queue is full.
+   */
   async logIn(
     attempt: { readonly name: string; readonly password: string },
     caller: PasswordCaller,

@@ -46,8 +46,8 @@ export class PasswordQueue {
   readonly #failures = new Map<string, number>();
   #failuresSinceMs = 0;
   /**
-   * Caches attempts by HMAC with a per-process key, so many clients with the same password, right or wrong, cost one
-   * hash.
+   * Cached login results, keyed by an HMAC with a per-process key. A password that many clients send is hashed only
+   * once, whether it is right or wrong.
    */
   readonly #cachedValid = new Set<string>();
   readonly #cachedInvalid = new Set<string>();
@@ -65,8 +65,8 @@ export class PasswordQueue {
   }
 
   /**
-   * Verifies a password against the `stored` hash. An empty `stored` (no password set) takes just as long. Rejects with
-   * UNAVAILABLE.
+   * Verifies a password against the `stored` hash. To prevent timing leaks, the password is hashed even if `stored` is
+   * empty (unknown user or no password). Rejects with UNAVAILABLE if the login queue is full.
    */
   async verify(
     { name, password }: { readonly name: string; readonly password: string },

@@ -80,7 +80,10 @@ class EventStream {
     return isEvent ? this.#reply([errorEvent(error)]) : rejection;
   }
 
-  /** A keep-alive sent before the watch opens commits to status 200, so only EventSource clients get one that early. */
+  /**
+   * Returns a keep-alive message. Sending one before the watch has opened locks in HTTP status 200, so this is done
+   * only for EventSource clients.
+   */
   keepAlive(): Reply | undefined {
     if (!this.#hasStarted && !this.#isEventSource) return undefined;
     this.#hasStarted = true;

@@ -20,8 +20,8 @@ export interface ConnectionLimits {
   readonly connectionsMax: number;
   readonly connectionsPerAddressMax: number;
   /**
-   * The memory budget that connections are charged to. They are charged before their handshake, so that earlier
-   * clients' watches cannot use up the memory that they need.
+   * The memory budget for connections. A connection is charged before its handshake, so that existing clients' watches
+   * cannot take its memory in the meantime.
    */
   readonly memory?: ClientMemory;
 }

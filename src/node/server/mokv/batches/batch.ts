@@ -15,8 +15,8 @@ const limits = {
 } as const;
 
 /**
- * Executes a Batch request. Once execution starts, failures are reported per operation, and only a bug causes a
- * rejection.
+ * Executes a Batch request. Once execution starts, failures are reported per operation; the promise rejects only on an
+ * internal error.
  */
 export async function runBatch(
   createExecutor: ExecutorFactory,

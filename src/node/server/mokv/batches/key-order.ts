@@ -22,8 +22,8 @@ interface RangeState {
 }
 
 /**
- * Orders the operations of one caller. A read waits for the earlier writes and reads of its key, and a write for the earlier
- * reads. Writes need not wait for each other, because the log keeps their order.
+ * Orders one caller's operations per key. A read waits for earlier reads and writes; a write waits for earlier reads.
+ * Writes need not wait for each other, because the Raft log preserves their order.
  */
 export class KeyOrder {
   readonly #keys = new ChurningMap<ByteString, KeyState>();
@@ -64,15 +64,13 @@ export class KeyOrder {
     return allOf(keys.map((key) => this.#keys.get(key)?.writes));
   }
 
-  /** Registers a pending read. When it finishes, pass `finished` to `ended` first, and then complete it. */
+  /** Registers a pending read. When the read finishes, call `ended` before completing `finished`. */
   addRead(key: ByteString, finished: Completion): void {
     const state = this.#stateOf(key);
     state.reads = this.#joined(key, state.reads, finished);
   }
 
-  /**
-   * Registers a pending write. When it finishes, pass `finished` to `ended` for each key first, and then complete it.
-   */
+  /** Registers a pending write. When the write finishes, call `ended` for each key before completing `finished`. */
   addWrite(scope: WriteScope, finished: Completion): void {
     for (const key of scope.keys) {
       const state = this.#stateOf(key);

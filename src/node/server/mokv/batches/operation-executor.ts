@@ -48,7 +48,7 @@ export interface BatchContext {
   readonly statistics: Pick<Statistics, 'operationEnded'>;
 }
 
-/** Gets that share a reader. The linearizable gets in a message form one group and so share a read barrier. */
+/** Get operations that share a read barrier. All linearizable gets in one message form a group. */
 interface GetGroup {
   readonly reader: Promise<KeyReader>;
   readonly gets: Get[];

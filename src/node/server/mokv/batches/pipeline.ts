@@ -29,7 +29,7 @@ interface Exchange {
 }
 
 /**
- * Executes operations as they arrive, until the caller ends the stream. Rejects when the call must end with an error.
+ * Executes operations as they arrive, until the client closes the stream. Rejects on errors that fail the whole call.
  */
 export async function runPipeline(
   createExecutor: ExecutorFactory,
@@ -78,7 +78,7 @@ class Pipeline {
     void stream.whenCancelled().then(() => this.#progressed?.());
   }
 
-  /** @throws INVALID_ARGUMENT */
+  /** Submits one message's operations. @throws INVALID_ARGUMENT if there are none or too many */
   submit(operations: readonly mokv.v1.IPipelinedOperation[], call: Exchange['call']): void {
     const plain = operations.map(({ operation }) => operation ?? {});
     const bytes = admitOperations(plain, this.#pacer);
@@ -98,7 +98,7 @@ class Pipeline {
     });
   }
 
-  /** Resolves when more may be read from the caller. */
+  /** Applies backpressure: resolves when the pipeline can accept more operations. */
   async waitForCapacity(): Promise<void> {
     await this.#until(() => this.#open < limits.operationsMax && this.#openBytes < limits.bytesMax);
     await this.#stream.drained();
