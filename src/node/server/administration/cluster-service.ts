@@ -328,8 +328,8 @@ export interface NodeFacts {
 }
 
 /**
- * Membership changes, implemented in membership/member-changes.ts. Each method resolves once the change is committed. All
- * reject with NOT_LEADER if this node is not the leader, INVALID_ARGUMENT for bad arguments, and OUTCOME_UNKNOWN if
+ * Membership changes, implemented in membership/member-changes.ts. Each method resolves once the change is committed.
+ * All reject with NOT_LEADER if this node is not the leader, INVALID_ARGUMENT for bad arguments, and OUTCOME_UNKNOWN if
  * leadership is lost in the meantime.
  */
 export interface ClusterMembership {
