@@ -133,7 +133,7 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
     );
     ready = nodes;
     const isDiscoverable = await registerCluster(run, directory, nodes);
-    const cluster = { workspace: workspace, nodes, processes, isDiscoverable: isDiscoverable };
+    const cluster = { workspace, nodes, processes, isDiscoverable };
     if (run.options.top || run.options.repl) return await runForeground(run, cluster, children);
     await printCluster(run, cluster);
     await monitorNodes(run, directory, processes);

@@ -51,7 +51,7 @@ describe('node ok-to-stop', () => {
     second.status = { nodeId: 'n3', notReadyReason: 'replaying' };
     expect(await mokv('node ok-to-stop n2')).toMatchObject({
       exit: 8,
-      stderr: expect.stringMatching(/n3, a voter, is replaying.*without n2, 1 of 3/s),
+      stderr: expect.stringMatching(/n3, a voter, is replaying.*without n2 1 of 3/s),
     });
     expect(await mokv('node ok-to-stop n3')).toMatchObject({ exit: 0 });
   });

@@ -76,7 +76,7 @@ export function advance(schedule: Schedule, input: ScheduleInput): Schedule {
   }
   const position = monotonicMs < schedule.notBeforeMs ? undefined : queuePosition(input);
   if (position === schedule.queue?.position) return { ...schedule, newest };
-  const queue = position === undefined ? undefined : { position: position, sinceMs: monotonicMs };
+  const queue = position === undefined ? undefined : { position, sinceMs: monotonicMs };
   return { ...schedule, newest, queue };
 }
 

@@ -175,7 +175,7 @@ async function startParts(
   // components are still up.
   shutdown.add(() => {
     budget.begin();
-    return retire({ id, log, journal, readiness, replica, transport, isExpired: isExpired });
+    return retire({ id, log, journal, readiness, replica, transport, isExpired });
   });
   return {
     isReady: () => readiness.state().type === 'ready',

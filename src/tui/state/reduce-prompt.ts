@@ -12,7 +12,7 @@ export const promptReducers = {
     const { prompt } = state.ui;
     if (prompt?.text !== action.text) return state;
     const { hint, isRejected = false, candidates = prompt.candidates } = action;
-    const advice = hint === undefined ? {} : { hint, isRejected: isRejected };
+    const advice = hint === undefined ? {} : { hint, isRejected };
     return withUi(state, { prompt: { ...prompt, ...advice, candidates } });
   },
   promptAccepted: (state) => withUi(state, { prompt: undefined }),

@@ -252,7 +252,9 @@ it('a change receives its preview only while its own dialog is open', () => {
   const change = { title: 'Remove n3', command: 'member remove n3' };
   const asked = played(state, { type: 'changeProposed', change });
   const cost = [plain('2 voters then')];
-  expect(played(asked, { type: 'costReceived', change, cost }).ui.dialog).toMatchObject({ cost });
+  expect(played(asked, { type: 'costReceived', change, cost }).ui.dialog).toMatchObject({
+    preview: cost,
+  });
   expect(played(asked, { type: 'costReceived', change: { ...change }, cost })).toBe(asked);
 });
 

@@ -27,7 +27,7 @@ export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreSte
   return async (command) => {
     if (leaderCalls === undefined || isLeader(node)) return apply(node, command);
     // Omit the call's deadline: staged keys must still be dropped after it expires.
-    const options = { identity, clientRetries: clientRetries };
+    const options = { identity, clientRetries };
     const step = callLeader(leaderCalls, stepMethod, toCommandMessage(command), options);
     const { revision } = await step.catch((error: unknown) => {
       // A 0.2.0 leader does not support forwarded restore steps.
