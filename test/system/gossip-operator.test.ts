@@ -152,7 +152,8 @@ describe('the operator of a three-node gossip cluster', () => {
   });
 
   it('makes the leader leave and shut down gracefully, and sees the event', async () => {
-    expect(await nodes[0].run(['leader', 'transfer', 'n3'])).toMatchObject({ code: 0 });
+    if ((await rolesOf(nodes[0])).n3 !== 'leader')
+      expect(await nodes[0].run(['leader', 'transfer', 'n3'])).toMatchObject({ code: 0 });
     const events = nodes[0].run(['gossip', 'events', '-j', '--timeout', '10s']);
     const ended = new Promise((resolve) => leaver?.once('close', resolve));
     expect(await nodes[2].run(['leave'])).toMatchObject({ code: 2 });
