@@ -81,7 +81,7 @@ function exitOnClosedPipe({ argv }: CommandContext): void {
   // The REPL handles a closed pipe itself, because its exit code depends on whether it has commands left to run.
   if (name === 'repl' || ((name === 'serve' || name === 'dev') && argv.includes('--repl'))) return;
   if (name !== 'batch') process.exit(0);
-  throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, and the batch may not be complete', {
+  throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, so the batch may be incomplete', {
     hint: 'redirect the results to a file, or suppress them with -q',
   });
 }

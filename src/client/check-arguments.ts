@@ -333,7 +333,7 @@ export function checkedDeleteRange(given: KeyRange, outer: object): KeyRange {
     if (given[name] === null) throw mustBe(name, 'a string', null);
     if (name in given && given[name] === undefined) {
       throw new MokvError('USAGE', `the range's ${name} is undefined`, {
-        hint: `omit ${name} if the range should not be limited by it; {} selects all keys`,
+        hint: `omit ${name} instead of passing undefined; {} selects all keys`,
       });
     }
   }

@@ -105,7 +105,7 @@ export async function issueCertificate(
 ): Promise<KeyedCertificate> {
   if (authority.notAfter <= issue.now) {
     throw new MokvError('CONFIG', `the CA expired on ${authority.notAfter.toISOString()}`, {
-      hint: "all certificates that it issued have expired too: run 'mokv cert rotate-ca trust', then pass --force to the next step",
+      hint: "all certificates issued by this CA have also expired: run 'mokv cert rotate-ca trust', then run the next rotation step with --force",
     });
   }
   return issueFor(await generateKeys(), authority, issue);

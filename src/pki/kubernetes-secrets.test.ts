@@ -67,7 +67,7 @@ it('does not create a CA if certificates from a lost one remain', async () => {
   await made(0);
   secrets.delete('kv-ca');
   await expect(made(1)).rejects.toThrow(
-    'CA Secret kv-ca is missing, but kv-server was issued by it',
+    'CA Secret kv-ca is missing, but kv-server was issued by that CA',
   );
   expect(secrets.has('kv-ca')).toBe(false);
 });

@@ -102,7 +102,7 @@ async function loadOrCreateCa(
   if (issued !== undefined) {
     throw new MokvError(
       'CONFIG',
-      `CA Secret ${secret} is missing, but ${issued} was issued by it`,
+      `CA Secret ${secret} is missing, but ${issued} was issued by that CA`,
       {
         hint: 'restore the Secret, or delete all certificate Secrets to reissue them under a new CA',
       },

@@ -94,7 +94,7 @@ async function rejectSecondCa(directory: string): Promise<void> {
   if (folder === undefined || (await isPresent(certificate))) return;
   throw new MokvError(
     'CONFIG',
-    `${certificate} is missing, but the certificates in ${folder} were issued by it`,
+    `${certificate} is missing, but the certificates in ${folder} were issued by that CA`,
     {
       hint: 'restore the CA, or use a different --dir for a new cluster',
     },

@@ -139,7 +139,7 @@ describe('hashicorp/raft 1.7.3 requests', () => {
       const bytes = Buffer.from(named(name, 'request').hex, 'hex');
       expect(messagesOf(bytes)).toHaveLength(1);
       expect(() => reencodedRequests(bytes)).toThrow(
-        "a commit index beyond the request's last entry",
+        "the commit index must not exceed the request's last entry",
       );
     }
   });

@@ -102,7 +102,7 @@ describe.runIf(hasGo())('mokv serve in a cluster of Go nodes', () => {
     const member = { id: 'go1', addr: go1.address };
     await expect(client.unary(clusterService.addMember, member)).rejects.toMatchObject({
       code: status.FAILED_PRECONDITION,
-      details: expect.stringContaining('go1 is a mökv node'),
+      details: expect.stringContaining('go1 is a Go mökv node'),
     });
     const { servers } = await client.unary(clusterService.status, {});
     expect(servers.map(({ id }) => id)).toEqual(['mokv1']);

@@ -68,7 +68,9 @@ describe.runIf(canMount()).concurrent('a node with a small disk', () => {
     const closed = once(child, 'close');
     inside(command);
     context.expect((await closed)[0]).toBe(74);
-    context.expect(node.log).toContain(`\nmokv: the file system of ${disk} ${cause}\nhint: `);
+    context
+      .expect(node.log)
+      .toContain(`\nmokv: the file system containing ${disk} ${cause}\nhint: `);
   });
 });
 

@@ -25,7 +25,7 @@ it('reports which limit a client has hit', async () => {
   const node = await startNode([], ['--connections-per-addr-max', '32']);
   expect(await acceptedOf(33, node)).toBe(32);
   const words =
-    'too many connections from this address: 32 are open, the most that connections-per-addr-max allows';
+    'too many connections from this address: 32 are open, the maximum allowed by connections-per-addr-max';
   const answer = await fetch(`http://${node.endpoint}/v3/kv/range`, {
     method: 'POST',
     body: '{"key":"YQ=="}',

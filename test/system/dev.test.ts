@@ -108,7 +108,7 @@ it('--keep reuses the data and rejects a different node count', async () => {
   expect(await second.end('SIGTERM')).toBe(0);
   expect(await mokv(['dev', '--nodes', '3', '--keep', keep])).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('holds a cluster of 1'),
+    stderr: expect.stringContaining('contains a cluster of 1'),
   });
 });
 

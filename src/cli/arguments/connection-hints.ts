@@ -67,7 +67,7 @@ function fixFor(
     const names = (['endpoints', 'cacert', 'cert', 'key', 'access'] as const)
       .filter((key) => environment[key] !== undefined)
       .map((key) => variableNames[key]);
-    return `${check} in ${name}, or if that cluster is gone: unset ${names.join(' ')}`;
+    return `${check} in ${name}, or if that cluster no longer exists: unset ${names.join(' ')}`;
   }
   return what === 'address' ? "start your node with 'mokv serve'" : undefined;
 }

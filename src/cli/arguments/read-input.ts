@@ -67,7 +67,7 @@ export function checkMultilineCommand(chars: number, lines: number): void {
   if (chars <= limits.documentCharsMax && lines <= storeLimits.recordPartsMax) return;
   throw new MokvError(
     'USAGE',
-    `a quote is not closed within ${limits.documentCharsMax} characters or ${storeLimits.recordPartsMax} lines`,
+    `unterminated quote: the command exceeds ${limits.documentCharsMax} characters or ${storeLimits.recordPartsMax} lines`,
   );
 }
 

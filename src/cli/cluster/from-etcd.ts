@@ -20,7 +20,7 @@ const flags = [
   flag('--etcd-user <user>', 'NAME:PASSWORD, or NAME with ETCDCTL_PASSWORD'),
   flag(
     '--allow-writes',
-    'continue if etcd is written to during the copy; those writes are not copied',
+    'continue if etcd receives writes during the copy; those writes are not copied',
   ),
   flag('--dry-run', 'read and validate the data without changing anything'),
   ...confirmFlags,
@@ -182,7 +182,7 @@ async function restore(
 function concurrentWriteError(): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
-    'the destination cluster was written to during the copy',
+    'the destination cluster received writes during the copy',
     {
       hint: 'nothing was changed; start clients after the copy, or pass -y to overwrite their keys',
     },

@@ -56,7 +56,7 @@ describe('hash', () => {
     second.answers.hash = hashOf('n2', 'bb');
     const { exit, stdout, stderr } = await mokv('hash --all -j');
     expect({ exit, equal: JSON.parse(stdout).equal }).toEqual({ exit: 8, equal: false });
-    expect(stderr).toContain('the nodes have diverged: they differ at index 8');
+    expect(stderr).toContain('the nodes have diverged: their hashes differ at index 8');
     second.fate = () => new MokvError('DEADLINE_EXCEEDED', 'index 8 is not applied yet');
     expect(await mokv('hash --all')).toMatchObject({
       exit: 8,

@@ -136,9 +136,13 @@ const divergedHint =
 function findMismatch(hashes: readonly Hash[]): MokvError | undefined {
   const at = hashes[0]?.index ?? 0;
   if (new Set(hashes.map(({ appliedHash }) => appliedHash)).size > 1) {
-    return new MokvError('UNHEALTHY', `the nodes have diverged: they differ at index ${at}`, {
-      hint: divergedHint,
-    });
+    return new MokvError(
+      'UNHEALTHY',
+      `the nodes have diverged: their hashes differ at index ${at}`,
+      {
+        hint: divergedHint,
+      },
+    );
   }
   if (!areComparable(hashes)) {
     return new MokvError('UNHEALTHY', 'cannot compare contents while writes are in progress', {

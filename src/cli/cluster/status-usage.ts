@@ -104,7 +104,7 @@ export function usageSchemas({ z }: SchemaParts) {
     apply_paused_ms: z
       .number()
       .describe(
-        'time that applying log entries was paused until snapshots and long reads released memory',
+        'total time that the apply loop was paused, waiting for snapshots and long reads to release memory',
       ),
   });
   const clients = z.object({

@@ -113,7 +113,7 @@ it('--nodes immediately counts a voter with a slow disk if it is up to date', as
 it('--applied returns when each endpoint has applied the revision', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   expect((await mokv('wait --applied 5 --timeout 300ms')).stderr).toBe(
-    'mokv: timed out after 0.3s of waiting for --applied 5: n1 is at revision 4 of 5\n' +
+    'mokv: timed out after 0.3s of waiting for --applied 5: n1 is at revision 4, expected at least 5\n' +
       "hint: run 'mokv status' to check its progress\n",
   );
   const waiting = mokv('wait --applied 5');
@@ -151,7 +151,9 @@ it('keeps the reason if the timeout interrupts the last attempt', async () => {
     attempts += 1;
     return attempts > 1 ? new MokvError('DEADLINE_EXCEEDED', 'too late') : 'answer';
   };
-  expect((await mokv('wait --applied 5 --timeout 1s')).stderr).toContain('at revision 4 of 5');
+  expect((await mokv('wait --applied 5 --timeout 1s')).stderr).toContain(
+    'at revision 4, expected at least 5',
+  );
 });
 
 it('does not retry permanent errors', async () => {

@@ -152,7 +152,7 @@ async function checkApplied(
   for (const at of cluster.endpoints) {
     const status = await cluster.status({ ...call, at });
     if (status.revision >= revision) continue;
-    const where = `${status.nodeId} is at revision ${status.revision} of ${revision}`;
+    const where = `${status.nodeId} is at revision ${status.revision}, expected at least ${revision}`;
     throw new MokvError('UNAVAILABLE', where, { hint: "run 'mokv status' to check its progress" });
   }
 }

@@ -138,7 +138,7 @@ function waitUntilJoined(run: Run, child: ChildNode, limitMs: number): Promise<v
           'UNHEALTHY',
           warning === undefined ? message : `${message}: ${warning}`,
           {
-            hint: "joining needs a member's gossip address, the current gossip key (or --insecure for a cluster without TLS) and a quorum; 'mokv doctor' checks the cluster",
+            hint: "joining requires a member's gossip address, the current gossip key (or --insecure for a cluster without TLS) and a quorum; run 'mokv doctor' to check the cluster",
           },
         );
       }

@@ -51,11 +51,7 @@ const flags = [
   flag('--top', 'open the dashboard, where you can kill and restart nodes').conflicts('repl'),
   flag('--repl', 'open the REPL'),
   flag('--nodes <count>', 'number of nodes, 1 to 7 (default: 3)', parseCount),
-  flag(
-    '--port <port>',
-    'base port; each node gets a range of ten (defaults to free ports)',
-    parsePort,
-  ),
+  flag('--port <port>', 'base port; each node gets ten ports (defaults to free ports)', parsePort),
   flag('--keep <directory>', 'keep the data in this directory and reuse it on the next run'),
   flag('--tokens', 'also enable token and password authentication'),
 ];

@@ -25,7 +25,7 @@ export const kubectlCommands: ForeignCommands = {
       if (file === undefined) return undefined;
       return {
         words: ['apply', file],
-        caveat: 'the file must contain keys and values, not a Kubernetes manifest',
+        caveat: 'apply takes a file of keys and values as its argument, without -f',
       };
     },
   },

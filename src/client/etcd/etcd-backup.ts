@@ -94,7 +94,7 @@ function checkSize(kv: mvccpb.KeyValue, part: 'key' | 'value', bytesMax: number)
   if (length <= bytesMax) return;
   const message = `etcd has a ${part} of ${length} bytes, but mokv's limit is ${bytesMax}: ${quoted(`${kv.key}`)}`;
   throw new MokvError('INVALID_ARGUMENT', message, {
-    hint: 'nothing was changed; delete or shorten it in etcd',
+    hint: 'nothing was changed; delete the entry in etcd or reduce its size',
   });
 }
 

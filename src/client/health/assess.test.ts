@@ -70,7 +70,7 @@ const table: readonly (readonly [
       nodes: { ...nodes, n3: node(3, { blank: true }) },
     },
     [
-      'warning|n3, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
+      'warning|n3, a voter, has lost its disk and cannot vote|the node started with an empty disk; the leader re-adds it automatically if it joins through gossip|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
       'warning|one more failure will cause a loss of quorum|2 of 3 voters can vote, 2 needed; not-voting: n3|fix n3 first, and do not stop another voter until this succeeds: mokv wait --nodes 3',
     ],
   ],
@@ -82,7 +82,7 @@ const table: readonly (readonly [
     },
     [
       'critical|there is no leader: writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|restart n3 with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover',
-      'warning|n2, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
+      'warning|n2, a voter, has lost its disk and cannot vote|the node started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
       'warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|restart n3 with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n3',
     ],
   ],
@@ -94,8 +94,8 @@ const table: readonly (readonly [
     },
     [
       'critical|there is no leader: writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2, n3|start n2, n3 with the original data-dir, not an older copy; if the data is permanently lost, stop a node that still has its data and run: mokv data recover',
-      'warning|n2, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
-      'warning|n3, a voter, has lost its disk and cannot vote|it started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
+      'warning|n2, a voter, has lost its disk and cannot vote|the node started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
+      'warning|n3, a voter, has lost its disk and cannot vote|the node started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
     ],
   ],
   [
@@ -106,7 +106,7 @@ const table: readonly (readonly [
       nodes: { n1: node(1, { blank: true }) },
     },
     [
-      "critical|n1 is empty and has not joined a cluster|it has no Raft configuration and sees 0 other members in gossip|mokv gossip join HOST:PORT, using an existing member's bind-addr",
+      "critical|n1 is empty and has not joined a cluster|the node has no Raft configuration and sees 0 other members in gossip|mokv gossip join HOST:PORT, using an existing member's bind-addr",
     ],
   ],
   [
@@ -142,7 +142,7 @@ const table: readonly (readonly [
       },
     },
     [
-      "warning|n4 belongs to another cluster|it advertises cluster ffffffffffffffff, but this is cluster 0000000000000000|keep the cluster that has your keys ('mokv -e 10.0.0.4:8400 count --consistency stale'): move n4 to this cluster with --set-aside ffffffffffffffff, or move this cluster's nodes to the other with --set-aside 0000000000000000",
+      "warning|n4 belongs to another cluster|n4 advertises cluster ffffffffffffffff, but this is cluster 0000000000000000|keep the cluster that has your keys (check with 'mokv -e 10.0.0.4:8400 count --consistency stale'): move n4 to this cluster with --set-aside ffffffffffffffff, or move this cluster's nodes to the other with --set-aside 0000000000000000",
     ],
   ],
   [
@@ -173,7 +173,7 @@ const table: readonly (readonly [
     'a voter that has left the pool',
     { pool: { ...pool, members: [member(1), member(2), member(3, { status: 'left' })] } },
     [
-      'warning|n3 has left the gossip pool but is still in the cluster|removing it would break quorum, or the removal has not succeeded yet|mokv member remove n3',
+      'warning|n3 has left the gossip pool but is still in the cluster|removing the member would break quorum, or the removal has not succeeded yet|mokv member remove n3',
     ],
   ],
   [
@@ -200,7 +200,7 @@ const table: readonly (readonly [
     [
       'warning|n4 is in the gossip pool but not in the cluster|alive at 10.0.0.4:8401|mokv member add n4 10.0.0.4:8400; if it was removed on purpose, stop it',
       'notice|n5 is in the gossip pool but is not a cluster node|failed at 10.0.0.5:8401|mokv gossip force-leave n5',
-      'notice|n7 is in the gossip pool but is not a cluster node|alive at 10.0.0.7:8401|stop it if it does not belong in this pool',
+      'notice|n7 is in the gossip pool but is not a cluster node|alive at 10.0.0.7:8401|stop the process if it does not belong in this pool',
     ],
   ],
   [
@@ -212,7 +212,7 @@ const table: readonly (readonly [
       },
     },
     [
-      'warning|n3 has moved|its Raft address is 10.0.0.3:8400, but it advertises h:1|make sure the other nodes can reach h:1; the leader then updates the address automatically',
+      'warning|n3 has changed its address|its Raft address is 10.0.0.3:8400, but it advertises h:1|make sure the other nodes can reach h:1; the leader then updates the address automatically',
     ],
   ],
   [
@@ -336,7 +336,7 @@ const table: readonly (readonly [
     'a policy without an admin',
     { nodes: { ...nodes, n2: nodeWithRules(2, { hasAdmin: false }) } },
     [
-      'notice|no user has cluster admin permission on n2|members, rules and gossip keys cannot be changed through these nodes|add to the policy file on n2: p, root, cluster, admin',
+      'notice|no user has cluster admin permission on n2|members, rules and gossip keys cannot be changed through these nodes|add this line to the policy file on n2: p, root, cluster, admin',
     ],
   ],
 ];

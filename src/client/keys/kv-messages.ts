@@ -287,7 +287,7 @@ export function toOutcome({ known, result, lease }: mokv.v1.IOutcomeResponse): O
   const failure = {
     code: 'CONDITION_FAILED',
     message: `a comparison failed at revision ${revision}`,
-    hint: 'the transaction ran its "else" operations, if it had any',
+    hint: 'the transaction ran its "else" operations, if any',
   };
   return {
     known,

@@ -118,7 +118,7 @@ describe('Route', () => {
 
   it('needs an endpoint', () => {
     expect(() => routeOver([], { wasReached: false }).next()).toThrowError(
-      'there is no endpoint to connect to',
+      'no endpoints to connect to',
     );
   });
 });

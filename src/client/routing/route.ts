@@ -103,7 +103,7 @@ export class Route {
       });
     }
     if (response !== undefined) return response;
-    if (first === undefined) return new MokvError('USAGE', 'there is no endpoint to connect to');
+    if (first === undefined) return new MokvError('USAGE', 'no endpoints to connect to');
     if (others.length === 0) return first;
     const reasons = failures.map((failure) => failure.message).join('; ');
     const refused = failures.flatMap(({ metadata }) => metadata.refused ?? []).join();

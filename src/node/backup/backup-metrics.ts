@@ -15,7 +15,7 @@ export function backupMetrics(everyMs: number, backups: Backups): MetricFamily[]
     },
     {
       name: 'mokv_backup_last_attempt_failed',
-      help: '1 if the last backup or backup-command on this node failed. Resets on success or when a later period is backed up.',
+      help: '1 if the last backup or backup-command on this node failed. Resets on success, or when the cluster has a backup for a later interval.',
       read: () => Number(backups.record.failure !== undefined),
     },
     {

@@ -207,7 +207,7 @@ describe('checkTlsFiles', () => {
   it("warns about a peer certificate without a node, such as mökv's", async () => {
     await installPair('peer', await issue({ type: 'client', user: 'root' }));
     expect(await check()).toEqual([
-      `${path('peer.pem')} contains no node name: the policy must grant its user the peer action on cluster`,
+      `${path('peer.pem')} contains no node name: the policy must grant the certificate's user the peer action on "cluster"`,
     ]);
   });
 

@@ -102,8 +102,8 @@ function explainMissing(error: unknown): never {
   if (!isMissingFile(error)) throw error;
   throw withHint(
     error,
-    "run 'mokv cert init' to create the files for a first node, or pass --insecure to run without TLS " +
-      'and access control, as mökv does without certificates',
+    "run 'mokv cert init' to create the certificates for a new cluster, or pass --insecure to run without TLS " +
+      'and access control, as Go mökv does without certificates',
   );
 }
 
@@ -180,7 +180,7 @@ function checkPeerNodeName({ path, certificate }: Pair, nodeName: string): strin
   if (nodeId === nodeName) return [];
   if (nodeId === undefined) {
     return [
-      `${path} contains no node name: the policy must grant its user the peer action on cluster`,
+      `${path} contains no node name: the policy must grant the certificate's user the peer action on "cluster"`,
     ];
   }
   throw new MokvError(

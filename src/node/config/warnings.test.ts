@@ -64,6 +64,6 @@ it('prints the option that corrects a heap sized for a soft limit', async () => 
   const { config } = await loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' });
   const memory = { ...config.memory, heapBytes: 259 * 2 ** 20, suitableHeapBytes: 2 ** 30 };
   expect(memoryWarnings({ ...config, memory })).toEqual([
-    "Node.js sized its heap (259.0 MiB) for the cgroup's soft limit, so fewer keys fit: set NODE_OPTIONS=--max-old-space-size=1024",
+    "Node.js sized its heap (259.0 MiB) for the cgroup's soft limit, which reduces the store's capacity: set NODE_OPTIONS=--max-old-space-size=1024",
   ]);
 });

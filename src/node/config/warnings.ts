@@ -41,7 +41,7 @@ export function memoryWarnings({
   if (memory.suitableHeapBytes !== undefined) {
     const mebibytes = Math.floor(memory.suitableHeapBytes / 2 ** 20);
     warnings.push(
-      `Node.js sized its heap (${formatBytes(memory.heapBytes)}) for the cgroup's soft limit, so fewer keys fit: set NODE_OPTIONS=--max-old-space-size=${mebibytes}`,
+      `Node.js sized its heap (${formatBytes(memory.heapBytes)}) for the cgroup's soft limit, which reduces the store's capacity: set NODE_OPTIONS=--max-old-space-size=${mebibytes}`,
     );
   }
   return warnings;

@@ -42,7 +42,7 @@ describe('checkOptions', () => {
     ],
     [{ port: 1, config: { 'rpc-port': '2' } }, `port 1 conflicts with 'rpc-port' "2" in config: `],
     [{ dataDir: '/tmp', config: {} }, 'dataDir conflicts with config: '],
-    [{ home: '/tmp' }, 'home requires config; '],
+    [{ home: '/tmp' }, 'the home option requires the config option; '],
     [
       { logger: console, logFileDescriptor: 2 },
       'logger and logFileDescriptor are mutually exclusive',

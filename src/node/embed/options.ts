@@ -137,7 +137,9 @@ function rejectConflicts(options: EmbeddedNodeOptions): void {
     throw new MokvError('USAGE', message);
   };
   if (config === undefined && home !== undefined) {
-    reject('home requires config; use dataDir to set the storage location without config');
+    reject(
+      'the home option requires the config option; without config, use dataDir to set the storage location',
+    );
   }
   if (config !== undefined && dataDir !== undefined && dataDir !== config['data-dir']) {
     reject("dataDir conflicts with config: set 'data-dir' in config instead");

@@ -81,7 +81,7 @@ export class Forwarding implements LeaderCalls {
   /** Serves calls forwarded by a peer. The listener has already verified the peer's certificate. */
   accept({ socket, peerId }: AdmittedConnection): void {
     const own = this.#localCalls;
-    invariant(own !== undefined, 'forwarding is started before connections are accepted');
+    invariant(own !== undefined, 'forwarding must be started before connections are accepted');
     const memory = own.memory.connect(`node ${peerId}`);
     socket.once('close', () => own.memory.disconnect(memory));
     serveCalls(socket, memory, (call, clusterId) => {

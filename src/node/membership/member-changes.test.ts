@@ -37,7 +37,7 @@ describe('the leader of a cluster with an ID', () => {
     [
       'that runs mökv',
       { speaksMokv: false, clusterId: undefined, clusterVersion: 1 },
-      "n2 is a mökv node and cannot read this cluster's log",
+      "n2 is a Go mökv node and cannot read this cluster's log",
     ],
   ])('rejects a node %s', async (_, found, message) => {
     const added = membershipThatFinds(found).add(newMember);

@@ -272,11 +272,11 @@ function unverifiedMemberError({ id, address }: Address, cause: unknown): MokvEr
 function incompatibleLogError(id: ServerId): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
-    `${id} is a mökv node and cannot read this cluster's log`,
+    `${id} is a Go mökv node and cannot read this cluster's log`,
     {
       hint:
-        `if ${id} runs mokv, check that the address is its rpc-port; ` +
-        'mokv nodes can join a cluster created by mökv, but not the reverse',
+        `if ${id} runs mokv, check that the address uses its rpc-port; ` +
+        'mokv nodes can join a cluster created by Go mökv, but not the reverse',
     },
   );
 }
@@ -285,8 +285,8 @@ function clusterMismatchError(id: ServerId, clusterId: string, own: string | und
   const message = `${id} belongs to cluster ${clusterId}, not to ${own ?? 'this one'}`;
   return new MokvError('CONDITION_FAILED', message, {
     hint:
-      `if this is the cluster to keep, restart the node with --set-aside ${clusterId}: ` +
-      'it joins empty, and its old data is preserved',
+      `to move ${id} to this cluster, restart the node with --set-aside ${clusterId}, ` +
+      'which preserves its old data in a subdirectory and lets it join as an empty node',
   });
 }
 

@@ -78,7 +78,7 @@ describe('with the budget of a pool', () => {
     expect(pooled(1024, 300, { clients: 100 }).checkGrowth(0)).toBeUndefined();
     const quota = pooled(1024, 300, { clients: 250 });
     const refusal = quota.checkGrowth(0);
-    expect(refusal?.message).toContain('given the connections and watches on n1');
+    expect(refusal?.message).toContain('because of the open connections and watches on n1');
     expect(refusal?.hint).toContain('close connections or watches on n1');
     expect(storeAlarms({ storeBytes: 300 * MiB, quota }, memory)).toMatchObject([
       { kind: 'store-full', remedy: expect.stringContaining('close connections') },

@@ -212,7 +212,7 @@ function fitsAlone(staged: StoreSize, budget: MemberBudget): boolean {
 const tryLater = 'nothing was written; try again later';
 
 function formatClientCause({ member }: MemberBudget): string {
-  return `given the connections and watches on ${member}`;
+  return `because of the open connections and watches on ${member}`;
 }
 
 function closeClientsHint({ member }: MemberBudget): string {

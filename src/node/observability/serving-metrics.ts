@@ -53,7 +53,7 @@ function operationMetrics({ statistics }: ServingNode): MetricFamily[] {
   return [
     {
       name: 'mokv_operations_total',
-      help: 'Key and lease operations executed by this node; the failed outcome means a cluster error.',
+      help: 'Key and lease operations executed by this node; outcome=failed counts cluster errors.',
       type: 'counter',
       read: () =>
         statistics.totals().flatMap(({ kind, outcomes }) =>

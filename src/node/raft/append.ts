@@ -47,7 +47,7 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
   // Commit no further than this request's last entry: the log may hold entries from an older term after it (raft-wire
   // §7).
   state.commitIndex = Math.max(state.commitIndex, Math.min(request.leaderCommit, matchedIndex));
-  invariant(state.commitIndex <= log.lastIndex, 'the commit index is within the log');
+  invariant(state.commitIndex <= log.lastIndex, 'the commit index must be within the log');
   clearBlankIfSafe(state, request);
   const success = !withholdsSuccess(state, request);
   const response = { ...baseResponse, success, noRetryBackoff: false };
@@ -109,7 +109,10 @@ export function appendToLog(state: RaftState, entries: readonly Entry[]): void {
 
 /** Deletes the entries from `index` onward, and rolls back any configuration changes among them. */
 function truncateLog(state: RaftState, index: number): void {
-  invariant(state.role.type !== 'leader', 'a leader never deletes from its log (I2)');
+  invariant(
+    state.role.type !== 'leader',
+    'a leader must never delete entries from its log (invariant I2)',
+  );
   invariant(index > state.commitIndex, `entry ${index} is committed and would be deleted`);
   state.persistence.truncateFrom(index);
   const { configurationIndex } = state.membership.latest;

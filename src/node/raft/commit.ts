@@ -19,7 +19,7 @@ export function advanceCommit(state: RaftState, leadership: Leadership): void {
     voter === state.id ? persistence.durableIndex : (leadership.peers.get(voter)?.matchIndex ?? 0),
   );
   if (index <= state.commitIndex || index < leadership.startIndex) return;
-  invariant(log.termAt(index) === persistence.term, 'a leader counts only entries of its own term');
+  invariant(log.termAt(index) === persistence.term, 'the committed entry must be from this term');
   for (let at = Math.max(state.commitIndex + 1, leadership.startIndex); at <= index; at += 1) {
     const entry = log.entryAt(at);
     leadership.uncommittedBytes -= entry?.data.length ?? 0;
@@ -38,7 +38,7 @@ export function takeRestore(state: RaftState): SnapshotMeta | undefined {
   if (restore === undefined || !persistence.isDurable(restore.after)) return undefined;
   invariant(
     restore.snapshot.index > state.applyingIndex,
-    'a restored snapshot is newer than the applied entries',
+    'a restored snapshot must be newer than the applied entries',
   );
   state.restore = undefined;
   state.applyingIndex = restore.snapshot.index;

@@ -153,7 +153,7 @@ export function requestVotes(
   cause: string,
   { leadershipTransfer }: { readonly leadershipTransfer: boolean },
 ): void {
-  invariant(mayLead(state), 'only a voter campaigns');
+  invariant(mayLead(state), 'only a voter may start an election');
   const term = state.persistence.term + 1;
   state.persistence.setHardState({ term, votedFor: state.id, votedForAddress: state.address });
   state.outbox.withdrawOlderTerms(term);
@@ -256,7 +256,7 @@ function becomeCandidate(
   why: { readonly cause: string; readonly isHandover: boolean },
 ): void {
   const { role, persistence, outbox } = state;
-  invariant(role.type !== 'leader', 'a leader does not campaign');
+  invariant(role.type !== 'leader', 'a leader must not start an election');
   if (role.type === 'follower') failForwardedReads(state, role, undefined);
   state.role = { type: 'candidate', ...polls, electionAt: nextElectionAt(state) };
   outbox.report({ type: 'roleChanged', role: 'candidate', term: persistence.term, ...why });
@@ -268,7 +268,7 @@ function becomeCandidate(
  */
 function becomeLeader(state: RaftState): void {
   const { role, persistence, log, outbox } = state;
-  invariant(role.type === 'candidate', 'only a candidate becomes leader');
+  invariant(role.type === 'candidate', 'only a candidate may become leader');
   const leadership: Leadership = {
     type: 'leader',
     startIndex: log.lastIndex + 1,

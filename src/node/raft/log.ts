@@ -31,7 +31,7 @@ export class Log {
     this.#bytes = 0;
     invariant(
       base.term !== undefined || entries.length > 0,
-      'the last term of an empty log is known',
+      'the last term must be known even if the log is empty',
     );
     this.append(entries);
   }
@@ -46,7 +46,7 @@ export class Log {
 
   get lastTerm(): number {
     const term = this.termAt(this.lastIndex);
-    invariant(term !== undefined, 'the term of the last entry is known');
+    invariant(term !== undefined, "the last entry's term must be known");
     return term;
   }
 
@@ -115,7 +115,10 @@ export class Log {
         entry.index === this.lastIndex + 1,
         `entry ${entry.index} leaves a hole in the log`,
       );
-      invariant(entry.term >= (this.termAt(this.lastIndex) ?? 0), 'terms of a log never decrease');
+      invariant(
+        entry.term >= (this.termAt(this.lastIndex) ?? 0),
+        'terms in the log must never decrease',
+      );
       this.#entries.push(entry);
       this.#bytes += entry.data.length;
     }

@@ -143,7 +143,7 @@ export class Persistence {
   }
 
   compactThrough(index: number): void {
-    invariant(index <= this.#durableIndex, 'only durable entries are compacted');
+    invariant(index <= this.#durableIndex, 'only durable entries may be compacted');
     this.log.compactThrough(index);
     this.#pending.compactTo = index;
   }
@@ -178,7 +178,7 @@ export class Persistence {
     this.#writtenSequence = sequence;
     this.#lastWrite = { ms: Math.round(now - this.#inFlight.since), endedAt: now };
     this.#inFlight = undefined;
-    invariant(this.#durableIndex <= this.log.lastIndex, 'the durable index is within the log');
+    invariant(this.#durableIndex <= this.log.lastIndex, 'durableIndex must be within the log');
   }
 
   #replaceHardState(hardState: HardState): void {

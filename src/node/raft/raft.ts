@@ -137,8 +137,11 @@ export class Raft {
   propose(commands: readonly Uint8Array[], now: number): Proposed | RaftRejection {
     const state = this.#state;
     advanceClock(state, now);
-    invariant(commands.length > 0, 'a proposal has at least one command');
-    invariant(!commands.some((data) => data.length === 0), 'an empty command crashes a Go peer');
+    invariant(commands.length > 0, 'a proposal must contain at least one command');
+    invariant(
+      !commands.some((data) => data.length === 0),
+      'an empty command would crash a Go mökv peer',
+    );
     const leadership = writable(state);
     if (leadership.type !== 'leader') return leadership;
     const bytes = commands.reduce((sum, data) => sum + data.length, 0);

@@ -74,7 +74,7 @@ export function finishReadRound(state: RaftState, leadership: Leadership): void 
     return (peers.get(voter)?.confirmedRpcId ?? 0) > round.afterRpcId;
   });
   if (!confirmed) return;
-  invariant(round.index <= state.commitIndex, 'the commit index never decreases');
+  invariant(round.index <= state.commitIndex, 'the commit index must never decrease');
   reads.round = undefined;
   if (state.now - round.startedAt >= state.settings.electionTimeoutMs) {
     reads.waiting = [...round.reads, ...reads.waiting];
@@ -111,7 +111,7 @@ export function failLeaderReads(
 export function forwardReads(state: RaftState, follower: Follower): void {
   const { reads, leader } = follower;
   if (reads.request !== undefined || reads.waiting.length === 0) return;
-  invariant(leader !== undefined, 'reads wait only while a leader is known');
+  invariant(leader !== undefined, 'cannot forward pending reads without a known leader');
   const request = { ...requestTo(state, leader), type: 'readIndex' as const };
   reads.request = { rpcId: request.rpcId, sentAt: state.now, ids: reads.waiting };
   reads.waiting = [];

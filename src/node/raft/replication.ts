@@ -83,7 +83,7 @@ function sendEntries(state: RaftState, peer: Progress): void {
 /** Sends a snapshot because the entries that the peer needs have been compacted (Raft paper §7). */
 function sendSnapshot(state: RaftState, peer: Progress): void {
   const snapshot: SnapshotMeta | undefined = state.snapshot;
-  invariant(snapshot !== undefined, 'a log is compacted only after a snapshot');
+  invariant(snapshot !== undefined, 'a compacted log must have a snapshot');
   setProgressState(state, peer, 'snapshot');
   const request = requestTo(state, peer);
   state.outbox.send({ ...request, type: 'installSnapshot', snapshot });
@@ -127,7 +127,7 @@ export function onAppendResponse(
 function onAppendAccepted(state: RaftState, peer: Progress, request: Inflight): void {
   invariant(
     request.lastIndex <= state.log.lastIndex,
-    "acknowledged entries are in the leader's log",
+    "acknowledged entries must be in the leader's log",
   );
   recordMatch(peer, request.lastIndex);
   setProgressState(state, peer, 'pipeline');
@@ -211,7 +211,7 @@ export function expireRequests(state: RaftState, peer: Progress): void {
 
 /** Starts probing from this index for the point where the logs match. */
 function probeFrom(state: RaftState, peer: Progress, index: number): void {
-  invariant(index > peer.matchIndex, 'a probe starts after matchIndex');
+  invariant(index > peer.matchIndex, 'the probe index must be greater than matchIndex');
   setProgressState(state, peer, 'probe');
   peer.nextIndex = index;
   peer.sentCommit = 0;

@@ -43,10 +43,10 @@ export function onSnapshotTaken(
   const { log, membership } = state;
   // A newer snapshot may have been received in the meantime.
   if (snapshot.index <= (state.snapshot?.index ?? 0)) return;
-  invariant(snapshot.index <= state.applyingIndex, 'a snapshot covers only applied entries');
+  invariant(snapshot.index <= state.applyingIndex, 'a snapshot must cover only applied entries');
   invariant(
     log.termAt(snapshot.index) === snapshot.term,
-    "the snapshot's last entry is in the log",
+    "the snapshot's last entry must be in the log",
   );
   state.snapshot = snapshot;
   membership.compactThrough(snapshot.index);
@@ -56,7 +56,7 @@ export function onSnapshotTaken(
 
 /** Replaces the whole log with a received snapshot (Raft paper §7, raft-wire §8.1). */
 function replaceLog(state: RaftState, snapshot: SnapshotMeta): void {
-  invariant(snapshot.index > state.commitIndex, 'a snapshot never rolls back committed entries');
+  invariant(snapshot.index > state.commitIndex, 'a snapshot must not roll back committed entries');
   const { persistence, membership } = state;
   persistence.resetTo(snapshot);
   if (snapshot.cluster !== undefined) persistence.setCluster(snapshot.cluster);

@@ -67,7 +67,10 @@ export function continueTransfer(state: RaftState, leadership: Leadership): void
   const { transfer } = leadership;
   if (transfer === undefined || transfer.rpcId !== undefined) return;
   const matchIndex = leadership.peers.get(transfer.target.id)?.matchIndex ?? 0;
-  invariant(matchIndex <= state.log.lastIndex, "a peer's matchIndex is within the leader's log");
+  invariant(
+    matchIndex <= state.log.lastIndex,
+    "a peer's matchIndex must be within the leader's log",
+  );
   if (matchIndex < state.log.lastIndex) return;
   const request = requestTo(state, transfer.target);
   transfer.rpcId = request.rpcId;

@@ -144,7 +144,7 @@ export class Applier {
   /** Applies an entry and returns its command count. */
   #apply(entry: Entry): number {
     const { store } = this;
-    invariant(entry.index === store.appliedIndex + 1, 'entries are applied without a gap');
+    invariant(entry.index === store.appliedIndex + 1, 'entries must be applied consecutively');
     const beforeMs = store.timeMs;
     let outcomes: readonly CommandOutcome[] = [];
     if (entry.type === entryTypes.command) outcomes = this.#applyCommands(entry);
@@ -172,7 +172,7 @@ export class Applier {
           return;
         }
         if (error !== undefined) throw error;
-        invariant(store !== undefined, 'loading a snapshot produces a store');
+        invariant(store !== undefined, 'loading a snapshot must produce a store');
         this.#restored(meta, store);
       });
     };

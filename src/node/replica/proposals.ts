@@ -332,7 +332,7 @@ export function nodeStoppingError(): MokvError {
 }
 
 function settleAll(waiting: readonly Waiting[], outcomes: readonly CommandOutcome[]): void {
-  invariant(outcomes.length === waiting.length, 'an entry has one outcome per command');
+  invariant(outcomes.length === waiting.length, 'an entry must have one outcome per command');
   waiting.forEach(({ done }, position) => {
     const outcome = outcomes[position];
     if (outcome?.type === 'rejected') {

@@ -47,10 +47,10 @@ function describeKeys(range: KeyRange): string {
 
 function notRetainedHint({ retention, history }: LocalNode, range: KeyRange): string {
   const since = retention.sinceOf(range);
-  const known = "'mokv history' shows the available versions";
+  const known = "'mokv history KEY' shows the available versions";
   if (history.compactedRevision === 0) return known;
   if (since === undefined || isOneKey(range)) {
-    return `${known}, and 'mokv retention set PREFIX --versions N' retains more from now on`;
+    return `${known}; to retain more in the future, run 'mokv retention set PREFIX --versions N'`;
   }
   return `complete history for this range starts at revision ${since.sinceRevision}; individual keys may go back further`;
 }

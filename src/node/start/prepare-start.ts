@@ -109,7 +109,7 @@ function withClusterHint(error: unknown, config: NodeConfig): unknown {
   const instruction = founders.includes(nodeName)
     ? `run 'mokv cert node ${founders.join(' ')}' on one machine`
     : `run 'mokv cert node ${nodeName}' on the machine with the cluster's CA key`;
-  const hint = `${instruction}, then copy ~/.mokv/nodes/${nodeName} from there to this node's cert-dir`;
+  const hint = `${instruction}, then copy ~/.mokv/nodes/${nodeName} from that machine to this node's cert-dir`;
   return withHint(error, hint);
 }
 

@@ -78,7 +78,7 @@ function throwAccessError(cause: unknown, path: string): never {
   if (error.code !== 'FILE_PERMISSION') throw error;
   if (errnoCodeOf(cause) === 'EROFS') {
     throw new MokvError(error.code, `cannot write to ${path}: the file system is read-only`, {
-      hint: 'mount a writable volume there; under systemd, add the path to ReadWritePaths',
+      hint: 'mount a writable volume at that path; under systemd, add the path to ReadWritePaths',
       cause,
     });
   }

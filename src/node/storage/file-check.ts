@@ -58,7 +58,7 @@ export class FileCheck {
     this.#directory ??= found;
     const before = this.#directory;
     if (before !== undefined && before.dev !== (found?.dev ?? (await deviceAbove(dir)))) {
-      return `the file system of ${dir} was unmounted or mounted over`;
+      return `the file system containing ${dir} was unmounted or mounted over`;
     }
     if (found === undefined) return `${dir} was deleted or moved`;
     return found.ino === before?.ino ? undefined : `${dir} was replaced by another directory`;
@@ -132,13 +132,13 @@ async function deviceAbove(path: string): Promise<bigint> {
 function lostFileError(problem: string): MokvError {
   return new MokvError('DISK', `${problem} while the node was running`, {
     hint:
-      'if it was only moved or unmounted, put it back and start the node again; otherwise do not replace it with a ' +
-      "copy: start a cluster member with an empty data-dir, or restore a single node with 'mokv data restore'",
+      'if the data was only moved or unmounted, put it back and start the node again; otherwise start a cluster member ' +
+      "with an empty data-dir, or restore a single node with 'mokv data restore'; never use a copy of the data-dir",
   });
 }
 
 function readOnlyError(dir: string, cause: unknown): MokvError {
-  return new MokvError('DISK', `the file system of ${dir} has become read-only`, {
+  return new MokvError('DISK', `the file system containing ${dir} has become read-only`, {
     hint: 'check the disk and the kernel log, then start the node again',
     cause,
   });

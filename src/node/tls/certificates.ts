@@ -248,6 +248,6 @@ function rejectLossOfTrust(before: TlsContent, next: TlsContent): void {
   const defect = findTrustError(next, now);
   if (defect === undefined || findTrustError(before, now) !== undefined) return;
   throw new MokvError('CONFIG', defect, {
-    hint: "add a CA before using its certificates, and remove it only after replacing them; see 'mokv cert rotate-ca --help'",
+    hint: "trust a new CA before using certificates that it issued, and keep the old CA until its certificates are replaced; see 'mokv cert rotate-ca --help'",
   });
 }

@@ -188,14 +188,14 @@ function buildCandidateHeader(request: RequestVote | PreVote) {
 function encodeAppendEntries(request: AppendEntries): Buffer {
   const { entries, heartbeat, prevLogIndex, prevLogTerm, leaderCommit } = request;
   const problem = findEntriesProblem(entries, request);
-  invariant(problem === undefined, `about to send ${problem}`);
+  invariant(problem === undefined, `attempted to send ${problem}`);
   invariant(
     leaderCommit <= prevLogIndex + entries.length,
-    "a commit index beyond the request's last entry makes Go peers commit stale entries",
+    "the commit index must not exceed the request's last entry, or Go mökv peers would commit stale entries",
   );
   invariant(
     !heartbeat || (entries.length === 0 && prevLogIndex + prevLogTerm + leaderCommit === 0),
-    'a heartbeat carries no log state',
+    'a heartbeat must not carry entries or log positions',
   );
   return encodeFrame(rpcTypes.appendEntries, appendEntriesRecord, {
     ...buildHeader(request),
@@ -215,7 +215,10 @@ function encodeInstallSnapshot(request: InstallSnapshot, bodyBytes: number): Buf
   const { index, term, configuration, configurationIndex, cluster, removed, expelled } =
     request.snapshot;
   const fault = findConfigurationError(configuration);
-  invariant(fault === undefined, `about to send a snapshot with a bad configuration: ${fault}`);
+  invariant(
+    fault === undefined,
+    `attempted to send a snapshot with an invalid configuration: ${fault}`,
+  );
   const voters = configuration.servers.filter((server) => server.suffrage === 'voter');
   return encodeFrame(rpcTypes.installSnapshot, installSnapshotRecord, {
     ...buildHeader(request),

@@ -73,7 +73,7 @@ export function parseYamlStream(
     parsed.push({ document, positionOf });
   }
   const [first = empty, ...others] = parsed;
-  invariant(first !== undefined, 'the composer yields at least one document');
+  invariant(first !== undefined, 'the YAML composer must yield at least one document');
   return [first, ...others];
 }
 

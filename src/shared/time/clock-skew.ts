@@ -10,7 +10,7 @@ export function ambiguousTimeError(cause: string, revisions: readonly number[]):
     'INVALID_ARGUMENT',
     `the time is ambiguous because ${cause}: it could mean revision ${candidates.join(' or ')}`,
     {
-      hint: `choose a revision from 'mokv history', as in --to ${last} for revert or --rev ${last} for get; 'mokv doctor' checks the clocks`,
+      hint: `specify a revision from 'mokv history' instead, e.g. --to ${last} for revert or --rev ${last} for get; run 'mokv doctor' to check for clock skew`,
       metadata: { reason: 'ambiguous-time', revisions: revisions.join(',') },
     },
   );

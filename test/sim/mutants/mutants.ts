@@ -80,7 +80,7 @@ export const mutants: readonly Mutant[] = [
   one('an in-flight write marks its replacement entries as durable', `${raft}/persistence.ts`, {
     'if (this.#inFlight !== undefined) this.#inFlight.index = Math.min(this.#inFlight.index, index);':
       '',
-    "invariant(this.#durableIndex <= this.log.lastIndex, 'the durable index is within the log');":
+    "invariant(this.#durableIndex <= this.log.lastIndex, 'durableIndex must be within the log');":
       '',
   }),
   one('acknowledgments from an older term are still sent', `${raft}/output.ts`, {
@@ -89,7 +89,7 @@ export const mutants: readonly Mutant[] = [
   one('entries from older terms are committed by counting replicas', `${raft}/commit.ts`, {
     'if (index <= state.commitIndex || index < leadership.startIndex) return;':
       'if (index <= state.commitIndex) return;',
-    "invariant(log.termAt(index) === persistence.term, 'a leader counts only entries of its own term');":
+    "invariant(log.termAt(index) === persistence.term, 'the committed entry must be from this term');":
       '',
   }),
   one('half of the voters is a majority', 'src/shared/cluster/majority.ts', {

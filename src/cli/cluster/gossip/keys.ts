@@ -133,9 +133,11 @@ function rejectPartialChange(
   if (unready.length === 0 || unready.length === known.length) return;
   const names = unready.map(({ name }) => name).join(', ');
   const [state, first] =
-    operation === 'use' ? ['not installed', 'install it'] : ['still in use', 'use another key'];
+    operation === 'use'
+      ? ['not installed', 'install it']
+      : ['still in use', 'switch to another key'];
   throw new MokvError('UNHEALTHY', `the key is ${state} on ${names}; nothing was changed`, {
-    hint: `${first} there first; run 'mokv gossip keys list' to see the installed keys`,
+    hint: `${first} on those members first; run 'mokv gossip keys list' to see the installed keys`,
   });
 }
 
@@ -159,9 +161,10 @@ async function readMembers(
 
 const consequences = {
   list: 'its keys are not listed, and it cannot gossip if it missed a key rotation',
-  install: 'it did not get the key, and cannot gossip once the others use it',
+  install:
+    'it did not receive the key, so it cannot gossip once the other members switch to that key',
   use: 'it keeps its primary key, and cannot gossip if it lacks the new key or the old one is removed',
-  remove: 'it keeps its keys, and cannot gossip if it still encrypts with this one',
+  remove: 'it keeps its keys, and cannot gossip if it still encrypts with the removed key',
 } as const;
 
 async function warnOfSkipped(run: Run, { operation, responses, skipped }: Outcome): Promise<void> {

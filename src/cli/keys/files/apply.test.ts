@@ -20,9 +20,7 @@ it('prompts before deleting, and changes nothing if declined', async () => {
   expect(await cluster.run(words, { typed: 'n\n' })).toMatchObject({
     exit: 9,
     stdout: '+ p/a\n- p/x\n- p/y\n',
-    stderr: expect.stringContaining(
-      'Delete 2 keys that are not in the file ("p/x", "p/y")? [y/N] ',
-    ),
+    stderr: expect.stringContaining('Delete 2 keys missing from the file ("p/x", "p/y")? [y/N] '),
   });
   expect(cluster.store.items.size).toBe(2);
   expect(await cluster.run(words, { typed: 'y\n' })).toMatchObject({ exit: 0 });

@@ -44,5 +44,5 @@ async function apply(run: Run<typeof flags>, path: string): Promise<void> {
 function buildPrompt({ changes }: Plan): string | undefined {
   const keys = changes.filter(({ action }) => action === 'delete').map(({ key }) => key);
   if (keys.length === 0) return undefined;
-  return `Delete ${count(keys.length, 'key')} that are not in the file (${formatKeySamples(keys)})?`;
+  return `Delete ${count(keys.length, 'key')} missing from the file (${formatKeySamples(keys)})?`;
 }

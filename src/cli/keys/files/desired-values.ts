@@ -90,7 +90,7 @@ function checkFlags(format: FileFormat | 'export' | 'directory', options: FileOp
     reject('--document applies only to YAML and .properties files');
   }
   if (options.var && (options.interpolate === false || !['env', 'compose'].includes(format))) {
-    reject('--var applies only to .env files, without --no-interpolate');
+    reject('--var applies only to .env files and cannot be used with --no-interpolate');
   }
 }
 

@@ -24,7 +24,7 @@ export const fileFlags = [
   ]),
   flag(
     '--document <numbers>',
-    'documents to read, e.g. 2, 1,3 or all; later ones override',
+    'documents to read, e.g. 2, 1,3 or all; later documents take precedence',
     parseDocumentNumbers,
   ),
   flag('--var <name=value>', 'value of $NAME in a .env file; repeatable', repeatable),

@@ -163,7 +163,7 @@ describe('NDJSON with custom fields', () => {
 
 it('reports that keys before a bad record may have been written', async () => {
   expect((await imported('{"key":"a","value":"1"}\nx\n')).stderr).toContain(
-    'the 1 key before it may have been written',
+    'the 1 key before this error may have been written',
   );
 });
 

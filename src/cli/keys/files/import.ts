@@ -95,7 +95,7 @@ function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): un
 function withPartialWrite(error: unknown, sent: number): unknown {
   if (!hasCode(error, 'USAGE')) return error;
   return wrapError(error, {
-    message: `${error.message}; the ${count(sent, 'key')} before it may have been written`,
+    message: `${error.message}; the ${count(sent, 'key')} before this error may have been written`,
   });
 }
 

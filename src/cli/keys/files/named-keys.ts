@@ -60,7 +60,7 @@ export async function* readNamedKeys(
   if (listed.count > read.count) {
     const message = `the export is incomplete: found ${read.count} of ${listed.count} keys`;
     throw new MokvError('CONDITION_FAILED', message, {
-      hint: 'stop all writers; if keys are still missing, pass --keys-from a file that lists every key',
+      hint: 'stop all writers; if keys are still missing, use --keys-from with a file that lists every key',
     });
   }
   if (listed.count < read.count || listed.checksum !== read.checksum) {

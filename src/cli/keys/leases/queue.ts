@@ -5,7 +5,7 @@ import { peek } from '../read-keys.ts';
 /** Locks and elections are both queues of keys under NAME/, each attached to its waiter's lease. */
 export const queueTtlFlag = durationOption(
   '--ttl',
-  'lease TTL: how long others wait if this machine dies (minimum 1s)',
+  'lease TTL: how long waiters stay blocked if this host fails (minimum 1s)',
   '10s',
 );
 

@@ -72,10 +72,10 @@ async function checkUndoRemainder(
     flags,
   );
   if (force || !isTreeMove(lost, replaced)) return [remainderWarning(rest, isComplete, command)];
-  const fix = isComplete ? 'undo the whole rename' : 'first restore the old names';
+  const fix = isComplete ? 'undo the whole rename' : 'first restore the original keys';
   throw new MokvError(
     'CONDITION_FAILED',
-    `revision ${revision} looks like a rename of ${changedKeysText(lost)}, and this would remove the new names without restoring the old ones`,
+    `revision ${revision} looks like a rename of ${changedKeysText(lost)}; reverting would delete the renamed keys without restoring the originals`,
     {
       hint: `add --force to proceed anyway, or ${fix}: ${command}`,
     },
@@ -116,8 +116,8 @@ async function renamesSince(
     if (first === undefined) continue;
     const flags = `--undo ${first.revision}${first.author?.changeset ? ' --whole' : ''}`;
     warnings.push({
-      message: `revision ${first.revision} looks like a rename of ${changedKeysText(lost)}, and this deletes the new names without restoring the old ones`,
-      hint: `to restore them: ${suggestCommand('revert', { ...narrowestScope(lost), folder: scope.folder }, flags)}`,
+      message: `revision ${first.revision} looks like a rename of ${changedKeysText(lost)}; reverting deletes the renamed keys without restoring the originals`,
+      hint: `to restore the original keys: ${suggestCommand('revert', { ...narrowestScope(lost), folder: scope.folder }, flags)}`,
     });
   }
   return warnings;

@@ -273,7 +273,9 @@ describe('a rename', () => {
   it.each(['--prefix store/', 'store/a', '--prefix store/ --undo 2'])(
     'is not half undone by revert %s',
     async (words) => {
-      await followHint(await expectRefusal(`revert -y ${words}`, 'without restoring the old ones'));
+      await followHint(
+        await expectRefusal(`revert -y ${words}`, 'without restoring the originals'),
+      );
       expect(await values()).toEqual(shop);
     },
   );
@@ -281,7 +283,7 @@ describe('a rename', () => {
   it('is undone in two steps from retained versions', async () => {
     await node.forgetHistory();
     const first = await followHint(
-      await expectRefusal('revert -y --prefix store/', 'first restore the old names'),
+      await expectRefusal('revert -y --prefix store/', 'first restore the original keys'),
     );
     expect(Object.keys(await values())).toHaveLength(4);
     await followHint(first.stderr);

@@ -35,7 +35,10 @@ export const runFlags = Object.entries({
       repeatable,
     ),
     flag('--allow-empty', 'continue even if a prefix is or becomes empty'),
-    flag('--cache <file>', 'cache keys in this file for starting when the cluster is unreachable'),
+    flag(
+      '--cache <file>',
+      'cache keys in this file as a startup fallback if the cluster is unreachable',
+    ),
     flag('--dir <dir>', 'write one file per key instead of setting variables'),
     flag(
       '--template <in:out>',
@@ -58,7 +61,7 @@ export const runFlags = Object.entries({
   'Changes:': [
     flag(
       '--validate <command>',
-      'command that must succeed before a change; gets the new files as $1, $2, ...',
+      'command that validates each change; receives the new files as $1, $2, ...',
     ),
     flag(
       '--signal <signal>',
@@ -79,7 +82,7 @@ export const runFlags = Object.entries({
       'deregister after n failed checks in a row (default: 1)',
       parseWholeNumber,
     ),
-    durationOption('--ttl', 'how long the key stays registered if this machine dies', '10s'),
+    durationOption('--ttl', 'how long the key stays registered if this host fails', '10s'),
   ],
   'Rolling restarts:': [
     flag('--rolling <name>', 'restart instances that share this name one at a time').conflicts(

@@ -94,7 +94,7 @@ async function rejectPatterns(
   for (const key of keys) {
     if (!(await isMeantAsPattern(client, key, singleKeyRange(key), call))) continue;
     throw new MokvError('USAGE', `no key is literally named ${quoted(key)}; nothing was deleted`, {
-      hint: `${patternHint(run, 'delete', key)}; for a literal key: --if-exists`,
+      hint: `${patternHint(run, 'delete', key)}; to treat it as a literal key, add --if-exists`,
     });
   }
 }

@@ -101,7 +101,7 @@ async function resolveTrees(
     source.prefix.startsWith(target.prefix) || target.prefix.startsWith(source.prefix);
   if (overlap && (await isSameCluster(source.run, target.run))) {
     throw new MokvError('USAGE', `${source.name} and ${target.name} overlap`, {
-      hint: 'do it in two steps, using a temporary prefix outside the source and destination',
+      hint: 'copy or rename in two steps, using a temporary prefix outside the source and destination',
     });
   }
   return { source, target };

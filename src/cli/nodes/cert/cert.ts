@@ -111,7 +111,7 @@ export const command: GroupDeclaration = {
       action: issuePeerFiles,
     }),
     client: defineCommand({
-      sentence: 'Issue a user certificate; the access rules decide its permissions.',
+      sentence: 'Issue a user certificate; access rules determine its permissions.',
       examples: ['mokv cert client alice'],
       exitCodes: [0, 2, 4],
       arguments: [argument('<user>', 'user name')],

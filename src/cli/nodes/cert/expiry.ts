@@ -71,7 +71,7 @@ async function printExpiry(run: Run<typeof flags>): Promise<void> {
   const [first] = expiring;
   if (first === undefined) return;
   const left = formatTimeLeft(first.expiryMs - now);
-  const what = `${count(expiring.length, 'certificate')} must be renewed: ${first.use} of ${first.node}`;
+  const what = `${count(expiring.length, 'certificate')} must be renewed: ${first.use} certificate on ${first.node}`;
   throw new MokvError('UNHEALTHY', `${what}, ${left === 'ended' ? left : `${left} left`}`, {
     hint: renewalFix(first, first.node),
   });

@@ -65,7 +65,7 @@ function formatNextStep(renewals: readonly Renewal[], directory: string): string
   if (renewals.some(({ state }) => state === 'renewed')) {
     const isHere = renewals.every(({ path }) => dirname(path) === directory);
     const what = isHere
-      ? 'each new file and its key to where it is used'
+      ? 'each new certificate and key to the host that uses them'
       : `${directory}/nodes/NAME/*.pem to each node, and send each user their certificate and key`;
     return `next: copy ${what}; nodes and clients reload them automatically`;
   }

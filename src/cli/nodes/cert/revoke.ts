@@ -82,10 +82,10 @@ async function revokeCertificates(
     text: [
       ...added.map((serial) => `revoked ${serial}`),
       `made ${path}: list ${number} with ${count(revoked.size, 'certificate')}, the next one is due on ${due}`,
-      'next: copy it to the tls-crl-file path on every node; nodes with that setting reload it automatically',
+      'next: copy the CRL to the tls-crl-file path on every node; nodes with that setting reload it automatically',
       ...servers.map(
         (file) =>
-          `${file} is a server certificate, and clients do not check CRLs: they trust it until it expires or their ca.pem is replaced`,
+          `${file} is a server certificate; clients do not check CRLs, so they trust it until it expires or their ca.pem is replaced`,
       ),
     ].join('\n'),
     record: {
@@ -147,6 +147,6 @@ async function resolveRevocation(
   );
   if (!isAuthority) return { word, serial, isServer, issuers };
   throw new MokvError('CONFIG', `cannot revoke ${word}: it is the CA itself`, {
-    hint: "replace it: see 'mokv cert rotate-ca --help'",
+    hint: "to replace the CA, see 'mokv cert rotate-ca --help'",
   });
 }

@@ -78,7 +78,7 @@ async function runStep(run: Run<typeof flags>, step: Step): Promise<void> {
   // Don't check the nodes when repeating a step to finish an interrupted run, because steps are idempotent.
   const mustCheck = rotation !== undefined && rotation.step !== step && !run.options.force;
   const nodes = mustCheck ? await checkNodes(run, rotation).catch(rethrowUnreachable) : [];
-  requireAllApplied(nodes, directory, '; --force continues anyway, which locks them out');
+  requireAllApplied(nodes, directory, '; --force continues anyway, but locks those nodes out');
   const made = await writeStep(directory, step, rotation, now);
   const lines = [
     ...made.map((path) => `made ${path}`),
@@ -177,7 +177,7 @@ function requireAllApplied(
   const lagging = nodes.filter(({ lacks }) => lacks !== null);
   if (lagging.length === 0) return;
   throw new MokvError('UNHEALTHY', lagging.map(({ id, lacks }) => `${id} ${lacks}`).join('; '), {
-    hint: `copy ${join(directory, 'nodes/NAME/*.pem')} to each of them${orElse}`,
+    hint: `copy ${join(directory, 'nodes/NAME/*.pem')} to each of these nodes${orElse}`,
   });
 }
 

@@ -67,7 +67,7 @@ export function clusterRecord(cluster: ClusterIdentity | undefined): object | nu
 export function clusterSchema({ z }: SchemaParts) {
   return z.object({
     id: z.string(),
-    version: z.int().describe('cluster version, which defines the meaning of log entries'),
+    version: z.int().describe('cluster version, which determines how log entries are applied'),
   });
 }
 

@@ -82,5 +82,5 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
 
 function nextStep({ nodeName, founders }: NodeConfig): string {
   const others = founders.filter((name) => name !== nodeName).join(', ') || 'any other nodes';
-  return `start ${nodeName} first; when it is ready, start ${others} with an empty data-dir (do not restore there)`;
+  return `start ${nodeName} first; when it is ready, start ${others} with an empty data-dir (restore the backup only on ${nodeName})`;
 }

@@ -84,7 +84,7 @@ async function readExistingNodes(
       'UNAVAILABLE',
       `the ports of the cluster in ${request.directory} are in use`,
       {
-        hint: "stop the 'mokv dev' or 'mokv serve' that is running it, or use a different directory",
+        hint: "stop the 'mokv dev' or 'mokv serve' process that is running this cluster, or use a different directory",
       },
     );
   }
@@ -116,7 +116,7 @@ function requireSameLayout(request: DevClusterRequest, nodes: readonly DevNode[]
   const held = `${nodes.length} nodes starting at port ${nodes[0]?.rpcPort}`;
   throw new MokvError(
     'CONFIG',
-    `${directory} already holds a cluster of ${held}, which cannot be changed`,
+    `${directory} already contains a cluster of ${held}; its size and ports cannot be changed`,
     {
       hint: 'omit --nodes and --port, or use a different directory',
     },

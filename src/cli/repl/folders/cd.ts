@@ -22,7 +22,7 @@ export const cdCommand = defineCommand({
   sentence: 'Change the current folder. Keys, prefixes and patterns are relative to it.',
   examples: ['cd config/api', 'cd ..', 'cd -', 'cd'],
   exitCodes: [0, 2, 3, 5],
-  notes: `Without an argument it returns to the root, and with - to the previous folder.
+  notes: `'cd' with no argument goes to the root; 'cd -' returns to the previous folder.
 In any command, . is the current folder, ../a is in its parent, and ~/a is the
 full key a. A key that starts with / is always a full key.`,
   arguments: [folderArgument],

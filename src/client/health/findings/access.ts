@@ -79,7 +79,7 @@ function* policyFindings(facts: Facts): Findings {
     subjects,
     what: `no user has cluster admin permission on ${subjects.join(', ')}`,
     evidence: 'members, rules and gossip keys cannot be changed through these nodes',
-    fix: `add to the policy file on ${subjects.join(', ')}: p, root, cluster, admin`,
+    fix: `add this line to the policy file on ${subjects.join(', ')}: p, root, cluster, admin`,
   };
 }
 

@@ -54,7 +54,7 @@ function* storeClockFindings({ status }: ClusterView): Findings {
   yield {
     code: 'store-clock-ahead',
     severity: 'notice',
-    what: "the store clock is ahead of the system clock: either a leader's clock was fast earlier, or it is slow now",
+    what: "the store clock is ahead of the system clock: either a leader's clock was fast earlier, or the system clock is slow now",
     evidence: `the store clock and expires_at_ms values are ${formatShortDuration(aheadMs)} ahead of ${status.nodeId}'s clock`,
     fix: `no action needed if ${status.nodeId}'s clock is correct: new TTLs and leases last as long as requested`,
   };

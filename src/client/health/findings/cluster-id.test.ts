@@ -15,10 +15,10 @@ describe('clusterFindings', () => {
       {
         severity: 'warning',
         what: 'n2 belongs to another cluster',
-        evidence: `it advertises cluster ${other}, but this is cluster ${own}`,
+        evidence: `n2 advertises cluster ${other}, but this is cluster ${own}`,
         code: 'other-cluster',
         subjects: ['n2'],
-        fix: `keep the cluster that has your keys ('mokv -e 10.0.0.2:8400 count --consistency stale'): move n2 to this cluster with --set-aside ${other}, or move this cluster's nodes to the other with --set-aside ${own}`,
+        fix: `keep the cluster that has your keys (check with 'mokv -e 10.0.0.2:8400 count --consistency stale'): move n2 to this cluster with --set-aside ${other}, or move this cluster's nodes to the other with --set-aside ${own}`,
       },
     ]);
   });

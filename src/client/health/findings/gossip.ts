@@ -56,11 +56,11 @@ function otherCluster({ status, pool }: Facts, member: ReportedMember): Details 
   return {
     code: 'other-cluster',
     what: `${id} belongs to another cluster`,
-    evidence: `it advertises cluster ${other}, but this is cluster ${status.clusterId}`,
+    evidence: `${id} advertises cluster ${other}, but this is cluster ${status.clusterId}`,
     // Let the operator choose which cluster to keep. The cluster being checked may itself have been bootstrapped by
     // accident, by a node that lost its disk.
     fix:
-      `keep the cluster that has your keys ('mokv -e ${announced_addr ?? id} count --consistency stale'): ` +
+      `keep the cluster that has your keys (check with 'mokv -e ${announced_addr ?? id} count --consistency stale'): ` +
       `move ${id} to this cluster with --set-aside ${other}, ` +
       `or move this cluster's nodes to the other with --set-aside ${status.clusterId}`,
   };
@@ -82,7 +82,7 @@ function poolMismatch({ pool, status, nodes }: Facts, member: ReportedMember): D
     return {
       code: 'left-gossip',
       what: `${id} has left the gossip pool but is still in the cluster`,
-      evidence: 'removing it would break quorum, or the removal has not succeeded yet',
+      evidence: 'removing the member would break quorum, or the removal has not succeeded yet',
       fix: `mokv member remove ${id}`,
     };
   }
@@ -100,7 +100,7 @@ function poolMismatch({ pool, status, nodes }: Facts, member: ReportedMember): D
   if (announced_addr === null || announced_addr === addr) return undefined;
   return {
     code: 'moved',
-    what: `${id} has moved`,
+    what: `${id} has changed its address`,
     evidence: `its Raft address is ${addr}, but it advertises ${announced_addr}`,
     fix: `make sure the other nodes can reach ${announced_addr}; the leader then updates the address automatically`,
   };
@@ -153,7 +153,7 @@ function nonMember(facts: Facts, member: ReportedMember): Details | undefined {
     evidence,
     fix:
       gossip === 'alive'
-        ? 'stop it if it does not belong in this pool'
+        ? 'stop the process if it does not belong in this pool'
         : `mokv gossip force-leave ${name}`,
   };
 }

@@ -66,16 +66,21 @@ function explainState(facts: Facts, member: ReportedMember): Details | undefined
     case 'partitioned':
       return {
         evidence: describeUnresponsive(facts, member),
-        fix: `unless it has just started, check the network from ${leaderId} to ${addr}, and both logs for TLS errors`,
+        fix:
+          `if ${id} has just started, wait; otherwise, check connectivity from ${leaderId} to ${addr} ` +
+          `and look for TLS errors in both nodes' logs`,
       };
     case 'not-voting':
       if (!isEmptyVoter(facts, member))
-        return { evidence: 'it started with an empty disk or changed its address', fix: wait };
+        return {
+          evidence: 'the node started with an empty disk or changed its address',
+          fix: wait,
+        };
       return {
         what: `${id}, a voter, has lost its disk and cannot vote`,
         brief: 'started empty',
         evidence:
-          'it started with an empty disk; the leader re-adds it automatically if it joins through gossip',
+          'the node started with an empty disk; the leader re-adds it automatically if it joins through gossip',
         fix: `${remove} -y && mokv member add ${id} ${member.announced_addr ?? addr}`,
       };
     case 'behind':
@@ -107,7 +112,7 @@ function describeUnresponsive({ status, failures }: Facts, member: ReportedMembe
       ? 'never responded to this leader'
       : `no response for ${formatShortDuration(contact_ms)}`;
   const alive = gossip === 'alive' ? ', though gossip lists it as alive' : '';
-  return `${contact} at ${addr}${alive}${failure ? `; from here: ${failure}` : ''}`;
+  return `${contact} at ${addr}${alive}${failure ? `; from this client: ${failure}` : ''}`;
 }
 
 /**
@@ -157,7 +162,7 @@ function leaderFinding(facts: Facts): Finding {
       severity: 'critical',
       subjects: [status.nodeId],
       what: `${status.nodeId} is empty and has not joined a cluster`,
-      evidence: `it has no Raft configuration and sees ${count(others, 'other member')} in gossip`,
+      evidence: `the node has no Raft configuration and sees ${count(others, 'other member')} in gossip`,
       fix:
         others === 0
           ? "mokv gossip join HOST:PORT, using an existing member's bind-addr"
@@ -170,7 +175,7 @@ function leaderFinding(facts: Facts): Finding {
       code: 'quorum-unknown',
       severity: 'warning',
       what: `cannot reach the leader ${status.leaderId}, so the quorum state is unknown`,
-      evidence: `${status.nodeId} receives its heartbeats, but this client cannot reach it at ${status.leaderAddr}`,
+      evidence: `${status.nodeId} receives heartbeats from the leader, but this client cannot reach the leader at ${status.leaderAddr}`,
       fix: directAccessFix,
       check: 'leader',
     };

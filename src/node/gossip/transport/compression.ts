@@ -37,7 +37,7 @@ const record = struct({ Algo: uint, Buf: bytes });
  * Encodes the message as `09 | msgpack {Algo, Buf}` (serf-wire §1.3), or returns it unchanged if that saves no space.
  */
 export function compress(message: Uint8Array): Uint8Array {
-  invariant(message.length > 0, 'an empty message crashes old agents');
+  invariant(message.length > 0, 'a message must not be empty: that would crash older Serf agents');
   if (message.length > limits.inputBytesMax) return message;
   const body = encode(record, { Algo: lzwAlgorithm, Buf: compressLzw(message) });
   return body.length + 1 < message.length

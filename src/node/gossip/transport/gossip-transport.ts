@@ -225,7 +225,10 @@ export async function bindGossipSockets(at: HostPort): Promise<GossipSockets> {
 
 function addressOf(server: Server): HostPort {
   const address = server.address();
-  invariant(typeof address === 'object' && address !== null, 'a listening server has an address');
+  invariant(
+    typeof address === 'object' && address !== null,
+    'a listening server must have an address',
+  );
   return { host: address.address, port: address.port };
 }
 

@@ -27,7 +27,7 @@ export class Keyring {
 
   get primary(): Uint8Array {
     const [primary] = this.#keys;
-    invariant(primary !== undefined, 'a keyring has a primary key');
+    invariant(primary !== undefined, 'the keyring must have a primary key');
     return primary;
   }
 

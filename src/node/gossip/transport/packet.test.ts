@@ -161,8 +161,8 @@ describe('encodeCompound', () => {
   it('rejects more parts than the count byte can hold, and empty parts', () => {
     const parts = Array.from({ length: 256 }, () => message);
     expect(() => encodeCompound(parts)).toThrow('too many parts in a compound message: 256');
-    expect(() => encodeCompound([none])).toThrow('a part is non-empty and within the size limit');
-    expect(() => encodePacket([none], plain)).toThrow('an empty message crashes old agents');
+    expect(() => encodeCompound([none])).toThrow('must be non-empty and within the size limit');
+    expect(() => encodePacket([none], plain)).toThrow('a message must not be empty');
     expect(decodeCompound(encodeCompound(parts.slice(1))).parts).toHaveLength(255);
   });
 });

@@ -42,7 +42,7 @@ export function packetOverheadBytes(keyring: Keyring | undefined): number {
 /** Wraps messages in the compound, compression and (if there is a keyring) encryption layers (serf-wire §1). */
 export function encodePacket(parts: readonly Uint8Array[], keyring: Keyring | undefined): Buffer {
   const [first] = parts;
-  invariant(first !== undefined, 'a packet has a message');
+  invariant(first !== undefined, 'a packet must contain at least one message');
   const plain = compress(parts.length > 1 ? encodeCompound(parts) : first);
   return keyring === undefined ? Buffer.from(plain) : encrypt(keyring.primary, plain);
 }
@@ -71,7 +71,7 @@ export function encodeCompound(parts: readonly Uint8Array[]): Buffer {
   for (const [index, part] of parts.entries()) {
     invariant(
       part.length > 0 && part.length <= limits.partBytesMax,
-      'a part is non-empty and within the size limit',
+      'each part of a compound message must be non-empty and within the size limit',
     );
     header.writeUInt16BE(part.length, 2 + index * 2);
   }

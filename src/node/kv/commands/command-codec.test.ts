@@ -165,8 +165,8 @@ describe('a batch', () => {
       ],
     }).finish();
     expect(decodeCommands(Buffer.concat([Buffer.of(2), body])).commands).toEqual([
-      { type: 'rejected', reason: 'a request key without a client ID or sequence number' },
-      { type: 'rejected', reason: 'a request key without a client ID or sequence number' },
+      { type: 'rejected', reason: 'a request ID without a client ID or sequence number' },
+      { type: 'rejected', reason: 'a request ID without a client ID or sequence number' },
       { type: 'rejected', reason: 'an out-of-range restore revision (4503599627370497)' },
     ]);
   });

@@ -157,8 +157,8 @@ export function parseCommandMessage(message: mokv.v1.ICommand): LoggedCommand {
     addSignature(command, message);
     if (!message.request) return command;
     if (uncacheableCommands.has(command.type))
-      throw invalidCommandError(`a request key on ${command.type}`);
-    if (isEtcdOnly(command)) throw invalidCommandError('a request key on an etcd API command');
+      throw invalidCommandError(`a request ID on ${command.type}`);
+    if (isEtcdOnly(command)) throw invalidCommandError('a request ID on an etcd API command');
     return { ...command, request: readRequest(message.request) };
   } catch (error) {
     if (error instanceof MokvError) return { type: 'rejected', reason: error.message };
@@ -391,7 +391,7 @@ function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'fi
 function readRequest(message: mokv.v1.IRequestKey): LoggedRequest {
   const { client, sequence, firstOpen, commandHash } = message;
   if (!client?.length || !sequence) {
-    throw invalidCommandError('a request key without a client ID or sequence number');
+    throw invalidCommandError('a request ID without a client ID or sequence number');
   }
   return {
     client: byteStringOf(client),

@@ -38,7 +38,7 @@ export class Membership {
 
   get latest(): IndexedConfiguration {
     const latest = this.#history.at(-1);
-    invariant(latest !== undefined, 'the configuration history is never empty');
+    invariant(latest !== undefined, 'the configuration history must not be empty');
     return latest;
   }
 
@@ -54,7 +54,7 @@ export class Membership {
   /** Returns the configuration in effect at this index. */
   at(index: number): IndexedConfiguration {
     const found = this.#history.findLast((known) => known.configurationIndex <= index);
-    invariant(found !== undefined, `the configuration at ${index} is no longer known`);
+    invariant(found !== undefined, `the configuration at index ${index} is no longer known`);
     return found;
   }
 
@@ -75,7 +75,7 @@ export class Membership {
       const configuration = decodeConfiguration(entry.data);
       invariant(
         entry.index > this.latest.configurationIndex,
-        'configurations are appended in log order',
+        'configurations must be appended in log order',
       );
       this.#history.push({ configuration, configurationIndex: entry.index });
     }
@@ -83,13 +83,13 @@ export class Membership {
 
   truncateFrom(index: number): void {
     this.#history = this.#history.filter((known) => known.configurationIndex < index);
-    invariant(this.#history.length > 0, 'the configuration of a snapshot is never truncated');
+    invariant(this.#history.length > 0, "truncation must not remove the snapshot's configuration");
   }
 
   resetTo({ configuration, configurationIndex }: IndexedConfiguration): void {
     invariant(
       findConfigurationError(configuration) === undefined,
-      'a snapshot has a configuration',
+      'a snapshot must have a valid configuration',
     );
     this.#history = [{ configuration, configurationIndex }];
   }

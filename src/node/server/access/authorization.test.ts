@@ -258,7 +258,7 @@ describe('a denial', () => {
     ]);
     expect(denial(noKeyAllowed(onlyFile, 'nobody', 'consume'))).toEqual([
       'user "nobody" may not consume any key',
-      'to grant all keys, add to the policy file: p, nobody, *, consume',
+      'to grant access to all keys, add to the policy file: p, nobody, *, consume',
     ]);
   });
 

@@ -117,7 +117,7 @@ describe('listenRpc', () => {
     const [client, peer] = [dial(max), dial(max)];
     taken.push(client, peer);
     client.write(Buffer.from([0x16]));
-    expect(`${await once(client, 'data')}`).toContain(`the most that ${limit} allows`);
+    expect(`${await once(client, 'data')}`).toContain(`the maximum allowed by ${limit}`);
     peer.write(Buffer.from([1]));
     await until('the peer', () => raft[max]);
     expect(log.lines).toMatchObject([{ level: 'warn', facts: { limit } }]);

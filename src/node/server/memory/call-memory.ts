@@ -268,7 +268,10 @@ function outOfMemory(message: string, advice: string): MokvError {
 }
 
 export function stalledRequestError(): MokvError {
-  return outOfMemory('the request stalled, and other calls need its memory', 'try again');
+  return outOfMemory(
+    'the request stalled and was canceled to free memory for other calls',
+    'try again',
+  );
 }
 
 /**

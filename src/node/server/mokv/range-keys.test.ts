@@ -96,7 +96,7 @@ describe('Range', () => {
   it('rejects a pattern that is too long', async () => {
     expect(await range({ match: 'ä'.repeat(513) })).toMatchObject({
       code: 'INVALID_ARGUMENT',
-      details: 'the pattern has 1026 bytes, at most 1024 are allowed',
+      details: 'the pattern is too long: 1026 bytes (limit 1024)',
     });
   });
 

@@ -151,9 +151,7 @@ export function toStoreKey(key: string | null | undefined): ByteString {
 
 function checkCount(what: string, list: readonly unknown[] | null | undefined): void {
   if (list && list.length > sharedLimits.txnListMax) {
-    throw invalid(
-      `${list.length} ${what} in a transaction, at most ${sharedLimits.txnListMax} are allowed`,
-    );
+    throw invalid(`the transaction has ${list.length} ${what} (limit ${sharedLimits.txnListMax})`);
   }
 }
 
@@ -164,7 +162,7 @@ function checkCostly(operations: readonly TransactionOperation[]): void {
   );
   if (length <= sharedLimits.shortTxnListMax) return;
   throw invalid(
-    `too many operations in a transaction that get, touch, delete a range or return the previous item: ${length}, at most ${sharedLimits.shortTxnListMax} are allowed`,
+    `the transaction has ${length} operations that get, touch, delete a range or return the previous item (limit ${sharedLimits.shortTxnListMax})`,
   );
 }
 
@@ -221,7 +219,7 @@ function checkTransactionSize({ compares, success, failure }: Transaction): void
   if (bytes > sharedLimits.txnBytesMax) {
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `the transaction is ${bytes} bytes, at most ${sharedLimits.txnBytesMax} are allowed`,
+      `the transaction is too large: ${bytes} bytes (limit ${sharedLimits.txnBytesMax})`,
     );
   }
 }

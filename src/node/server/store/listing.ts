@@ -165,7 +165,7 @@ function compileValueFilter({ valueContains, ignoreCase }: ListOptions): ItemTes
 function checkLength(what: string, text: string, bytesMax: number): void {
   const bytes = Buffer.byteLength(text);
   if (bytes <= bytesMax) return;
-  throw invalid(`${what} has ${bytes} bytes, at most ${bytesMax} are allowed`);
+  throw invalid(`${what} is too long: ${bytes} bytes (limit ${bytesMax})`);
 }
 
 /** Groups keys that share a prefix up to a delimiter, and counts items and groups against the limit. */

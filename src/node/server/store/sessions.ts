@@ -49,7 +49,7 @@ export function validateRequestKey({
   const bytes = client.length - client.indexOf('\0') - 1;
   if (bytes === 0 || bytes > limits.clientNameBytesMax) {
     return invalid(
-      `the request ID or Idempotency-Key has ${bytes} bytes before its optional /NUMBER; 1 to ${limits.clientNameBytesMax} are allowed`,
+      `the request ID or Idempotency-Key must be 1 to ${limits.clientNameBytesMax} bytes, excluding the optional /NUMBER suffix; got ${bytes}`,
     );
   }
   if (sequence === 0) return invalid('the sequence number in a request ID must be at least 1');

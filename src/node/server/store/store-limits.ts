@@ -58,14 +58,14 @@ export function checkOperation(operation: TransactionOperation & AuthorFields): 
 export function checkKeySize({ length }: ByteString | Uint8Array): void {
   if (length === 0) throw invalid('the key is empty');
   if (length > sizes.keyBytesMax)
-    throw invalid(`the key has ${length} bytes, at most ${sizes.keyBytesMax} are allowed`);
+    throw invalid(`the key is too long: ${length} bytes (limit ${sizes.keyBytesMax})`);
 }
 
 export function checkValueSize({ length }: Uint8Array): void {
   if (length <= sizes.valueBytesMax) return;
   throw new MokvError(
     'RESOURCE_EXHAUSTED',
-    `the value has ${length} bytes, at most ${sizes.valueBytesMax} are allowed`,
+    `the value is too large: ${length} bytes (limit ${sizes.valueBytesMax})`,
   );
 }
 
@@ -75,7 +75,7 @@ function checkChangeset(id: string): void {
 
 function checkNote({ length }: ByteString): void {
   if (length > sizes.noteBytesMax)
-    throw invalid(`the note has ${length} bytes, at most ${sizes.noteBytesMax} are allowed`);
+    throw invalid(`the note is too long: ${length} bytes (limit ${sizes.noteBytesMax})`);
 }
 
 function checkCondition(condition: Condition): void {

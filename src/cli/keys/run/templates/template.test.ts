@@ -167,7 +167,7 @@ describe('warnings', async () => {
     [
       ifElse('key["db/tls"]'),
       'y',
-      'in:1: the string "false" counts as true in a condition (use data.db.tls;',
+      'in:1: the string "false" is truthy in a condition (use data.db.tls;',
     ],
     ['{% if key.none %}\n{% elsif key.debug %}y{% endif %}', 'y', 'in:2: '],
     ['{% liquid\nunless key.debug\necho "y"\nendunless %}', '', 'in:2: '],
@@ -185,14 +185,14 @@ describe('warnings', async () => {
     [ifElse('key.nine > key.ten'), 'y', '(use data.nine)'],
     [ifElse('data.prices[0] > data.prices[1]'), 'n', 'data.prices[0] | plus: 0'],
     ['{% case key.nine %}{% when 8, 9 %}y{% endcase %}', '', '(use data.nine)'],
-    ['{{ folder.servers.folders | where: "key.on" | size }}', '2', 'counts as true'],
+    ['{{ folder.servers.folders | where: "key.on" | size }}', '2', 'is truthy'],
     [
       '{{ folder.servers.folders | where_exp: "s", "s.key.on == true" | size }}',
       '0',
       'never equals',
     ],
     ['{{ folder.db.keys | has: "value", 5432 }}', 'false', 'never equals'],
-    ['{{ data.prices | sort | join }}', '10.50 9.50', 'ordered as text'],
+    ['{{ data.prices | sort | join }}', '10.50 9.50', 'compared as strings'],
     ['{% assign j = key.json | parse_json %}{{ j.tls | default: true }}', 'true', 'allow_false'],
   ])('warns about %j, and keeps its output', async (text, output, warning) => {
     const result = await render(text, settings);

@@ -21,7 +21,7 @@ const numeric = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 
 export const replacedFalse: Trap = {
   value: false,
-  message: 'default replaces the value false with true',
+  message: 'the default filter replaces false with true',
   hint: () => 'write default: true, allow_false: true',
 };
 
@@ -34,7 +34,7 @@ export function findTruthTrap(values: Iterable<unknown>): Trap | undefined {
       const typed = value === 'false' && toDataExpression(source);
       return `use ${typed || `${source} != ${word}`}; to test only that it exists, use ${source} != nil`;
     };
-    const message = `the ${value === 0 ? 'number' : 'string'} ${word} counts as true in a condition`;
+    const message = `the ${value === 0 ? 'number' : 'string'} ${word} is truthy in a condition`;
     return { value, message, hint, isTruthTest: true };
   }
   return undefined;
@@ -80,7 +80,11 @@ export function findOrderTrap(left: unknown, right: unknown): Trap | undefined {
     if (spelling) return `use ${spelling}`;
     return `use numbers from data, or convert the text: {% assign n = ${source ?? 'VALUE'} | plus: 0 %}`;
   };
-  return { value: left, message: 'numbers are ordered as text here, so 10 comes before 9', hint };
+  return {
+    value: left,
+    message: 'these numbers are compared as strings, so 10 sorts before 9',
+    hint,
+  };
 }
 
 function parseNumber(text: string): number {

@@ -37,7 +37,10 @@ export class BroadcastQueue {
   }
 
   push(message: Uint8Array, about?: string): number {
-    invariant(message.length > 0, 'an empty message crashes memberlist 0.2.2 (serf-wire §7.3)');
+    invariant(
+      message.length > 0,
+      'a broadcast must not be empty: that would crash memberlist 0.2.2 (serf-wire §7.3)',
+    );
     const bytes = copyBytes(message);
     const broadcast: Broadcast = { id: this.#nextId, bytes, about, transmits: 0 };
     this.#nextId += 1;
@@ -61,7 +64,10 @@ export class BroadcastQueue {
       let at = firstFitting(tier, free - overhead);
       while (at < tier.length && taken.length < countMax) {
         const [broadcast] = tier.splice(at, 1);
-        invariant(broadcast !== undefined, 'the index is within the tier');
+        invariant(
+          broadcast !== undefined,
+          'the broadcast index must be within the bounds of its tier',
+        );
         taken.push(broadcast);
         free -= broadcast.bytes.length + overhead;
         at = Math.max(at, firstFitting(tier, free - overhead));
@@ -76,7 +82,7 @@ export class BroadcastQueue {
     let dropped = 0;
     for (let transmits = this.#tiers.length - 1; this.length > countMax; transmits -= 1) {
       const tier = this.#tiers[transmits];
-      invariant(tier !== undefined, 'every queued broadcast is in a tier');
+      invariant(tier !== undefined, 'every queued broadcast must belong to a tier');
       for (const broadcast of tier.splice(Math.max(0, tier.length - (this.length - countMax)))) {
         this.#forget(broadcast);
         dropped += 1;
@@ -94,14 +100,17 @@ export class BroadcastQueue {
   #insert(broadcast: Broadcast): void {
     while (this.#tiers.length <= broadcast.transmits) this.#tiers.push([]);
     const tier = this.#tiers[broadcast.transmits];
-    invariant(tier !== undefined, 'every transmit count has a tier');
+    invariant(tier !== undefined, 'a tier must exist for every transmit count');
     tier.splice(findPosition(tier, broadcast), 0, broadcast);
   }
 
   #remove(broadcast: Broadcast): void {
     const tier = this.#tiers[broadcast.transmits] ?? [];
     const at = findPosition(tier, broadcast);
-    invariant(tier[at] === broadcast, 'a queued broadcast is in its tier');
+    invariant(
+      tier[at] === broadcast,
+      'a queued broadcast must be in the tier for its transmit count',
+    );
     tier.splice(at, 1);
     this.#forget(broadcast);
   }
@@ -139,7 +148,7 @@ function firstWhere(tier: readonly Broadcast[], predicate: (item: Broadcast) => 
   while (low < high) {
     const middle = (low + high) >>> 1;
     const item = tier[middle];
-    invariant(item !== undefined, 'the index is within the tier');
+    invariant(item !== undefined, 'the broadcast index must be within the bounds of its tier');
     if (predicate(item)) high = middle;
     else low = middle + 1;
   }

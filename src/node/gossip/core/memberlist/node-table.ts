@@ -77,7 +77,7 @@ export class NodeTable {
    * time.
    */
   add(node: NodeState): void {
-    invariant(!this.#byName.has(node.name), 'a node is added once');
+    invariant(!this.#byName.has(node.name), 'a node must not be added twice');
     this.#byName.set(node.name, node);
     this.#probeOrder.push(node);
     const last = this.#probeOrder.length - 1;
@@ -140,7 +140,7 @@ export function isGone({ status }: NodeState): boolean {
 function swap<T>(items: T[], a: number, b: number): void {
   const first = items[a];
   const second = items[b];
-  invariant(first !== undefined && second !== undefined, 'both indexes are in range');
+  invariant(first !== undefined && second !== undefined, 'both node indexes must be in range');
   items[a] = second;
   items[b] = first;
 }

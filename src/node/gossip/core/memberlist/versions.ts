@@ -30,9 +30,18 @@ export const ownVsn = Uint8Array.of(1, 5, 2, 2, 5, 5);
 export function parseVersions(vsn: Uint8Array): Versions | undefined {
   if (vsn.length !== 6) return undefined;
   const [protocolMin, protocolMax, protocol, delegateMin, delegateMax, delegate] = [...vsn];
-  invariant(protocolMin !== undefined && protocolMax !== undefined, 'Vsn has six bytes');
-  invariant(protocol !== undefined && delegate !== undefined, 'Vsn has six bytes');
-  invariant(delegateMin !== undefined && delegateMax !== undefined, 'Vsn has six bytes');
+  invariant(
+    protocolMin !== undefined && protocolMax !== undefined,
+    'the protocol version array (Vsn) must have six bytes',
+  );
+  invariant(
+    protocol !== undefined && delegate !== undefined,
+    'the protocol version array (Vsn) must have six bytes',
+  );
+  invariant(
+    delegateMin !== undefined && delegateMax !== undefined,
+    'the protocol version array (Vsn) must have six bytes',
+  );
   if (protocolMin === 0 || protocolMax === 0 || protocolMin > protocolMax) return undefined;
   if (delegateMin > delegateMax) return undefined;
   return { protocolMin, protocolMax, protocol, delegateMin, delegateMax, delegate };

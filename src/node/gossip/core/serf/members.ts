@@ -36,7 +36,7 @@ export function memberGone(state: GossipState, node: NodeState): void {
 
 /** Marks a failed member as left after a late leave intent or a force-leave. */
 export function failedMemberLeft(state: GossipState, member: MemberState): void {
-  invariant(member.status === 'failed', 'the member being marked as left has failed');
+  invariant(member.status === 'failed', 'expected the member to have status "failed"');
   member.status = 'left';
   report(state, 'memberLeave', member);
 }

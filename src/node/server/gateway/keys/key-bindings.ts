@@ -55,7 +55,9 @@ function wrongMethodReply(method: string, { methods }: Route): Reply {
     ? ['a key', 'use PUT to write a key, e.g. curl -X PUT']
     : ['this path', 'use GET'];
   const { headers, ...rest } = errorReply(
-    new MokvError('INVALID_ARGUMENT', `${subject} has no method ${quoted(method)}`, { hint }),
+    new MokvError('INVALID_ARGUMENT', `method ${quoted(method)} is not allowed on ${subject}`, {
+      hint,
+    }),
   );
   return { ...rest, status: 405, headers: { ...headers, allow: methods.join(', ') } };
 }

@@ -178,7 +178,7 @@ export function tooManyConnections({ limit, open, isMemoryLimited }: ConnectionU
   }
   return new MokvError(
     'RESOURCE_EXHAUSTED',
-    `too many connections${scope}: ${open} are open, the most that ${limit} allows`,
+    `too many connections${scope}: ${open} are open, the maximum allowed by ${limit}`,
     {
       hint: `close unused connections, or raise ${limit} along with the node's memory and open file limit`,
     },

@@ -46,7 +46,7 @@ export function admitOperations(operations: readonly mokv.v1.IOperation[], pacer
   const count = operations.length;
   if (count === 0) throw invalid('the batch has no operations');
   if (count > limits.operationsMax)
-    throw invalid(`${count} operations in a batch, at most ${limits.operationsMax} are allowed`);
+    throw invalid(`the batch has ${count} operations (limit ${limits.operationsMax})`);
   const bytes = operations.reduce((sum, one) => sum + requestBytesOf(one), 0);
   pacer.noteCall(bytes / count, count);
   return bytes;
