@@ -57,11 +57,11 @@ function withExactIds(code: string): string {
   const exact = code
     .replaceAll(all(`\\{number([|\\w]*\\} \\[?${id})`), '{bigint$1')
     .replaceAll(all(`(\\.prototype\\.${id} = 0);`), '$1n;')
-    .replaceAll(all(`int64\\((message\\.${id})\\)`), 'int64(longOf($1))')
+    .replaceAll(all(`int64\\((message\\.${id})\\)`), 'int64(toLong($1))')
     .replaceAll(all(`(message\\.${id} = )reader\\.int64\\(\\)`), '$1readInt64(reader)')
     .replaceAll(all(`(message\\.${id} = )reader\\.uint64\\(\\)`), '$1readUint64(reader)')
     .replaceAll(/reader\.u?int64\(\)/g, 'Number(readInt64(reader))');
-  return `import { longOf, readInt64, readUint64 } from '../int64.ts';\n${exact}`;
+  return `import { toLong, readInt64, readUint64 } from '../int64.ts';\n${exact}`;
 }
 
 function run(tool: string, args: string[]): void {

@@ -69,7 +69,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'shared/**',
     'node/{observability,runtime,server}/**',
     'node/config/node-config.ts',
-    'node/storage/{directory,reserve}.ts',
+    'node/storage/{directory,disk-reserve}.ts',
     'node:*',
     'npm:zod',
   ],

@@ -19,7 +19,7 @@ export function readInt64(reader: Reader): bigint {
 }
 
 /** Splits a bigint into the 32-bit halves that the protobufjs writer expects. */
-export function longOf(number: bigint): { readonly low: number; readonly high: number } {
+export function toLong(number: bigint): { readonly low: number; readonly high: number } {
   // Use a DataView, because shifting would allocate bigints. This is a hot path: every etcd response encodes two IDs.
   scratch.setBigUint64(0, number);
   return { low: scratch.getUint32(4), high: scratch.getUint32(0) };

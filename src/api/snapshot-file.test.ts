@@ -8,9 +8,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
 import { mokv } from './gen/messages.js';
 import {
+  encodeSnapshotFile,
+  readSnapshotData,
   readSnapshotFile,
-  snapshotBytes,
-  snapshotData,
   writeSnapshotFile,
 } from './snapshot-file.ts';
 
@@ -59,7 +59,7 @@ describe('a snapshot file', () => {
       digest: createHash('sha256').update(data).digest(),
     });
     const read: Uint8Array[] = [];
-    for await (const piece of snapshotData(path)) read.push(piece);
+    for await (const piece of readSnapshotData(path)) read.push(piece);
     expect(Buffer.concat(read)).toEqual(data);
     expect((await stat(path)).mode & 0o777).toBe(0o600);
     expect((await readFile(path)).subarray(0, 16).toString()).toBe('mokv snapshot 1\n');
@@ -116,7 +116,7 @@ describe('a snapshot file', () => {
 function save(path: string, parts: readonly mokv.v1.SnapshotPart[]): Promise<number> {
   return writeSnapshotFile(
     path,
-    snapshotBytes(streamOf(parts), () => undefined),
+    encodeSnapshotFile(streamOf(parts), () => undefined),
   );
 }
 

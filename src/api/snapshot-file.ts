@@ -15,7 +15,7 @@ import {
 import { bufferOf } from '../shared/keys/byte-string.ts';
 import { mokv } from './gen/messages.js';
 import { RecordSplitter } from './record-splitter.ts';
-import { magic, type SnapshotOrigin, snapshotHead } from './snapshot-head.ts';
+import { encodeSnapshotHead, magic, type SnapshotOrigin } from './snapshot-head.ts';
 import { StrictReader } from './strict-reader.ts';
 
 /** Magic bytes of the internal snapshots in a data directory, which use a different format from backups. */
@@ -56,7 +56,7 @@ export type SnapshotParts = AsyncIterable<mokv.v1.ISnapshotPart> | Iterable<mokv
  * Encodes the server's messages as a snapshot file. The callback receives the origin and the number of records so far.
  * @throws CORRUPT if the data does not match the server's digest.
  */
-export async function* snapshotBytes(
+export async function* encodeSnapshotFile(
   parts: SnapshotParts,
   onProgress: (origin: SnapshotOrigin, records: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
@@ -74,7 +74,7 @@ export async function* snapshotBytes(
   for await (const { summary, data, digest } of parts) {
     if (summary) {
       origin = new mokv.v1.SnapshotSummary(summary);
-      yield hashed(snapshotHead(origin));
+      yield hashed(encodeSnapshotHead(origin));
     } else if (origin === undefined) {
       throw downloadError('the stream does not start with a summary');
     } else if (data) {
@@ -156,7 +156,7 @@ export async function readSnapshotFile(
 }
 
 /** Yields the data section of a file that `readSnapshotFile` has already verified. */
-export async function* snapshotData(path: string): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* readSnapshotData(path: string): AsyncGenerator<Uint8Array, void, undefined> {
   const { headBytes, fileBytes } = await readHead(path);
   yield* readData(path, headBytes, fileBytes);
 }

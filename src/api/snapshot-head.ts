@@ -18,13 +18,13 @@ export interface SnapshotOrigin {
 }
 
 /** Encodes the two header lines, padding the JSON with `paddingBytes` spaces. */
-export function snapshotHead(origin: SnapshotOrigin, paddingBytes = 0): Buffer {
-  const line = JSON.stringify(originRecord(origin));
+export function encodeSnapshotHead(origin: SnapshotOrigin, paddingBytes = 0): Buffer {
+  const line = JSON.stringify(encodeOrigin(origin));
   return Buffer.from(`${magic}${line}${' '.repeat(paddingBytes)}\n`);
 }
 
 /** Converts the origin to the JSON object stored in the file. */
-export function originRecord(origin: SnapshotOrigin) {
+export function encodeOrigin(origin: SnapshotOrigin) {
   const { index, term, revision, keys, timeMs, nodeId, version } = origin;
   return { index, term, rev: revision, keys, time_ms: timeMs, node: nodeId, version };
 }

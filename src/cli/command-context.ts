@@ -215,7 +215,7 @@ export function isHelpRequest(words: readonly string[]): boolean {
 }
 
 /** Whether a command line may make changes. False for unknown commands, which just fail. */
-export function mayChange(context: CommandContext, words: readonly string[]): boolean {
+export function mayMutate(context: CommandContext, words: readonly string[]): boolean {
   const { name = '', rest } = splitCommandLine(words);
   const entry = findCommand(context, name);
   if (entry === undefined || isHelpRequest(words)) return false;

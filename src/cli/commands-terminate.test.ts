@@ -12,7 +12,7 @@ import {
   runCommand,
 } from '../../test/support/cli/command-run.ts';
 import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
-import { snapshotBytes, writeSnapshotFile } from '../api/snapshot-file.ts';
+import { encodeSnapshotFile, writeSnapshotFile } from '../api/snapshot-file.ts';
 import { commandPaths, loadProgram } from './program.ts';
 
 const limits = { timeoutMs: 400, lateMs: 20_000, testMs: 30_000 } as const;
@@ -95,7 +95,7 @@ beforeAll(async () => {
   for (const [name, text] of Object.entries(files)) await writeFile(join(directory, name), text);
   await writeSnapshotFile(
     join(directory, 'old.snap'),
-    snapshotBytes(Readable.from(snapshotParts({ a: '1' })), () => undefined),
+    encodeSnapshotFile(Readable.from(snapshotParts({ a: '1' })), () => undefined),
   );
 });
 

@@ -255,7 +255,10 @@ const methods = {
 export type Method = keyof typeof methods;
 
 /** Validates the options and returns only those that the method supports. */
-export function checkedOptions<Given extends object>(method: Method, given: Given): Partial<Given> {
+export function validateOptions<Given extends object>(
+  method: Method,
+  given: Given,
+): Partial<Given> {
   const { known, refused: rejected } = methods[method];
   const options = knownFields('the options', given, known);
   const name = findActiveField(given, rejected);
@@ -319,7 +322,7 @@ const bounds: Checks = { prefix: isText, start: isText, end: isText };
  * Validates the bounds of a range read. An undefined bound is ignored, e.g. `start` on the first page of a pagination
  * loop.
  */
-export function checkedRange(range: KeyRange): KeyRange {
+export function validateRange(range: KeyRange): KeyRange {
   return knownFields('the range', range, bounds);
 }
 
@@ -327,8 +330,8 @@ export function checkedRange(range: KeyRange): KeyRange {
  * Validates the bounds of a range delete, rejecting anything that could delete more keys than intended. `outer` is the
  * enclosing operation or the call options, and may be the same object as the range.
  */
-export function checkedDeleteRange(given: KeyRange, outer: object): KeyRange {
-  const range = checkedRange(given);
+export function validateDeleteRange(given: KeyRange, outer: object): KeyRange {
+  const range = validateRange(given);
   for (const name of boundNames) {
     if (given[name] === null) throw mustBe(name, 'a string', null);
     if (name in given && given[name] === undefined) {
@@ -392,7 +395,7 @@ export function checkOperation(operation: AnyOperation<Bytes>): void {
   }
   checkObject('the operation', operation, shape.required, shape.known);
   rejectFields('the operation', operation, shape.refused);
-  if (operation.type === 'deleteRange') checkedDeleteRange(operation.range, operation);
+  if (operation.type === 'deleteRange') validateDeleteRange(operation.range, operation);
 }
 
 export const isList: Check = (value) => (Array.isArray(value) ? undefined : 'an array');

@@ -1,7 +1,7 @@
 import { tracingChannel } from 'node:diagnostics_channel';
-import { checkedOptions, checkKey, type Method } from './check-arguments.ts';
+import { checkKey, type Method, validateOptions } from './check-arguments.ts';
 import type { CallOptions } from './kv-api.ts';
-import { explainUnsupported } from './older-servers.ts';
+import { explainUnsupported } from './legacy-servers.ts';
 import { errorForCaller } from './routing/call-errors.ts';
 
 /** The context published to the `mokv:call` tracing channel for each call, along with its result or error. */
@@ -24,7 +24,7 @@ export async function clientCall<Options extends CallOptions, Result>(
   given: Options,
   run: (options: Partial<Options>) => Promise<Result>,
 ): Promise<Result> {
-  const options = checkedOptions(record.method, given);
+  const options = validateOptions(record.method, given);
   try {
     return await (callChannel.hasSubscribers
       ? callChannel.tracePromise(() => run(options), record)

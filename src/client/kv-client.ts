@@ -9,12 +9,12 @@ import { ClusterClient } from './administration/cluster-client.ts';
 import { GossipClient } from './administration/gossip-client.ts';
 import { NodeCalls } from './administration/node-calls.ts';
 import {
-  checkedOptions,
-  checkedRange,
   checkKey,
   checkRequired,
   isRequestId,
   toWireNumber,
+  validateOptions,
+  validateRange,
 } from './check-arguments.ts';
 import { clientCall } from './client-call.ts';
 import type { ClientSecurity } from './connection/credentials.ts';
@@ -104,12 +104,12 @@ export class KvClient extends KeyClient implements AsyncDisposable {
 
   /** Returns a view that reads and writes string values under `prefix`. Omit the prefix to include all keys. */
   text(...prefix: [] | [prefix: string]): KvView<string> {
-    return new KvView(this, checkedPrefix(prefix), textCodec, this.#updates);
+    return new KvView(this, validatePrefix(prefix), textCodec, this.#updates);
   }
 
   /** Returns a view that reads and writes JSON values under `prefix`. Omit the prefix to include all keys. */
   json<Value>(...prefix: [] | [prefix: string]): KvView<Value> {
-    return new KvView<Value>(this, checkedPrefix(prefix), jsonCodec, this.#updates);
+    return new KvView<Value>(this, validatePrefix(prefix), jsonCodec, this.#updates);
   }
 
   /**
@@ -120,8 +120,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     range: NoInfer<Range>,
     options: WatchOptions = {},
   ): AsyncGenerator<WatchMessage, void, void> {
-    const bounds = checkedRange(range);
-    const call = checkedOptions('watch', options);
+    const bounds = validateRange(range);
+    const call = validateOptions('watch', options);
     return stoppable(call.signal, (signal) => this.#watches.watch(bounds, { ...call, signal }));
   }
 
@@ -130,8 +130,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     range: KeyRange,
     options: HistoryOptions = {},
   ): AsyncGenerator<HistoryMessage, void, void> {
-    const bounds = checkedRange(range);
-    const call = checkedOptions('history', options);
+    const bounds = validateRange(range);
+    const call = validateOptions('history', options);
     return stoppable(call.signal, (signal) =>
       readHistory(this.#calls, this.#watches, bounds, { ...call, signal }),
     );
@@ -153,7 +153,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       if (Object.keys(given).length !== 1) {
         throw new MokvError('USAGE', 'the time must be { timeMs } or { agoMs }');
       }
-      const keys = { range: rangeField(checkedRange(range)) };
+      const keys = { range: rangeField(validateRange(range)) };
       return findRevisionAt(time, (fields) =>
         this.#calls.unary(
           keysService.revisionAt,
@@ -285,7 +285,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
 }
 
 /** Rejects an explicitly undefined prefix, which would otherwise select all keys. */
-function checkedPrefix(given: readonly string[]): string {
+function validatePrefix(given: readonly string[]): string {
   const [prefix = ''] = given;
   if (given.length > 0) checkKey(given[0]);
   return prefix;

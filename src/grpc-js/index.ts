@@ -9,7 +9,7 @@ import {
   parseKeyPair,
   tlsPemsOf,
 } from '../shared/formats/pem.ts';
-import { buildCaBundle, lacksRoot } from '../shared/net/trusted-authorities.ts';
+import { buildCaBundle, lacksRoot } from '../shared/net/ca-bundle.ts';
 import { LeaderBalancer, LeaderBalancerConfig } from './leader-balancer.ts';
 import { balancerName, SeedResolver } from './seed-resolver.ts';
 

@@ -75,7 +75,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
         updateState: (_state, _picker, error) => {
           this.#lastError = error ?? this.#lastError;
           this.#publish();
-          this.#queries.soon();
+          this.#queries.runSoon();
         },
         // The target is a static list of servers, so there is nothing to re-resolve.
         requestReresolution: () => undefined,
@@ -192,11 +192,11 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     const servers = {
       leader: leader ?? (this.#forwards ? followers[0] : undefined),
       followers,
-      otherwise: shouldQueue
+      fallback: shouldQueue
         ? new experimental.QueuePicker(this)
         : new experimental.UnavailablePicker({ details }),
       onUnavailable: (atLeader: boolean) => {
-        this.#queries.soon();
+        this.#queries.runSoon();
         if (!atLeader) return;
         // Leadership may have changed. Queue writes until the next query instead of letting each one fail.
         this.#leader = undefined;

@@ -10,7 +10,7 @@ const otherwise = new experimental.UnavailablePicker({ details: 'nobody' });
 const servers: PickedServers = {
   leader,
   followers: [first, second],
-  otherwise,
+  fallback: otherwise,
   onUnavailable: () => undefined,
 };
 

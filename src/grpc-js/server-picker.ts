@@ -8,7 +8,7 @@ export interface PickedServers {
   readonly leader: Subchannel | undefined;
   readonly followers: readonly Subchannel[];
   /** The fallback picker for when no server can handle a call. */
-  readonly otherwise: experimental.Picker;
+  readonly fallback: experimental.Picker;
   /** Called when a call fails with UNAVAILABLE. */
   onUnavailable(atLeader: boolean): void;
 }
@@ -27,10 +27,10 @@ export class ServerPicker implements experimental.Picker {
   }
 
   pick(call: experimental.PickArgs): experimental.PickResult {
-    const { leader, otherwise, onUnavailable } = this.#servers;
+    const { leader, fallback, onUnavailable } = this.#servers;
     const isRead = call.extraPickInfo.kind === pickInformation.read.kind;
     const subchannel = (isRead ? this.#nextFollower() : undefined) ?? leader;
-    if (subchannel === undefined) return otherwise.pick(call);
+    if (subchannel === undefined) return fallback.pick(call);
     return {
       pickResultType: experimental.PickResultType.COMPLETE,
       subchannel,

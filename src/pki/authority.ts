@@ -4,10 +4,10 @@ import { MokvError } from '../shared/errors.ts';
 import { type PemSource, parseKeyPair } from '../shared/formats/pem.ts';
 import { notAfterOf } from '../shared/net/certificate-validity.ts';
 import {
-  checkedUserName,
   nodeIdOfPeerUri,
   peerUri,
   toSubjectAltName,
+  validateUserName,
 } from './certificate-names.ts';
 import type { CertificateProfile, NamePart } from './profiles.ts';
 import {
@@ -21,7 +21,7 @@ import {
 } from './sign-certificate.ts';
 
 /** A certificate and its private key, both PEM. */
-export interface KeyedCertificate {
+export interface CertificateWithKey {
   readonly certificatePem: string;
   readonly keyPem: string;
 }
@@ -35,7 +35,7 @@ export interface LoadedAuthority extends Authority {
   readonly certificate: X509Certificate;
 }
 
-export interface NewAuthority extends KeyedCertificate {
+export interface NewAuthority extends CertificateWithKey {
   readonly authority: Authority;
 }
 
@@ -102,7 +102,7 @@ export async function loadAuthority(
 export async function issueCertificate(
   authority: Authority,
   issue: IssueRequest,
-): Promise<KeyedCertificate> {
+): Promise<CertificateWithKey> {
   if (authority.notAfter <= issue.now) {
     throw new MokvError('CONFIG', `the CA expired on ${authority.notAfter.toISOString()}`, {
       hint: "all certificates issued by this CA have also expired: run 'mokv cert rotate-ca trust', then run the next rotation step with --force",
@@ -115,7 +115,7 @@ async function issueFor(
   pair: webcrypto.CryptoKeyPair,
   authority: Authority,
   { subject, role, validityMs, now }: IssueRequest,
-): Promise<KeyedCertificate> {
+): Promise<CertificateWithKey> {
   const end = Math.min(now.getTime() + validityMs, authority.notAfter.getTime());
   const der = await signCertificate(authority, {
     subject:
@@ -167,7 +167,7 @@ export function issueIdentity(
   authority: Authority,
   identity: Identity,
   { profile, now }: { readonly profile: CertificateProfile; readonly now: Date },
-): Promise<KeyedCertificate> {
+): Promise<CertificateWithKey> {
   const { subject, purposes, hosts } = leafOf(identity, profile);
   return issueCertificate(authority, {
     subject,
@@ -201,7 +201,7 @@ function leafOf(identity: Identity, { subject, hosts }: CertificateProfile): Lea
       };
     }
     case 'client': {
-      const user = checkedUserName(identity.user);
+      const user = validateUserName(identity.user);
       return { subject: withCommonName(subject, user), purposes: ['clientAuth'], hosts: [] };
     }
   }

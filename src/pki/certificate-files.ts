@@ -4,7 +4,7 @@ import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf, toFileError } from '../shared/files/file-error.ts';
 import { readPemFile, readSmallFile } from '../shared/files/small-file.ts';
 import { type PemBlock, parsePem } from '../shared/formats/pem.ts';
-import { type KeyedCertificate, type LoadedAuthority, loadAuthority } from './authority.ts';
+import { type CertificateWithKey, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, writeNewFile } from './private-file.ts';
 
 /** Location of `<base>.pem` and `<base>-key.pem`, following Go mökv's naming. */
@@ -31,9 +31,9 @@ export function certificatePaths({ directory, base }: CertificateLocation): {
  * Writes a certificate and its owner-only key, and resolves with their paths. Replaced files are kept as `.old`, in
  * case other nodes don't trust the new certificate's CA.
  */
-export async function writeKeyedCertificate(
+export async function writeCertificateAndKey(
   location: CertificateLocation,
-  pair: KeyedCertificate,
+  pair: CertificateWithKey,
   ifPresent: NewFile['ifPresent'],
 ): Promise<readonly string[]> {
   const { certificate, key } = certificatePaths(location);

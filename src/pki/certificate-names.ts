@@ -8,7 +8,7 @@ import { quoted } from '../shared/text/quoted.ts';
 const peerUriPrefix = 'mokv://peer/';
 
 /** Validates a user name, which becomes a client certificate's CN and part of its file name. */
-export function checkedUserName(name: string): string {
+export function validateUserName(name: string): string {
   if (isUserName(name)) return name;
   throw new MokvError('INVALID_ARGUMENT', `invalid user name ${quoted(name)}`, {
     hint: `use ${userNameRule}`,

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { LoadedAuthority } from './authority.ts';
+import { authorityPaths, readRotation } from './ca-directory.ts';
 import { isSameAuthority } from './certificate-chain.ts';
 import { isPresent } from './certificate-files.ts';
-import { authorityPaths, readRotation } from './directory-authority.ts';
 import { readCertificates } from './inspect-certificate.ts';
 import { crlName, publishFile } from './node-directories.ts';
 import { type RevocationList, readRevocationFile } from './revocation-list.ts';
@@ -33,15 +33,20 @@ export interface SignedCrl {
 export function signNextCrl(
   { authority, serials }: CrlUpdate,
   before: readonly RevocationList[],
-  { madeAt, nextAt }: { readonly madeAt: Date; readonly nextAt: Date },
+  { thisUpdate, nextUpdate }: { readonly thisUpdate: Date; readonly nextUpdate: Date },
 ): SignedCrl {
   const own = before.filter((list) => isSameAuthority(list.authority, authority.certificate));
   const revoked = new Map(own.flatMap((list) => [...list.revoked]));
   for (const serial of serials) {
-    if (!revoked.has(serial)) revoked.set(serial, revocation(serial, madeAt));
+    if (!revoked.has(serial)) revoked.set(serial, revocation(serial, thisUpdate));
   }
   const number = own.reduce((most, { number = 0n }) => (number > most ? number : most), 0n) + 1n;
-  const content = { number, madeAt, nextAt, revoked: [...revoked.values()] };
+  const content = {
+    number,
+    thisUpdate,
+    nextUpdate,
+    revoked: [...revoked.values()],
+  };
   return { pem: signRevocationList(authority, content), number, serials: [...revoked.keys()] };
 }
 

@@ -7,7 +7,7 @@ import {
   certificatePaths,
   isPresent,
   readAuthority,
-  writeKeyedCertificate,
+  writeCertificateAndKey,
 } from './certificate-files.ts';
 import { modelText, policyText } from './default-acl.ts';
 import { makePrivateDirectory, writeNewFile } from './private-file.ts';
@@ -134,7 +134,7 @@ async function issueCertificates(set: IdentitySet, plan: IdentityPlan): Promise<
   if (plan.authority === 'create') {
     const created = await createAuthority(profiles.ca, now);
     const place = { directory, base: authorityBase, isTemporary };
-    made.push(...(await writeKeyedCertificate(place, created, 'refuse')));
+    made.push(...(await writeCertificateAndKey(place, created, 'refuse')));
     authority = created.authority;
   } else {
     authority = await readAuthority(directory);
@@ -145,7 +145,9 @@ async function issueCertificates(set: IdentitySet, plan: IdentityPlan): Promise<
       profile: profiles[identity.type],
       now,
     });
-    made.push(...(await writeKeyedCertificate({ directory, base, isTemporary }, issued, 'refuse')));
+    made.push(
+      ...(await writeCertificateAndKey({ directory, base, isTemporary }, issued, 'refuse')),
+    );
   }
   return made;
 }

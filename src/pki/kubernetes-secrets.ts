@@ -3,10 +3,10 @@ import { MokvError } from '../shared/errors.ts';
 import { parseCertificates } from '../shared/formats/pem.ts';
 import type { FieldManager, KubernetesApi } from '../shared/net/kubernetes-api.ts';
 import {
+  type CertificateWithKey,
   createAuthority,
   type Identity,
   issueIdentity,
-  type KeyedCertificate,
   loadAuthority,
 } from './authority.ts';
 import type { GeneratedFiles } from './identity-set.ts';
@@ -94,7 +94,7 @@ async function loadOrCreateCa(
   secrets: Secrets,
   secret: string,
   { issued, now }: { readonly issued: string | undefined; readonly now: Date },
-): Promise<KeyedCertificate> {
+): Promise<CertificateWithKey> {
   const data = await secrets.read(secret);
   if (data !== undefined) {
     return { certificatePem: data['tls.crt'] ?? '', keyPem: data['tls.key'] ?? '' };
@@ -114,7 +114,7 @@ async function loadOrCreateCa(
 }
 
 /** Whether a Secret's certificate is due for renewal, is corrupt, or differs from a fresh one in its names or CA. */
-function isOutdated(present: Data, { certificatePem }: KeyedCertificate, now: Date): boolean {
+function isOutdated(present: Data, { certificatePem }: CertificateWithKey, now: Date): boolean {
   const [old] = certificatesOf(present, 'tls.crt');
   const next = new X509Certificate(certificatePem);
   if (old === undefined || isDue(old, now) || old.subjectAltName !== next.subjectAltName)
@@ -133,7 +133,7 @@ function certificatesOf(data: Data, name: string): X509Certificate[] {
   }
 }
 
-function toSecretData({ certificatePem, keyPem }: KeyedCertificate): Data {
+function toSecretData({ certificatePem, keyPem }: CertificateWithKey): Data {
   return { 'tls.crt': certificatePem, 'tls.key': keyPem };
 }
 

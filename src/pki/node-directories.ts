@@ -10,7 +10,7 @@ import {
   isPresent,
   readAuthority,
   readBytes,
-  writeKeyedCertificate,
+  writeCertificateAndKey,
 } from './certificate-files.ts';
 import { isHostName, toSubjectAltName } from './certificate-names.ts';
 import { createIdentitySet, type GeneratedFiles, plainFileNames } from './identity-set.ts';
@@ -121,7 +121,7 @@ async function populateDirectory(
     });
     await makePrivateDirectory(folder);
     // Replace a lone certificate or key left by an interrupted run.
-    made.push(...(await writeKeyedCertificate(place, issued, 'replace')));
+    made.push(...(await writeCertificateAndKey(place, issued, 'replace')));
   }
   const hasList = await isPresent(join(set.directory, crlName));
   for (const name of [`${authorityBase}.pem`, ...plainFileNames, ...(hasList ? [crlName] : [])]) {

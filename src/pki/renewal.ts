@@ -2,19 +2,19 @@ import type { X509Certificate } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
-import { failedTo } from '../shared/files/file-error.ts';
+import { rethrowFileError } from '../shared/files/file-error.ts';
 import { isPrivateKey } from '../shared/formats/pem.ts';
 import { notAfterOf, notBeforeOf, validityOf } from '../shared/net/certificate-validity.ts';
 import { backdateMs, issueCertificate, type LoadedAuthority } from './authority.ts';
+import { findCertificateForKey, readRotation } from './ca-directory.ts';
 import { issuerOf } from './certificate-chain.ts';
 import {
   certificatePaths,
   isPresent,
   readAuthority,
   readPemBlocks,
-  writeKeyedCertificate,
+  writeCertificateAndKey,
 } from './certificate-files.ts';
-import { findCertificateForKey, readRotation } from './directory-authority.ts';
 import { readCrls } from './directory-crls.ts';
 import { readChain } from './inspect-certificate.ts';
 import { listNodeDirectories } from './node-directories.ts';
@@ -82,7 +82,7 @@ async function renew(
   const issued = await issueCertificate(authority, { subject: certificate, role, validityMs, now });
   const chain = issuer?.raw.equals(authority.certificate.raw) ? intermediates.join('') : '';
   const pair = { ...issued, certificatePem: issued.certificatePem + chain };
-  await writeKeyedCertificate(locationOf(path), pair, 'replace');
+  await writeCertificateAndKey(locationOf(path), pair, 'replace');
   const [renewed] = await readChain(path);
   return notAfterOf(renewed);
 }
@@ -174,7 +174,7 @@ function locationOf(path: string) {
 async function certificateFilesIn(directory: string): Promise<string[]> {
   const paths: string[] = [];
   for (const folder of [directory, ...(await listNodeDirectories(directory))]) {
-    const names = await readdir(folder).catch(failedTo('read', folder));
+    const names = await readdir(folder).catch(rethrowFileError('read', folder));
     for (const name of names.filter((one) => /(?<!-key)\.pem$/.test(one)).sort()) {
       const path = join(folder, name);
       const blocks = await readPemBlocks(path);

@@ -42,7 +42,8 @@ describe('readRevocationFile', () => {
     expect([...(only?.revoked.keys() ?? [])]).toEqual(['01', 'C0FFEE']);
     expect(only?.revoked.get('01')?.revokedAt).toEqual(new Date('2026-01-01T00:00:00Z'));
     expect(only?.number).toBe(10n);
-    const days = ((only?.nextAt?.getTime() ?? 0) - (only?.madeAt.getTime() ?? 0)) / 86_400_000;
+    const days =
+      ((only?.nextUpdate?.getTime() ?? 0) - (only?.thisUpdate.getTime() ?? 0)) / 86_400_000;
     expect(days).toBe(30);
   });
 

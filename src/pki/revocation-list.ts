@@ -53,9 +53,9 @@ export interface RevocationList {
   readonly authority: X509Certificate;
   /** The complete encoded CRL. */
   readonly der: Buffer;
-  readonly madeAt: Date;
+  readonly thisUpdate: Date;
   /** When the CA will publish the next list. */
-  readonly nextAt: Date | undefined;
+  readonly nextUpdate: Date | undefined;
   /** The CRL number, which increases with each new CRL. */
   readonly number: bigint | undefined;
   /** Revocations by certificate serial number in uppercase hex. */
@@ -113,8 +113,8 @@ function parseContents(fields: readonly DerValue[]): Omit<RevocationList, 'autho
   const entries = rest[0]?.tag === derTags.sequence ? rest.shift() : undefined;
   const [extensions] = rest[0] === undefined ? [] : derValues(rest[0].content);
   return {
-    madeAt: decodeTime(made),
-    nextAt: next && decodeTime(next),
+    thisUpdate: decodeTime(made),
+    nextUpdate: next && decodeTime(next),
     number: parseCrlNumber(parseExtensions(extensions)),
     revoked: new Map(entries === undefined ? [] : derValues(entries.content).flatMap(parseEntry)),
   };

@@ -1,13 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { MokvError } from '../shared/errors.ts';
 import { createAuthority } from './authority.ts';
-import { isSameAuthority } from './certificate-chain.ts';
-import {
-  authorityBase,
-  readAuthority,
-  readBytes,
-  writeKeyedCertificate,
-} from './certificate-files.ts';
 import {
   authorityPaths,
   findCertificateForKey,
@@ -15,7 +8,14 @@ import {
   readRotation,
   rotationDirectory,
   rotationPaths,
-} from './directory-authority.ts';
+} from './ca-directory.ts';
+import { isSameAuthority } from './certificate-chain.ts';
+import {
+  authorityBase,
+  readAuthority,
+  readBytes,
+  writeCertificateAndKey,
+} from './certificate-files.ts';
 import { publishCrls, readCrls, signNextCrl } from './directory-crls.ts';
 import { readCertificates } from './inspect-certificate.ts';
 import { publishFile } from './node-directories.ts';
@@ -54,7 +54,7 @@ async function beginRotation(directory: string, now: Date): Promise<Rotation> {
   const name = `mokv CA ${now.toISOString().slice(0, 16).replace('T', ' ')}`;
   const profile = { ...builtInProfiles.ca, subject: [{ field: 'CN', value: name }] } as const;
   const place = { directory: rotationDirectory(directory), base: 'new' };
-  await writeKeyedCertificate(place, await createAuthority(profile, now), 'refuse');
+  await writeCertificateAndKey(place, await createAuthority(profile, now), 'refuse');
   const [next] = await readCertificates(rotationPaths(directory, 'new').certificate);
   return { step: 'trust', old, new: next };
 }
@@ -93,7 +93,7 @@ export async function dropOldAuthority(
   const lists = await readCrls(directory);
   if (lists.length > 0) {
     const authority = await readAuthority(directory);
-    const dates = { madeAt: now, nextAt: new Date(now.getTime() + limits.crlValidityMs) };
+    const dates = { thisUpdate: now, nextUpdate: new Date(now.getTime() + limits.crlValidityMs) };
     const signed = signNextCrl({ authority, serials: [] }, lists, dates);
     const kept = lists.filter((list) =>
       [old, authority.certificate].every((one) => !isSameAuthority(one, list.authority)),

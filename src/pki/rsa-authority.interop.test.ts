@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { issueIdentity, type KeyedCertificate, loadAuthority } from './authority.ts';
+import { type CertificateWithKey, issueIdentity, loadAuthority } from './authority.ts';
 import { inspectCertificate } from './inspect-certificate.ts';
 import { builtInProfiles } from './profiles.ts';
 
@@ -110,7 +110,7 @@ describe('certificates with RSA keys', () => {
   });
 });
 
-function load({ certificatePem, keyPem }: KeyedCertificate) {
+function load({ certificatePem, keyPem }: CertificateWithKey) {
   return loadAuthority({ name: 'cert', content: certificatePem }, { name: 'key', content: keyPem });
 }
 

@@ -7,15 +7,15 @@ import type { Signer } from './sign-certificate.ts';
 export interface RevocationListContent {
   /** The CRL number, which increases with each new CRL. */
   readonly number: bigint;
-  readonly madeAt: Date;
-  readonly nextAt: Date;
+  readonly thisUpdate: Date;
+  readonly nextUpdate: Date;
   readonly revoked: readonly Revocation[];
 }
 
 /** Returns a CRL (RFC 5280 §5) in PEM, signed with SHA-256. */
 export function signRevocationList(
   { name, keyId, key }: Signer,
-  { number, madeAt, nextAt, revoked }: RevocationListContent,
+  { number, thisUpdate, nextUpdate, revoked }: RevocationListContent,
 ): string {
   const signer = KeyObject.from(key);
   const algorithm = signer.asymmetricKeyType === 'rsa' ? algorithms.rsa : algorithms.ecdsa;
@@ -24,7 +24,7 @@ export function signRevocationList(
     integer(1n), // version 2, which has extensions
     algorithm,
     Buffer.from(name.toArrayBuffer()),
-    ...[madeAt, nextAt].map(time),
+    ...[thisUpdate, nextUpdate].map(time),
     ...(entries.length === 0 ? [] : [sequence(...entries)]),
     encodeDer(
       derTags.numbered0,

@@ -60,7 +60,7 @@ const alive = setInterval(() => {}, 1000);
 await measure(`contents, ${keys} keys`, () =>
   hashContents(store.state(), new Pacer(), new AbortController().signal),
 );
-await measure(`files, ${await storage.snapshotSize(meta)} bytes`, () => scrub.pass());
+await measure(`files, ${await storage.snapshotSize(meta)} bytes`, () => scrub.runPass());
 clearInterval(alive);
 await storage.close();
 await removeDataDirectories();

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { issueIdentity } from '../../src/pki/authority.ts';
-import { readAuthority, writeKeyedCertificate } from '../../src/pki/certificate-files.ts';
+import { readAuthority, writeCertificateAndKey } from '../../src/pki/certificate-files.ts';
 import { builtInProfiles } from '../../src/pki/profiles.ts';
 import { corruptNewestLog, startExpectingFailure } from '../support/processes/broken-node.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
@@ -59,7 +59,7 @@ it('the hint renews an expired certificate for the same hosts, and a new address
     { type: 'server', hosts: ['127.0.0.2'] },
     { profile: builtInProfiles.server, now: new Date('2020-01-01') },
   );
-  await writeKeyedCertificate({ directory, base: 'server' }, expired, 'replace');
+  await writeCertificateAndKey({ directory, base: 'server' }, expired, 'replace');
   await followHint();
   const renewed = await node.run(['cert', 'inspect', join(directory, 'server.pem')]);
   expect(renewed.stdout).toContain('127.0.0.2');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { issueIdentity } from '../../src/pki/authority.ts';
-import { readAuthority, writeKeyedCertificate } from '../../src/pki/certificate-files.ts';
+import { readAuthority, writeCertificateAndKey } from '../../src/pki/certificate-files.ts';
 import { builtInProfiles } from '../../src/pki/profiles.ts';
 import { runCommand } from '../support/cli/command-run.ts';
 import { corruptValue, newestIn } from '../support/processes/broken-node.ts';
@@ -151,7 +151,9 @@ const situations: Situation[] = [
         { type: 'peer', nodeId: 'n3', hosts: [] },
         { profile: builtInProfiles.peer, now: new Date(Date.now() - 360 * 86_400_000) },
       );
-      await restart(() => writeKeyedCertificate({ directory, base: 'n3-peer' }, issued, 'replace'));
+      await restart(() =>
+        writeCertificateAndKey({ directory, base: 'n3-peer' }, issued, 'replace'),
+      );
     },
     code: 'certificate-expiring',
     state: 'healthy',

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { snapshotData } from '../../src/api/snapshot-file.ts';
+import { readSnapshotData } from '../../src/api/snapshot-file.ts';
 import { errorFromStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
@@ -206,7 +206,7 @@ function upgradesFrom(commit: string): void {
       expect(
         cluster
           .client()
-          .cluster.restoreSnapshot({ read: () => snapshotData(backup) }, { withUsers: true }),
+          .cluster.restoreSnapshot({ read: () => readSnapshotData(backup) }, { withUsers: true }),
       ).rejects.toThrow('not all cluster members support users');
     await cluster.makeLeader(old);
     const stdin = JSON.stringify({ applied: Array.from({ length: 129 }, () => 'v') });

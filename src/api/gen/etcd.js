@@ -1,5 +1,5 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
-import { longOf, readInt64, readUint64 } from '../int64.ts';
+import { toLong, readInt64, readUint64 } from '../int64.ts';
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
 
@@ -475,9 +475,9 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
-                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.clusterId));
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.clusterId));
             if (message.memberId != null && Object.hasOwnProperty.call(message, "memberId"))
-                writer.uint32(/* id 2, wireType 0 =*/16).uint64(longOf(message.memberId));
+                writer.uint32(/* id 2, wireType 0 =*/16).uint64(toLong(message.memberId));
             if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.revision);
             if (message.raftTerm != null && Object.hasOwnProperty.call(message, "raftTerm"))
@@ -1235,7 +1235,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.value != null && Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
             if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
-                writer.uint32(/* id 3, wireType 0 =*/24).int64(longOf(message.lease));
+                writer.uint32(/* id 3, wireType 0 =*/24).int64(toLong(message.lease));
             if (message.prevKv != null && Object.hasOwnProperty.call(message, "prevKv"))
                 writer.uint32(/* id 4, wireType 0 =*/32).bool(message.prevKv);
             if (message.ignoreValue != null && Object.hasOwnProperty.call(message, "ignoreValue"))
@@ -2200,7 +2200,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.value != null && Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.value);
             if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
-                writer.uint32(/* id 8, wireType 0 =*/64).int64(longOf(message.lease));
+                writer.uint32(/* id 8, wireType 0 =*/64).int64(toLong(message.lease));
             if (message.rangeEnd != null && Object.hasOwnProperty.call(message, "rangeEnd"))
                 writer.uint32(/* id 64, wireType 2 =*/514).bytes(message.rangeEnd);
             return writer;
@@ -2936,7 +2936,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.ID));
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.ID));
             if (message.name != null && Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
             if (message.peerURLs != null && message.peerURLs.length)
@@ -3340,7 +3340,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.ID));
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.ID));
             return writer;
         };
 
@@ -3583,7 +3583,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.ID));
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.ID));
             if (message.peerURLs != null && message.peerURLs.length)
                 for (let i = 0; i < message.peerURLs.length; ++i)
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.peerURLs[i]);
@@ -4058,7 +4058,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.ID));
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.ID));
             return writer;
         };
 
@@ -4302,7 +4302,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.TTL != null && Object.hasOwnProperty.call(message, "TTL"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(message.TTL);
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.ID));
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.ID));
             return writer;
         };
 
@@ -4442,7 +4442,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.header != null && Object.hasOwnProperty.call(message, "header"))
                 $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.ID));
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.ID));
             if (message.TTL != null && Object.hasOwnProperty.call(message, "TTL"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.TTL);
             if (message.error != null && Object.hasOwnProperty.call(message, "error"))
@@ -4565,7 +4565,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).int64(longOf(message.ID));
+                writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.ID));
             return writer;
         };
 
@@ -4779,7 +4779,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).int64(longOf(message.ID));
+                writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.ID));
             return writer;
         };
 
@@ -4906,7 +4906,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.header != null && Object.hasOwnProperty.call(message, "header"))
                 $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.ID));
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.ID));
             if (message.TTL != null && Object.hasOwnProperty.call(message, "TTL"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.TTL);
             return writer;
@@ -5032,7 +5032,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).int64(longOf(message.ID));
+                writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.ID));
             if (message.keys != null && Object.hasOwnProperty.call(message, "keys"))
                 writer.uint32(/* id 2, wireType 0 =*/16).bool(message.keys);
             return writer;
@@ -5184,7 +5184,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.header != null && Object.hasOwnProperty.call(message, "header"))
                 $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.ID));
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.ID));
             if (message.TTL != null && Object.hasOwnProperty.call(message, "TTL"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.TTL);
             if (message.grantedTTL != null && Object.hasOwnProperty.call(message, "grantedTTL"))
@@ -5408,7 +5408,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).int64(longOf(message.ID));
+                writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.ID));
             return writer;
         };
 
@@ -5677,7 +5677,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.action != null && Object.hasOwnProperty.call(message, "action"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int32(message.action);
             if (message.memberID != null && Object.hasOwnProperty.call(message, "memberID"))
-                writer.uint32(/* id 2, wireType 0 =*/16).uint64(longOf(message.memberID));
+                writer.uint32(/* id 2, wireType 0 =*/16).uint64(toLong(message.memberID));
             if (message.alarm != null && Object.hasOwnProperty.call(message, "alarm"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int32(message.alarm);
             return writer;
@@ -5819,7 +5819,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.memberID != null && Object.hasOwnProperty.call(message, "memberID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.memberID));
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.memberID));
             if (message.alarm != null && Object.hasOwnProperty.call(message, "alarm"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int32(message.alarm);
             return writer;
@@ -6265,7 +6265,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.dbSize != null && Object.hasOwnProperty.call(message, "dbSize"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.dbSize);
             if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
-                writer.uint32(/* id 4, wireType 0 =*/32).uint64(longOf(message.leader));
+                writer.uint32(/* id 4, wireType 0 =*/32).uint64(toLong(message.leader));
             if (message.raftIndex != null && Object.hasOwnProperty.call(message, "raftIndex"))
                 writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.raftIndex);
             if (message.raftTerm != null && Object.hasOwnProperty.call(message, "raftTerm"))
@@ -7479,7 +7479,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.targetID != null && Object.hasOwnProperty.call(message, "targetID"))
-                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.targetID));
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.targetID));
             return writer;
         };
 
@@ -8108,7 +8108,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.prevKv != null && Object.hasOwnProperty.call(message, "prevKv"))
                 writer.uint32(/* id 6, wireType 0 =*/48).bool(message.prevKv);
             if (message.watchId != null && Object.hasOwnProperty.call(message, "watchId"))
-                writer.uint32(/* id 7, wireType 0 =*/56).int64(longOf(message.watchId));
+                writer.uint32(/* id 7, wireType 0 =*/56).int64(toLong(message.watchId));
             if (message.fragment != null && Object.hasOwnProperty.call(message, "fragment"))
                 writer.uint32(/* id 8, wireType 0 =*/64).bool(message.fragment);
             return writer;
@@ -8272,7 +8272,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
             if (message.watchId != null && Object.hasOwnProperty.call(message, "watchId"))
-                writer.uint32(/* id 1, wireType 0 =*/8).int64(longOf(message.watchId));
+                writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.watchId));
             return writer;
         };
 
@@ -8537,7 +8537,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.header != null && Object.hasOwnProperty.call(message, "header"))
                 $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
             if (message.watchId != null && Object.hasOwnProperty.call(message, "watchId"))
-                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.watchId));
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.watchId));
             if (message.created != null && Object.hasOwnProperty.call(message, "created"))
                 writer.uint32(/* id 3, wireType 0 =*/24).bool(message.created);
             if (message.canceled != null && Object.hasOwnProperty.call(message, "canceled"))
@@ -8754,7 +8754,7 @@ export const mvccpb = $root.mvccpb = (() => {
             if (message.value != null && Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.value);
             if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
-                writer.uint32(/* id 6, wireType 0 =*/48).int64(longOf(message.lease));
+                writer.uint32(/* id 6, wireType 0 =*/48).int64(toLong(message.lease));
             return writer;
         };
 
@@ -9077,7 +9077,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
             if (message.rev != null && Object.hasOwnProperty.call(message, "rev"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.rev);
             if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
-                writer.uint32(/* id 4, wireType 0 =*/32).int64(longOf(message.lease));
+                writer.uint32(/* id 4, wireType 0 =*/32).int64(toLong(message.lease));
             return writer;
         };
 
@@ -9216,7 +9216,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
             if (message.name != null && Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
             if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
-                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.lease));
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.lease));
             if (message.value != null && Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.value);
             return writer;
@@ -10150,7 +10150,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
             if (message.name != null && Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
             if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
-                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.lease));
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.lease));
             return writer;
         };
 

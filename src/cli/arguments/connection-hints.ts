@@ -25,7 +25,7 @@ export function noClusterHint(
     return undefined;
   }
   const source = missing ?? endpoints.source;
-  const fix = fixFor(source, environment, missing === undefined ? 'address' : 'path');
+  const fix = connectionHint(source, environment, missing === undefined ? 'address' : 'path');
   const dev = readDevCluster(environment);
   if (dev === undefined) return fix;
   // Don't suggest environment variables when a flag would override them.
@@ -54,7 +54,7 @@ function missingFileSource(error: MokvError, { security }: ResolvedConnection): 
   return [security.cacert, ...own].find(({ value }) => value === path)?.source;
 }
 
-function fixFor(
+function connectionHint(
   source: string,
   environment: Environment,
   what: 'address' | 'path',

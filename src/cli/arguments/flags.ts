@@ -27,10 +27,10 @@ export interface Flag<Usage extends string, Value> extends Option {
  * opt out.
  */
 export type OptionsOf<Flags> = {
-  readonly [One in Each<Flags> as NameOf<One['flags']>]: ValueOf<One> | OmittedValue<One>;
+  readonly [One in FlagOption<Flags> as NameOf<One['flags']>]: ValueOf<One> | OmittedValue<One>;
 };
 
-type Each<Flags> = Extract<Flags extends readonly (infer One)[] ? One : Flags, Option>;
+type FlagOption<Flags> = Extract<Flags extends readonly (infer One)[] ? One : Flags, Option>;
 
 /** `-l, --max-lag <n>` becomes `maxLag`, and `--no-input` becomes `input`. */
 type NameOf<Usage> = Usage extends `${string}--${infer Long} ${string}`

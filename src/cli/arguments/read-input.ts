@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { TextDecoder } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
-import { failedTo, toFileError } from '../../shared/files/file-error.ts';
+import { rethrowFileError, toFileError } from '../../shared/files/file-error.ts';
 import {
   decodeLines,
   decodeText,
@@ -283,7 +283,7 @@ export async function withSpooledStdin<Result>(
   try {
     const file = createWriteStream(path, { mode: 0o600 });
     await pipeline(stdin, (chunks) => withHeadChecked(chunks, checkHead), file, { signal }).catch(
-      failedTo('write', path),
+      rethrowFileError('write', path),
     );
     return await use(path);
   } finally {

@@ -1,4 +1,4 @@
-import { gatherView } from '../../client/administration/gather-view.ts';
+import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
@@ -78,7 +78,7 @@ export const command = defineCommand({
 
 async function checkCluster(run: Run<typeof flags>): Promise<void> {
   const format = run.options.format ?? (isJson(run.options.output) ? 'json' : 'text');
-  const view = await withClient(run, gatherView).catch(async (error: unknown) => {
+  const view = await withClient(run, fetchClusterView).catch(async (error: unknown) => {
     if (format === 'nagios' && error instanceof MokvError)
       throw await reportNagiosFailure(run, error);
     throw error;

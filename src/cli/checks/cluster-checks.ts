@@ -6,7 +6,7 @@ import { newestBackup } from '../../client/health/findings/backups.ts';
 import { memberCertificates } from '../../client/health/findings/certificates.ts';
 import { healthyVotersText, quorumSeverity } from '../../client/health/quorum.ts';
 import { ownState } from '../../client/health/states.ts';
-import { countsAs } from '../../shared/cluster/member-state.ts';
+import { meetsLevel } from '../../shared/cluster/member-state.ts';
 import { count, entriesText, formatShortDuration } from '../../shared/text/quantity.ts';
 
 /** From best to worst; the index is the exit code of a Nagios plugin. */
@@ -107,7 +107,7 @@ function measureLag({ status, members, maxLag = Number.POSITIVE_INFINITY }: Inpu
   // Skip unreachable members with no lag: they are always marked as behind, and the contact check reports them.
   const worst = byLag.find(
     ({ lag, behind, state }) =>
-      lag > maxLag || (behind && (lag > 0 || countsAs('inContact', state))),
+      lag > maxLag || (behind && (lag > 0 || meetsLevel('inContact', state))),
   );
   if (worst === undefined) return { text: `lag ${value}`, value };
   const entries = worst.lag === 0 ? '' : `${entriesText(worst.lag)} `;

@@ -1,4 +1,4 @@
-import { gatherView } from '../../client/administration/gather-view.ts';
+import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import { systemCa } from '../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { assess, findingRecord } from '../../client/health/assess.ts';
@@ -30,7 +30,7 @@ async function diagnose(run: Run): Promise<void> {
   const { security } = await resolveConnection(run.environment, run.options);
   const isBehindProxy = security.type === 'token' && security.cacert.value === systemCa;
   const observed = await withClient(run, async (client, call) =>
-    inspect(client, await gatherView(client, call), call.signal),
+    inspect(client, await fetchClusterView(client, call), call.signal),
   );
   const assessment = assess({ ...observed, trustsClusterCa: !isBehindProxy });
   const { findings, problems } = assessment;
@@ -41,7 +41,7 @@ async function diagnose(run: Run): Promise<void> {
     isDevOutage && one.code === 'no-leader' ? { ...one, fix: devQuorumHint } : one,
   );
   await printResult(run, {
-    lines: [...head, ...shown.flatMap(findingLines)],
+    lines: [...head, ...shown.flatMap(formatFinding)],
     record: { healthy, findings: findings.map(findingRecord) },
   });
   if (healthy) return;
@@ -82,6 +82,6 @@ async function inspect(
   };
 }
 
-function findingLines({ severity, what, evidence, fix }: Finding): string[] {
+function formatFinding({ severity, what, evidence, fix }: Finding): string[] {
   return [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${fix}`];
 }

@@ -2,7 +2,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { output } from 'zod';
 import type { mokv } from '../../api/gen/messages.js';
-import { gatherView } from '../../client/administration/gather-view.ts';
+import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import { unreachableFromClient } from '../../client/health/cluster-view.ts';
@@ -86,7 +86,7 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
       ? await withClient(run, (client, call) =>
           Promise.all([
             checkNodes(client, options, call),
-            options.all ? gatherView(client, call).then(assess) : undefined,
+            options.all ? fetchClusterView(client, call).then(assess) : undefined,
           ]),
         )
       : [[await probeOverHttp(options.http, Math.min(options.timeout, limits.nodeMs))]];

@@ -1,6 +1,10 @@
 import { existsSync } from 'node:fs';
-import { type SnapshotParts, snapshotBytes, writeSnapshotFile } from '../../api/snapshot-file.ts';
-import { originRecord, type SnapshotOrigin } from '../../api/snapshot-head.ts';
+import {
+  encodeSnapshotFile,
+  type SnapshotParts,
+  writeSnapshotFile,
+} from '../../api/snapshot-file.ts';
+import { encodeOrigin, type SnapshotOrigin } from '../../api/snapshot-head.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { count, formatBytes } from '../../shared/text/quantity.ts';
@@ -32,7 +36,7 @@ export async function saveParts(
     writeSnapshotFile(file, pieces),
   );
   const line = `saved ${count(origin.keys, 'key')} of revision ${origin.revision} from ${origin.nodeId} to ${file}, ${formatBytes(fileBytes)}`;
-  const record = { file, ...originRecord(origin), file_bytes: fileBytes };
+  const record = { file, ...encodeOrigin(origin), file_bytes: fileBytes };
   await printResult(run, { lines: [line], record });
 }
 
@@ -63,7 +67,7 @@ async function saveWithProgress<Result>(
     started.progress.set(records);
   };
   try {
-    const result = await source((parts) => consume(snapshotBytes(parts, onRecords)));
+    const result = await source((parts) => consume(encodeSnapshotFile(parts, onRecords)));
     invariant(started !== undefined, 'a snapshot must contain at least a header');
     return { origin: started.origin, result };
   } finally {

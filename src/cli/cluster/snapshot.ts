@@ -1,12 +1,12 @@
 import {
   checkMagic,
   noUsersToRestore,
+  readSnapshotData,
   readSnapshotFile,
   type SnapshotContents,
-  snapshotData,
 } from '../../api/snapshot-file.ts';
-import { originRecord } from '../../api/snapshot-head.ts';
-import { runWithRestarts } from '../../client/start-over.ts';
+import { encodeOrigin } from '../../api/snapshot-head.ts';
+import { runWithRestarts } from '../../client/run-with-restarts.ts';
 import { count, formatBytes } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../arguments/confirm.ts';
@@ -195,7 +195,7 @@ async function restore(
   const progress = createProgress(run, task);
   async function* read(): AsyncGenerator<Uint8Array, void, undefined> {
     progress.set(0);
-    for await (const data of snapshotData(path)) {
+    for await (const data of readSnapshotData(path)) {
       progress.add(data.length);
       yield data;
     }
@@ -289,7 +289,7 @@ export function describeSnapshot({ origin }: SnapshotContents): string {
 function contentsRecord(contents: SnapshotContents): object {
   const { origin, fileBytes, keyBytes, valueBytes, expiringKeys } = contents;
   return {
-    ...originRecord(origin),
+    ...encodeOrigin(origin),
     file_bytes: fileBytes,
     key_bytes: keyBytes,
     value_bytes: valueBytes,

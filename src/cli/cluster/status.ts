@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { gatherView } from '../../client/administration/gather-view.ts';
+import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import {
   activeCertificates,
   formatTimeLeft,
@@ -37,7 +37,7 @@ export const command = defineCommand({
 });
 
 async function printStatus(run: Run): Promise<void> {
-  const view = await withClient(run, gatherView);
+  const view = await withClient(run, fetchClusterView);
   const assessment = assess(view);
   await printResult(run, {
     text: formatStatus(view.first, assessment),

@@ -1,6 +1,6 @@
 import { accessSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { gatherView } from '../../client/administration/gather-view.ts';
+import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { ResolvedSecurity } from '../../client/contexts/resolve-security.ts';
@@ -10,7 +10,7 @@ import { isVoter } from '../../client/health/members.ts';
 import { describeState, ownState } from '../../client/health/states.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
-import { countsAs } from '../../shared/cluster/member-state.ts';
+import { meetsLevel } from '../../shared/cluster/member-state.ts';
 import { type ErrorCode, ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { withClient } from '../arguments/connection-options.ts';
@@ -86,7 +86,9 @@ async function wait(run: Run<typeof flags>): Promise<void> {
     retryUntilDeadline(waiting, unreachableCodes, (call) =>
       checkCondition(client, options, call),
     ).catch(async (error: unknown) => {
-      throw options.ready && hasCode(error, 'UNHEALTHY') ? await withReasons(client, error) : error;
+      throw options.ready && hasCode(error, 'UNHEALTHY')
+        ? await withNotReadyReasons(client, error)
+        : error;
     }),
   );
   const waitedMs = Date.now() - startedAt;
@@ -122,7 +124,7 @@ function isMissing(path: string): boolean {
  * Appends the reason why each node is not ready. The health service doesn't report one, and Status requires a
  * permission, so Status is called only once, after the wait has failed.
  */
-async function withReasons({ cluster }: KvClient, error: MokvError): Promise<MokvError> {
+async function withNotReadyReasons({ cluster }: KvClient, error: MokvError): Promise<MokvError> {
   const statuses = cluster.endpoints.map((at) =>
     cluster.status({ at, timeoutMs: limits.pollMs }).catch(ignoreMokvError),
   );
@@ -164,13 +166,13 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
 
 /** Rejects unless at least `wanted` voters are healthy and alive in gossip. Drained voters are included. */
 async function checkNodes(client: KvClient, wanted: number, call: CallLimits): Promise<void> {
-  const assessment = assess(await gatherView(client, call));
+  const assessment = assess(await fetchClusterView(client, call));
   const { status, members, problems } = assessment;
   // Don't trust an attempt that reached its deadline: a member that did not respond may still be replaying its log, so
   // the caller must retry with a longer timeout. The 2 ms margin allows for timers that fire 1 ms early.
   const hasTimedOut = Date.now() + 2 >= call.deadline;
   const alive = members.filter(
-    (one) => isVoter(one) && countsAs('healthy', one.state) && one.gossip === 'alive',
+    (one) => isVoter(one) && meetsLevel('healthy', one.state) && one.gossip === 'alive',
   );
   if (status.role === 'leader' && !hasTimedOut && alive.length >= wanted) return;
   const summary = `${alive.length} of ${wanted} voters are alive: ${idsOf(alive).join(', ')}`;

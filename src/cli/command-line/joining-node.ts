@@ -7,7 +7,7 @@ import {
   certificatePaths,
   isPresent,
   readAuthority,
-  writeKeyedCertificate,
+  writeCertificateAndKey,
 } from '../../pki/certificate-files.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { nodeNameOfHost } from '../../shared/cluster/names.ts';
@@ -115,7 +115,7 @@ async function issueFiles(
     const profile = builtInProfiles[type];
     const issued = await issueIdentity(authority, identity, { profile, now: new Date() });
     const place = { directory, base: type };
-    await writeKeyedCertificate(place, issued, 'replace');
+    await writeCertificateAndKey(place, issued, 'replace');
     const { certificate, key } = certificatePaths(place);
     files[`${type}-tls-cert-file`] = certificate;
     files[`${type}-tls-key-file`] = key;

@@ -9,7 +9,7 @@ const limits = { wrapColumns: 20, descriptionColumns: 30 } as const;
  */
 const describedFlags: readonly (string | undefined)[] = ['--context', '--endpoints', '--timeout'];
 
-function isOnlyListed({ helpGroupHeading, long, hidden }: Option): boolean {
+function isListedByName({ helpGroupHeading, long, hidden }: Option): boolean {
   return helpGroupHeading === 'Connection:' && !hidden && !describedFlags.includes(long);
 }
 
@@ -18,7 +18,7 @@ export function helpLayout(command: Command): HelpConfiguration {
   return {
     minWidthToWrap: limits.wrapColumns,
     formatItem,
-    visibleOptions: (one) => new Help().visibleOptions(one).filter((flag) => !isOnlyListed(flag)),
+    visibleOptions: (one) => new Help().visibleOptions(one).filter((flag) => !isListedByName(flag)),
     formatItemList: (heading, items, helper) => {
       const more = heading === 'Connection:' ? [listConnectionFlags(command, helper)] : [];
       return new Help().formatItemList(heading, [...items, ...more], helper);
@@ -40,7 +40,7 @@ function formatItem(term: string, termWidth: number, description: string, helper
 }
 
 function listConnectionFlags({ options }: Command, helper: Help): string {
-  const names = options.filter(isOnlyListed).map(({ long }) => long);
+  const names = options.filter(isListedByName).map(({ long }) => long);
   const text = `Also ${names.join(', ')}, and MOKV_* variables: see 'mokv help connection'.`;
   return helper.boxWrap(text, (helper.helpWidth ?? 80) - 2).replace(/^/gm, '  ');
 }

@@ -16,7 +16,7 @@ export function warnIfRestricted(
   let hasWarned = false;
   return {
     onRestricted: () => {
-      if (!hasWarned) stderr.write(formatStderrMessage(restrictionText(range, consequence)));
+      if (!hasWarned) stderr.write(formatStderrMessage(describeRestriction(range, consequence)));
       hasWarned = true;
     },
   };
@@ -30,7 +30,7 @@ export function rejectIfRestricted(
 ): RestrictionListener {
   return {
     onRestricted: () => {
-      throw new MokvError('PERMISSION_DENIED', restrictionText(range, consequence), { hint });
+      throw new MokvError('PERMISSION_DENIED', describeRestriction(range, consequence), { hint });
     },
   };
 }
@@ -40,6 +40,6 @@ export function noteIfRestricted(context: CommandContext, range: KeyRange): Rest
   return context.stdout.isTTY ? warnIfRestricted(context, range, 'some may be missing') : {};
 }
 
-function restrictionText(range: KeyRange, consequence: string): string {
+function describeRestriction(range: KeyRange, consequence: string): string {
   return `you have permission to read only some of the keys ${describeKeyRange(range)}, so ${consequence}`;
 }

@@ -30,7 +30,7 @@ export async function slashHint(
 }
 
 /** Returns a hint if a key with a leading slash also exists without the slash. */
-export async function twinKeyHint(
+export async function slashVariantHint(
   context: CommandContext,
   client: KvClient,
   read: ReadOptions,

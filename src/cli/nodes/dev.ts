@@ -28,7 +28,7 @@ import {
   portsPerNode,
   prepareDevCluster,
 } from './dev/prepare-cluster.ts';
-import { waitUntilReady, whileAllRun } from './dev/wait-until-ready.ts';
+import { raceNodeExit, waitUntilReady } from './dev/wait-until-ready.ts';
 import { openDashboard, openRepl, requireTerminal } from './foreground.ts';
 import { rootFilesIn } from './root-files.ts';
 
@@ -125,7 +125,7 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
     });
     for (const { name } of nodes) children.spawn(name);
     await withStatusLine(run, `starting ${count(nodes.length, 'node')}`, () =>
-      whileAllRun(processes, waitUntilReady(run, directory, nodes)),
+      raceNodeExit(processes, waitUntilReady(run, directory, nodes)),
     );
     ready = nodes;
     const isDiscoverable = await registerCluster(run, directory, nodes);

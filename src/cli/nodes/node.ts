@@ -1,4 +1,4 @@
-import { gatherView } from '../../client/administration/gather-view.ts';
+import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import { isVoter } from '../../client/health/members.ts';
 import { okToStop } from '../../shared/cluster/member-state.ts';
@@ -97,7 +97,7 @@ export const command: GroupDeclaration = {
 async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
   const [assessment, atLeader] = await withClient(run, (client, call) =>
     Promise.all([
-      gatherView(client, call).then(assess),
+      fetchClusterView(client, call).then(assess),
       orFailure(client.cluster.okToStop(ids, call)),
     ]),
   );

@@ -15,7 +15,7 @@ import { abandonThreadsAtExit } from './serve/abandon-threads.ts';
 import { logFileOf, reportFailure, reportStart, stopRequested } from './serve/attached.ts';
 import { checkConfig } from './serve/check-config.ts';
 import { loadNodeConfig } from './serve/node-config.ts';
-import { runNode, unlessStopped } from './serve/run-node.ts';
+import { raceStop, runNode } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
 
 /** The most commonly used settings, listed first in the help. */
@@ -110,7 +110,7 @@ async function serveUntilStopped(
   // Install the handler before reading any file, so that a SIGHUP during startup is not lost.
   const sighup = new SighupHandler();
   abandonThreadsAtExit();
-  const loaded = await unlessStopped(run.signal, loadNodeConfig(run, flags));
+  const loaded = await raceStop(run.signal, loadNodeConfig(run, flags));
   const { attached } = run.options;
   const logFile = attached === undefined ? undefined : logFileOf(loaded, attached);
   const exit = await runNode(run, loaded, {

@@ -5,7 +5,7 @@ import { orFailure } from '../errors.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 import type { Translation } from './foreign-command.ts';
 import { translateFlags, translateValues } from './foreign-flags.ts';
-import { withLowerCaseNames } from './letter-case.ts';
+import { withLowerCaseNames } from './lowercase-names.ts';
 import {
   findForeign,
   foreignCommands,

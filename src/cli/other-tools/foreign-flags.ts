@@ -21,23 +21,23 @@ const hostFlags = ['-h', '--host', '--hostname'];
 const portFlags = ['-p', '--port'];
 
 const foreignFlags = new Map<string, ForeignFlag>([
-  ...valued([...hostFlags, ...portFlags, '--dial-timeout'], () => []),
-  ...valued(['-u', '--url', '-s', '--server', '--endpoint', '-http-addr'], (urls) => [
+  ...valueFlag([...hostFlags, ...portFlags, '--dial-timeout'], () => []),
+  ...valueFlag(['-u', '--url', '-s', '--server', '--endpoint', '-http-addr'], (urls) => [
     '-e',
     extractAddresses(urls),
   ]),
-  ...renamed(['--ca', '--ca-file', '-ca-file', '--certificate-authority'], '--cacert'),
-  ...renamed(['--cert-file', '-client-cert', '--client-certificate'], '--cert'),
-  ...renamed(['--key-file', '-client-key', '--client-key'], '--key'),
-  ...renamed(['--sni', '-tls-server-name', '--tls-server-name'], '--server-name'),
-  ...renamed(['--command-timeout', '--request-timeout'], '--timeout'),
-  ...renamed(['--pattern'], '--match'),
-  ...valued(['-t'], (seconds) => ['--timeout', `${seconds}s`]),
-  ...dropped(
+  ...renamedFlag(['--ca', '--ca-file', '-ca-file', '--certificate-authority'], '--cacert'),
+  ...renamedFlag(['--cert-file', '-client-cert', '--client-certificate'], '--cert'),
+  ...renamedFlag(['--key-file', '-client-key', '--client-key'], '--key'),
+  ...renamedFlag(['--sni', '-tls-server-name', '--tls-server-name'], '--server-name'),
+  ...renamedFlag(['--command-timeout', '--request-timeout'], '--timeout'),
+  ...renamedFlag(['--pattern'], '--match'),
+  ...valueFlag(['-t'], (seconds) => ['--timeout', `${seconds}s`]),
+  ...droppedFlag(
     ['-a', '--user', '--pass', '--password', '-token', '--token'],
     'authenticate with a certificate or MOKV_TOKEN',
   ),
-  ...dropped(['-n', '--namespace'], 'mokv has a single keyspace'),
+  ...droppedFlag(['-n', '--namespace'], 'mokv has a single keyspace'),
   ['--tls', { hasValue: false, translate: () => [], dropReason: 'TLS is the default' }],
   ['-stale', { hasValue: false, translate: () => ['--consistency', 'stale'] }],
   [
@@ -116,17 +116,17 @@ function endpointFlag(host: string | undefined, port: string | undefined): reado
   return ['-e', `${/^[^[].*:|^:/.test(name) ? `[${name}]` : name}:${port ?? defaultPort}`];
 }
 
-function valued(
+function valueFlag(
   names: readonly string[],
   translate: ForeignFlag['translate'],
 ): [string, ForeignFlag][] {
   return names.map((name) => [name, { hasValue: true, translate }]);
 }
 
-function renamed(names: readonly string[], flag: string): [string, ForeignFlag][] {
-  return valued(names, (value) => [flag, value]);
+function renamedFlag(names: readonly string[], flag: string): [string, ForeignFlag][] {
+  return valueFlag(names, (value) => [flag, value]);
 }
 
-function dropped(names: readonly string[], dropReason: string): [string, ForeignFlag][] {
+function droppedFlag(names: readonly string[], dropReason: string): [string, ForeignFlag][] {
   return names.map((name) => [name, { hasValue: true, translate: () => [], dropReason }]);
 }

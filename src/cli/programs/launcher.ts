@@ -8,7 +8,7 @@ import { formatStderrMessage } from '../output/output.ts';
 import { type InterceptedSignal, interceptSignal } from './intercept-signal.ts';
 import { isUnderNohup } from './nohup.ts';
 import { Program, type ProgramOptions } from './program.ts';
-import { SignalWitness } from './signal-witness.ts';
+import { SignalObserver } from './signal-observer.ts';
 import { Watchdog } from './watchdog.ts';
 
 /** Signals that mokv forwards without exiting, since programs use them for actions such as reloading. */
@@ -33,7 +33,7 @@ export class Launcher {
   readonly #isUnderNohup = isUnderNohup();
   readonly #sharesTerminal = !this.#isUnderNohup && hasControllingTerminal();
   readonly #watchdog = new Watchdog();
-  readonly #witness = new SignalWitness({
+  readonly #signalObserver = new SignalObserver({
     isInOwnGroup: this.#sharesTerminal || this.#isUnderNohup,
   });
   readonly #intercepted = new Map<NodeJS.Signals, InterceptedSignal>();
@@ -46,7 +46,7 @@ export class Launcher {
 
   static async open(context: Context): Promise<Launcher> {
     const launcher = new Launcher(context);
-    await launcher.#witness.sync();
+    await launcher.#signalObserver.sync();
     return launcher;
   }
 
@@ -54,7 +54,7 @@ export class Launcher {
   start(options: ProgramOptions): Program {
     return new Program(options, {
       sharesTerminal: this.#sharesTerminal && options.output === undefined,
-      witness: this.#witness,
+      signalObserver: this.#signalObserver,
       watchdog: this.#watchdog,
       onCtrlC: (wasKilledBySigint) => {
         this.#intercepted.get('SIGINT')?.callPrevious();
@@ -75,7 +75,7 @@ export class Launcher {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const intercepted of this.#intercepted.values()) intercepted.restore();
-    await Promise.all([this.#witness.close(), this.#watchdog.close()]);
+    await Promise.all([this.#signalObserver.close(), this.#watchdog.close()]);
   }
 
   #interceptSignals(): void {
@@ -89,7 +89,7 @@ export class Launcher {
     }
     if (!this.#sharesTerminal) return;
     intercept('SIGINT', async () => {
-      const isCtrlC = await this.#witness.hasSeen('SIGINT');
+      const isCtrlC = await this.#signalObserver.hasSeen('SIGINT');
       if (!(isCtrlC && this.#main?.isRunning)) this.#intercepted.get('SIGINT')?.callPrevious();
     });
   }
@@ -97,13 +97,13 @@ export class Launcher {
   async #relay(name: NodeJS.Signals): Promise<void> {
     const program = this.#main;
     if (name === 'SIGHUP' || name === 'SIGQUIT') program?.expectExit();
-    const wasBroadcast = await this.#witness.hasSeen(name);
+    const wasBroadcast = await this.#signalObserver.hasSeen(name);
     const info = program?.info;
     if (name === 'SIGHUP' && this.#isUnderNohup) {
       // Under nohup, ignore a real hangup, which goes to the whole group. Forward a SIGHUP sent only to mokv as a
       // reload, if the program handles it.
       if (wasBroadcast || dispositionOf(info, name) === 'default') return;
-    } else if (wasBroadcast && this.#witness.recipients()(info)) return;
+    } else if (wasBroadcast && this.#signalObserver.recipients()(info)) return;
     program?.signal(name);
   }
 }

@@ -4,7 +4,7 @@ import { markEnvironment, ProcessTree } from '../../shared/processes/process-tre
 import { formatTtl } from '../../shared/text/quantity.ts';
 import { childEnvironment } from '../environment.ts';
 import { type Child, type ChildOptions, signalOf, startChild } from './run-child.ts';
-import type { SignalWitness } from './signal-witness.ts';
+import type { SignalObserver } from './signal-observer.ts';
 import type { Watchdog } from './watchdog.ts';
 
 const limits = { graceMs: 5000 } as const;
@@ -30,7 +30,7 @@ export interface ProgramOptions extends ChildOptions {
 export interface Supervision {
   /** The program stays in mokv's process group, and so keeps the controlling terminal. */
   readonly sharesTerminal: boolean;
-  readonly witness: SignalWitness;
+  readonly signalObserver: SignalObserver;
   readonly watchdog: Watchdog;
   /** Called when the program has exited after a Ctrl-C. */
   readonly onCtrlC: (wasKilledBySigint: boolean) => void;
@@ -141,8 +141,10 @@ export class Program {
   }
 
   async #forward(signal: NodeJS.Signals): Promise<void> {
-    const { witness } = this.#supervision;
-    const hasReceived = (await witness.hasSeen(signal)) ? witness.recipients() : () => false;
+    const { signalObserver } = this.#supervision;
+    const hasReceived = (await signalObserver.hasSeen(signal))
+      ? signalObserver.recipients()
+      : () => false;
     this.#tree?.interrupt(signal, hasReceived);
   }
 
@@ -151,15 +153,15 @@ export class Program {
    * continue.
    */
   async #noteCtrlC(): Promise<void> {
-    const { witness, sharesTerminal, onCtrlC } = this.#supervision;
-    // Wait until the `SignalWitness` helper process has reported every signal it received. This also gives mokv time to
+    const { signalObserver, sharesTerminal, onCtrlC } = this.#supervision;
+    // Wait until the `SignalObserver` helper process has reported every signal it received. This also gives mokv time to
     // handle a signal that was sent to both mokv and the program.
-    await witness.sync();
+    await signalObserver.sync();
     // Ignore a Ctrl-C from more than one grace period before `stop` was called. The program handled it and kept
     // running, so it must not make mokv exit during a later restart.
     const since = Math.max(this.startedAt, (this.#stoppedAt ?? 0) - this.#graceMs);
-    if (!sharesTerminal || this.#forwarded || witness.lastSeenAt('SIGINT') < since) return;
-    this.#tree?.interrupt('SIGINT', witness.recipients());
+    if (!sharesTerminal || this.#forwarded || signalObserver.lastSeenAt('SIGINT') < since) return;
+    this.#tree?.interrupt('SIGINT', signalObserver.recipients());
     this.expectExit();
     onCtrlC(this.#child.process.signalCode === 'SIGINT');
   }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createWriteStream, fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
-import { failedTo, toFileError } from '../../shared/files/file-error.ts';
+import { rethrowFileError, toFileError } from '../../shared/files/file-error.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { writeRaw } from '../output/output.ts';
 import type { Pipe } from './pipe.ts';
@@ -60,7 +60,7 @@ export class ShellOutput {
   async openFile(path: string): Promise<void> {
     // Unbuffered, so that a write error is reported for the command that caused it.
     const stdout = createWriteStream(path, { mode: 0o600, highWaterMark: 0 });
-    await once(stdout, 'open').catch(failedTo('write', path));
+    await once(stdout, 'open').catch(rethrowFileError('write', path));
     this.closeFile();
     const output = new SeparatedOutput({ stdout, stderr: this.#stderr });
     this.#file = { path, output, close: () => stdout.end() };

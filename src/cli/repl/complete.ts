@@ -3,7 +3,7 @@ import type { LineCompletion } from '../../terminal/command-shell.ts';
 import { quoteWord, splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
 import { type CommandContext, findCommand, visibleCommands } from '../command-context.ts';
 import { completeWords } from '../completion/complete-words.ts';
-import { subcommandsOf, withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { subcommandsOf, withLowerCaseNames } from '../other-tools/lowercase-names.ts';
 import { findForeign, foreignCommands, parseOperands } from '../other-tools/translate.ts';
 import { filesStartingWith } from './complete-files.ts';
 import { dotCommandNames } from './dot-commands.ts';

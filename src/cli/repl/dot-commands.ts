@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { failedTo } from '../../shared/files/file-error.ts';
+import { rethrowFileError } from '../../shared/files/file-error.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { type Row, twoColumns } from '../help/layout.ts';
@@ -144,7 +144,7 @@ async function redirect({ session }: Shell, words: readonly string[]): Promise<v
 
 function read({ runFile }: Shell, words: readonly string[]): Promise<number> {
   const path = exactlyOne('read', words);
-  return runFile(path).catch(failedTo('read', path));
+  return runFile(path).catch(rethrowFileError('read', path));
 }
 
 function exactlyOne(name: string, words: readonly string[]): string {

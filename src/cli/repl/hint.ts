@@ -4,7 +4,7 @@ import { escapeLine } from '../../terminal/escape-control.ts';
 import { splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
 import { type CommandContext, findCommand } from '../command-context.ts';
 import { positionAfter } from '../completion/complete-words.ts';
-import { withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { withLowerCaseNames } from '../other-tools/lowercase-names.ts';
 import { findForeign, formatReplLine, parseOperands, translate } from '../other-tools/translate.ts';
 import { dotCommandArguments } from './dot-commands.ts';
 

@@ -1,7 +1,7 @@
 import { appendFile, chmod } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
-import { failedTo, ignoreMissingFile } from '../../shared/files/file-error.ts';
+import { ignoreMissingFile, rethrowFileError } from '../../shared/files/file-error.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import { hasSecret } from '../../shared/text/secret-text.ts';
 import { joinLines, splitText, splitTyped } from '../../terminal/shell-words.ts';
@@ -31,7 +31,7 @@ export class History {
   static async open(path: string | undefined): Promise<History> {
     if (path === undefined) return new History(undefined, []);
     await makePrivateDirectory(dirname(path));
-    const entries = await readEntries(path).catch(failedTo('read', path));
+    const entries = await readEntries(path).catch(rethrowFileError('read', path));
     return new History(path, entries.reverse().slice(0, limits.entriesMax));
   }
 
@@ -48,7 +48,7 @@ export class History {
     this.#entries.splice(limits.entriesMax);
     if (this.#path === undefined || !mayBeSaved(entry)) return;
     await appendFile(this.#path, `${entry}\n`, { mode: 0o600 }).catch(
-      failedTo('write', this.#path),
+      rethrowFileError('write', this.#path),
     );
   }
 }

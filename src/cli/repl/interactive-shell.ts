@@ -8,10 +8,10 @@ import { errorReport } from '../report-error.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import type { History } from './history.ts';
-import { runTyped } from './interpreter.ts';
+import { runInteractiveLine } from './interpreter.ts';
 import { LineEditor } from './line-editor.ts';
 import { fitsWindow, runPager } from './pager.ts';
-import { formatPrompt, type ServerLink, ServerLinkMonitor } from './prompt.ts';
+import { ConnectionMonitor, type ConnectionStatus, formatPrompt } from './prompt.ts';
 import type { Session } from './session.ts';
 import { shownContext } from './shell-environment.ts';
 import { type Keyboard, TerminalInput } from './terminal-input.ts';
@@ -42,7 +42,7 @@ export class InteractiveShell {
   readonly #options: InteractiveShellOptions;
   readonly #input: TerminalInput;
   readonly #editor: LineEditor;
-  readonly #monitor: ServerLinkMonitor;
+  readonly #monitor: ConnectionMonitor;
   readonly #pasted = new PastedText();
   readonly #exited = Promise.withResolvers<void>();
   readonly #lines: string[] = [];
@@ -68,7 +68,9 @@ export class InteractiveShell {
       complete: (line) => completeLine(session.context, this.#unfinished + line),
       hint: async (line) => (this.#showsHints ? hintFor(session.context, line) : ''),
     });
-    this.#monitor = new ServerLinkMonitor(session, (now, before) => this.#linkChanged(now, before));
+    this.#monitor = new ConnectionMonitor(session, (now, before) =>
+      this.#onStatusChange(now, before),
+    );
   }
 
   /** Resolves when the user exits or the signal is aborted. */
@@ -140,7 +142,7 @@ export class InteractiveShell {
     screen.forgetLastLine();
     if (this.#waitingInput !== undefined) {
       this.#input.hold();
-      this.#endWaiting()?.answer(text);
+      this.#endPendingInput()?.answer(text);
       return;
     }
     this.#lines.push(text);
@@ -148,7 +150,7 @@ export class InteractiveShell {
   }
 
   /** Stops waiting for input and returns the stdin that was waiting, if any. */
-  #endWaiting(): PromptedInput | undefined {
+  #endPendingInput(): PromptedInput | undefined {
     const input = this.#waitingInput;
     this.#waitingInput = undefined;
     if (input !== undefined)
@@ -178,10 +180,10 @@ export class InteractiveShell {
     if (text.trim() === '') return;
     const running = new AbortController();
     this.#running = running;
-    await runTyped(session, text, AbortSignal.any([running.signal, signal]));
+    await runInteractiveLine(session, text, AbortSignal.any([running.signal, signal]));
     this.#running = undefined;
     this.#waitingInput = undefined;
-    screen.freshLine();
+    screen.ensureNewLine();
     screen.forgetLastLine();
     void this.#monitor.refresh();
   }
@@ -190,7 +192,7 @@ export class InteractiveShell {
   #interrupt(): void {
     const { screen } = this.#options;
     if (this.#running !== undefined) {
-      if (this.#endWaiting() === undefined) screen.stderr.write('^C\n');
+      if (this.#endPendingInput() === undefined) screen.stderr.write('^C\n');
       else this.#editor.abandonLine();
       screen.forgetLastLine();
       this.#lines.length = 0;
@@ -227,7 +229,7 @@ export class InteractiveShell {
     return isEntry && this.#options.session.settings.hints === 'on';
   }
 
-  #linkChanged(now: ServerLink, before: ServerLink): void {
+  #onStatusChange(now: ConnectionStatus, before: ConnectionStatus): void {
     if (this.#running !== undefined || this.#options.session.isExiting) return;
     const isReconnected = now.type === 'connected' && before.type === 'lost';
     if (isReconnected) this.#editor.printAbove(`reconnected to ${now.node}\n`);
@@ -244,7 +246,7 @@ export class InteractiveShell {
   #exit(): void {
     this.#options.session.requestExit();
     this.#running?.abort('SIGTERM');
-    this.#endWaiting()?.answer(undefined);
+    this.#endPendingInput()?.answer(undefined);
     this.#exited.resolve();
   }
 }

@@ -30,7 +30,7 @@ const limits = {
 type Commands = readonly (readonly string[])[];
 
 /** Runs interactive input. The last command may be piped to a program. */
-export async function runTyped(
+export async function runInteractiveLine(
   session: Session,
   text: string,
   signal: AbortSignal,

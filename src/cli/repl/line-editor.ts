@@ -18,7 +18,7 @@ interface LineEditorEvents {
 /**
  * Extends REPLServer with members that exist in all supported Node versions but are missing from the type definitions.
  */
-type Server = REPLServer & {
+type ReplServer = REPLServer & {
   /** History entries, newest first. */
   history: string[];
   /** How many rows the cursor is below the start of the prompt. */
@@ -31,7 +31,7 @@ type Server = REPLServer & {
  * removed, because they would run lines concurrently and exit on a second Ctrl-C.
  */
 export class LineEditor {
-  readonly #server: Server;
+  readonly #server: ReplServer;
   readonly #output: OutputStream;
   readonly #events: LineEditorEvents;
   #isSearching = false;
@@ -48,8 +48,8 @@ export class LineEditor {
       useColors: false,
       preview: false,
       eval: () => undefined,
-      completer: (line: string, done: Completed) => void this.#complete(line, done),
-    }) as Server;
+      completer: (line: string, done: CompletionCallback) => void this.#complete(line, done),
+    }) as ReplServer;
     this.#server.removeAllListeners('line').on('line', (text: string) => events.line(text));
     this.#server.removeAllListeners('SIGINT').on('SIGINT', () => events.interrupt());
     this.#server.on('close', () => events.close());
@@ -108,7 +108,7 @@ export class LineEditor {
     this.#server.close();
   }
 
-  async #complete(line: string, done: Completed): Promise<void> {
+  async #complete(line: string, done: CompletionCallback): Promise<void> {
     const { candidates, typed } = await this.#events.complete(line);
     done(null, [[...candidates], typed]);
     // Defer the argument hint until the line editor has inserted the completion.
@@ -142,7 +142,7 @@ export class LineEditor {
   }
 }
 
-type Completed = (error: Error | null, result: [string[], string]) => void;
+type CompletionCallback = (error: Error | null, result: [string[], string]) => void;
 
 function isSearchKey({ ctrl, name }: Key): boolean {
   return Boolean(ctrl) && (name === 'r' || name === 's');

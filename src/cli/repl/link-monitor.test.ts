@@ -5,7 +5,7 @@ import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { startNode } from '../../node/embed.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { ClientPool } from '../client-pool.ts';
-import { ServerLinkMonitor } from './prompt.ts';
+import { ConnectionMonitor } from './prompt.ts';
 
 it('the prompt stops asking for the status after a denial, until the credentials change', async () => {
   await using node = await startNode({ logger: () => undefined });
@@ -18,7 +18,7 @@ it('the prompt stops asking for the status after a denial, until the credentials
   const environment = { endpoints: formatHostPort(node.address), cacert, cert, key };
   const context = { ...commandContext([], { environment }), clients };
   const session = { context, connection: await resolveConnection(context.environment, {}) };
-  const monitor = new ServerLinkMonitor(session, () => undefined);
+  const monitor = new ConnectionMonitor(session, () => undefined);
   try {
     await monitor.refresh();
     await monitor.refresh();

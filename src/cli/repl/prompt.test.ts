@@ -1,8 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
-import { formatPrompt, type PromptState, type ServerLink, toServerLink } from './prompt.ts';
+import {
+  type ConnectionStatus,
+  formatPrompt,
+  type PromptState,
+  toConnectionStatus,
+} from './prompt.ts';
 
-const leader: ServerLink = { type: 'connected', node: 'n1', role: 'leader', leaderId: 'n1' };
+const leader: ConnectionStatus = { type: 'connected', node: 'n1', role: 'leader', leaderId: 'n1' };
 
 describe('the prompt', () => {
   it.each<[state: Partial<PromptState>, prompt: string]>([
@@ -35,7 +40,7 @@ describe('the prompt', () => {
       leaderId: 'n2',
       servers: [{ id: 'n1', voter }],
     });
-    expect(toServerLink(status)).toEqual({
+    expect(toConnectionStatus(status)).toEqual({
       type: 'connected',
       node: 'n1',
       role: shown,

@@ -11,7 +11,7 @@ import type { Session } from './session.ts';
 const limits = { pollMs: 2000, statusMs: 1500, endpointMs: 600 } as const;
 
 /** The connection state shown in the prompt. */
-export type ServerLink =
+export type ConnectionStatus =
   | { readonly type: 'unknown' }
   | {
       readonly type: 'connected';
@@ -29,13 +29,13 @@ export interface PromptState {
   readonly production: boolean;
   readonly readOnly: boolean;
   readonly isInTransaction: boolean;
-  readonly link: ServerLink;
+  readonly link: ConnectionStatus;
   /** The current folder; empty or absent at the root. */
   readonly folder?: string;
 }
 
 /** Derives the connection state from a server's status response. */
-export function toServerLink(status: mokv.v1.StatusResponse): ServerLink {
+export function toConnectionStatus(status: mokv.v1.StatusResponse): ConnectionStatus {
   const { nodeId, leaderId, servers, role } = status;
   const isVoter = servers.find(({ id }) => id === nodeId)?.voter ?? false;
   return {
@@ -59,10 +59,10 @@ export function formatPrompt(state: PromptState): string {
   const access = readOnly ? ['RO'] : production ? ['RW'] : [];
   const transaction = isInTransaction ? ['(TXN)'] : [];
   const place = folder ? [folderLabel(folder)] : [];
-  return `${[...(context === undefined ? [] : [context]), ...linkWords(link), ...access, ...transaction, ...place].join(' ')}> `;
+  return `${[...(context === undefined ? [] : [context]), ...statusLabels(link), ...access, ...transaction, ...place].join(' ')}> `;
 }
 
-function linkWords(link: ServerLink): string[] {
+function statusLabels(link: ConnectionStatus): string[] {
   switch (link.type) {
     case 'unknown':
       return ['mokv'];
@@ -83,12 +83,12 @@ function linkWords(link: ServerLink): string[] {
 type WatchedSession = Pick<Session, 'context' | 'connection'>;
 
 /** Polls the server for its node name and current leader. */
-export class ServerLinkMonitor {
+export class ConnectionMonitor {
   readonly #session: WatchedSession;
-  readonly #onChange: (now: ServerLink, before: ServerLink) => void;
+  readonly #onChange: (now: ConnectionStatus, before: ConnectionStatus) => void;
   readonly #timer: NodeJS.Timeout;
   readonly #closed = new AbortController();
-  #link: ServerLink = { type: 'unknown' };
+  #link: ConnectionStatus = { type: 'unknown' };
   /** Index of the endpoint that last responded. */
   #endpoint = 0;
   #isPolling = false;
@@ -99,13 +99,16 @@ export class ServerLinkMonitor {
    */
   #denied: Session['connection'] | undefined;
 
-  constructor(session: WatchedSession, onChange: (now: ServerLink, before: ServerLink) => void) {
+  constructor(
+    session: WatchedSession,
+    onChange: (now: ConnectionStatus, before: ConnectionStatus) => void,
+  ) {
     this.#session = session;
     this.#onChange = onChange;
     this.#timer = setInterval(() => void this.refresh(), limits.pollMs);
   }
 
-  get link(): ServerLink {
+  get link(): ConnectionStatus {
     return this.#link;
   }
 
@@ -131,7 +134,7 @@ export class ServerLinkMonitor {
     this.#closed.abort();
   }
 
-  async #request(): Promise<ServerLink> {
+  async #request(): Promise<ConnectionStatus> {
     const { connection } = this.#session;
     const options = { timeout: limits.statusMs };
     const run = { ...this.#session.context, signal: this.#closed.signal, options };
@@ -139,7 +142,7 @@ export class ServerLinkMonitor {
       const status = await withClient(run, (client, call) =>
         this.#fetchStatus(client.cluster, call),
       );
-      return toServerLink(status);
+      return toConnectionStatus(status);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
       this.#failure = error;

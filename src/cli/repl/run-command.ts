@@ -2,9 +2,9 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { commandIndex, splitCommandLine, withFlags } from '../arguments/argv.ts';
-import { type CommandContext, findCommand, isHelpRequest, mayChange } from '../command-context.ts';
+import { type CommandContext, findCommand, isHelpRequest, mayMutate } from '../command-context.ts';
 import { commandAtRoot } from '../keys/key-to-paste.ts';
-import { withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { withLowerCaseNames } from '../other-tools/lowercase-names.ts';
 import { formatReplLine, suggestionError, translate } from '../other-tools/translate.ts';
 import { write } from '../output/output.ts';
 import { run } from '../run.ts';
@@ -67,7 +67,7 @@ async function runNative(session: Session, words: readonly string[]): Promise<nu
   // that a script's first `cd` can enable relative paths.
   if (isFolderCommand(entry))
     return runNamed(session, name, { ...context, folder: session.folder, argv: words });
-  const isChange = session.transactions.commitsChanges(words) || mayChange(context, words);
+  const isChange = session.transactions.commitsChanges(words) || mayMutate(context, words);
   if (isChange) session.rejectIfReadOnly(name);
   if (await session.transactions.handle(context, words)) return 0;
   // Cancel a read when the pipe's consumer (such as head) exits early. Writes run to completion.

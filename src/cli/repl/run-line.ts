@@ -17,7 +17,7 @@ import { exitCodeOfSignal } from '../exit-codes.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import { History, historyPath } from './history.ts';
-import { runTyped } from './interpreter.ts';
+import { runInteractiveLine } from './interpreter.ts';
 import { noInput } from './no-input.ts';
 import { Session } from './session.ts';
 import { defaultSettings } from './settings.ts';
@@ -129,7 +129,7 @@ class ConsoleShell implements CommandShell {
     this.#session.settings.readonly = this.#readonly;
     this.#session.hasFullKeys = terminal.hasFullKeys ?? false;
     try {
-      return await runTyped(this.#session, line, signal);
+      return await runInteractiveLine(this.#session, line, signal);
     } finally {
       await this.#session.output.endLine();
       for (const stream of [this.#stdout, this.#stderr]) stream.endLine();

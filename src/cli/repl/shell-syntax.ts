@@ -4,8 +4,8 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { hasShellCharacter, withoutRepeat } from '../../terminal/shell-words.ts';
 import { splitCommandLine } from '../arguments/argv.ts';
 import { partitionArguments } from '../arguments/partition-arguments.ts';
-import { type CommandContext, findCommand, mayChange } from '../command-context.ts';
-import { withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { type CommandContext, findCommand, mayMutate } from '../command-context.ts';
+import { withLowerCaseNames } from '../other-tools/lowercase-names.ts';
 import { translate } from '../other-tools/translate.ts';
 
 /**
@@ -59,8 +59,8 @@ async function findSyntax(
   source: Source,
 ): Promise<string | undefined> {
   const { names, values, isVariadic } = await classifyArguments(context, words);
-  const isWrite = mayChange(context, words);
-  const joining = isVariadic ? findJoiningWord(names) : undefined;
+  const isWrite = mayMutate(context, words);
+  const joining = isVariadic ? findCommandSeparator(names) : undefined;
   if (source === 'typed') {
     const embedded = isWrite ? names.find((name) => /[|<>]/.test(name)) : undefined;
     return [...names, ...values].find(isSyntax) ?? embedded ?? joining;
@@ -85,7 +85,7 @@ function isSyntax(word: string): boolean {
 }
 
 /** Finds a word that chains another command, as in `delete a|grep b`. Does not match `delete user|a user|b`. */
-function findJoiningWord(names: readonly string[]): string | undefined {
+function findCommandSeparator(names: readonly string[]): string | undefined {
   const lastPlain = names.findLastIndex((name) => !hasShellCharacter(name));
   return names.find((name, index) => index < lastPlain && /[&|][a-z][\w-]*$/i.test(name));
 }

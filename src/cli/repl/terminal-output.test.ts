@@ -11,8 +11,8 @@ it('tracks the last line across stdout and stderr', () => {
   expect(screen.lastLine).toBe('two three');
   screen.stderr.write('\rfour');
   expect(screen.lastLine).toBe('four');
-  screen.freshLine();
-  screen.freshLine();
+  screen.ensureNewLine();
+  screen.ensureNewLine();
   expect(screen.lastLine).toBe('');
   expect(terminal.read().toString()).toBe(`one\ntwo three\rfour\n${' '.repeat(80)}\r`);
 });

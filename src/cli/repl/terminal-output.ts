@@ -18,10 +18,10 @@ export class TerminalOutput {
 
   constructor(stdout: OutputStream, stderr: OutputStream, paint: ChalkInstance) {
     this.stdout = new WatchedStream(stdout, paint, (chunk) =>
-      this.#trackLastLine(this.#passData(chunk)),
+      this.#trackLastLine(this.#writeData(chunk)),
     );
     this.stderr = new WatchedStream(stderr, paint, (chunk) =>
-      this.#trackLastLine(this.#passMessage(chunk)),
+      this.#trackLastLine(this.#writeMessage(chunk)),
     );
   }
 
@@ -31,7 +31,7 @@ export class TerminalOutput {
   }
 
   /** Starts a new line unless the cursor is already on one. */
-  freshLine(): void {
+  ensureNewLine(): void {
     // Output from `watch --exec` bypasses this class, so the cursor column is unknown. A full row of spaces wraps to a
     // new line only if the cursor is past column 0.
     const spaces = `${' '.repeat(this.stdout.columns ?? 80)}\r`;
@@ -54,7 +54,7 @@ export class TerminalOutput {
     return { data: Buffer.concat(data), messages: Buffer.concat(messages) };
   }
 
-  #passData(chunk: Buffer): Buffer {
+  #writeData(chunk: Buffer): Buffer {
     if (this.#buffered === undefined) return chunk;
     this.#buffered.data.push(chunk);
     this.#buffered.bytes += chunk.length;
@@ -64,7 +64,7 @@ export class TerminalOutput {
   }
 
   /** Buffers stderr only if earlier stdout data is buffered, to preserve their order. */
-  #passMessage(chunk: Buffer): Buffer {
+  #writeMessage(chunk: Buffer): Buffer {
     if (!this.#buffered?.data.length) return chunk;
     this.#buffered.messages.push(chunk);
     return Buffer.alloc(0);

@@ -11,7 +11,7 @@ import {
 } from '../../shared/formats/check-fields.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
-import { explainUnsupported } from '../older-servers.ts';
+import { explainUnsupported } from '../legacy-servers.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { NodeCalls } from './node-calls.ts';
 

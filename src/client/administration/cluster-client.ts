@@ -14,7 +14,7 @@ import {
 } from '../health/members.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
-import { gatherView } from './gather-view.ts';
+import { fetchClusterView } from './fetch-cluster-view.ts';
 import type { GossipClient } from './gossip-client.ts';
 import type { NodeCalls } from './node-calls.ts';
 
@@ -209,7 +209,7 @@ export class ClusterClient {
    * Lists every node in the Raft configuration or the gossip pool. Details for unreachable nodes come from their peers.
    */
   async members(options: CallOptions = {}): Promise<MembersView<ReportedMember>> {
-    const view = await gatherView({ cluster: this, gossip: this.#gossip }, options);
+    const view = await fetchClusterView({ cluster: this, gossip: this.#gossip }, options);
     return { members: memberRecords(view), view };
   }
 

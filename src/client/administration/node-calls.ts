@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
-import { checkedOptions } from '../check-arguments.ts';
+import { validateOptions } from '../check-arguments.ts';
 import {
   type CallLimits,
   streamTimeoutMs,
@@ -17,7 +17,7 @@ import { optionNames } from '../option-names.ts';
 import { errorForCaller, toCallError, toReadError } from '../routing/call-errors.ts';
 import { type CallKind, callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { runWithRestarts } from '../start-over.ts';
+import { runWithRestarts } from '../run-with-restarts.ts';
 
 const limits = {
   /**
@@ -59,7 +59,7 @@ export class NodeCalls {
     kind: CallKind,
     given: NodeCallOptions,
   ): Promise<Response> {
-    const { at, ...options } = checkedOptions('node', given);
+    const { at, ...options } = validateOptions('node', given);
     const started = performance.now();
     let failure: MokvError | undefined;
     try {
@@ -85,7 +85,7 @@ export class NodeCalls {
     request: RequestShape,
     given: NodeCallOptions,
   ): AsyncGenerator<Response, void, void> {
-    const { at, ...checked } = checkedOptions('node', given);
+    const { at, ...checked } = validateOptions('node', given);
     const options =
       checked.patienceMs === undefined
         ? { deadline: Number.POSITIVE_INFINITY, ...checked }
@@ -114,7 +114,7 @@ export class NodeCalls {
     given: CallOptions,
     timeoutMs: number,
   ): Promise<Response> {
-    const checked = checkedOptions('node', given);
+    const checked = validateOptions('node', given);
     const attempt = async (connection: Connection, call: CallLimits, started: () => void) => {
       const startedMs = performance.now();
       const { control = { mayHaveEffect: false } } = call;

@@ -39,23 +39,23 @@ export class FailedCall extends Error implements GrpcStatusError {
   }
 }
 
-export function cancelledCall(): FailedCall {
+export function cancelledError(): FailedCall {
   return new FailedCall(statusCodes.CANCELLED, 'interrupted', 'caller');
 }
 
-export function timedOutCall(): FailedCall {
+export function deadlineError(): FailedCall {
   return new FailedCall(statusCodes.DEADLINE_EXCEEDED, 'no response before the deadline', 'caller');
 }
 
-export function stalledCall(ms: number): FailedCall {
+export function stalledError(ms: number): FailedCall {
   return new FailedCall(statusCodes.DEADLINE_EXCEEDED, `no response for ${ms / 1000} s`, 'caller');
 }
 
-export function lostCall(details = 'the connection was lost'): FailedCall {
+export function connectionLostError(details = 'the connection was lost'): FailedCall {
   return new FailedCall(statusCodes.UNAVAILABLE, details, 'connection');
 }
 
-export function refusedCall(): FailedCall {
+export function refusedStreamError(): FailedCall {
   return new FailedCall(statusCodes.UNAVAILABLE, 'the server did not accept the call', 'refusal');
 }
 

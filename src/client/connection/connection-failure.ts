@@ -38,11 +38,14 @@ export async function diagnoseConnection(
   security: ClientSecurity,
 ): Promise<MokvError | undefined> {
   return security === 'insecure'
-    ? explainPlain(await tryPlainText(endpoint), endpoint)
+    ? diagnosePlaintext(await tryPlainText(endpoint), endpoint)
     : explain(await tryTls(endpoint, security), endpoint, security);
 }
 
-async function explainPlain(result: Outcome, endpoint: HostPort): Promise<MokvError | undefined> {
+async function diagnosePlaintext(
+  result: Outcome,
+  endpoint: HostPort,
+): Promise<MokvError | undefined> {
   const address = formatHostPort(endpoint);
   switch (result.type) {
     case 'failed':
@@ -52,7 +55,7 @@ async function explainPlain(result: Outcome, endpoint: HostPort): Promise<MokvEr
     case 'closed':
     case 'answered':
       if (isHttp2(result)) return undefined;
-      if (await speaksTls(endpoint)) {
+      if (await isTlsServer(endpoint)) {
         const hint = `remove ${optionNames.plainText} and specify your certificates`;
         return incompatibleError(address, 'the server requires TLS', hint);
       }
@@ -263,8 +266,8 @@ function rejectedCredentialsError(
       cause,
     );
   }
-  const { files, defect } = credentials;
-  const known = defect();
+  const { files, findProblem } = credentials;
+  const known = findProblem();
   return new MokvError('UNAUTHENTICATED', `${address} rejected ${files.cert}: ${known ?? reason}`, {
     hint:
       known === undefined
@@ -288,7 +291,7 @@ function tryPlainText(endpoint: HostPort): Promise<Outcome> {
 }
 
 /** Probes for TLS support, without sending a client certificate or verifying the server's. */
-async function speaksTls({ host, port }: HostPort): Promise<boolean> {
+async function isTlsServer({ host, port }: HostPort): Promise<boolean> {
   const socket = connectTls({ host, port, rejectUnauthorized: false });
   const result = await probe(socket, 'secureConnect');
   return result.type === 'failed' ? isAlert(result.error.code ?? '') : result.type === 'answered';

@@ -11,7 +11,7 @@ import type { ClusterPin } from './cluster-pin.ts';
 import { diagnoseConnection } from './connection-failure.ts';
 import type { ClientSecurity } from './credentials.ts';
 import type { Http2Session } from './http2-session.ts';
-import { type CallListener, OpenCall, UnreadMessages } from './open-call.ts';
+import { type CallListener, MessageQueue, OpenCall } from './open-call.ts';
 import { Subchannel } from './subchannel.ts';
 
 const limits = {
@@ -139,7 +139,7 @@ export class Connection {
     request: RequestShape,
     callLimits: CallLimits,
   ): AsyncGenerator<Response, void, void> {
-    const unread = new UnreadMessages<Response>();
+    const unread = new MessageQueue<Response>();
     const call = this.#open(method, callLimits, unread);
     try {
       call.sendOnly(request);
@@ -186,8 +186,8 @@ export class Connection {
    * Abandons the session to an unresponsive server, so that new calls reconnect. Does not interrupt a handshake in
    * progress.
    */
-  giveUp(): void {
-    if (this.#subchannel.state === 'ready') this.#subchannel.session?.giveUp();
+  markUnresponsive(): void {
+    if (this.#subchannel.state === 'ready') this.#subchannel.session?.markUnresponsive();
   }
 
   /** Closes the connection and fails its in-flight calls with CANCELLED. */

@@ -5,7 +5,7 @@ import { issued } from '../../../test/support/issued-certificate.ts';
 import { asOwnerOf } from '../../../test/support/processes/unprivileged.ts';
 import { makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { issueIdentity } from '../../pki/authority.ts';
-import { readAuthority, writeKeyedCertificate } from '../../pki/certificate-files.ts';
+import { readAuthority, writeCertificateAndKey } from '../../pki/certificate-files.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { type CredentialFiles, readCredentials } from './credentials.ts';
 
@@ -83,8 +83,8 @@ it('does not echo a key passed instead of a path', async () => {
 
 it('explains why a certificate will be rejected or no server will be trusted', async () => {
   const files = identity({ cacert: 'peer.pem', cert: 'server.pem', key: 'server-key.pem' });
-  const { defect, caProblem } = await readCredentials(files);
-  expect(defect()).toBe('it is not a client certificate (missing the clientAuth key usage)');
+  const { findProblem, caProblem } = await readCredentials(files);
+  expect(findProblem()).toBe('it is not a client certificate (missing the clientAuth key usage)');
   expect(caProblem()).toBe(`${files.cacert} does not contain a CA certificate`);
 });
 
@@ -105,7 +105,7 @@ it('keeps a certificate that is valid when the new one is not valid yet', async 
       profile: builtInProfiles.client,
       now,
     });
-    await writeKeyedCertificate({ directory, base: 'alice' }, issued, 'replace');
+    await writeCertificateAndKey({ directory, base: 'alice' }, issued, 'replace');
   };
   await install(new Date());
   const credentials = await readCredentials(identity({ cert: 'alice.pem', key: 'alice-key.pem' }));
@@ -113,7 +113,7 @@ it('keeps a certificate that is valid when the new one is not valid yet', async 
   await install(new Date(Date.now() + 3_600_000));
   expect(credentials.secureContext()).toBe(first);
   const early = await readCredentials(credentials.files);
-  expect(early.defect()).toMatch(/^the certificate for "alice" is not valid before/);
+  expect(early.findProblem()).toMatch(/^the certificate for "alice" is not valid before/);
   await install(new Date());
   expect(credentials.secureContext()).not.toBe(first);
 });

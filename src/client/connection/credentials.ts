@@ -20,9 +20,9 @@ import {
   tlsPemsOf,
 } from '../../shared/formats/pem.ts';
 import { decodeText } from '../../shared/formats/text.ts';
+import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import { commonNameOf, describeValidityError } from '../../shared/net/certificate-validity.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
-import { buildCaBundle } from '../../shared/net/trusted-authorities.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import { systemCa } from '../contexts/connection-environment.ts';
@@ -54,7 +54,7 @@ export interface Credentials extends Trust {
    * Explains why a server might reject the current certificate: its validity period, its key usage or an untrusted
    * issuer.
    */
-  defect(): string | undefined;
+  findProblem(): string | undefined;
   readonly token?: undefined;
 }
 
@@ -161,7 +161,7 @@ export function createCredentials(
     files,
     secureContext,
     serverName,
-    defect: () => findCertificateProblem(identity, files),
+    findProblem: () => findCertificateProblem(identity, files),
     caProblem: () => findCaProblem(identity.authorities, files.cacert),
   };
 }
@@ -297,7 +297,9 @@ function findCertificateProblem(
   { certificate, chain, authorities }: Identity,
   files: CredentialFiles,
 ): string | undefined {
-  const validityProblem = chain.map(findValidityProblem).find((defect) => defect !== undefined);
+  const validityProblem = chain
+    .map(findValidityProblem)
+    .find((findProblem) => findProblem !== undefined);
   if (validityProblem !== undefined) return validityProblem;
   if (certificate.ca) return 'it is a CA certificate, not a client certificate';
   // Despite its type, `keyUsage` is undefined if the certificate does not restrict its usage.

@@ -7,7 +7,7 @@ import {
 import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls, type SecureContext } from 'node:tls';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
-import { lostCall } from './call-status.ts';
+import { connectionLostError } from './call-status.ts';
 import { type ClientSecurity, tlsOptions } from './credentials.ts';
 
 const limits = {
@@ -148,7 +148,7 @@ export class Http2Session {
    * Retires the session because the server is unresponsive. After the last call, it closes without waiting for the
    * server.
    */
-  giveUp(): void {
+  markUnresponsive(): void {
     this.wasUnresponsive = true;
     if (this.#streams === 0) this.#destroy();
     this.retire();
@@ -196,7 +196,7 @@ export class Http2Session {
     // Node.js does not send pings after GOAWAY, so the server may still be healthy. Make the watches reconnect anyway.
     if (this.#session.closed) this.#failWatches('is closing the connection');
     else if (hasWatches) {
-      this.giveUp();
+      this.markUnresponsive();
       this.#failWatches('is not responding');
     } else this.#destroy();
   }
@@ -207,7 +207,7 @@ export class Http2Session {
    */
   #failWatches(reason: string): void {
     this.retire();
-    const failure = lostCall(`${formatHostPort(this.#endpoint)} ${reason}`);
+    const failure = connectionLostError(`${formatHostPort(this.#endpoint)} ${reason}`);
     for (const stream of this.#watches) stream.destroy(failure);
   }
 

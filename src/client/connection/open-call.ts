@@ -4,15 +4,15 @@ import type { Method } from '../../api/services.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type AttemptControl, type CallLimits, timerMsMax } from './call-limits.ts';
 import {
-  cancelledCall,
+  cancelledError,
+  connectionLostError,
+  deadlineError,
   FailedCall,
-  lostCall,
   malformedResponse,
   nonGrpcError,
   parseStatusHeaders,
-  refusedCall,
-  stalledCall,
-  timedOutCall,
+  refusedStreamError,
+  stalledError,
 } from './call-status.ts';
 
 const limits = {
@@ -69,10 +69,12 @@ export class OpenCall<RequestShape, Response> {
     signal?.addEventListener('abort', this.#onAbort, { once: true });
     const ms = deadline - Date.now();
     if (ms <= timerMsMax) {
-      this.#deadlineTimer = setTimeout(() => this.#end(timedOutCall()), Math.max(ms, 0));
+      this.#deadlineTimer = setTimeout(() => this.#end(deadlineError()), Math.max(ms, 0));
     }
     if (patienceMs !== undefined) {
-      this.#progressTimer = new ProgressTimer(patienceMs, () => this.#end(stalledCall(patienceMs)));
+      this.#progressTimer = new ProgressTimer(patienceMs, () =>
+        this.#end(stalledError(patienceMs)),
+      );
     }
     stream.on('response', (headers) => {
       const foreign = nonGrpcError(headers);
@@ -96,10 +98,11 @@ export class OpenCall<RequestShape, Response> {
       if (error instanceof FailedCall) this.#status ??= error;
     });
     stream.on('close', () => {
-      if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM) this.#status ??= refusedCall();
+      if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM)
+        this.#status ??= refusedStreamError();
       // A reset or a closed connection destroys a paused stream, but the data that it has buffered is still valid.
       for (let chunk = stream.read(); chunk !== null; chunk = stream.read()) this.#receive(chunk);
-      this.#end(this.#outcome(this.#status ?? lostCall()));
+      this.#end(this.#outcome(this.#status ?? connectionLostError()));
     });
   }
 
@@ -148,12 +151,12 @@ export class OpenCall<RequestShape, Response> {
 
   /** Fails the call with CANCELLED, unless it has already finished. */
   cancel(): void {
-    this.#end(cancelledCall());
+    this.#end(cancelledError());
   }
 
   /** Fails the call as if the connection were lost. Any response is discarded, and the call may have taken effect. */
   abandon(reason?: string): void {
-    this.#end(lostCall(reason));
+    this.#end(connectionLostError(reason));
   }
 
   readonly #onAbort = (): void => this.cancel();
@@ -239,7 +242,7 @@ class ProgressTimer {
 }
 
 /** Buffers a call's messages for a reader that may be slower than the server. */
-export class UnreadMessages<Response> implements CallListener<Response> {
+export class MessageQueue<Response> implements CallListener<Response> {
   #messages: Response[] = [];
   #end: { readonly failure: FailedCall | undefined } | undefined;
   #wake: (() => void) | undefined;

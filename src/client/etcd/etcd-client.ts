@@ -17,8 +17,8 @@ import {
   parseKeyPair,
   tlsPemsOf,
 } from '../../shared/formats/pem.ts';
+import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
-import { buildCaBundle } from '../../shared/net/trusted-authorities.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { EtcdCredentials } from './etcd-credentials.ts';
 

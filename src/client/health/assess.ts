@@ -1,5 +1,5 @@
 import { quorumOf } from '../../shared/cluster/member-state.ts';
-import { type Facts, type Finding, type Observations, severities } from './finding.ts';
+import { type Finding, type HealthContext, type Observations, severities } from './finding.ts';
 import { accessFindings } from './findings/access.ts';
 import { alarmFindings } from './findings/alarms.ts';
 import { backupFindings } from './findings/backups.ts';
@@ -27,7 +27,7 @@ const rules = [
   backupFindings,
 ];
 
-export interface Assessment extends Facts {
+export interface Assessment extends HealthContext {
   /** Sorted by severity, worst first. */
   readonly findings: readonly Finding[];
   readonly problems: readonly Finding[];

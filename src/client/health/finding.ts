@@ -41,7 +41,7 @@ export interface Observations extends ClusterView {
 }
 
 /** The input to a health rule. */
-export interface Facts extends Observations {
+export interface HealthContext extends Observations {
   readonly members: readonly ReportedMember[];
   readonly quorum: Quorum;
 }

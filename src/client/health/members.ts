@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { countsAs, type MemberState } from '../../shared/cluster/member-state.ts';
+import { type MemberState, meetsLevel } from '../../shared/cluster/member-state.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { buildOf, type ClusterView, rpcAddressOf } from './cluster-view.ts';
@@ -92,7 +92,7 @@ function buildMemberRecord(view: ClusterView, id: string): ReportedMember {
     ...ownFields(node),
     state,
   };
-  return { ...facts, problem: problemOf(view, facts) };
+  return { ...facts, problem: findProblem(view, facts) };
 }
 
 function ownFields(node: mokv.v1.StatusResponse | undefined) {
@@ -119,7 +119,7 @@ function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberSta
   const own = { matchIndex: status.lastIndex, behind: status.behind, lastContactMs: null };
   const peer = isLeader ? own : status.peers.find((one) => one.id === id);
   // A new leader assumes a match index of 0 until the member responds, so treat that as unknown.
-  const match = peer?.matchIndex || (peer && countsAs('inContact', state) ? 0 : null);
+  const match = peer?.matchIndex || (peer && meetsLevel('inContact', state) ? 0 : null);
   return {
     match_index: match,
     lag: match === null ? null : Math.max(status.commitIndex - match, 0),
@@ -129,7 +129,7 @@ function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberSta
 }
 
 /** Maps a member's state to its `problem` value. Scripts match on these strings. */
-function problemOf(view: ClusterView, member: Omit<ReportedMember, 'problem'>): string | null {
+function findProblem(view: ClusterView, member: Omit<ReportedMember, 'problem'>): string | null {
   const { id, raft, state, gossip, addr, announced_addr } = member;
   if (raft === null) return 'in gossip, not in raft';
   if (state === 'partitioned') return 'unreachable';

@@ -3,7 +3,7 @@ import { majorityOf } from '../../shared/cluster/majority.ts';
 import type { Quorum } from '../../shared/cluster/member-state.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { isLeaderUnreachable } from './cluster-view.ts';
-import type { Facts } from './finding.ts';
+import type { HealthContext } from './finding.ts';
 
 export function countVoters(servers: readonly mokv.v1.IRaftServer[]): number {
   return servers.filter((server) => server.voter).length;
@@ -24,13 +24,13 @@ export function quorumText(voters: number): string {
  * Whether the cluster's failure tolerance can be determined. This needs the leader's status, which shows whether the
  * voters can reach each other. Without a leader, the client can only detect that too few voters are running.
  */
-export function isToleranceKnown(facts: Facts): boolean {
+export function isToleranceKnown(facts: HealthContext): boolean {
   if (facts.status.role === 'leader') return true;
   return !isLeaderUnreachable(facts) && facts.quorum.failureTolerance < 0;
 }
 
 /** Describes how many more failures the cluster can currently tolerate. */
-export function toleranceText(facts: Facts): string {
+export function toleranceText(facts: HealthContext): string {
   const { voters, healthy, needed, failureTolerance } = facts.quorum;
   if (!isToleranceKnown(facts))
     return `${count(voters, 'voter')}, needs ${needed}, failure tolerance unknown`;

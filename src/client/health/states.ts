@@ -1,8 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
 import {
-  countsAs,
   isMemberState,
   type MemberState,
+  meetsLevel,
   peerState,
 } from '../../shared/cluster/member-state.ts';
 import { type ClusterView, hasRecentContact, isLeaderUnreachable } from './cluster-view.ts';
@@ -36,7 +36,7 @@ function worseOf(reported: MemberState, own: MemberState): MemberState {
   if (own === 'not-voting' || own === 'stopping') return own;
   if (reported === 'not-voting' || reported === 'loading-snapshot') return reported;
   if (own === 'no-leader') return 'reconnecting';
-  return reported === 'healthy' || !countsAs('healthy', own) ? own : reported;
+  return reported === 'healthy' || !meetsLevel('healthy', own) ? own : reported;
 }
 
 /**

@@ -5,7 +5,7 @@ import { MokvError } from '../../shared/errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { CallOptions, RequestId } from '../kv-api.ts';
-import { explainUnsupported } from '../older-servers.ts';
+import { explainUnsupported } from '../legacy-servers.ts';
 import { canResume, toCallError, toWriteError, toWriteFailure } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
@@ -68,7 +68,7 @@ async function send(
 /** Tracks one operation across attempts until its result is final. */
 class BatchPart implements SentWrite {
   result: mokv.v1.IOperationResult | undefined;
-  /** Why the last attempt produced no result, as returned by `Writes.afterFailure`. */
+  /** Why the last attempt produced no result, as returned by `Writes.handleFailure`. */
   next: MokvError | 'without id' | undefined;
   id: RequestId | undefined;
   readonly chosenId: RequestId | undefined;
@@ -108,7 +108,7 @@ class BatchPart implements SentWrite {
       this.next = failure;
       return;
     }
-    const next = this.#writes.afterFailure(this, failure);
+    const next = this.#writes.handleFailure(this, failure);
     this.next = next;
     if (next !== 'without id' && !canResume(next))
       this.#end({ failure: failureMessage(explainUnsupported(next, 'increment')) });

@@ -1,4 +1,4 @@
-import { checkedOptions, checkKey } from '../check-arguments.ts';
+import { checkKey, validateOptions } from '../check-arguments.ts';
 import type { Bytes, ContactListeners, Item, WatchMessage } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { followRange } from './follow-range.ts';
@@ -56,7 +56,7 @@ export function observe(
   options: ContactListeners & { readonly signal?: AbortSignal | undefined } = {},
 ): AsyncGenerator<ElectedLeader | undefined, void, void> {
   checkKey(name);
-  const checked = checkedOptions('observe', options);
+  const checked = validateOptions('observe', options);
   return stoppable(checked.signal, (signal) => watchLeaders(client, name, { ...checked, signal }));
 }
 

@@ -12,7 +12,7 @@ import {
   withIdleTimeout,
   withSharedDeadline,
 } from '../connection/call-limits.ts';
-import { cancelledCall, timedOutCall } from '../connection/call-status.ts';
+import { cancelledError, deadlineError } from '../connection/call-status.ts';
 import type { Bytes, CallOptions, ImportedItem, ImportOptions, ImportResult } from '../kv-api.ts';
 import { toCallError } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
@@ -83,10 +83,10 @@ export async function importItems(
     if (rest.length > 0 && rest.length < part.length) await send(rest, onSent);
   };
   try {
-    for (let part = awaitedLater(parts.next()); ; ) {
+    for (let part = suppressUnhandled(parts.next()); ; ) {
       let next: typeof part | undefined;
       // Prefetch the next part while the server works. Starting before the current part is sent would delay it.
-      const readNext = () => (next ??= awaitedLater(setImmediate().then(() => parts.next())));
+      const readNext = () => (next ??= suppressUnhandled(setImmediate().then(() => parts.next())));
       // Read the whole part from the input before opening its call. A call left idle by slow input would delay a
       // server's shutdown and then fail.
       const { value, done } = await withinLimits(calls, call, part);
@@ -117,9 +117,9 @@ async function withinLimits<Result>(
   const expire = async (): Promise<never> => {
     while (Date.now() < deadline) {
       const ms = Math.min(deadline - Date.now(), timerMsMax);
-      await calls.pause(ms, waiting.signal).catch(() => Promise.reject(cancelledCall()));
+      await calls.pause(ms, waiting.signal).catch(() => Promise.reject(cancelledError()));
     }
-    throw timedOutCall();
+    throw deadlineError();
   };
   if (call.signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
   call.signal?.addEventListener('abort', stop);
@@ -135,7 +135,7 @@ async function withinLimits<Result>(
  * Marks a prefetch promise as handled, to prevent an unhandled rejection. Its error is still thrown if it is awaited
  * later.
  */
-function awaitedLater<Result>(promise: Promise<Result>): Promise<Result> {
+function suppressUnhandled<Result>(promise: Promise<Result>): Promise<Result> {
   promise.catch(() => undefined);
   return promise;
 }

@@ -2,15 +2,15 @@ import type { mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import {
-  checkedDeleteRange,
-  checkedOptions,
-  checkedRange,
   checkOperation,
   checkRequired,
   checkTransaction,
   isAmount,
   isDuration,
   isList,
+  validateDeleteRange,
+  validateOptions,
+  validateRange,
 } from '../check-arguments.ts';
 import { clientCall, keyCall } from '../client-call.ts';
 import { withSharedDeadline } from '../connection/call-limits.ts';
@@ -160,7 +160,7 @@ export class KeyClient {
     options: RangeOptions = {},
   ): Promise<RangeResult> {
     return clientCall({ method: 'range', key: range?.prefix }, options, async (call) =>
-      readRange(this.#calls, checkedRange(range), call),
+      readRange(this.#calls, validateRange(range), call),
     );
   }
 
@@ -169,8 +169,8 @@ export class KeyClient {
     range: NoInfer<Range>,
     options: RangeOptions = {},
   ): AsyncGenerator<RangeEntry, void, void> {
-    const bounds = checkedRange(range);
-    const call = withSharedDeadline(checkedOptions('rangeAll', options));
+    const bounds = validateRange(range);
+    const call = withSharedDeadline(validateOptions('rangeAll', options));
     return stoppable(call.signal, (signal) => readAll(this.#calls, bounds, { ...call, signal }));
   }
 
@@ -180,7 +180,7 @@ export class KeyClient {
     options: MatchOptions = {},
   ): Promise<{ readonly count: number; readonly revision: number }> {
     return clientCall({ method: 'count', key: range?.prefix }, options, async (call) =>
-      countRange(this.#calls, checkedRange(range), call),
+      countRange(this.#calls, validateRange(range), call),
     );
   }
 
@@ -192,7 +192,7 @@ export class KeyClient {
     return clientCall({ method: 'deleteRange', key: range?.prefix }, options, async (checked) => {
       const { dryRun = false, note = null, changeset = null, ...call } = checked;
       const request = {
-        range: rangeField(checkedDeleteRange(range, options)),
+        range: rangeField(validateDeleteRange(range, options)),
         dryRun,
         note,
         changeset,
@@ -261,7 +261,7 @@ export class KeyClient {
   list(
     options: CallOptions & { readonly consistency?: Consistency | undefined } = {},
   ): AsyncGenerator<KeyValue, void, void> {
-    const call = checkedOptions('list', options);
+    const call = validateOptions('list', options);
     return stoppable(call.signal, (signal) => this.#list({ ...call, signal }));
   }
 

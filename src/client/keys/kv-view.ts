@@ -4,7 +4,7 @@ import type { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
 import { escapePattern } from '../../shared/keys/key-pattern.ts';
-import { checkedOptions, checkedRange, checkKey, toValueBytes } from '../check-arguments.ts';
+import { checkKey, toValueBytes, validateOptions, validateRange } from '../check-arguments.ts';
 import { withSharedDeadline } from '../connection/call-limits.ts';
 import type {
   Bytes,
@@ -150,7 +150,7 @@ export class KvView<Value> {
    * defaults to 30 s.
    */
   async follow(options: FollowOptions = {}): Promise<FollowedMap<Value>> {
-    const checked = checkedOptions('follow', options);
+    const checked = validateOptions('follow', options);
     return FollowedMap.start(this.#client, this.prefix, this.#codec, checked);
   }
 
@@ -183,7 +183,7 @@ export class KvView<Value> {
   }
 
   async *#entries(given: ViewOptions): AsyncGenerator<[string, Value], void, void> {
-    const { start, end } = checkedRange(given);
+    const { start, end } = validateRange(given);
     const range = {
       prefix: this.prefix || undefined,
       start: start === undefined ? undefined : this.#fullKey(start),

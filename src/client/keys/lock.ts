@@ -3,7 +3,7 @@ import { backoffMs } from '../../shared/async/backoff.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { checkedOptions, checkKey } from '../check-arguments.ts';
+import { checkKey, validateOptions } from '../check-arguments.ts';
 import { deadlineOf, timerMsMax } from '../connection/call-limits.ts';
 import type { Bytes, CallOptions, ContactListeners, KeyRange } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
@@ -113,7 +113,7 @@ export class LockKey {
       throw mustBe('client', 'a client returned by connect()', client);
     }
     checkKey(name);
-    const options = checkedOptions('lock', given);
+    const options = validateOptions('lock', given);
     const { ttlMs = limits.defaultTtlMs } = options;
     const deadline = deadlineOf(options);
     const timer = new AbortController();

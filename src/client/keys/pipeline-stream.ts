@@ -173,7 +173,7 @@ export class PipelineStream {
     }
     const failure = errorFromFailure(result.failure);
     const { queue, writes } = this.#options;
-    const next = writes.afterFailure(job, job.operation.get ? failure : toWriteFailure(failure));
+    const next = writes.handleFailure(job, job.operation.get ? failure : toWriteFailure(failure));
     if (next === 'without id') queue.requeue([job]);
     else if (canResume(next)) {
       this.#retries.push(job);

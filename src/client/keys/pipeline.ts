@@ -65,7 +65,7 @@ export class Pipeline {
 
   run(operation: KeyOperation): Promise<mokv.v1.IOperationResult> {
     const job = new PipelinedJob(operation, this.#writes, this.#calls.timeoutMs);
-    if (job.options.signal?.aborted) job.fail(interrupted());
+    if (job.options.signal?.aborted) job.fail(interruptedError());
     else if (job.isOverdue(Date.now(), 0)) job.fail(expiredDeadlineError());
     else if (job.bytes > limits.operationBytesMax) job.fail(tooLargeError(job));
     else this.#add(job);
@@ -95,7 +95,7 @@ export class Pipeline {
     this.#jobs.add(job);
     if (this.#sweeper === undefined) this.#startSweeping();
     const { signal } = job.options;
-    if (signal) job.listenForAbort(signal, () => this.#giveUp(job, 'interrupted'));
+    if (signal) job.listenForAbort(signal, () => this.#abandonJob(job, 'interrupted'));
     this.#queue.push(job);
     this.#flushSoon();
   }
@@ -230,7 +230,8 @@ export class Pipeline {
     if (now < this.#nextDeadlineCheckAt) return;
     this.#nextDeadlineCheckAt = now + (limits.sweepMs * this.#jobs.size) / limits.sweptMax;
     for (const job of this.#jobs.all()) {
-      if (job.isOverdue(now, this.#silentMs)) this.#giveUp(job, 'no response before the deadline');
+      if (job.isOverdue(now, this.#silentMs))
+        this.#abandonJob(job, 'no response before the deadline');
     }
     if (this.#jobs.size > 0 || this.#stream !== undefined) return;
     this.#serving?.abort();
@@ -238,12 +239,12 @@ export class Pipeline {
     this.#sweeper = undefined;
   }
 
-  #giveUp(job: PipelinedJob, reason: string): void {
+  #abandonJob(job: PipelinedJob, reason: string): void {
     this.#jobs.delete(job);
     const wasWaiting = this.#queue.remove(job);
     const mayBeApplied = !wasWaiting && job.id !== undefined;
     if (mayBeApplied || job.unknown !== undefined) job.failUnknown(reason);
-    else job.fail(reason === 'interrupted' ? interrupted() : this.#timeoutError(job, reason));
+    else job.fail(reason === 'interrupted' ? interruptedError() : this.#timeoutError(job, reason));
   }
 
   /** Creates the timeout error for a read, or for a write that was never sent. */
@@ -268,6 +269,6 @@ function tooLargeError({ bytes }: PipelinedJob): MokvError {
   });
 }
 
-function interrupted(): MokvError {
+function interruptedError(): MokvError {
   return new MokvError('CANCELLED', 'interrupted');
 }

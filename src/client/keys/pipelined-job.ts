@@ -88,7 +88,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   }
 
   succeed(result: mokv.v1.IOperationResult): void {
-    if (this.hasId) this.#writes.idWasAccepted();
+    if (this.hasId) this.#writes.markIdAccepted();
     if (!this.#settle()) return;
     this.#writes.close(this);
     this.#resolve(result);

@@ -11,7 +11,7 @@ import type {
 } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { runWithRestarts } from '../start-over.ts';
+import { runWithRestarts } from '../run-with-restarts.ts';
 import { rangeField, toWatchEvent } from './kv-messages.ts';
 import { readRange } from './read-range.ts';
 import { RetentionClient, type RetentionRule } from './retention-client.ts';

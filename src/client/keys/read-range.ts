@@ -16,7 +16,7 @@ import type {
 import { canResume } from '../routing/call-errors.ts';
 import { readKind } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { restartsMax } from '../start-over.ts';
+import { restartsMax } from '../run-with-restarts.ts';
 import { nameOf, rangeRequest, toRangeEntries } from './kv-messages.ts';
 import { rangeMessages } from './match-range.ts';
 import { type RestrictionReporter, restrictionReporter } from './restricted-range.ts';

@@ -7,7 +7,7 @@ import {
   isWholeNumber,
 } from '../../shared/formats/check-fields.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
-import { checkedDeleteRange, checkRequired } from '../check-arguments.ts';
+import { checkRequired, validateDeleteRange } from '../check-arguments.ts';
 import { clientCall } from '../client-call.ts';
 import type { CallOptions, KeyRange } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
@@ -93,7 +93,7 @@ export class RetentionClient {
    */
   purge(range: KeyRange, options: CallOptions = {}): Promise<ForgetResult> {
     return clientCall({ method: 'retention', key: range?.prefix }, options, async (call) => {
-      const request = { range: rangeField(checkedDeleteRange(range, options)) };
+      const request = { range: rangeField(validateDeleteRange(range, options)) };
       const kind = callKinds.leaderChange;
       return toForgetResult(await this.#calls.unary(keysService.purge, request, kind, call));
     });

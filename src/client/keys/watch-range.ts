@@ -38,7 +38,7 @@ export class Watches {
     using reconnector = new WatchReconnector(this.#scheduler, this.#calls.state, options);
     for (;;) {
       try {
-        yield* this.#fromOneServer(range, options, { position, reconnector });
+        yield* this.#watchOnce(range, options, { position, reconnector });
       } catch (error) {
         if (!(error instanceof MokvError && canRetryWatch(error, position))) throw error;
         position.interrupted();
@@ -53,7 +53,7 @@ export class Watches {
   }
 
   /** Streams from a single server. Never completes normally, and throws when the stream ends. */
-  async *#fromOneServer(
+  async *#watchOnce(
     range: KeyRange,
     options: OwnOptions,
     {
@@ -62,7 +62,7 @@ export class Watches {
     }: { readonly position: WatchPosition; readonly reconnector: WatchReconnector },
   ): Watch {
     for await (const message of readRemainingInitial(this.#calls, range, options, position)) {
-      reconnector.progressed();
+      reconnector.onProgress();
       yield message;
     }
     const request = watchRequest(range, options, position.from);
@@ -71,7 +71,7 @@ export class Watches {
     let hasMessages = false;
     for await (const message of messages) {
       hasMessages = true;
-      if (message.kind === Kind.CREATED && !message.behind) reconnector.found();
+      if (message.kind === Kind.CREATED && !message.behind) reconnector.onConnected();
       yield* position.handleMessage(message);
     }
     throw new MokvError(hasMessages ? 'UNAVAILABLE' : 'INTERNAL', 'the server closed the watch');

@@ -47,11 +47,11 @@ export class WatchReconnector implements Disposable {
    * Called when part of the initial listing arrives, to delay reporting the watch as disconnected. The watch does not
    * count as reconnected yet, because a lagging server can also send initial items.
    */
-  progressed(): void {
+  onProgress(): void {
     if (this.#releaseState === undefined) this.#timer?.refresh();
   }
 
-  found(): void {
+  onConnected(): void {
     this[Symbol.dispose]();
     this.#contact.onInTouch();
   }

@@ -91,10 +91,10 @@ export class Writes {
     try {
       const identified = requestId === undefined ? request : { ...request, requestId };
       const response = await connection.unary(method, identified, call);
-      if (write.hasId && connection.isMokv) this.idWasAccepted();
+      if (write.hasId && connection.isMokv) this.markIdAccepted();
       return response;
     } catch (error) {
-      const next = this.afterFailure(write, toCallError(error, toWriteError));
+      const next = this.handleFailure(write, toCallError(error, toWriteError));
       if (next !== 'without id') throw next;
     }
     return this.#attempt(method, request, write, at);
@@ -111,7 +111,7 @@ export class Writes {
     return write.hasId ? this.#ids.toMessage(write.id) : undefined;
   }
 
-  idWasAccepted(): void {
+  markIdAccepted(): void {
     this.#wereIdsAccepted = true;
     this.#rejectedSince = undefined;
   }
@@ -121,7 +121,7 @@ export class Writes {
    * without its request ID. Otherwise returns an error, which triggers a failover if it is retryable (see `canResume`)
    * and fails the write if not.
    */
-  afterFailure(write: SentWrite, failure: MokvError): MokvError | 'without id' {
+  handleFailure(write: SentWrite, failure: MokvError): MokvError | 'without id' {
     if (!write.hasId) return failure;
     if (failure.code === 'OUTCOME_UNKNOWN') {
       write.unknown = failure;

@@ -44,12 +44,12 @@ const writeHint =
  * nothing was applied.
  */
 export function toWriteError(error: FailedCall): MokvError {
-  return provenOrUnknown(error, { what: 'write', hint: writeHint });
+  return toOutcomeError(error, { what: 'write', hint: writeHint });
 }
 
 /** Like `toWriteError`, for one part of an import. */
 export function toImportError(error: FailedCall): MokvError {
-  return provenOrUnknown(error, {
+  return toOutcomeError(error, {
     what: 'write',
     hint: 'some keys may already have been written; run the import again',
   });
@@ -57,7 +57,7 @@ export function toImportError(error: FailedCall): MokvError {
 
 /** Like `toWriteError`, for one failed operation in a batch or pipeline. */
 export function toWriteFailure(failure: MokvError): MokvError {
-  if (provesNothingApplied(failure.code, 'answer') || failure.code === 'OUTCOME_UNKNOWN') {
+  if (isDefinitelyUnapplied(failure.code, 'answer') || failure.code === 'OUTCOME_UNKNOWN') {
     return failure;
   }
   return unknownOutcome(failure.message, { metadata: failure.metadata, cause: failure });
@@ -74,7 +74,7 @@ export function unknownOutcome(reason: string, details?: ErrorDetails): MokvErro
 export function toChangeError(error: FailedCall): MokvError {
   const isServerTimeout = error.code === status.DEADLINE_EXCEEDED && isFromMokvServer(error);
   if (isServerTimeout) return errorFromStatus(error);
-  return provenOrUnknown(error, {
+  return toOutcomeError(error, {
     what: 'change',
     hint: "run 'mokv member list' to check the result",
   });
@@ -82,7 +82,7 @@ export function toChangeError(error: FailedCall): MokvError {
 
 /** Like `toWriteError`, for a change to a user, role or token. */
 export function toSubjectError(error: FailedCall): MokvError {
-  return provenOrUnknown(error, {
+  return toOutcomeError(error, {
     what: 'change',
     hint: "run 'mokv user show NAME' or 'mokv role show NAME' to check the result",
   });
@@ -135,13 +135,13 @@ export function isDefinitiveResponse({ code, metadata }: MokvError): boolean {
   return isDefinitiveFailure(code) || metadata.reason === absentMember;
 }
 
-function provenOrUnknown(
+function toOutcomeError(
   error: FailedCall,
   { what, hint }: { readonly what: string; readonly hint: string },
 ): MokvError {
   const reported = errorFromStatus(error);
   const source = isFromMokvServer(error) || error.source === 'refusal' ? 'answer' : 'status';
-  if (provesNothingApplied(reported.code, source)) return reported;
+  if (isDefinitelyUnapplied(reported.code, source)) return reported;
   return new MokvError('OUTCOME_UNKNOWN', `${reasonOf(error)}; the ${what} may have been applied`, {
     hint,
     metadata: reported.metadata,
@@ -153,7 +153,7 @@ function provenOrUnknown(
  * Whether this error code proves that a write was not applied. `source` is `'status'` for a plain gRPC status without
  * mokv error details. In that case, codes that the client itself generates when a connection breaks are not proof.
  */
-function provesNothingApplied(code: ErrorCode, source: 'answer' | 'status'): boolean {
+function isDefinitelyUnapplied(code: ErrorCode, source: 'answer' | 'status'): boolean {
   switch (code) {
     case 'USAGE':
     case 'CONFIG':

@@ -60,7 +60,7 @@ export class Route {
       this.#hasOwnServer ||= !isWrongCluster(failure);
     }
     const next =
-      this.#towardLeader(failure) ??
+      this.#nextLeaderHop(failure) ??
       this.#options.order().find((address) => !this.#tried.includes(address));
     if (next !== undefined) {
       this.#tried.push(next);
@@ -70,7 +70,7 @@ export class Route {
     // Don't let a rejection from a lagging server mask a COMPACTED error.
     const compacted = [...this.#failures.values()].findLast(({ code }) => code === 'COMPACTED');
     if (compacted !== undefined) throw compacted;
-    if (this.#isHopeless()) throw this.summary();
+    if (this.#shouldFailFast()) throw this.summary();
     this.#tried = [];
     this.#hasOwnServer = false;
     const delayMs = backoffMs(limits.betweenPasses, this.#passes);
@@ -116,7 +116,7 @@ export class Route {
   }
 
   /** Returns the leader that the last server redirected to, or else the follower that can forward the call. */
-  #towardLeader(failure: MokvError | undefined): string | undefined {
+  #nextLeaderHop(failure: MokvError | undefined): string | undefined {
     const follower = this.#follower;
     this.#follower = undefined;
     if (follower !== undefined) this.#leaderFailure = failure;
@@ -131,7 +131,7 @@ export class Route {
   }
 
   /** Whether to give up, because trying all servers again would only repeat the same failures. */
-  #isHopeless(): boolean {
+  #shouldFailFast(): boolean {
     if (this.#options.wasReached()) return false;
     return this.#options.failFast || [...this.#failures.values()].every(isIncompatible);
   }

@@ -356,7 +356,7 @@ export class RoutedCalls {
   #recordSuccess(address: string, { prefers }: CallKind): void {
     this.lastFailure = undefined;
     this.#redials = 0;
-    this.#table.served(address);
+    this.#table.recordSuccess(address);
     this.#discovery.start();
     // Only calls that need a leader prove that the cluster is ready. This includes calls routed to followers, such as
     // linearizable reads.
@@ -395,7 +395,7 @@ export class RoutedCalls {
   /** Converts a read's per-attempt timeout to a retryable error, so that other servers are tried. */
   #retryableTimeout(address: string, kind: CallKind, failure: MokvError): MokvError | undefined {
     if (kind.repeat !== 'always' || failure.code !== 'DEADLINE_EXCEEDED') return undefined;
-    this.#table.failed(address);
+    this.#table.recordFailure(address);
     return new MokvError('UNAVAILABLE', failure.message, { hint: failure.hint, cause: failure });
   }
 
@@ -405,9 +405,9 @@ export class RoutedCalls {
     else if (failure.code === 'NO_LEADER' || failure.code === 'NOT_LEADER') {
       this.#table.unsetLeader(address);
     } else if (failure.code === 'UNAVAILABLE') {
-      this.#table.failed(address);
+      this.#table.recordFailure(address);
     }
-    if (canResume(failure) || isWrongCluster(failure)) this.#discovery.soon();
+    if (canResume(failure) || isWrongCluster(failure)) this.#discovery.refreshSoon();
     // Start discovery now instead of after the first successful call. A pipeline stream through a follower may never
     // finish, and only discovery can detect that the leader is directly reachable.
     if (leader !== undefined) this.#discovery.start();

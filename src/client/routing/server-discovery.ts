@@ -45,12 +45,12 @@ export class ServerDiscovery {
   start(): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
-    this.#queries.after(limits.firstMs);
+    this.#queries.runAfter(limits.firstMs);
   }
 
   /** Schedules an early refresh after a failure that an outdated server list could explain. */
-  soon(): void {
-    if (this.#isStarted) this.#queries.soon();
+  refreshSoon(): void {
+    if (this.#isStarted) this.#queries.runSoon();
   }
 
   /**
@@ -106,13 +106,13 @@ export class ServerDiscovery {
       const { id } = this.#connections.pin;
       if (id !== undefined && clusterId !== id) {
         // Ignore the list from a server that has not joined a cluster, or whose cluster has no ID.
-        this.#table.failed(address);
+        this.#table.recordFailure(address);
         return [];
       }
       // Discard very slow samples, which reflect a paused process rather than network latency.
       const rttMs = performance.now() - sentAt;
-      if (rttMs <= limits.queryTimeoutMs) this.#table.measured(address, rttMs);
-      this.#table.reached(address);
+      if (rttMs <= limits.queryTimeoutMs) this.#table.recordRtt(address, rttMs);
+      this.#table.markReachable(address);
       return servers.map(({ id, rpcAddr, isLeader }) => ({
         id: id || undefined,
         address: rpcAddr ?? '',
@@ -122,7 +122,7 @@ export class ServerDiscovery {
       // Discovery is best effort, because calls can be routed without the list.
       const { code } = toCallError(error, toReadError);
       if (code === 'CANCELLED') return undefined;
-      this.#table.failed(address);
+      this.#table.recordFailure(address);
       return code === 'UNAVAILABLE' || code === 'DEADLINE_EXCEEDED' ? undefined : [];
     }
   }

@@ -35,15 +35,15 @@ describe('ServerTable', () => {
     const { table, clock } = tableAt(1000);
     const isBackingOff = () => table.servers(noCalls)[0]?.isBackingOff;
     table.setLeader('seed:1');
-    table.failed('seed:1');
+    table.recordFailure('seed:1');
     expect(table.leader).toBeUndefined();
     expect(isBackingOff()).toBe(true);
     clock.now += 100;
     expect(isBackingOff()).toBe(false);
-    table.failed('seed:1');
+    table.recordFailure('seed:1');
     clock.now += 100;
     expect(isBackingOff()).toBe(true);
-    table.reached('seed:1');
+    table.markReachable('seed:1');
     expect(table.servers(() => 2)).toEqual([
       {
         address: 'seed:1',
@@ -61,7 +61,7 @@ describe('ServerTable', () => {
     table.list([{ address: 'a:1', isLeader: true }]);
     const order = () => serversInOrder('leader', table.servers(noCalls), undefined, never);
     expect(order()).toEqual(['a:1', 'seed:1']);
-    table.failed('a:1');
+    table.recordFailure('a:1');
     expect(order()).toEqual(['seed:1', 'a:1']);
     clock.now += 99;
     expect(order()).toEqual(['seed:1', 'a:1']);
@@ -72,15 +72,15 @@ describe('ServerTable', () => {
   it('prefers a seed that never failed', () => {
     let now = 0;
     const table = new ServerTable([seed, { host: 'other', port: 1 }], () => now);
-    table.failed('seed:1');
+    table.recordFailure('seed:1');
     now = 60_000;
     expect(addressesOf(table)).toEqual(['other:1', 'seed:1']);
   });
 
   it('smooths RTT samples', () => {
     const { table } = tableAt(0);
-    table.measured('seed:1', 10);
-    table.measured('seed:1', 20);
+    table.recordRtt('seed:1', 10);
+    table.recordRtt('seed:1', 20);
     expect(table.servers(noCalls)[0]?.rttMs).toBe(13);
   });
 });

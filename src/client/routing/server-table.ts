@@ -162,7 +162,7 @@ export class ServerTable {
     if (this.#leader === address) this.#leader = undefined;
   }
 
-  reached(address: string): void {
+  markReachable(address: string): void {
     this.wasReached = true;
     const state = this.#servers.get(address);
     if (state === undefined) return;
@@ -172,8 +172,8 @@ export class ServerTable {
   }
 
   /** Records that this server handled an application call, as opposed to a discovery query. */
-  served(address: string): void {
-    this.reached(address);
+  recordSuccess(address: string): void {
+    this.markReachable(address);
     this.lastResponder = address;
     const state = this.#servers.get(address);
     if (state !== undefined) state.avoidedUntil = 0;
@@ -185,7 +185,7 @@ export class ServerTable {
     if (state !== undefined) state.avoidedUntil = this.#now() + limits.avoidMs;
   }
 
-  failed(address: string): void {
+  recordFailure(address: string): void {
     this.unsetLeader(address);
     const state = this.#servers.get(address);
     if (state === undefined) return;
@@ -194,7 +194,7 @@ export class ServerTable {
     state.failures += 1;
   }
 
-  measured(address: string, rttMs: number): void {
+  recordRtt(address: string, rttMs: number): void {
     const state = this.#servers.get(address);
     if (state === undefined) return;
     const before = state.rttMs ?? rttMs;

@@ -6,7 +6,7 @@ import type { ConnectionPool } from '../connection/connection-pool.ts';
 import type { CallKind } from './call-kinds.ts';
 import type { ServerDiscovery } from './server-discovery.ts';
 import type { ListedServer, ServerTable } from './server-table.ts';
-import { isDead, judgeStall, leaderOf, type StallVerdict } from './stall-verdict.ts';
+import { classifyStall, isDead, leaderOf, type StallVerdict } from './stall-verdict.ts';
 
 const limits = {
   /**
@@ -139,14 +139,14 @@ export class StallMonitor {
       isUnresponsive: false,
     };
     this.#probes.set(address, probe);
-    await this.#untilDecided(address, probe);
+    await this.#waitForVerdict(address, probe);
     probe.done.abort();
     probe.isUnresponsive = false;
     if (probe.own !== undefined) await sleep(limits.recheckMs);
     this.#probes.delete(address);
   }
 
-  async #untilDecided(address: string, probe: Probe): Promise<void> {
+  async #waitForVerdict(address: string, probe: Probe): Promise<void> {
     const rttMs = this.#table.rttOf(address);
     let silentMs = 0;
     for (let passedMs = 0; !probe.done.signal.aborted; passedMs += limits.stepMs) {
@@ -158,7 +158,7 @@ export class StallMonitor {
       const isSilent = probe.own === undefined && connection?.bytesRead === bytesRead;
       silentMs = isSilent ? silentMs + limits.stepMs : 0;
       const attempts = [...this.#attempts].filter((attempt) => attempt.address === address);
-      const verdict = judgeStall({
+      const verdict = classifyStall({
         address,
         forwards: connection?.session?.forwards ?? false,
         own: probe.own,
@@ -167,7 +167,7 @@ export class StallMonitor {
         rttMs,
         sentBytes: attempts.reduce((sum, { sentBytes }) => sum + sentBytes, 0),
       });
-      this.#act(verdict, address, attempts);
+      this.#applyVerdict(verdict, address, attempts);
       probe.isUnresponsive = isSilent && (probe.isUnresponsive || verdict === 'unresponsive');
       if (verdict === 'dead' || isDecided(probe, attempts)) return;
     }
@@ -187,9 +187,13 @@ export class StallMonitor {
     }
   }
 
-  #act(verdict: StallVerdict, address: string, attempts: readonly MonitoredAttempt[]): void {
+  #applyVerdict(
+    verdict: StallVerdict,
+    address: string,
+    attempts: readonly MonitoredAttempt[],
+  ): void {
     if (verdict === 'wait') return;
-    if (verdict === 'dead') this.#connections.get(address)?.giveUp();
+    if (verdict === 'dead') this.#connections.get(address)?.markUnresponsive();
     const isDeposed = verdict === 'deposed';
     const reason = `${address} ${isDeposed ? 'is not the leader' : 'is not responding'}`;
     for (const attempt of isDeposed ? attempts.filter(needsLeader) : attempts) {

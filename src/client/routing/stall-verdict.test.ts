@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { judgeStall, type StallEvidence } from './stall-verdict.ts';
+import { classifyStall, type StallEvidence } from './stall-verdict.ts';
 
 const ledBy = (leader?: string) =>
   ['a:1', 'b:1', 'c:1'].map((address) => ({ address, isLeader: address === leader }));
@@ -37,5 +37,7 @@ it.each<[string, Partial<StallEvidence>, string]>([
   ],
 ])('classifies %s', (_, evidence, verdict) => {
   const calm = { address: 'a:1', forwards: false, own: undefined, others: [] };
-  expect(judgeStall({ ...calm, silentMs: 0, rttMs: 0, sentBytes: 0, ...evidence })).toBe(verdict);
+  expect(classifyStall({ ...calm, silentMs: 0, rttMs: 0, sentBytes: 0, ...evidence })).toBe(
+    verdict,
+  );
 });

@@ -46,7 +46,7 @@ export type StallVerdict =
   | 'dead';
 
 /** Decides whether stalled calls should fail over. Slowness alone never triggers a failover. */
-export function judgeStall(evidence: StallEvidence): StallVerdict {
+export function classifyStall(evidence: StallEvidence): StallVerdict {
   if (isDead(evidence)) return 'dead';
   const { address, own, others } = evidence;
   const leaders = others.flatMap((list) => leaderOf(list) ?? []);
@@ -55,11 +55,13 @@ export function judgeStall(evidence: StallEvidence): StallVerdict {
   if (excessMs(evidence) >= limits.silenceMs && others.length > 0 && !mayLead)
     return 'unresponsive';
   if (own === undefined) {
-    return isReplaced && others.some((list) => shouldLead(evidence, list)) ? 'deposed' : 'wait';
+    return isReplaced && others.some((list) => isExpectedLeader(evidence, list))
+      ? 'deposed'
+      : 'wait';
   }
   const leader = leaderOf(own);
   if (leader === undefined) return isReplaced ? 'deposed' : 'wait';
-  return leader !== address && shouldLead(evidence, own) ? 'deposed' : 'wait';
+  return leader !== address && isExpectedLeader(evidence, own) ? 'deposed' : 'wait';
 }
 
 export function isDead(silence: Silence): boolean {
@@ -80,6 +82,6 @@ export function leaderOf(list: ServerList): string | undefined {
  * to the leader. Also false if its address is not listed, since the address may be an alias or a load balancer for the
  * leader.
  */
-function shouldLead({ address, forwards }: StallEvidence, list: ServerList): boolean {
+function isExpectedLeader({ address, forwards }: StallEvidence, list: ServerList): boolean {
   return !forwards && list.some((server) => server.address === address);
 }

@@ -11,7 +11,7 @@ import type { Metrics } from '../observability/metrics.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import { onSpareThread } from '../runtime/spare-threads.ts';
-import type { DiskReserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/disk-reserve.ts';
 import { AdminEvents } from './admin-events.ts';
 import { AuditLog } from './audit-log.ts';
 import { OfflineRecords } from './audit-record.ts';

@@ -6,7 +6,7 @@ import { readSnapshotFile } from '../../api/snapshot-file.ts';
 import { drainKeys } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
-import { DiskReserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/disk-reserve.ts';
 import { BackupDirectory } from './backup-directory.ts';
 
 const origin = { node: 'db-1.lan', timeMs: Date.UTC(2026, 0, 2, 3, 4, 5, 6), index: 12 };

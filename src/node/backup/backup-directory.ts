@@ -1,14 +1,14 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  encodeSnapshotFile,
   readSnapshotFile,
   type SnapshotParts,
-  snapshotBytes,
   writeSnapshotFile,
 } from '../../api/snapshot-file.ts';
-import { failedTo } from '../../shared/files/file-error.ts';
+import { rethrowFileError } from '../../shared/files/file-error.ts';
 import { onSpareThread } from '../runtime/spare-threads.ts';
-import type { DiskReserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/disk-reserve.ts';
 
 /** Matches backup file names: mokv-SERIES-TIME-INDEX-NODE.snap, with a .part suffix until the file is verified. */
 const namePattern = /^mokv-([0-9a-z]+)-\d{8}T\d{6}Z-(\d+)-(.+)\.snap(\.part)?$/;
@@ -60,7 +60,7 @@ export class BackupDirectory {
     const file = join(this.#path, `mokv-${this.#series}-${time}-${index}-${node}.snap`);
     const checkAborted = (): void => signal.throwIfAborted();
     const verify = (part: string) => readSnapshotFile(part, checkAborted);
-    const pieces = this.#withSpaceCheck(snapshotBytes(parts, checkAborted));
+    const pieces = this.#withSpaceCheck(encodeSnapshotFile(parts, checkAborted));
     return { file, bytes: await onSpareThread(() => writeSnapshotFile(file, pieces, verify)) };
   }
 
@@ -87,7 +87,7 @@ export class BackupDirectory {
 
   async #list(): Promise<BackupFile[]> {
     const names = await onSpareThread(() => readdir(this.#path)).catch(
-      failedTo('read', this.#path),
+      rethrowFileError('read', this.#path),
     );
     return names.flatMap((name) => {
       const [, series, index, node = '', part] = namePattern.exec(name) ?? [];
@@ -100,7 +100,7 @@ export class BackupDirectory {
     for (const { name } of files) {
       const path = join(this.#path, name);
       // In a shared directory, another node may already have removed the file.
-      await onSpareThread(() => rm(path, { force: true })).catch(failedTo('remove', path));
+      await onSpareThread(() => rm(path, { force: true })).catch(rethrowFileError('remove', path));
     }
   }
 }

@@ -7,7 +7,7 @@ import { until } from '../../../test/support/poll.ts';
 import { FakeNode } from '../../../test/support/server/fake-node.ts';
 import { readSnapshotFile } from '../../api/snapshot-file.ts';
 import { Journal } from '../observability/journal.ts';
-import { DiskReserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/disk-reserve.ts';
 import { readRecord } from './backup-record.ts';
 import { Backups } from './backups.ts';
 

@@ -12,7 +12,7 @@ import type { Logger } from '../runtime/logger.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
 import { BackupData } from '../server/backup-data.ts';
 import type { LocalNode } from '../server/local-node.ts';
-import type { DiskReserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/disk-reserve.ts';
 import { runBackupCommand } from './backup-command.ts';
 import { BackupDirectory } from './backup-directory.ts';
 import { type BackupRecord, emptyRecord, writeRecord } from './backup-record.ts';

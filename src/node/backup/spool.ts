@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Spool } from '../server/local-node.ts';
-import type { DiskReserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/disk-reserve.ts';
 import { UnlinkedFile } from '../storage/unlinked-file.ts';
 
 const limits = {

@@ -32,7 +32,10 @@ export function advertisedValues(
   chosen: (bound: string) => string | undefined = detectLocalAddress,
 ): AdvertisedValues {
   const bound = values['bind-addr'];
-  const gossip = withDefaultPort(values['advertise-addr'] ?? reachable(bound, chosen), bound.port);
+  const gossip = withDefaultPort(
+    values['advertise-addr'] ?? advertisedHost(bound, chosen),
+    bound.port,
+  );
   const rpc = withDefaultPort(
     values['advertise-rpc-addr'] ?? { host: gossip.host },
     values['rpc-port'],
@@ -51,7 +54,7 @@ function withDefaultPort(
   return { host, port: port ?? defaultPort };
 }
 
-function reachable(
+function advertisedHost(
   bound: HostPort,
   chosen: (bound: string) => string | undefined,
 ): Pick<AdvertisedAddress, 'host'> {

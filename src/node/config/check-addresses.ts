@@ -5,7 +5,7 @@ import { type HostPort, isLoopback, isWildcardAddress } from '../../shared/net/h
 import { listenError } from '../../shared/net/listen.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { debianHostnameAddress } from './advertised-addresses.ts';
-import { blame } from './blame.ts';
+import { withConfigSource } from './error-source.ts';
 import type { LoadedConfig } from './load-config.ts';
 
 const limits = {
@@ -16,10 +16,12 @@ const limits = {
 /** Rejects addresses that the node cannot listen on. A port that is already in use passes the check. */
 export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise<void> {
   const { bindAddress, rpcAddress, metricsAddress } = loaded.config;
-  const bound = await tryListening(bindAddress).catch(blame(loaded, ['bind-addr']));
-  await tryListening(rpcAddress).catch(blame(loaded, ['rpc-port']));
+  const bound = await tryListening(bindAddress).catch(withConfigSource(loaded, ['bind-addr']));
+  await tryListening(rpcAddress).catch(withConfigSource(loaded, ['rpc-port']));
   if (metricsAddress !== undefined) {
-    await tryListening(metricsAddress).catch(blame(loaded, ['metrics-addr', 'metrics-port']));
+    await tryListening(metricsAddress).catch(
+      withConfigSource(loaded, ['metrics-addr', 'metrics-port']),
+    );
   }
   if (bound === debianHostnameAddress && bindAddress.host !== bound) {
     const warning =
@@ -27,7 +29,7 @@ export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise
       `use 0.0.0.0:${bindAddress.port} to listen on all interfaces`;
     log.warn({ warning }, 'address');
   }
-  if (isNetworkNotReady(loaded)) blame(loaded, ['bind-addr'])(noNetworkError());
+  if (isNetworkNotReady(loaded)) withConfigSource(loaded, ['bind-addr'])(noNetworkError());
 }
 
 /** Detects a startup before the network is up, which would leave the node advertising 127.0.0.1 until restarted. */

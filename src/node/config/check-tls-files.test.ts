@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { asOwnerOf } from '../../../test/support/processes/unprivileged.ts';
 import {
+  type CertificateWithKey,
   createAuthority,
   type Identity,
   issueCertificate,
   issueIdentity,
-  type KeyedCertificate,
   type NewAuthority,
 } from '../../pki/authority.ts';
 import { toSubjectAltName } from '../../pki/certificate-names.ts';
@@ -22,8 +22,8 @@ const now = new Date('2026-06-01T00:00:00Z');
 const day = 24 * 60 * 60 * 1000;
 const later = new Date('2027-06-02T00:00:00Z');
 let ca: NewAuthority;
-let server: KeyedCertificate;
-let peer: KeyedCertificate;
+let server: CertificateWithKey;
+let peer: CertificateWithKey;
 let home: string;
 
 beforeAll(async () => {
@@ -41,14 +41,14 @@ beforeEach(async () => {
 
 afterEach(() => rm(home, { recursive: true, force: true }));
 
-function issue(identity: Identity, at = now): Promise<KeyedCertificate> {
+function issue(identity: Identity, at = now): Promise<CertificateWithKey> {
   return issueIdentity(ca.authority, identity, {
     profile: builtInProfiles[identity.type],
     now: at,
   });
 }
 
-function issueFor(...purposes: readonly KeyPurpose[]): Promise<KeyedCertificate> {
+function issueFor(...purposes: readonly KeyPurpose[]): Promise<CertificateWithKey> {
   return issueCertificate(ca.authority, {
     subject: [{ field: 'CN', value: 'x' }],
     role: { type: 'leaf', purposes, names: [{ type: 'ip', value: '127.0.0.1' }] },
@@ -58,7 +58,7 @@ function issueFor(...purposes: readonly KeyPurpose[]): Promise<KeyedCertificate>
 }
 
 /** Issues a server certificate without the shared server name, as older releases did. */
-function issueOldServer(): Promise<KeyedCertificate> {
+function issueOldServer(): Promise<CertificateWithKey> {
   const names = ['localhost', '127.0.0.1', '::1', 'node1.example.com'].map(toSubjectAltName);
   return issueCertificate(ca.authority, {
     subject: builtInProfiles.server.subject,
@@ -75,7 +75,7 @@ async function install(name: string, text: string, mode = 0o600): Promise<void> 
   await chmod(path(name), mode);
 }
 
-async function installPair(base: string, pair: KeyedCertificate): Promise<void> {
+async function installPair(base: string, pair: CertificateWithKey): Promise<void> {
   await install(`${base}.pem`, pair.certificatePem);
   await install(`${base}-key.pem`, pair.keyPem);
 }

@@ -45,7 +45,7 @@ export async function checkServerFiles(
   now: Date,
 ): Promise<CheckedFiles> {
   const content = await readTlsFiles(serverTls, tlsProtocol);
-  const pair = usablePair(content, 'serverAuth', now);
+  const pair = validateKeyPair(content, 'serverAuth', now);
   return {
     ...content,
     warnings: [...certificateWarnings(content, now), ...checkHostName(pair, config)],
@@ -59,7 +59,7 @@ export async function checkPeerFiles(
   now: Date,
 ): Promise<CheckedFiles> {
   const content = await readTlsFiles(peerTls, tlsProtocol);
-  const pair = usablePair(content, 'clientAuth', now);
+  const pair = validateKeyPair(content, 'clientAuth', now);
   return {
     ...content,
     warnings: [...certificateWarnings(content, now), ...checkPeerNodeName(pair, nodeName)],
@@ -114,7 +114,7 @@ interface Pair {
   readonly facts: CertificateDetails;
 }
 
-function usablePair(
+function validateKeyPair(
   { files, certificate }: TlsContent,
   purpose: 'serverAuth' | 'clientAuth',
   now: Date,

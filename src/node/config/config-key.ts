@@ -7,7 +7,7 @@ import type { ValueRule } from './value-rules.ts';
 export interface DefaultsContext {
   readonly hostname: string;
   /** True if there is no configuration file and none of start-join-addrs, founders and statefulset is set. */
-  readonly alone: boolean;
+  readonly isStandalone: boolean;
   /** True if the node runs without TLS and gossip-key-file is not set. */
   readonly keyless: boolean;
   readonly memory: MemoryBudget;

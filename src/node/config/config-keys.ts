@@ -96,7 +96,7 @@ export const configKeys = {
   bootstrap: {
     topic: 'cluster',
     rule: switchRule,
-    default: ({ alone }: DefaultsContext) => String(alone),
+    default: ({ isStandalone }: DefaultsContext) => String(isStandalone),
     defaultHelp: 'true unless a config file, start-join-addrs, founders or statefulset is set',
     help: 'start a new cluster with this node as its first voter',
   },

@@ -18,13 +18,13 @@ export type ExpandedPath =
 export function expandPath(text: string, { home, base }: PathContext): ExpandedPath {
   const unsupported = findUnsupportedVariable(text);
   if (unsupported !== undefined)
-    return refused(`only $HOME and ~ are expanded, not ${unsupported}`);
+    return invalidPath(`only $HOME and ~ are expanded, not ${unsupported}`);
   const needsHome = /^~|\$/.test(text.replace(/\$(?![A-Za-z_{])/g, ''));
-  if (needsHome && home === undefined) return refused('HOME is not set');
+  if (needsHome && home === undefined) return invalidPath('HOME is not set');
   const expanded = text.replace(/^~(?=\/|$)|\$HOME\b|\$\{HOME\}/g, () => home ?? '');
   if (isAbsolute(expanded)) return { type: 'path', path: resolve(expanded) };
   if (base === undefined)
-    return refused('the path is relative, but the working directory no longer exists');
+    return invalidPath('the path is relative, but the working directory no longer exists');
   return { type: 'path', path: resolve(base, expanded) };
 }
 
@@ -34,6 +34,6 @@ function findUnsupportedVariable(text: string): string | undefined {
   return variables.find((name) => name !== '$HOME' && name !== `\${HOME}`) ?? user;
 }
 
-function refused(reason: string): ExpandedPath {
+function invalidPath(reason: string): ExpandedPath {
   return { type: 'refused', reason };
 }

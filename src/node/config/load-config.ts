@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { computeBudget, computeStateLimits } from '../memory/budget.ts';
-import { findMemory } from '../memory/find-memory.ts';
+import { detectMemory } from '../memory/detect-memory.ts';
 import { openFilesMax } from '../runtime/open-files.ts';
 import { advertisedValues } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
@@ -57,7 +57,7 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   for (const written of entries) check(written);
   for (const written of settingsFromEnv(input)) check(written);
   for (const written of settingsFromFlags(input)) check(written);
-  const alone = file === undefined && !clusterKeys.some((key) => isSet(checked, key));
+  const isStandalone = file === undefined && !clusterKeys.some((key) => isSet(checked, key));
   const keyless = checked.get('insecure')?.value === true && !checked.has('gossip-key-file');
   const { memory, stateLimits } = resolveMemory(checked);
   const fleet = computeFleetLimits(
@@ -65,7 +65,7 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
     (await openFilesMax()).connections,
     checked.get('connections-max')?.value as number | undefined,
   );
-  const situation = { hostname: input.hostname, alone, keyless, memory, stateLimits, fleet };
+  const situation = { hostname: input.hostname, isStandalone, keyless, memory, stateLimits, fleet };
   // Without HOME, cert-dir has no default, which is only an error if a file in it is needed.
   if (input.home === undefined && !checked.has('cert-dir') && !usesCertDir(checked)) {
     checked.set('cert-dir', { value: '', source: defaultSource });
@@ -86,7 +86,7 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
       source: defaultSource,
     });
   }
-  return assemble(checked, alone, memory);
+  return assemble(checked, isStandalone, memory);
 }
 
 interface CheckedValue {
@@ -112,7 +112,7 @@ function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boole
  */
 function resolveMemory(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLimits'> {
   const sizeOf = (key: ConfigKeyName) => checked.get(key)?.value as number | undefined;
-  const found = findMemory(sizeOf('memory-max'));
+  const found = detectMemory(sizeOf('memory-max'));
   const unset = computeStateLimits(found);
   return {
     memory: { ...found, ...computeBudget(found) },

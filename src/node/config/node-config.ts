@@ -3,7 +3,7 @@ import { DEFAULT_CIPHERS } from 'node:tls';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import type { StateLimits } from '../kv/state-limits.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
-import type { DetectedMemory } from '../memory/find-memory.ts';
+import type { DetectedMemory } from '../memory/detect-memory.ts';
 import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { AdvertisedValues } from './advertised-addresses.ts';
 import type { ConfigKeyName, ConfigValue } from './config-keys.ts';

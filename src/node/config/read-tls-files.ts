@@ -17,7 +17,7 @@ import {
   parsePem,
   tlsPemsOf,
 } from '../../shared/formats/pem.ts';
-import { buildCaBundle } from '../../shared/net/trusted-authorities.ts';
+import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { TlsFiles } from './node-config.ts';
 

@@ -12,7 +12,7 @@ import { poll } from '../runtime/poll.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import { prepareStart } from '../start/prepare-start.ts';
 import { startNode } from '../start/start-node.ts';
-import { DiskReserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/disk-reserve.ts';
 import { createLineReceiver } from './log-target.ts';
 import { type EmbeddedConfig, type EmbeddedNodeOptions, ignoredKeys } from './options.ts';
 

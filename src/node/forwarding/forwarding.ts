@@ -23,7 +23,7 @@ import { writesMaxOf } from '../server/store/store-limits.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { leaderLostFailure } from './leader-connection.ts';
 import { LeaderConnections, type LeaderConnectionsOptions } from './leader-connections.ts';
-import { serveCalls } from './served-connection.ts';
+import { serveCalls } from './serve-calls.ts';
 
 /** Limits how often a call is resent when the connection to the leader keeps breaking. */
 const resendsMax = 3;

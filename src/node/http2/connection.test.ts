@@ -84,7 +84,7 @@ describe('ServerConnection', () => {
   it('aborts every stream when the connection is lost', () => {
     const connection = TestConnection.settled();
     connection.receive(requestHeaders(1), requestHeaders(3));
-    connection.core.lost();
+    connection.core.onDisconnect();
     expect(connection.events.slice(2)).toEqual(['1 aborted', '3 aborted']);
     expect(connection.core.isFinished).toBe(true);
   });

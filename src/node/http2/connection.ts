@@ -52,7 +52,7 @@ export class ServerConnection {
   readonly #probes: BandwidthProbes;
   readonly #abuse = new AbuseLimits();
   readonly #fields = new RequestFields();
-  readonly #reader = new FrameReader((frame) => this.#frame(frame));
+  readonly #reader = new FrameReader((frame) => this.#onFrame(frame));
   readonly #headerBlocks = new HeaderBlocks();
   #state: 'preface' | 'settings' | 'open' | 'leaving' | 'closing' | 'finished' = 'preface';
   #prefaceBytes = 0;
@@ -105,7 +105,7 @@ export class ServerConnection {
     if (this.isFinished) return;
     this.#abuse.nowMs = nowMs;
     try {
-      const start = this.#state === 'preface' ? this.#preface(chunk) : 0;
+      const start = this.#state === 'preface' ? this.#readPreface(chunk) : 0;
       if (start < chunk.length) this.#reader.push(chunk, start);
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
@@ -157,7 +157,7 @@ export class ServerConnection {
   }
 
   /** Aborts all streams after the connection is lost. */
-  lost(): void {
+  onDisconnect(): void {
     this.#state = 'finished';
     this.#streams.abortAll();
   }
@@ -171,7 +171,7 @@ export class ServerConnection {
   }
 
   /** @returns the offset of the first frame in the chunk */
-  #preface(chunk: Buffer): number {
+  #readPreface(chunk: Buffer): number {
     const rest = clientPreface.subarray(this.#prefaceBytes);
     const length = Math.min(rest.length, chunk.length);
     if (chunk.compare(rest, 0, length, 0, length) !== 0) {
@@ -182,7 +182,7 @@ export class ServerConnection {
     return length;
   }
 
-  #frame(frame: Frame): void {
+  #onFrame(frame: Frame): void {
     if (this.isFinished) return;
     if (this.#state === 'settings') this.#completeHandshake(frame);
     if (this.#headerBlocks.isOpen && frame.type !== frameType.continuation) {
@@ -194,10 +194,10 @@ export class ServerConnection {
         this.#streams.updateWindows();
         break;
       case frameType.headers:
-        this.#headers(frame);
+        this.#onHeaders(frame);
         break;
       case frameType.continuation:
-        if (this.#headerBlocks.continue(frame)) this.#headersEnded();
+        if (this.#headerBlocks.continue(frame)) this.#onHeadersEnd();
         break;
       case frameType.rstStream:
         this.#streams.reset(frame);
@@ -213,16 +213,16 @@ export class ServerConnection {
   #handleControlFrame(frame: Frame): void {
     switch (frame.type) {
       case frameType.settings:
-        this.#settings(frame);
+        this.#onSettings(frame);
         break;
       case frameType.ping:
-        this.#ping(frame);
+        this.#onPing(frame);
         break;
       case frameType.goAway:
-        this.#goAway(frame);
+        this.#onGoAway(frame);
         break;
       case frameType.priority:
-        this.#priority(frame);
+        this.#onPriority(frame);
         break;
       case frameType.pushPromise:
         throw protocolError('clients must not send PUSH_PROMISE');
@@ -239,19 +239,19 @@ export class ServerConnection {
     this.#events.settingsReceived();
   }
 
-  #headers(frame: Frame): void {
+  #onHeaders(frame: Frame): void {
     if (frame.streamId % 2 === 0) throw protocolError('client stream IDs must be odd');
-    if (this.#headerBlocks.begin(frame)) this.#headersEnded();
+    if (this.#headerBlocks.begin(frame)) this.#onHeadersEnd();
   }
 
   /** Decodes every header block, even for ignored streams, because later blocks depend on the HPACK state. */
-  #headersEnded(): void {
+  #onHeadersEnd(): void {
     this.#fields.clear();
     this.#headerBlocks.decode(this.#fields);
     this.#streams.headers(this.#headerBlocks, this.#fields);
   }
 
-  #settings(frame: Frame): void {
+  #onSettings(frame: Frame): void {
     if (frame.streamId !== 0) throw protocolError('SETTINGS must use stream ID 0');
     if ((frame.flags & flag.ack) !== 0) {
       if (frame.end !== frame.start) throw frameSizeError('SETTINGS');
@@ -266,7 +266,7 @@ export class ServerConnection {
     this.#streams.sendFlow.changeStreamWindow(windowBytes, this.#streams.all());
   }
 
-  #ping({ streamId, flags, bytes, start, end }: Frame): void {
+  #onPing({ streamId, flags, bytes, start, end }: Frame): void {
     if (streamId !== 0) throw protocolError('PING must use stream ID 0');
     if (end - start !== pingPayload.length) throw frameSizeError('PING');
     const payload = bytes.subarray(start, end);
@@ -280,14 +280,14 @@ export class ServerConnection {
   }
 
   /** Handles GOAWAY, after which the peer opens no more streams. */
-  #goAway({ streamId, start, end }: Frame): void {
+  #onGoAway({ streamId, start, end }: Frame): void {
     if (streamId !== 0) throw protocolError('GOAWAY must use stream ID 0');
     if (end - start < 8) throw frameSizeError('GOAWAY');
     this.stopAccepting();
   }
 
   /** Validates a PRIORITY frame and otherwise ignores it (RFC 9113 §5.3.2). */
-  #priority({ streamId, bytes, start, end }: Frame): void {
+  #onPriority({ streamId, bytes, start, end }: Frame): void {
     if (streamId === 0) throw protocolError('PRIORITY must not use stream ID 0');
     if (end - start !== 5) throw frameSizeError('PRIORITY');
     if ((uint32At(bytes, start) & 0x7fff_ffff) === streamId) {
@@ -297,7 +297,7 @@ export class ServerConnection {
   }
 
   #fail({ code, message }: ConnectionError): void {
-    this.lost();
+    this.onDisconnect();
     this.#writer.goAway(this.#streams.lastAcceptedId, code, message);
   }
 }

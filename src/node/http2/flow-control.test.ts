@@ -81,7 +81,7 @@ describe('SendFlow', () => {
       .integer({ min: 1, max: 100_000 })
       .map((bytes) => (peer) => {
         peer.windowBytes += bytes;
-        peer.sending.widen(bytes);
+        peer.sending.growWindow(bytes);
       });
     const widenStream: fc.Arbitrary<Step> = fc
       .tuple(streamIndex, fc.integer({ min: 1, max: 100_000 }))
@@ -89,7 +89,7 @@ describe('SendFlow', () => {
         const stream = peer.streams[index];
         if (stream === undefined) return;
         add(peer.windows, stream.id, bytes);
-        expect(peer.sending.widenStream(stream, bytes)).toBe(true);
+        expect(peer.sending.growStreamWindow(stream, bytes)).toBe(true);
       });
     const change: fc.Arbitrary<Step> = fc.nat(100_000).map((bytes) => (peer) => {
       peer.receive(); // in-flight data was sent under the old windows
@@ -119,10 +119,10 @@ describe('SendFlow', () => {
     const peer = new Peer();
     for (const stream of peer.streams) peer.sending.data(stream, Buffer.alloc(60_000), undefined);
     peer.output.take();
-    for (const stream of peer.streams) peer.sending.widenStream(stream, 100_000);
+    for (const stream of peer.streams) peer.sending.growStreamWindow(stream, 100_000);
     peer.sending.resume();
     peer.output.take();
-    peer.sending.widen(50_000);
+    peer.sending.growWindow(50_000);
     const turns = framesIn(Buffer.concat(peer.output.take())).map(({ streamId }) => streamId);
     expect(turns.slice(0, 3)).toEqual(
       turns.slice(0, 1).concat(turns.slice(0, 1)[0] === 3 ? [5, 3] : [3, 5]),
@@ -131,7 +131,7 @@ describe('SendFlow', () => {
 
   it('stops using the old windows when the peer shrinks them', () => {
     const peer = new Peer();
-    peer.sending.widen(1_000_000);
+    peer.sending.growWindow(1_000_000);
     // This exceeds the output buffer limit, so the remainder is queued even though it fits the windows.
     for (const bytes of [40_000, 10]) {
       for (const stream of peer.streams) peer.sending.data(stream, Buffer.alloc(bytes), undefined);
@@ -163,10 +163,10 @@ function finish(peer: Peer): void {
   for (let round = 0; round < 200; round += 1) {
     peer.receive();
     peer.windowBytes += 100_000;
-    peer.sending.widen(100_000);
+    peer.sending.growWindow(100_000);
     for (const stream of peer.streams) {
       add(peer.windows, stream.id, 100_000);
-      peer.sending.widenStream(stream, 100_000);
+      peer.sending.growStreamWindow(stream, 100_000);
     }
     peer.sending.resume();
   }
@@ -215,8 +215,8 @@ class Client {
     if (state === undefined || bytes <= 0) return 0;
     add(this.windows, 0, -bytes);
     add(this.windows, id, -bytes);
-    this.receiving.arrived(bytes);
-    if (!this.receiving.arrivedOn(state, bytes, bytes)) throw new Error('the data is refused');
+    this.receiving.onData(bytes);
+    if (!this.receiving.onStreamData(state, bytes, bytes)) throw new Error('the data is refused');
     this.receiving.updateWindows(this.nowMs);
     return bytes + this.send(id, wanted - bytes);
   }
@@ -266,6 +266,6 @@ describe('ReceiveFlow', () => {
 
   it('rejects data that exceeds the connection window', () => {
     const { receiving } = new Client(0, 0);
-    expect(() => receiving.arrived(65_536)).toThrow(expect.objectContaining({ code: 3 }));
+    expect(() => receiving.onData(65_536)).toThrow(expect.objectContaining({ code: 3 }));
   });
 });

@@ -108,15 +108,15 @@ export class SendFlow {
   }
 
   /** @throws ConnectionError if the window overflows */
-  widen(increment: number): void {
+  growWindow(increment: number): void {
     this.#windowBytes += increment;
     if (this.#windowBytes > windowBytesMax) throw windowOverflowError();
     this.#pump();
   }
 
   /** @returns false if the window overflows */
-  widenStream(stream: SendingStream, increment: number): boolean {
-    const fits = this.#widen(stream, increment);
+  growStreamWindow(stream: SendingStream, increment: number): boolean {
+    const fits = this.#growWindow(stream, increment);
     if (fits) this.#pump();
     return fits;
   }
@@ -130,7 +130,7 @@ export class SendFlow {
     this.#streamWindowBytes = bytes;
     if (change === 0) return;
     for (const stream of streams) {
-      if (!this.#widen(stream, change)) throw windowOverflowError();
+      if (!this.#growWindow(stream, change)) throw windowOverflowError();
     }
     this.#pump(); // send only after all windows are updated, so no stream uses its old window
   }
@@ -154,7 +154,7 @@ export class SendFlow {
   }
 
   /** @returns false if the window overflows */
-  #widen(stream: SendingStream, increment: number): boolean {
+  #growWindow(stream: SendingStream, increment: number): boolean {
     const { send } = stream;
     send.windowBytes += increment;
     if (send.waiting !== undefined) this.#ready.add(stream);
@@ -281,7 +281,7 @@ export class ReceiveFlow {
   }
 
   /** @throws ConnectionError when the peer exceeds the window */
-  arrived(bytes: number): void {
+  onData(bytes: number): void {
     this.#windowBytes -= bytes;
     if (this.#windowBytes < 0) {
       throw new ConnectionError(
@@ -292,7 +292,7 @@ export class ReceiveFlow {
   }
 
   /** Accounts for data received on a stream. @returns false if the data exceeds the stream's window */
-  arrivedOn(state: ReceiveState, frameBytes: number, dataBytes: number): boolean {
+  onStreamData(state: ReceiveState, frameBytes: number, dataBytes: number): boolean {
     state.windowBytes -= frameBytes;
     if (state.windowBytes < 0) return false;
     this.#count(state, dataBytes);
@@ -324,7 +324,7 @@ export class ReceiveFlow {
       initialWindowBytes,
     );
     if (this.#narrowedAtMs === undefined) {
-      if (this.#unreadBytes > allowed / 2) this.#narrow(nowMs);
+      if (this.#unreadBytes > allowed / 2) this.#shrinkWindows(nowMs);
     } else if (this.#unreadBytes === 0 && nowMs - this.#narrowedAtMs >= limits.narrowMsMin) {
       this.#narrowedAtMs = undefined;
       this.#connection.announceWindow(limits.streamWindowBytes);
@@ -336,7 +336,7 @@ export class ReceiveFlow {
     this.#windowBytes = wanted;
   }
 
-  #narrow(nowMs: number): void {
+  #shrinkWindows(nowMs: number): void {
     this.#narrowedAtMs = nowMs;
     this.#connection.announceWindow(limits.narrowWindowBytes);
     for (const { id, receive } of this.#connection.all()) this.read(id, receive, 0);

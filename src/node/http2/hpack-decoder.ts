@@ -30,41 +30,41 @@ export class HpackDecoder {
     this.#bytes = bytes;
     this.#at = start;
     this.#end = end;
-    this.#sizeUpdates();
-    while (this.#at < end) this.#field(fields);
+    this.#readSizeUpdates();
+    while (this.#at < end) this.#readField(fields);
     this.#bytes = emptyBuffer;
   }
 
   /** Applies dynamic table size updates, which are only allowed before a block's first field (RFC 7541 §4.2). */
-  #sizeUpdates(): void {
+  #readSizeUpdates(): void {
     while (this.#at < this.#end && (byteAt(this.#bytes, this.#at) & 0xe0) === 0x20) {
-      if (!this.#table.resize(this.#integer(0x1f)))
+      if (!this.#table.resize(this.#readInteger(0x1f)))
         throw compressionError('dynamic table size exceeds the limit');
     }
   }
 
-  #field(fields: FieldSink): void {
+  #readField(fields: FieldSink): void {
     const first = byteAt(this.#bytes, this.#at);
     if (first >= 0x80) {
-      fields.add(this.#indexed(this.#integer(0x7f)));
+      fields.add(this.#lookUp(this.#readInteger(0x7f)));
     } else if (first >= 0x40) {
-      const field = this.#literal(0x3f);
+      const field = this.#readLiteral(0x3f);
       this.#table.add(field);
       fields.add(field);
     } else if (first < 0x20) {
-      fields.add(this.#literal(0x0f));
+      fields.add(this.#readLiteral(0x0f));
     } else {
       throw compressionError('dynamic table size update after the first field');
     }
   }
 
-  #literal(prefixMask: number): HeaderField {
-    const index = this.#integer(prefixMask);
-    const name = index === 0 ? this.#string() : this.#indexed(index).name;
-    return headerField(name, this.#string());
+  #readLiteral(prefixMask: number): HeaderField {
+    const index = this.#readInteger(prefixMask);
+    const name = index === 0 ? this.#readString() : this.#lookUp(index).name;
+    return headerField(name, this.#readString());
   }
 
-  #indexed(index: number): HeaderField {
+  #lookUp(index: number): HeaderField {
     const field =
       index <= staticTable.length
         ? staticTable[index - 1]
@@ -73,7 +73,7 @@ export class HpackDecoder {
     return field;
   }
 
-  #string(): string {
+  #readString(): string {
     const isHuffman = this.#next() >= 0x80;
     this.#at -= 1;
     const start = this.#skipString();
@@ -85,7 +85,7 @@ export class HpackDecoder {
 
   /** Reads a string's length and skips past its contents. @returns the string's start offset */
   #skipString(): number {
-    const length = this.#integer(0x7f);
+    const length = this.#readInteger(0x7f);
     const start = this.#at;
     if (length > this.#end - start) throw compressionError('truncated string');
     this.#at = start + length;
@@ -96,7 +96,7 @@ export class HpackDecoder {
    * Reads an integer (RFC 7541 §5.1).
    * @param prefixMask selects the integer's bits in the first byte
    */
-  #integer(prefixMask: number): number {
+  #readInteger(prefixMask: number): number {
     let value = this.#next() & prefixMask;
     if (value < prefixMask) return value;
     for (let factor = 1; ; factor *= 128) {

@@ -73,10 +73,10 @@ export class Http2Socket {
       if (scheduler.mayStep()) this.#receive(chunk);
       else this.#receiveLater(chunk, scheduler);
     });
-    socket.on('drain', () => this.#drained());
+    socket.on('drain', () => this.#onDrain());
     socket.on('close', () => {
-      if (scheduler.mayStep()) this.#closed();
-      else scheduler.later(() => this.#closed());
+      if (scheduler.mayStep()) this.#onClose();
+      else scheduler.later(() => this.#onClose());
     });
     socket.resume();
     this.#connection.start();
@@ -126,11 +126,11 @@ export class Http2Socket {
     if (pieces.length > 1) socket.cork();
     for (const piece of pieces) socket.write(piece);
     if (pieces.length > 1) socket.uncork();
-    if (first !== undefined) this.#written();
+    if (first !== undefined) this.#onWritten();
     this.#endIfFinished();
   }
 
-  #written(): void {
+  #onWritten(): void {
     const socket = this.#socket;
     if (!socket.writableNeedDrain) {
       this.#connection.resume();
@@ -140,7 +140,7 @@ export class Http2Socket {
     if (socket.writableLength > limits.unsentBytesMax) socket.pause();
   }
 
-  #drained(): void {
+  #onDrain(): void {
     this.#socket.resume();
     this.#connection.resume();
   }
@@ -180,11 +180,11 @@ export class Http2Socket {
     this.#lingerTimer = setTimeout(() => this.#socket.destroy(), limits.lingerMs).unref();
   }
 
-  #closed(): void {
+  #onClose(): void {
     clearInterval(this.#pingTimer);
     clearTimeout(this.#lingerTimer);
     this.#isEnding = true;
-    this.#connection.lost();
+    this.#connection.onDisconnect();
   }
 
   #ping(): void {

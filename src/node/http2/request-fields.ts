@@ -59,16 +59,16 @@ export class RequestFields {
     this.#sizeBytes += field.sizeBytes;
     switch (field.kind) {
       case 'method':
-        this.method = this.#pseudo(this.method, field);
+        this.method = this.#acceptPseudoHeader(this.method, field);
         return;
       case 'scheme':
-        this.scheme = this.#pseudo(this.scheme, field);
+        this.scheme = this.#acceptPseudoHeader(this.scheme, field);
         return;
       case 'authority':
-        this.authority = this.#pseudo(this.authority, field);
+        this.authority = this.#acceptPseudoHeader(this.authority, field);
         return;
       case 'path':
-        this.path = this.#pseudo(this.path, field);
+        this.path = this.#acceptPseudoHeader(this.path, field);
         return;
       case 'malformed':
         this.#isMalformed = true;
@@ -77,7 +77,7 @@ export class RequestFields {
         this.contentType ??= field.value;
         break;
       case 'contentLength':
-        this.#length(field.value);
+        this.#setContentLength(field.value);
         break;
       case 'timeout':
         this.timeout ??= field.value;
@@ -126,7 +126,7 @@ export class RequestFields {
     return !this.#isMalformed && !this.#hasPseudo;
   }
 
-  #pseudo(before: string | undefined, { value }: HeaderField): string {
+  #acceptPseudoHeader(before: string | undefined, { value }: HeaderField): string {
     if (before !== undefined || this.#hasRegular) this.#isMalformed = true;
     this.#hasPseudo = true;
     return value;
@@ -140,7 +140,7 @@ export class RequestFields {
     this.plain[name] = before === undefined ? value : `${before}, ${value}`;
   }
 
-  #length(value: string): void {
+  #setContentLength(value: string): void {
     const isSecond = this.contentLength !== undefined && this.contentLength !== value;
     if (isSecond || !/^\d{1,15}$/.test(value)) this.#isMalformed = true;
     this.contentLength = value;

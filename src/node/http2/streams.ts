@@ -107,7 +107,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     const { streamId } = block;
     const stream = this.#streams.get(streamId);
     if (stream !== undefined) {
-      this.#trailers(stream, block, fields);
+      this.#onTrailers(stream, block, fields);
       return;
     }
     if (this.#streams.inactiveState(streamId) !== 'idle') {
@@ -127,7 +127,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     const payload = stripPadding(frame);
     const stream = this.#streams.get(streamId);
     if (stream === undefined) this.#checkAbsent(streamId, frameType.data);
-    this.#receiveFlow.arrived(end - start);
+    this.#receiveFlow.onData(end - start);
     if (stream === undefined) return;
     const dataBytes = payload.end - payload.start;
     const fault = this.#validateData(stream, end - start, dataBytes);
@@ -139,7 +139,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     if (dataBytes < end - start) stream.read(0); // replenish the window, which padding may have used up
     if (dataBytes > 0) this.#deliver(stream, frame.bytes.subarray(payload.start, payload.end));
     else if (!endsStream) this.#abuse.countIdleFrame();
-    if (endsStream && !stream.isClosed) this.#peerEnded(stream);
+    if (endsStream && !stream.isClosed) this.#onPeerEnd(stream);
   }
 
   /** Handles RST_STREAM. */
@@ -157,7 +157,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     const increment = uint32At(bytes, start) & 0x7fff_ffff;
     if (streamId === 0) {
       if (increment === 0) throw protocolError('WINDOW_UPDATE increment must not be 0');
-      this.sendFlow.widen(increment);
+      this.sendFlow.growWindow(increment);
       return;
     }
     const stream = this.#streams.get(streamId);
@@ -165,7 +165,7 @@ export class Streams implements StreamHost, ReceivingConnection {
       this.#checkAbsent(streamId, frameType.windowUpdate);
     } else if (increment === 0) {
       this.#resetStream(stream, errorCode.protocolError);
-    } else if (!this.sendFlow.widenStream(stream, increment)) {
+    } else if (!this.sendFlow.growStreamWindow(stream, increment)) {
       this.#resetStream(stream, errorCode.flowControlError);
     }
   }
@@ -215,13 +215,13 @@ export class Streams implements StreamHost, ReceivingConnection {
     this.#streams.add(stream);
     this.#abuse.countRequest();
     this.#opened(stream, fields);
-    if (endsStream && !stream.isClosed) this.#peerEnded(stream);
+    if (endsStream && !stream.isClosed) this.#onPeerEnd(stream);
   }
 
-  #trailers(stream: ServerStream, { endsStream }: Block, fields: RequestFields): void {
+  #onTrailers(stream: ServerStream, { endsStream }: Block, fields: RequestFields): void {
     if (stream.receive.hasEnded) this.#resetStream(stream, errorCode.streamClosed);
     else if (fields.isTooLarge) this.#resetStream(stream, errorCode.enhanceYourCalm);
-    else if (endsStream && fields.isTrailers) this.#peerEnded(stream);
+    else if (endsStream && fields.isTrailers) this.#onPeerEnd(stream);
     else this.#resetStream(stream, errorCode.protocolError);
   }
 
@@ -231,7 +231,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     dataBytes: number,
   ): ErrorCode | undefined {
     if (stream.receive.hasEnded) return errorCode.streamClosed;
-    if (!this.#receiveFlow.arrivedOn(stream.receive, frameBytes, dataBytes)) {
+    if (!this.#receiveFlow.onStreamData(stream.receive, frameBytes, dataBytes)) {
       return errorCode.flowControlError;
     }
     if (stream.declaredBytes === undefined) return undefined;
@@ -244,7 +244,7 @@ export class Streams implements StreamHost, ReceivingConnection {
     else stream.reader.received(bytes);
   }
 
-  #peerEnded(stream: ServerStream): void {
+  #onPeerEnd(stream: ServerStream): void {
     if (stream.declaredBytes !== undefined && stream.declaredBytes > 0) {
       this.#resetStream(stream, errorCode.protocolError);
       return;

@@ -1,7 +1,7 @@
 import type { CommandOutcome, FailedOutcome, LoggedCommand, LoggedOf } from './commands/command.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
-import { type Past, transact } from './transaction.ts';
+import { type PastReader, transact } from './transaction.ts';
 import { usedRanges } from './used-ranges.ts';
 
 /** A command that operates on keys and leases. */
@@ -21,7 +21,11 @@ type KeyspaceCommand = Exclude<
 >;
 
 /** Executes the command. The caller must commit the changes. */
-export function applyCommand(keys: Keyspace, past: Past, command: KeyspaceCommand): CommandOutcome {
+export function applyCommand(
+  keys: Keyspace,
+  past: PastReader,
+  command: KeyspaceCommand,
+): CommandOutcome {
   switch (command.type) {
     case 'set':
     case 'delete':

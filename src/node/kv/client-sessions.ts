@@ -287,7 +287,7 @@ export class ClientSessions {
   #enforceLimits(writer: UserSessions | undefined): void {
     if (this.#clientsWithResponses > this.#clientsMax) {
       this.#evictResponses(
-        this.#users.greatest(
+        this.#users.largestUser(
           writer,
           this.#clientsWithResponses,
           ({ withResponses }) => withResponses.size,
@@ -296,10 +296,10 @@ export class ClientSessions {
     }
     const names = this.size - this.#clientsWithResponses;
     if (names > this.#namesMax) {
-      this.#evictName(this.#users.greatest(writer, names, (user) => user.names.size));
+      this.#evictName(this.#users.largestUser(writer, names, (user) => user.names.size));
     }
     while (this.#bytes > this.bytesMax) {
-      const greatest = this.#users.greatest(writer, this.#bytes, ({ bytes }) => bytes);
+      const greatest = this.#users.largestUser(writer, this.#bytes, ({ bytes }) => bytes);
       if (greatest.withResponses.size > 0) this.#evictResponses(greatest);
       else this.#evictName(greatest);
     }

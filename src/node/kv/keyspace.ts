@@ -2,7 +2,7 @@ import { type ByteString, copyOf } from '../../shared/keys/byte-string.ts';
 import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
 import type { FailedOutcome, LoggedOf, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
-import { incremented, type NoCounter } from './commands/increment.ts';
+import { applyIncrement, type CounterError } from './commands/increment.ts';
 import { type StoreFootprint, withLeases } from './footprint.ts';
 import { type EventPart, Events, mergeEvents } from './history/events.ts';
 import type { RevisionChange } from './history/history.ts';
@@ -161,7 +161,7 @@ export class Keyspace {
   }
 
   /** Writes if the condition holds. */
-  write(write: Write<StoredBytes>): WriteOutcome | NotFound | ConditionFailed | NoCounter {
+  write(write: Write<StoredBytes>): WriteOutcome | NotFound | ConditionFailed | CounterError {
     switch (write.type) {
       case 'set':
         return this.#set(write);
@@ -209,12 +209,12 @@ export class Keyspace {
     return this.#items.removeKeys([...keys]);
   }
 
-  #set(write: LoggedOf<'set'>): WriteOutcome | NotFound | ConditionFailed | NoCounter {
+  #set(write: LoggedOf<'set'>): WriteOutcome | NotFound | ConditionFailed | CounterError {
     const { key, condition } = write;
     const stored = this.#items.lookUp(key);
     const previous = stored?.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
-      return this.#failed(previous);
+      return this.#conditionFailure(previous);
     }
     const missing = this.findMissing(write);
     if (missing !== undefined) return missing;
@@ -231,8 +231,8 @@ export class Keyspace {
     write: LoggedOf<'set'>,
     stored: Stored | undefined,
     by: bigint,
-  ): WriteOutcome | NoCounter {
-    const value = incremented(write.key, stored?.item.value, by);
+  ): WriteOutcome | CounterError {
+    const value = applyIncrement(write.key, stored?.item.value, by);
     if (typeof value !== 'string') return value;
     this.#put(write.key, stored, { ...this.#contentOf(write, stored?.item), value });
     return { type: 'set', revision: this.revision, created: stored === undefined, counter: value };
@@ -254,7 +254,7 @@ export class Keyspace {
     const stored = this.#items.lookUp(key);
     const previous = stored?.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
-      return this.#failed(previous);
+      return this.#conditionFailure(previous);
     }
     if (stored === undefined) return { type: 'delete', revision: this.revision, existed: false };
     this.#remove(key, stored, false);
@@ -276,7 +276,7 @@ export class Keyspace {
     const stored = this.#items.lookUp(key);
     const previous = stored?.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
-      return this.#failed(previous);
+      return this.#conditionFailure(previous);
     }
     if (previous === undefined) return { type: 'notFound', what: 'key' };
     const expiresAtMs = ttlMs === 0 ? 0 : this.expiryAfter(ttlMs);
@@ -285,7 +285,7 @@ export class Keyspace {
     return { type: 'touch', revision: this.revision, expiresAtMs };
   }
 
-  #failed(current: Item | undefined): ConditionFailed {
+  #conditionFailure(current: Item | undefined): ConditionFailed {
     return { type: 'conditionFailed', revision: this.revision, current };
   }
 

@@ -39,19 +39,19 @@ export class SessionsByUser {
    * Returns the user with the largest share of `total`. To avoid scanning all users, returns `writer` (the current
    * request's user) if its share is at least average.
    */
-  greatest(
+  largestUser(
     writer: UserSessions | undefined,
     total: number,
     share: (user: UserSessions) => number,
   ): UserSessions {
     if (writer && share(writer) * this.#users.size >= total) return writer;
-    let greatest = writer ?? this.#users.values().next().value;
-    invariant(greatest !== undefined, 'every session must belong to a user');
+    let largestUser = writer ?? this.#users.values().next().value;
+    invariant(largestUser !== undefined, 'every session must belong to a user');
     for (const user of this.#users.values()) {
-      const more = share(user) - share(greatest);
-      if (more > 0 || (more === 0 && user.name < greatest.name)) greatest = user;
+      const more = share(user) - share(largestUser);
+      if (more > 0 || (more === 0 && user.name < largestUser.name)) largestUser = user;
     }
-    return greatest;
+    return largestUser;
   }
 
   /** Returns the least recently seen client across all users, excluding `spared`. */

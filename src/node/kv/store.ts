@@ -24,7 +24,7 @@ import { PastViews } from './history/past-views.ts';
 import type { KeyRange } from './key-range.ts';
 import { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
-import { withinCeiling } from './retention/ceiling.ts';
+import { enforceCeiling } from './retention/ceiling.ts';
 import type { Since } from './retention/retained-record.ts';
 import type { Retention } from './retention/retention.ts';
 import { extendHash } from './running-hash.ts';
@@ -48,7 +48,7 @@ import {
   steadyTimeline,
   type Timeline,
 } from './time/timeline.ts';
-import { type Past, transact } from './transaction.ts';
+import { type PastReader, transact } from './transaction.ts';
 import type { Item, Items } from './tree/items.ts';
 import type { Tree } from './tree/unshared-bytes.ts';
 
@@ -265,7 +265,7 @@ export class Store {
   applyCluster(entry: { readonly index: number; readonly data: Uint8Array }): void {
     this.advanceTo(entry.index);
     this.#appliedHash = extendHash(this.#appliedHash, entry.index, entry.data);
-    if (!this.#supports('etcd')) this.#history.shareFromHere();
+    if (!this.#supports('etcd')) this.#history.markUnshared();
     this.#cluster = identityAfter(this.#cluster, decodeClusterIdentity(entry.data));
   }
 
@@ -362,7 +362,7 @@ export class Store {
     this.#keys.advance(timeMs, this.#supports('etcd') ? elapsedMs : undefined);
   }
 
-  readonly #sharedPast: Past = {
+  readonly #sharedPast: PastReader = {
     since: (revision) => this.#history.since(revision),
     at: (revision) =>
       revision > this.revision
@@ -375,7 +375,7 @@ export class Store {
     const unknown = findUnsupportedFeature(this.clusterVersion, command);
     if (unknown !== undefined) return { type: 'rejected', reason: unknown };
     return command.request === undefined
-      ? withinCeiling(this, () => this.#execute(command))
+      ? enforceCeiling(this, () => this.#execute(command))
       : this.#executeOnce(command, command.request);
   }
 
@@ -386,7 +386,7 @@ export class Store {
     const context = { timeMs: this.#keys.timeMs, clusterVersion: this.clusterVersion };
     const cached = this.#sessions.findResponse(request, context);
     if (cached !== undefined) return cached;
-    const outcome = withinCeiling(this, () => this.#execute(command));
+    const outcome = enforceCeiling(this, () => this.#execute(command));
     this.#sessions.remember(request, outcome, context);
     return outcome;
   }

@@ -10,7 +10,7 @@ import type {
   TransactionResult,
 } from './commands/command.ts';
 import { type Compare, compareHolds, hasEmptyCondition } from './commands/condition.ts';
-import { incremented, isIncrement } from './commands/increment.ts';
+import { applyIncrement, isIncrement } from './commands/increment.ts';
 import type { History } from './history/history.ts';
 import { contains, isOneKey } from './key-range.ts';
 import type { Keyspace } from './keyspace.ts';
@@ -29,7 +29,7 @@ const limits = {
 type PastView = Pick<ItemsView, 'entries'>;
 type LazyRange = () => ItemRange;
 
-export interface Past extends Pick<History, 'since'> {
+export interface PastReader extends Pick<History, 'since'> {
   /** Returns the keys at a past revision, or the reason they are unavailable. */
   at(revision: number): PastView | FailedOutcome;
 }
@@ -52,7 +52,7 @@ type Step =
  */
 export function transact(
   keys: Keyspace,
-  past: Past,
+  past: PastReader,
   transaction: Transaction<StoredBytes>,
 ): TransactionOutcome | FailedOutcome {
   const plan = new Planner(keys, past).plan(transaction);
@@ -89,18 +89,18 @@ type OrFailure<Part> = Part | { readonly refused: FailedOutcome };
 /** Resolves a transaction's branches and detects failures before anything is written. */
 class Planner {
   readonly #keys: Keyspace;
-  readonly #past: Past;
+  readonly #past: PastReader;
   #views: Map<number, PastView> | undefined;
   #visitsLeft: number = limits.visitsMax;
 
-  constructor(keys: Keyspace, past: Past) {
+  constructor(keys: Keyspace, past: PastReader) {
     this.#keys = keys;
     this.#past = past;
   }
 
   plan({ compares, success, failure }: Transaction<StoredBytes>): OrFailure<Plan> {
     const succeeded = compares.every((compare) => this.#holds(compare));
-    if (this.#visitsLeft < 0) return { refused: tooMuchWork };
+    if (this.#visitsLeft < 0) return { refused: workLimitExceeded };
     const steps: Step[] = [];
     for (const operation of succeeded ? success : failure) {
       const step = this.#planStep(operation);
@@ -140,7 +140,7 @@ class Planner {
     }
     this.#views ??= new Map();
     this.#views.set(revision, view);
-    return this.#visitsLeft < 0 ? tooMuchWork : view;
+    return this.#visitsLeft < 0 ? workLimitExceeded : view;
   }
 
   /** A range comparison must hold for every key in the range. An empty range is treated as a missing key. */
@@ -158,7 +158,7 @@ class Planner {
   }
 }
 
-const tooMuchWork: FailedOutcome = {
+const workLimitExceeded: FailedOutcome = {
   type: 'rejected',
   reason: `the transaction looks at more than ${limits.visitsMax} keys and events: compare smaller ranges, or read fewer old revisions`,
 };
@@ -175,7 +175,7 @@ function findFailure(keys: Keyspace, { steps }: Plan): FailedOutcome | undefined
     if (step.type === 'set' && step.condition && values.get(step.key)?.length)
       return { type: 'conditionFailed', revision: keys.revision, current: keys.get(step.key) };
     if (isIncrement(step)) {
-      const value = incremented(step.key, values.get(step.key), step.increment);
+      const value = applyIncrement(step.key, values.get(step.key), step.increment);
       if (typeof value !== 'string') return value;
       values.set(step.key, value);
     } else simulateStep(values, step);

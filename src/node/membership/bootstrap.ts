@@ -94,7 +94,7 @@ function awaitCluster(options: BootstrapOptions): () => void {
   const timer = setInterval(
     () => {
       if (replica.status().term > 0) return clearInterval(timer);
-      const { reason, hint } = whyNotAdded(options);
+      const { reason, hint } = notAddedReason(options);
       if (reason !== warned) log.warn({ reason, hint }, 'waits for a cluster to add this node');
       warned = reason;
     },
@@ -103,7 +103,7 @@ function awaitCluster(options: BootstrapOptions): () => void {
   return () => clearInterval(timer);
 }
 
-function whyNotAdded(options: BootstrapOptions): Record<'reason' | 'hint', string> {
+function notAddedReason(options: BootstrapOptions): Record<'reason' | 'hint', string> {
   const { nodeName, advertised, startJoinAddresses: seeds } = options.config;
   if (isClusterKnown(options)) {
     return {

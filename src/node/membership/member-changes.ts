@@ -66,7 +66,8 @@ export class MemberChanges implements ClusterMembership {
   async add(member: NewMember, waitMs?: number): Promise<void> {
     const { id, address, nonVoter } = member;
     checkMember(id, address);
-    if (!this.#isAt(id, address)) await this.addVerified(await this.verify(member, waitMs), member);
+    if (!this.#hasAddress(id, address))
+      await this.addVerified(await this.verify(member, waitMs), member);
     else if (!nonVoter) await this.promote(id);
   }
 
@@ -84,7 +85,7 @@ export class MemberChanges implements ClusterMembership {
     { nonVoter }: Pick<NewMember, 'nonVoter'>,
   ): Promise<void> {
     const { id, address } = member;
-    if (!this.#isAt(id, address)) {
+    if (!this.#hasAddress(id, address)) {
       // Check again: the cluster version may have been raised while this change was queued.
       await this.#change({ type: 'addNonvoter', id, address }, () =>
         this.#rejectIncompatible(member),
@@ -133,7 +134,7 @@ export class MemberChanges implements ClusterMembership {
     if (target !== undefined) this.#server(target);
     const answer = this.#replica.transferLeadership(target);
     if (answer.type !== 'transferring' || !('target' in answer)) throw toRejectionError(answer);
-    const settled = await poll(this.#scaled(limits.transferMs), () => {
+    const settled = await poll(this.#scaleTimeout(limits.transferMs), () => {
       const status = this.#replica.status();
       return status.isTransferring || status.leader === undefined ? undefined : status;
     });
@@ -155,7 +156,8 @@ export class MemberChanges implements ClusterMembership {
 
   /** Probes the server until it responds with a certificate for its name. */
   async #probeWithRetry(peer: Address, waitMs = Number.POSITIVE_INFINITY): Promise<ProbedPeer> {
-    const deadline = performance.now() + Math.min(waitMs, this.#scaled(limits.pendingChangeMs));
+    const deadline =
+      performance.now() + Math.min(waitMs, this.#scaleTimeout(limits.pendingChangeMs));
     for (;;) {
       try {
         return await this.#probe(peer, this.#requireLeader().term);
@@ -185,7 +187,7 @@ export class MemberChanges implements ClusterMembership {
 
   /** Waits for any pending change, proposes `change`, and resolves once it is applied. */
   async #change(change: ConfigurationChange, check = (): void => {}): Promise<void> {
-    const answer = await poll(this.#scaled(limits.pendingChangeMs), () => {
+    const answer = await poll(this.#scaleTimeout(limits.pendingChangeMs), () => {
       check();
       const attempt = this.#replica.changeConfiguration(change);
       return attempt.type === 'changeInProgress' ? undefined : attempt;
@@ -215,7 +217,7 @@ export class MemberChanges implements ClusterMembership {
     );
   }
 
-  #scaled(ms: number): number {
+  #scaleTimeout(ms: number): number {
     return scaleTimeout(ms, this.#replica.settings);
   }
 
@@ -225,7 +227,7 @@ export class MemberChanges implements ClusterMembership {
     return status;
   }
 
-  #isAt(id: ServerId, address: string): boolean {
+  #hasAddress(id: ServerId, address: string): boolean {
     return serverOf(this.#requireLeader().configuration, id)?.address === address;
   }
 
@@ -247,7 +249,7 @@ export class MemberChanges implements ClusterMembership {
     if (suffrage !== 'voter') return;
     const remaining = (): Quorum => quorumOf(voterStates(this.#requireLeader(), id));
     const hasQuorum = (): true | undefined => remaining().failureTolerance >= 0 || undefined;
-    if (await poll(this.#scaled(limits.firstResponsesMs), hasQuorum)) return;
+    if (await poll(this.#scaleTimeout(limits.firstResponsesMs), hasQuorum)) return;
     const { voters, voting, needed } = remaining();
     const arithmetic = `${voting} of ${voters} remaining voters can vote, but a quorum needs ${needed}`;
     throw new MokvError(

@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import type { Footprint } from '../kv/footprint.ts';
-import type { DetectedMemory } from './find-memory.ts';
+import type { DetectedMemory } from './detect-memory.ts';
 
 /**
  * Lower bounds on memory usage. They are deliberately low, so that a store that exceeds its budget but fits in memory
@@ -29,7 +29,7 @@ export function moreMemoryHint({ source }: Pick<DetectedMemory, 'source'>): stri
 /**
  * @throws CONFIG if the stored data cannot fit in memory. Otherwise the node would be OOM-killed with no explanation.
  */
-export function checkFit(memory: DetectedMemory, stored: Footprint): void {
+export function checkStoreFits(memory: DetectedMemory, stored: Footprint): void {
   const bytes = costs.idleBytes + costs.perStoredByte * stored.bytes;
   if (bytes > memory.bytes) {
     throw insufficientMemoryError(`${formatBytes(bytes)} of memory`, memory.bytes, memory.source);

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Interval } from '../runtime/interval.ts';
-import { usedBytes } from './collector.ts';
+import { usedBytes } from './garbage-collector.ts';
 import type { MemoryPool } from './pool.ts';
 import { trimAllocator } from './trim-allocator.ts';
 

@@ -221,7 +221,7 @@ export class PinnedViews {
     let usage = this.#meter.usage();
     this.#isUrgent = totalOf(usage) > limits.hurryShare * limit;
     if (this.#isUrgent) {
-      for (const { holder } of this.#meter.held) holder.hurry?.();
+      for (const { holder } of this.#meter.held) holder.expedite?.();
       usage = this.#shed(limit);
     }
     const { readers, draining, history } = usage;

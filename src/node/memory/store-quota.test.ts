@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { defaultStateLimits } from '../kv/state-limits.ts';
 import { storeAlarms } from '../observability/store-alarms.ts';
 import { computeBudget, computeStateLimits, computeStoreBudget } from './budget.ts';
-import { checkFit } from './check-fit.ts';
+import { checkStoreFits } from './check-fit.ts';
 import { computeMemberBudget, fixedBudget } from './member-budget.ts';
 import { MemoryPool } from './pool.ts';
 import { StoreQuota } from './store-quota.ts';
@@ -169,10 +169,12 @@ it.each([512, 1024, 4096, 32_768])(
     const store = computeStoreBudget(budget, defaultStateLimits);
     const { historyBytes, sessionsBytes } = defaultStateLimits;
     const bytes = 1.25 * store.bytes + historyBytes + sessionsBytes + budget.floors.log;
-    expect(() => checkFit(found, { ...store, bytes })).not.toThrow();
-    expect(() => checkFit(found, { ...store, bytes: found.bytes })).toThrow(
+    expect(() => checkStoreFits(found, { ...store, bytes })).not.toThrow();
+    expect(() => checkStoreFits(found, { ...store, bytes: found.bytes })).toThrow(
       'of memory, but this node has',
     );
-    expect(() => checkFit(found, { bytes, heapBytes: 300 * MiB })).toThrow('300.0 MiB of heap');
+    expect(() => checkStoreFits(found, { bytes, heapBytes: 300 * MiB })).toThrow(
+      '300.0 MiB of heap',
+    );
   },
 );

@@ -43,7 +43,7 @@ export interface ViewHolder {
    * Asks the holder to release its store view sooner. Called at each measurement while `PinnedViews.isUrgent` is true,
    * before any read is canceled.
    */
-  hurry?(): void;
+  expedite?(): void;
   readonly history?: HistoryState;
 }
 

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { privateMode } from '../../shared/files/replace-files.ts';
-import type { DiskReserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/disk-reserve.ts';
 
 const openFile = promisify(open);
 const writeBytes = promisify(write);

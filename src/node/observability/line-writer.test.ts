@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { DiskReserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/disk-reserve.ts';
 import { LineFile } from './line-file.ts';
 import { LineWriter } from './line-writer.ts';
 

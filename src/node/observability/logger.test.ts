@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it, type TestContext } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { DiskReserve } from '../storage/reserve.ts';
+import { DiskReserve } from '../storage/disk-reserve.ts';
 import { createLogger } from './logger.ts';
 
 /** Creates a logger whose file shares a full disk with the data directory. */

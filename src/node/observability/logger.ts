@@ -4,7 +4,7 @@ import { within } from '../../shared/async/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { onLogThread } from '../runtime/spare-threads.ts';
-import type { DiskReserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/disk-reserve.ts';
 import { LineFile } from './line-file.ts';
 import { LineWriter } from './line-writer.ts';
 

@@ -48,13 +48,13 @@ export class LoopDelay {
   /** The standard Node.js event loop lag metrics. A scrape reads them in order, and the last resets the histogram. */
   metrics(): MetricFamily[] {
     const samples = this.#sinceScrape;
-    return loopFigures.map((figure) => ({
+    return loopStats.map((figure) => ({
       name: loopMetricName(figure),
       help: `Event loop delay since the last scrape, including the ${limits.busyMs} ms sampling interval.`,
       read: () => {
         if (samples.count === 0) samples.record(limits.busyMs * 1000);
         const us = typeof figure === 'number' ? samples.percentile(figure) : samples[figure];
-        if (figure === loopFigures.at(-1)) samples.reset();
+        if (figure === loopStats.at(-1)) samples.reset();
         return us / 1e6;
       },
     }));
@@ -91,8 +91,8 @@ export class LoopDelay {
   }
 }
 
-export const loopFigures = ['min', 'max', 'mean', 'stddev', 50, 90, 99] as const;
+export const loopStats = ['min', 'max', 'mean', 'stddev', 50, 90, 99] as const;
 
-export function loopMetricName(figure: (typeof loopFigures)[number]): string {
+export function loopMetricName(figure: (typeof loopStats)[number]): string {
   return `nodejs_eventloop_lag_${typeof figure === 'number' ? 'p' : ''}${figure}_seconds`;
 }

@@ -2,7 +2,7 @@ import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { statusCodeName } from '../../api/status.ts';
 import { commit, version } from '../../shared/version.ts';
 import { DurationHistogram } from './duration-histogram.ts';
-import { loopFigures, loopMetricName } from './loop-delay.ts';
+import { loopMetricName, loopStats } from './loop-delay.ts';
 import { type MetricFamily, registerFamilies, type Sample } from './metric-families.ts';
 
 const limits = {
@@ -100,7 +100,7 @@ export function processMetrics(): Registry {
     processRegistry = new Registry();
     // LoopDelay provides the lag metrics. prom-client's sampler cannot be disabled, so give it the maximum interval.
     collectDefaultMetrics({ register: processRegistry, eventLoopMonitoringPrecision: 2 ** 31 - 1 });
-    for (const figure of loopFigures) processRegistry.removeSingleMetric(loopMetricName(figure));
+    for (const figure of loopStats) processRegistry.removeSingleMetric(loopMetricName(figure));
   }
   return processRegistry;
 }

@@ -3,14 +3,14 @@ import { CapturedLog } from '../../../test/support/captured-log.ts';
 import type { Configuration } from '../raft/membership/configuration.ts';
 import type { RaftEvent } from '../raft/output.ts';
 import { Journal } from './journal.ts';
-import { raftReporter } from './replica-observer.ts';
+import { createRaftReporter } from './replica-observer.ts';
 
 const n1 = { id: 'n1', address: 'host:1', suffrage: 'voter' } as const;
 const n2 = { id: 'n2', address: 'host:2', suffrage: 'nonvoter' } as const;
 
 function toldOf(events: readonly RaftEvent[]): unknown {
   const journal = new Journal(() => 1);
-  const tell = raftReporter('n1', new CapturedLog(), journal);
+  const tell = createRaftReporter('n1', new CapturedLog(), journal);
   for (const event of events) tell(event);
   return journal.after(0).map(({ type, text, cause }) => [type, text, cause]);
 }
@@ -43,7 +43,7 @@ describe('Raft events in the journal', () => {
 
   it('reports how long a lost leader had been silent', () => {
     const journal = new Journal(() => 1);
-    raftReporter(
+    createRaftReporter(
       'n1',
       new CapturedLog(),
       journal,
@@ -58,7 +58,7 @@ describe('Raft events in the journal', () => {
 
   it('records which node transferred leadership, and whether a higher term deposed the leader', () => {
     const journal = new Journal(() => 1);
-    const report = raftReporter('n1', new CapturedLog(), journal);
+    const report = createRaftReporter('n1', new CapturedLog(), journal);
     const change = { type: 'roleChanged', cause: '' } as const;
     report({ type: 'leaderChanged', leader: n2, term: 1 });
     report({ type: 'leaderChanged', leader: undefined, term: 2 });

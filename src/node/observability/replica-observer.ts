@@ -31,10 +31,10 @@ type EventOf<Type> = Extract<RaftEvent, { readonly type: Type }>;
 export type ForeignCluster = EventOf<'foreignCluster'>;
 
 /** Forwards replica notifications to the log, metrics, journal and change feed. */
-export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserver {
+export function createReplicaObserver(options: ReplicaObserverOptions): ReplicaObserver {
   const { nodeId, log, metrics, journal, changes } = options;
-  const report = raftReporter(nodeId, log, journal);
-  const countElection = electionCounter(metrics);
+  const report = createRaftReporter(nodeId, log, journal);
+  const countElection = createElectionCounter(metrics);
   let slowRecordedMs = Number.NEGATIVE_INFINITY;
   return {
     raftEvent: (event) => {
@@ -71,7 +71,7 @@ export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserve
   };
 }
 
-function electionCounter(metrics: Metrics): (event: RaftEvent) => void {
+function createElectionCounter(metrics: Metrics): (event: RaftEvent) => void {
   let cause: ElectionCause = 'failover';
   return (event) => {
     if (event.type !== 'roleChanged') return;
@@ -81,7 +81,7 @@ function electionCounter(metrics: Metrics): (event: RaftEvent) => void {
 }
 
 /** Writes Raft events to the log and the journal, with their causes where known. */
-export function raftReporter(
+export function createRaftReporter(
   nodeId: string,
   log: Logger,
   journal: Journal,
@@ -118,7 +118,7 @@ export function raftReporter(
       case 'configurationChanged': {
         const { index } = event;
         log.info({ servers: event.configuration.servers, index }, 'configuration changed');
-        for (const one of differences(configuration, event)) journal.record(one);
+        for (const one of diffConfigurations(configuration, event)) journal.record(one);
         configuration = event.configuration;
         return;
       }
@@ -167,7 +167,7 @@ function leaderEvent(
 }
 
 /** Yields an event for each server that was added, removed or changed. */
-function* differences(
+function* diffConfigurations(
   before: Configuration | undefined,
   { configuration: after, index }: EventOf<'configurationChanged'>,
 ): Generator<ClusterEvent> {

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../shared/text/quantity.ts';
 import { moreMemoryHint } from '../memory/check-fit.ts';
-import type { DetectedMemory } from '../memory/find-memory.ts';
+import type { DetectedMemory } from '../memory/detect-memory.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Alarm } from './alarms.ts';
 

@@ -77,7 +77,7 @@ export function withStorage<Result>(
   use: (opened: OpenedStorage) => Promise<Result>,
 ): Promise<Result> {
   return preserveOwner(dir, async () => {
-    const opened = await openUnused(dir, nodeId);
+    const opened = await openIfNotInUse(dir, nodeId);
     try {
       return await use(opened);
     } finally {
@@ -86,7 +86,7 @@ export function withStorage<Result>(
   });
 }
 
-function openUnused(dir: string, nodeId: string): Promise<OpenedStorage> {
+function openIfNotInUse(dir: string, nodeId: string): Promise<OpenedStorage> {
   const onFailure = (): void => undefined; // ignored: the failing storage call also rejects
   return openStorage({ dir, nodeId, onFailure }).catch((error: unknown) => {
     if (!(error instanceof MokvError) || errnoCodeOf(error.cause) !== 'LEVEL_LOCKED') throw error;

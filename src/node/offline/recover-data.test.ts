@@ -16,7 +16,7 @@ import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { type Entry, entryTypes, noBytes } from '../raft/entry.ts';
 import { type Configuration, encodeConfiguration } from '../raft/membership/configuration.ts';
 import { type OfflineData, readOfflineData } from './offline-data.ts';
-import { planRecovery, recover, recoverable } from './recover-data.ts';
+import { planRecovery, recover, toRecoverable } from './recover-data.ts';
 
 const servers = ['n1', 'n2', 'n3'].map((id) => {
   return { id, address: `${id}:8400`, suffrage: 'voter' } as const;
@@ -84,7 +84,7 @@ describe('a recovered data directory', () => {
     await new Writer(storage).write({ entries: [set(4, 'c', '3')] });
     await storage.close();
     await expect(
-      recover(data, planRecovery(recoverable(data), address, random, 0)),
+      recover(data, planRecovery(toRecoverable(data), address, random, 0)),
     ).rejects.toMatchObject({
       code: 'CONDITION_FAILED',
     });
@@ -152,7 +152,7 @@ function lookAt(dataDir: string, nodeName?: string): Promise<OfflineData> {
 
 async function recovered(dir: string): Promise<string> {
   const data = await lookAt(dir);
-  return recover(data, planRecovery(recoverable(data), address, random, 0));
+  return recover(data, planRecovery(toRecoverable(data), address, random, 0));
 }
 
 /** Returns the path of the snapshot that a recovery of `dataOfThree` writes. */

@@ -34,7 +34,7 @@ export type Recoverable<Data> = Omit<Data, 'store'> & { readonly state: StateVie
  * Returns `data` with a view of the state in place of the `Store`, so that `planRecovery` can free the keys as it
  * copies them.
  */
-export function recoverable<Data extends DiskContents>({
+export function toRecoverable<Data extends DiskContents>({
   store,
   ...rest
 }: Data): Recoverable<Data> {

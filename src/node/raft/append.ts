@@ -3,7 +3,7 @@ import { logCapacityOf } from './compaction.ts';
 import { type Entry, entryTypes, noBytes } from './entry.ts';
 import { clearBlankIfSafe, withholdsSuccess } from './membership/blank.ts';
 import type { AppendEntries } from './messages.ts';
-import { rejectionTo, responseTo } from './responses.ts';
+import { buildRejection, responseEnvelope } from './responses.ts';
 import { followLeader, resetElectionTimer } from './role.ts';
 import type { Leadership, RaftState } from './state.ts';
 import { followLeaderTimeout } from './timeouts.ts';
@@ -18,13 +18,13 @@ import { recentCandidates } from './vote.ts';
 export function onAppendEntries(state: RaftState, request: AppendEntries): void {
   const { persistence, log, outbox } = state;
   if (request.term < persistence.term) {
-    outbox.send(rejectionTo(state, request));
+    outbox.send(buildRejection(state, request));
     return;
   }
   const follower = followLeader(state, request);
   const lastLogIndex = log.lastIndex;
   const baseResponse = {
-    ...responseTo(state, request),
+    ...responseEnvelope(state, request),
     type: 'appendEntriesResponse',
     lastLogIndex,
   } as const;
@@ -61,7 +61,7 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
  */
 function onHeartbeat(state: RaftState, request: AppendEntries) {
   const { persistence, commitIndex, appliedIndex, restore, now } = state;
-  state.lag.committed(request.commitBound ?? commitIndex, now);
+  state.lag.recordCommit(request.commitBound ?? commitIndex, now);
   state.paceMs = request.paceMs ?? 0;
   const { writingMs, lastWriteMs } = persistence.writeTimes(now);
   followLeaderTimeout(state, request);

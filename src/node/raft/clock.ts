@@ -58,7 +58,7 @@ function isStarved({ consecutiveGaps }: RaftState): boolean {
  * rather than reset, so that frequent pauses cannot hide a real stall.
  */
 function discountPause({ persistence, role }: RaftState, pauseMs: number): void {
-  persistence.paused(pauseMs);
+  persistence.onPaused(pauseMs);
   if (role.type !== 'leader') return;
   role.committedAt += pauseMs;
   for (const peer of role.peers.values()) peer.servedAt += pauseMs;

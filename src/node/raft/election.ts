@@ -23,7 +23,7 @@ import {
   knownLeader,
   type Leadership,
   type RaftState,
-  requestTo,
+  requestEnvelope,
   type VoteTally,
 } from './state.ts';
 
@@ -137,9 +137,9 @@ function preVote(state: RaftState, cause: string): void {
   if (votes !== undefined) sendVoteRequests(state, votes, false);
   const preVotes = newTally(state);
   const term = state.persistence.term + 1;
-  const candidacy = candidacyOf(state);
+  const candidacy = candidateFields(state);
   for (const voter of pendingVoters(state, preVotes)) {
-    state.outbox.send({ ...requestTo(state, voter), ...candidacy, type: 'preVote', term });
+    state.outbox.send({ ...requestEnvelope(state, voter), ...candidacy, type: 'preVote', term });
   }
   becomeCandidate(state, { votes, preVotes }, { cause, isHandover: false });
   countVotes(state);
@@ -169,11 +169,11 @@ export function requestVotes(
  * crashed.
  */
 function sendVoteRequests(state: RaftState, votes: VoteTally, leadershipTransfer: boolean): void {
-  const candidacy = { ...candidacyOf(state), type: 'requestVote', leadershipTransfer } as const;
+  const candidacy = { ...candidateFields(state), type: 'requestVote', leadershipTransfer } as const;
   const after = state.persistence.sequenceOf(state.log.lastIndex);
   votes.askedAt = state.now;
   for (const voter of pendingVoters(state, votes)) {
-    state.outbox.hold({ ...requestTo(state, voter), ...candidacy }, after);
+    state.outbox.hold({ ...requestEnvelope(state, voter), ...candidacy }, after);
   }
 }
 
@@ -190,7 +190,7 @@ function pendingVoters({ id, membership }: RaftState, { responses }: VoteTally):
  * Returns the fields that voters use to evaluate a candidate. The cluster ID may come from a log entry not yet known to
  * be committed.
  */
-function candidacyOf(state: RaftState) {
+function candidateFields(state: RaftState) {
   const { log, persistence } = state;
   const cluster = persistence.hardState.cluster ?? clusterInLog(state);
   return { lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm, clusterId: cluster?.id };
@@ -201,15 +201,15 @@ export function onPreVoteResponse(state: RaftState, response: PreVoteResponse): 
   if (!response.granted && response.term > proposed) {
     becomeFollower(state, response.term, undefined, `${response.from} is in a higher term`);
   } else if (response.term === proposed) {
-    count(state, 'preVotes', response);
+    recordVote(state, 'preVotes', response);
   }
 }
 
 export function onVoteResponse(state: RaftState, response: RequestVoteResponse): void {
-  if (response.term === state.persistence.term) count(state, 'votes', response);
+  if (response.term === state.persistence.term) recordVote(state, 'votes', response);
 }
 
-function count(
+function recordVote(
   state: RaftState,
   kind: 'votes' | 'preVotes',
   { from, rpcId, granted }: PreVoteResponse | RequestVoteResponse,

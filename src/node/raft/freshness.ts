@@ -64,8 +64,8 @@ export function commitBound({ commitIndex }: RaftState, { startIndex }: Leadersh
  */
 export function measureLag(state: RaftState, leadership: Leadership): void {
   const index = commitBound(state, leadership);
-  state.lag.committed(index, state.now);
-  for (const peer of leadership.peers.values()) peer.lag.committed(index, state.now);
+  state.lag.recordCommit(index, state.now);
+  for (const peer of leadership.peers.values()) peer.lag.recordCommit(index, state.now);
   // Negate the latencies so that quorumIndex, which favors high values, selects the fastest majority.
   const negativeMs = quorumIndex(state.membership.configuration, (voter) => {
     if (voter === state.id) return -diskMs(state.persistence.writeTimes(state.now));

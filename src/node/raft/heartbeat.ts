@@ -3,7 +3,7 @@ import { commitBound } from './freshness.ts';
 import { votersOf } from './membership/configuration.ts';
 import { type AppendEntriesResponse, isBusy } from './messages.ts';
 import type { Progress } from './progress.ts';
-import { type Leadership, type RaftState, type ReadRound, requestTo } from './state.ts';
+import { type Leadership, type RaftState, type ReadRound, requestEnvelope } from './state.ts';
 import { advertisedTimeout } from './timeouts.ts';
 
 const limits = {
@@ -22,7 +22,7 @@ export function tickHeartbeats(state: RaftState, leadership: Leadership): void {
  * Sends the heartbeats that confirm leadership for a batch of linearizable reads. Only the fastest voters needed for a
  * quorum are contacted, which halves the leader's cost. The other voters are saved in `round.spares` as a fallback.
  */
-export function askQuorum(state: RaftState, leadership: Leadership, round: ReadRound): void {
+export function heartbeatQuorum(state: RaftState, leadership: Leadership, round: ReadRound): void {
   const voters = votersOf(state.membership.configuration);
   const peers: Progress[] = [];
   for (const { id } of voters) {
@@ -39,10 +39,10 @@ export function askQuorum(state: RaftState, leadership: Leadership, round: ReadR
 }
 
 /**
- * Sends heartbeats to the voters that `askQuorum` skipped. Used when the fastest voters have not confirmed a batch of
+ * Sends heartbeats to the voters that `heartbeatQuorum` skipped. Used when the fastest voters have not confirmed a batch of
  * reads in time.
  */
-export function askSpares(state: RaftState, leadership: Leadership, round: ReadRound): void {
+export function heartbeatSpares(state: RaftState, leadership: Leadership, round: ReadRound): void {
   for (const peer of round.spares) sendHeartbeat(state, leadership, peer);
   round.spares = [];
 }
@@ -72,7 +72,7 @@ function expectedMs({ now }: RaftState, { heartbeats, heartbeatMs }: Progress): 
 function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress): void {
   peer.heartbeatAt = state.now + state.settings.heartbeatIntervalMs;
   if (peer.heartbeats.size >= limits.inflightMax) return;
-  const request = requestTo(state, peer);
+  const request = requestEnvelope(state, peer);
   peer.heartbeats.set(request.rpcId, state.now);
   state.outbox.send({
     ...request,
@@ -113,5 +113,5 @@ export function onHeartbeatResponse(
   }
   peer.unapplied = unapplied;
   peer.candidates = response.candidates;
-  peer.lag.reached(peer.matchIndex - unapplied);
+  peer.lag.recordProgress(peer.matchIndex - unapplied);
 }

@@ -79,7 +79,7 @@ export function initialState(options: RaftOptions): RaftState {
     reportedClusters: new Set(),
     nextRpcId: firstRpcId(random),
   };
-  state.lag.reached(snapshotIndex);
+  state.lag.recordProgress(snapshotIndex);
   if (!isOnlyVoter(membership.configuration, id)) follower.electionAt = nextElectionAt(state);
   return state;
 }

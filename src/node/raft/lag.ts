@@ -14,17 +14,17 @@ export class Lag {
   #currentAt: number | undefined;
 
   /** Records that nothing beyond `index` was committed as of time `at`. */
-  committed(index: number, at: number): void {
+  recordCommit(index: number, at: number): void {
     const commits = this.#commits;
     // Drop the records that this one supersedes. `index` is only an upper bound on the commit index, so it can decrease
     // after a leader change.
     while ((commits.at(-1)?.index ?? -1) >= index) commits.pop();
     if (commits.length >= limits.commitsMax) commits.pop();
     commits.push({ index, at });
-    this.reached(this.#reachedIndex);
+    this.recordProgress(this.#reachedIndex);
   }
 
-  reached(index: number): void {
+  recordProgress(index: number): void {
     this.#reachedIndex = index;
     while ((this.#commits[0]?.index ?? Number.POSITIVE_INFINITY) <= index) {
       this.#currentAt = this.#commits.shift()?.at;

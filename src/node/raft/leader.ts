@@ -1,7 +1,7 @@
 import { isInGrace } from './clock.ts';
 import { advanceCommit } from './commit.ts';
 import { measureLag } from './freshness.ts';
-import { askQuorum, tickHeartbeats } from './heartbeat.ts';
+import { heartbeatQuorum, tickHeartbeats } from './heartbeat.ts';
 import { raiseClusterVersion } from './membership/cluster.ts';
 import { isVoter } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
@@ -20,7 +20,7 @@ export function advanceLeader(state: RaftState, leadership: Leadership): void {
   finishReadRound(state, leadership);
   const round = beginReadRound(state, leadership);
   if (round !== undefined) {
-    askQuorum(state, leadership, round);
+    heartbeatQuorum(state, leadership, round);
     finishReadRound(state, leadership);
   }
   continueTransfer(state, leadership);

@@ -27,7 +27,7 @@ function persistenceWith(...entries: Entry[]): Persistence {
 
 function finish(persistence: Persistence): Write | undefined {
   const write = persistence.takeWrite(0);
-  if (write !== undefined) persistence.written(write.sequence, 0);
+  if (write !== undefined) persistence.onWritten(write.sequence, 0);
   return write;
 }
 
@@ -46,7 +46,7 @@ describe('Persistence', () => {
     persistence.setHardState({ ...hardState, term: 2 });
     expect(persistence.takeWrite(0)).toBeUndefined();
     expect([persistence.sequenceOf(1), persistence.sequenceOf(2)]).toEqual([1, 2]);
-    persistence.written(1, 0);
+    persistence.onWritten(1, 0);
     expect([persistence.durableIndex, persistence.hardStateSequence]).toEqual([1, 2]);
     expect(finish(persistence)).toEqual({
       sequence: 2,
@@ -62,7 +62,7 @@ describe('Persistence', () => {
     persistence.takeWrite(0);
     persistence.truncateFrom(2);
     persistence.append([entry(2, 2)]);
-    persistence.written(1, 0);
+    persistence.onWritten(1, 0);
     expect([persistence.durableIndex, persistence.sequenceOf(2)]).toEqual([1, 2]);
     expect(finish(persistence)).toEqual({ sequence: 2, truncateFrom: 2, entries: [entry(2, 2)] });
     expect(persistence.durableIndex).toBe(2);
@@ -85,7 +85,7 @@ describe('Persistence', () => {
     persistence.takeWrite(0);
     persistence.resetTo(snapshot);
     persistence.append([entry(11, 1)]);
-    persistence.written(1, 0);
+    persistence.onWritten(1, 0);
     expect([persistence.durableIndex, persistence.sequenceOf(10)]).toEqual([0, 2]);
     expect(finish(persistence)).toEqual({
       sequence: 2,
@@ -107,7 +107,7 @@ describe('Persistence', () => {
     persistence.setHardState(vote);
     expect(() => persistence.setHardState({ ...vote, votedFor: 'b' })).toThrow('vote twice');
     expect(() => persistence.setHardState({ ...vote, term: 0 })).toThrow('would decrease');
-    expect(() => persistence.written(1, 0)).toThrow('is not in flight');
+    expect(() => persistence.onWritten(1, 0)).toThrow('is not in flight');
     persistence.append([entry(2, 1)]);
     expect(() => persistence.compactThrough(2)).toThrow('only durable');
     expect(() => persistence.sequenceOf(3)).toThrow('is beyond the end of the log');

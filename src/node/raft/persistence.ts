@@ -31,7 +31,7 @@ export class Persistence {
   #nextSequence: WriteSequence = 1;
   #writtenSequence: WriteSequence = 0;
   #durableIndex: number;
-  #handedOverIndex: number;
+  #submittedIndex: number;
   #inFlight: { readonly sequence: WriteSequence; index: number; since: number } | undefined;
   #lastWrite = { ms: 0, endedAt: 0 };
   #pending: Pending = {};
@@ -40,7 +40,7 @@ export class Persistence {
     this.#hardState = hardState.term === 0 ? { ...hardState, blank: true } : hardState;
     this.log = log;
     this.#durableIndex = log.lastIndex;
-    this.#handedOverIndex = log.lastIndex;
+    this.#submittedIndex = log.lastIndex;
   }
 
   get hardState(): HardState {
@@ -67,7 +67,7 @@ export class Persistence {
    * Excludes a process pause from the in-flight write's latency, since the write may have completed when the pause
    * began.
    */
-  paused(ms: number): void {
+  onPaused(ms: number): void {
     if (this.#inFlight !== undefined) this.#inFlight.since += ms;
   }
 
@@ -136,7 +136,7 @@ export class Persistence {
 
   truncateFrom(index: number): void {
     this.log.truncateFrom(index);
-    if (index <= this.#handedOverIndex) {
+    if (index <= this.#submittedIndex) {
       this.#pending.truncateFrom = Math.min(index, this.#pending.truncateFrom ?? index);
     }
     this.#lowerWatermarks(index - 1);
@@ -152,7 +152,7 @@ export class Persistence {
   resetTo(snapshot: SnapshotMeta): void {
     this.log.resetTo(snapshot);
     this.#lowerWatermarks(0);
-    this.#handedOverIndex = snapshot.index;
+    this.#submittedIndex = snapshot.index;
     this.#pending.resetTo = snapshot;
     delete this.#pending.truncateFrom;
     delete this.#pending.compactTo;
@@ -163,16 +163,16 @@ export class Persistence {
     if (this.#inFlight !== undefined || !this.#hasPending()) return undefined;
     const sequence = this.#nextSequence;
     const { lastIndex } = this.log;
-    const entries = this.log.slice(this.#handedOverIndex + 1, lastIndex);
+    const entries = this.log.slice(this.#submittedIndex + 1, lastIndex);
     const write = { ...this.#pending, sequence, entries };
     this.#pending = {};
     this.#nextSequence += 1;
     this.#inFlight = { sequence, index: lastIndex, since: now };
-    this.#handedOverIndex = lastIndex;
+    this.#submittedIndex = lastIndex;
     return write;
   }
 
-  written(sequence: WriteSequence, now: number): void {
+  onWritten(sequence: WriteSequence, now: number): void {
     invariant(this.#inFlight?.sequence === sequence, `write ${sequence} is not in flight`);
     this.#durableIndex = Math.max(this.#durableIndex, this.#inFlight.index);
     this.#writtenSequence = sequence;
@@ -188,12 +188,12 @@ export class Persistence {
   }
 
   #hasPending(): boolean {
-    return this.#handedOverIndex < this.log.lastIndex || Object.keys(this.#pending).length > 0;
+    return this.#submittedIndex < this.log.lastIndex || Object.keys(this.#pending).length > 0;
   }
 
   #lowerWatermarks(index: number): void {
     this.#durableIndex = Math.min(this.#durableIndex, index);
-    this.#handedOverIndex = Math.min(this.#handedOverIndex, index);
+    this.#submittedIndex = Math.min(this.#submittedIndex, index);
     if (this.#inFlight !== undefined) this.#inFlight.index = Math.min(this.#inFlight.index, index);
   }
 }

@@ -145,5 +145,5 @@ export function recordMatch(progress: Progress, index: number): void {
   progress.matchIndex = Math.max(progress.matchIndex, index);
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
   progress.failures = 0;
-  progress.lag.reached(progress.matchIndex - progress.unapplied);
+  progress.lag.recordProgress(progress.matchIndex - progress.unapplied);
 }

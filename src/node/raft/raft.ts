@@ -7,7 +7,7 @@ import { type LogCapacity, limitLog, logCapacityOf, reclaimLogSpace } from './co
 import { leaderDisconnected, onWritten, tickElection } from './election.ts';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
 import { isTooSlowForReads } from './freshness.ts';
-import { askSpares } from './heartbeat.ts';
+import { heartbeatSpares } from './heartbeat.ts';
 import { initialState, type RaftOptions } from './initial-state.ts';
 import { advanceLeader, tickLeader } from './leader.ts';
 import { bootstrap } from './membership/bootstrap.ts';
@@ -183,7 +183,7 @@ export class Raft {
     advanceClock(state, now);
     const { role } = state;
     if (role.type !== 'leader' || role.reads.round?.afterRpcId !== id) return false;
-    askSpares(state, role, role.reads.round);
+    heartbeatSpares(state, role, role.reads.round);
     return true;
   }
 
@@ -381,7 +381,7 @@ export class Raft {
   written(sequence: number, now: number): void {
     const state = this.#state;
     advanceClock(state, now);
-    state.persistence.written(sequence, state.now);
+    state.persistence.onWritten(sequence, state.now);
     state.outbox.release();
     recordWriteLatency(state);
     onWritten(state, sequence);
@@ -390,7 +390,7 @@ export class Raft {
   /** Reports the state machine's applied index. */
   applied(index: number): void {
     this.#state.appliedIndex = index;
-    this.#state.lag.reached(index);
+    this.#state.lag.recordProgress(index);
   }
 
   /** A cheaper alternative to reading this from `status()`. */

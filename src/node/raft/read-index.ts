@@ -2,14 +2,14 @@ import { invariant } from '../../shared/invariant.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { ReadIndex, ReadIndexResponse } from './messages.ts';
 import type { Leader } from './output.ts';
-import { rejectionTo, responseTo } from './responses.ts';
+import { buildRejection, responseEnvelope } from './responses.ts';
 import {
   type Follower,
   type Leadership,
   type RaftState,
   type Read,
   type ReadRound,
-  requestTo,
+  requestEnvelope,
 } from './state.ts';
 
 const limits = {
@@ -34,7 +34,7 @@ export function requestReadIndex(state: RaftState, id: number): void {
 export function onReadIndex(state: RaftState, request: ReadIndex): void {
   const { role, outbox } = state;
   if (role.type !== 'leader' || role.reads.waiting.length >= limits.waitingMax) {
-    outbox.send(rejectionTo(state, request));
+    outbox.send(buildRejection(state, request));
   } else {
     role.reads.waiting.push({ type: 'remote', request });
   }
@@ -89,7 +89,7 @@ export function finishReadRound(state: RaftState, leadership: Leadership): void 
 function confirm(state: RaftState, read: Read, index: number): void {
   const { outbox } = state;
   if (read.type === 'local') outbox.completeRead({ id: read.id, type: 'confirmed', index });
-  else outbox.send({ ...responseTo(state, read.request), type: 'readIndexResponse', index });
+  else outbox.send({ ...responseEnvelope(state, read.request), type: 'readIndexResponse', index });
 }
 
 /** Fails all reads because this node is no longer the leader. */
@@ -101,7 +101,7 @@ export function failLeaderReads(
   const { reads } = leadership;
   for (const read of [...(reads.round?.reads ?? []), ...reads.waiting]) {
     if (read.type === 'local') state.outbox.completeRead({ id: read.id, type: 'failed', leader });
-    else state.outbox.send(rejectionTo(state, read.request));
+    else state.outbox.send(buildRejection(state, read.request));
   }
   reads.round = undefined;
   reads.waiting = [];
@@ -112,7 +112,7 @@ export function forwardReads(state: RaftState, follower: Follower): void {
   const { reads, leader } = follower;
   if (reads.request !== undefined || reads.waiting.length === 0) return;
   invariant(leader !== undefined, 'cannot forward pending reads without a known leader');
-  const request = { ...requestTo(state, leader), type: 'readIndex' as const };
+  const request = { ...requestEnvelope(state, leader), type: 'readIndex' as const };
   reads.request = { rpcId: request.rpcId, sentAt: state.now, ids: reads.waiting };
   reads.waiting = [];
   state.outbox.send(request);

@@ -11,7 +11,7 @@ import {
   recordMatch,
   takeInflight,
 } from './progress.ts';
-import { type Leadership, type RaftState, requestTo } from './state.ts';
+import { type Leadership, type RaftState, requestEnvelope } from './state.ts';
 
 const limits = {
   /** Bounds for the exponential backoff after a failed request. */
@@ -65,7 +65,7 @@ function sendEntries(state: RaftState, peer: Progress): void {
   // Clamp the commit index, because a Go follower commits all its entries up to it, even ones that do not match
   // (raft-wire §7).
   const leaderCommit = Math.min(commitIndex, lastIndex);
-  const request = requestTo(state, peer);
+  const request = requestEnvelope(state, peer);
   state.outbox.send({
     ...request,
     type: 'appendEntries',
@@ -85,7 +85,7 @@ function sendSnapshot(state: RaftState, peer: Progress): void {
   const snapshot: SnapshotMeta | undefined = state.snapshot;
   invariant(snapshot !== undefined, 'a compacted log must have a snapshot');
   setProgressState(state, peer, 'snapshot');
-  const request = requestTo(state, peer);
+  const request = requestEnvelope(state, peer);
   state.outbox.send({ ...request, type: 'installSnapshot', snapshot });
   trackInflight(state, peer, {
     rpcId: request.rpcId,

@@ -5,8 +5,8 @@ import { knownCluster, type RaftState } from './state.ts';
 import { advertisedTimeout } from './timeouts.ts';
 
 /** Builds the rejection for a request, without changing any state. */
-export function rejectionTo(state: RaftState, request: RaftRequest): RaftResponse {
-  const envelope = responseTo(state, request);
+export function buildRejection(state: RaftState, request: RaftRequest): RaftResponse {
+  const envelope = responseEnvelope(state, request);
   switch (request.type) {
     case 'appendEntries':
       return {
@@ -30,7 +30,7 @@ export function rejectionTo(state: RaftState, request: RaftRequest): RaftRespons
 }
 
 /** Builds the envelope common to all responses, in the current term. */
-export function responseTo(state: RaftState, request: RaftRequest) {
+export function responseEnvelope(state: RaftState, request: RaftRequest) {
   const version = reportedVersion(state);
   return {
     rpcId: request.rpcId,

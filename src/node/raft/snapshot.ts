@@ -4,7 +4,7 @@ import { compactLog } from './compaction.ts';
 import type { SnapshotMeta } from './entry.ts';
 import { removedMembersOf } from './membership/removed-members.ts';
 import type { InstallSnapshot } from './messages.ts';
-import { rejectionTo, responseTo } from './responses.ts';
+import { buildRejection, responseEnvelope } from './responses.ts';
 import { followLeader, resetElectionTimer } from './role.ts';
 import type { CatchUpLimits, RaftState } from './state.ts';
 
@@ -17,7 +17,7 @@ export function onInstallSnapshot(state: RaftState, request: InstallSnapshot): v
   const { persistence, log, outbox } = state;
   const { snapshot } = request;
   if (request.term < persistence.term) {
-    outbox.send(rejectionTo(state, request));
+    outbox.send(buildRejection(state, request));
     return;
   }
   resetElectionTimer(state, followLeader(state, request));
@@ -26,7 +26,7 @@ export function onInstallSnapshot(state: RaftState, request: InstallSnapshot): v
     else replaceLog(state, snapshot);
   }
   outbox.sendWhenDurable(
-    { ...responseTo(state, request), type: 'installSnapshotResponse', success: true },
+    { ...responseEnvelope(state, request), type: 'installSnapshotResponse', success: true },
     persistence.sequenceOf(snapshot.index),
   );
 }

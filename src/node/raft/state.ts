@@ -219,7 +219,7 @@ export interface Transfer {
 }
 
 /** Builds the envelope common to all requests, with the current term and a new ID. */
-export function requestTo(state: RaftState, to: Leader) {
+export function requestEnvelope(state: RaftState, to: Leader) {
   const rpcId = state.nextRpcId;
   state.nextRpcId += 1;
   return {

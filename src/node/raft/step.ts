@@ -26,7 +26,7 @@ import {
 import type { Progress } from './progress.ts';
 import { onReadIndex, onReadIndexResponse } from './read-index.ts';
 import { onAppendResponse, onRequestLost, onSnapshotResponse } from './replication.ts';
-import { rejectionTo } from './responses.ts';
+import { buildRejection } from './responses.ts';
 import { becomeFollower } from './role.ts';
 import { onInstallSnapshot } from './snapshot.ts';
 import type { RaftState } from './state.ts';
@@ -46,10 +46,10 @@ export function step(state: RaftState, message: RaftMessage): void {
   const reason = findMessageError(state, message);
   if (reason !== undefined) {
     state.outbox.report({ type: 'messageRefused', peer: message.from, reason });
-    if (isRequest(message)) state.outbox.send(rejectionTo(state, message));
+    if (isRequest(message)) state.outbox.send(buildRejection(state, message));
   } else if (isForeign(state, message)) {
     reportForeign(state, message);
-    if (isRequest(message)) state.outbox.send(rejectionTo(state, message));
+    if (isRequest(message)) state.outbox.send(buildRejection(state, message));
     else forgetRequest(state, message);
   } else {
     noteMemberContact(state, message);
@@ -60,7 +60,7 @@ export function step(state: RaftState, message: RaftMessage): void {
 function handleMessage(state: RaftState, message: RaftMessage): void {
   if (isRequest(message)) {
     if (isFromRemovedMember(state, message))
-      state.outbox.send({ ...rejectionTo(state, message), isRemovalNotice: true });
+      state.outbox.send({ ...buildRejection(state, message), isRemovalNotice: true });
     else handleRequest(state, message);
   } else {
     if (message.isRemovalNotice === true) onRemovalNotice(state, message);

@@ -5,9 +5,9 @@ import { isVoter, type ServerId, serverOf } from './membership/configuration.ts'
 import type { TimeoutNow } from './messages.ts';
 import type { RaftRejection } from './output.ts';
 import type { Progress } from './progress.ts';
-import { responseTo } from './responses.ts';
+import { responseEnvelope } from './responses.ts';
 import { stepDown } from './role.ts';
-import { type Leadership, type RaftState, requestTo } from './state.ts';
+import { type Leadership, type RaftState, requestEnvelope } from './state.ts';
 
 /** The cause logged when a node steps down because it is shutting down. */
 const shutdownCause = 'it stops';
@@ -72,7 +72,7 @@ export function continueTransfer(state: RaftState, leadership: Leadership): void
     "a peer's matchIndex must be within the leader's log",
   );
   if (matchIndex < state.log.lastIndex) return;
-  const request = requestTo(state, transfer.target);
+  const request = requestEnvelope(state, transfer.target);
   transfer.rpcId = request.rpcId;
   state.outbox.send({ ...request, type: 'timeoutNow' });
 }
@@ -101,7 +101,7 @@ export function transferLost(leadership: Leadership, rpcId: number): void {
  */
 export function onTimeoutNow(state: RaftState, request: TimeoutNow): void {
   const { role, outbox } = state;
-  outbox.send({ ...responseTo(state, request), type: 'timeoutNowResponse' });
+  outbox.send({ ...responseEnvelope(state, request), type: 'timeoutNowResponse' });
   if (role.type !== 'follower' || role.leader?.address !== request.fromAddress) return;
   if (!mayCampaign(state)) return;
   requestVotes(state, `${request.from} hands leadership over`, { leadershipTransfer: true });

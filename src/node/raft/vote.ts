@@ -2,7 +2,7 @@ import { isInGrace } from './clock.ts';
 import { mayVote } from './membership/blank.ts';
 import { isVoter, type ServerId, serverOf } from './membership/configuration.ts';
 import type { PreVote, PreVoteResponse, RequestVote } from './messages.ts';
-import { rejectionTo, responseTo } from './responses.ts';
+import { buildRejection, responseEnvelope } from './responses.ts';
 import { becomeFollower, resetElectionTimer } from './role.ts';
 import { knownLeader, type RaftState } from './state.ts';
 
@@ -19,7 +19,7 @@ export function onRequestVote(state: RaftState, request: RequestVote): void {
   const { outbox, persistence } = state;
   const isDisruptive = !request.leadershipTransfer && hasOtherLeader(state, request);
   if (isNonMember(state, request) || isDisruptive || request.term < persistence.term) {
-    outbox.send(rejectionTo(state, request));
+    outbox.send(buildRejection(state, request));
     return;
   }
   if (request.term > persistence.term) {
@@ -31,7 +31,11 @@ export function onRequestVote(state: RaftState, request: RequestVote): void {
     const cause = `it voted for ${request.from}`;
     resetElectionTimer(state, becomeFollower(state, persistence.term, knownLeader(state), cause));
   }
-  const response = { ...responseTo(state, request), type: 'requestVoteResponse', granted } as const;
+  const response = {
+    ...responseEnvelope(state, request),
+    type: 'requestVoteResponse',
+    granted,
+  } as const;
   if (granted) outbox.sendWhenDurable(response);
   else outbox.send(response);
 }
@@ -58,7 +62,13 @@ export function onPreVote(state: RaftState, request: PreVote): void {
     state.preVotesAskedAt.set(request.from, state.now);
   }
   const leader = leaderToReport(state);
-  outbox.send({ ...responseTo(state, request), term, type: 'preVoteResponse', granted, leader });
+  outbox.send({
+    ...responseEnvelope(state, request),
+    term,
+    type: 'preVoteResponse',
+    granted,
+    leader,
+  });
 }
 
 /**

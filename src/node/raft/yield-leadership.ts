@@ -99,7 +99,7 @@ function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
   const responsive = peers.filter((peer) => isResponsive(state, peer));
   const isCutOff = (peer: Progress): boolean =>
     isReplicationStalled(state, peer) ||
-    (isSilent(state, peer) && campaignsAmong(responsive, peer.id));
+    (isSilent(state, peer) && hasRequestedPreVote(responsive, peer.id));
   const wouldAcknowledge = (peer: Progress | undefined): boolean =>
     peer !== undefined && (isCutOff(peer) || peer.matchIndex > state.commitIndex);
   const wouldCommit = hasQuorum(
@@ -139,7 +139,7 @@ function areMajority(
     const peer = leadership.peers.get(voter);
     if (peer === undefined) return false;
     if (isResponsive(state, peer)) return eligible.includes(peer);
-    return campaignsAmong(eligible, voter);
+    return hasRequestedPreVote(eligible, voter);
   });
 }
 
@@ -147,7 +147,7 @@ function areMajority(
  * Whether `voter` recently requested a pre-vote from any of these peers. If so, it is alive even if the leader cannot
  * reach it.
  */
-function campaignsAmong(peers: readonly Progress[], voter: ServerId): boolean {
+function hasRequestedPreVote(peers: readonly Progress[], voter: ServerId): boolean {
   return peers.some(({ candidates }) => candidates?.includes(voter));
 }
 

@@ -173,7 +173,7 @@ export class Applier {
         }
         if (error !== undefined) throw error;
         invariant(store !== undefined, 'loading a snapshot must produce a store');
-        this.#restored(meta, store);
+        this.#onRestored(meta, store);
       });
     };
     this.#ports.disk.loadSnapshot(meta, loaded, (needed, proceed) =>
@@ -191,7 +191,7 @@ export class Applier {
       return;
     }
     this.#memory.used.incoming = needed.bytes;
-    if (this.#store !== undefined && !this.#fitsNextTo(this.#store, needed)) this.#drop(meta);
+    if (this.#store !== undefined && !this.#fitsAlongside(this.#store, needed)) this.#drop(meta);
     this.#paused = proceed;
     if (this.hasStore) this.#unpause();
     else this.#views.whenWithinLimit(() => this.#unpause());
@@ -203,7 +203,7 @@ export class Applier {
     proceed?.(undefined, undefined);
   }
 
-  #fitsNextTo({ footprint, stagedFootprint }: Store, needed: Footprint): boolean {
+  #fitsAlongside({ footprint, stagedFootprint }: Store, needed: Footprint): boolean {
     const memory = this.#memory;
     const heapBytes = footprint.heapBytes + stagedFootprint.heapBytes + needed.heapBytes;
     return (
@@ -219,7 +219,7 @@ export class Applier {
     this.#ports.observer.storeDropped?.(meta);
   }
 
-  #restored(meta: SnapshotMeta, store: Store): void {
+  #onRestored(meta: SnapshotMeta, store: Store): void {
     this.#restoring = undefined;
     this.#store = store;
     this.#summary = store;

@@ -30,7 +30,7 @@ export class CommandFormats {
     return servers.every(({ id }) => this.#readsBatches(id)) ? 'batch' : 'single';
   }
 
-  applied(entry: Entry): void {
+  onApplied(entry: Entry): void {
     if (hasBatch(entry)) this.#lastBatchIndex = entry.index;
   }
 

@@ -62,9 +62,10 @@ describe('a command that deletes expired keys', () => {
     const set = { type: 'set', key: byteStringOfText('a'), value: noBytes, ttlMs: 1 } as const;
     store.apply({ index: 1, data: encodeBatch(1000, [set]) });
     const expiry = new Expiry();
-    const isDueIn = (term: number) => expiry.due(store, { term, timeMs: 2000, elapsedMs: 0 })?.type;
+    const isDueIn = (term: number) =>
+      expiry.nextCommand(store, { term, timeMs: 2000, elapsedMs: 0 })?.type;
     expect([isDueIn(1), isDueIn(1), isDueIn(3)]).toEqual(['expire', undefined, 'expire']);
-    expiry.settled(1);
+    expiry.onSettled(1);
     expect(isDueIn(3)).toBeUndefined();
   });
 });
@@ -224,7 +225,7 @@ describe('a lease', () => {
   it("is not charged for another leader's time, and is charged for fractional milliseconds exactly once", () => {
     const elapsed = new ElapsedTime();
     expect([elapsed.at(100, 1), elapsed.at(101.5, 1)]).toEqual([0, 1]);
-    elapsed.logged(1);
+    elapsed.onLogged(1);
     expect([elapsed.at(103, 1), elapsed.at(9000, 3), elapsed.at(9004, 3)]).toEqual([2, 0, 4]);
   });
 });

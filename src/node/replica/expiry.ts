@@ -44,11 +44,11 @@ export class Expiry {
   #last: { readonly keysMax: number; readonly keys: number } | undefined;
 
   /**
-   * Returns the command to propose if anything has expired by the next batch's timestamp. Call `settled` once it is
+   * Returns the command to propose if anything has expired by the next batch's timestamp. Call `onSettled` once it is
    * applied or lost. The state machine uses the batch timestamp, so a wrong clock deletes keys early or late, but
    * identically on all nodes.
    */
-  due(store: Store, { term, timeMs, elapsedMs }: LeaderTime): Command | undefined {
+  nextCommand(store: Store, { term, timeMs, elapsedMs }: LeaderTime): Command | undefined {
     const { nextExpiryMs, firstLeaseLeftMs: leftMs } = store;
     const isDue =
       (nextExpiryMs !== undefined && timeMs >= nextExpiryMs) ||
@@ -61,7 +61,7 @@ export class Expiry {
     return { type: 'expire', keysMax };
   }
 
-  settled(term: number): void {
+  onSettled(term: number): void {
     if (this.#proposedIn === term) this.#proposedIn = undefined;
   }
 
@@ -122,7 +122,7 @@ export class ElapsedTime {
     return Math.max(0, Math.floor(now - this.#since));
   }
 
-  logged(elapsedMs: number): void {
+  onLogged(elapsedMs: number): void {
     this.#since += elapsedMs;
   }
 }

@@ -57,7 +57,7 @@ export class LargeWrites {
     return now < this.#heldUntil ? 0 : pacing.bulkBytesMax;
   }
 
-  proposed(index: number, commands: readonly { readonly bytes: number }[], now: number): void {
+  onProposed(index: number, commands: readonly { readonly bytes: number }[], now: number): void {
     const largeBytes = commands.filter(isLarge).reduce((sum, { bytes }) => sum + bytes, 0);
     if (largeBytes < pacing.bulkBytesMax) return;
     this.#inFlight = { index, since: now };
@@ -68,7 +68,7 @@ export class LargeWrites {
    * Called when an entry is applied. Returns the delay in milliseconds before the next large write may start, or
    * undefined if this entry was not blocking large writes.
    */
-  applied(index: number, endedAt: number): number | undefined {
+  onApplied(index: number, endedAt: number): number | undefined {
     if (this.#inFlight?.index !== index) return undefined;
     // If small requests arrived recently, pause at `background` priority, which keeps the full pause even under light
     // traffic. A large write cannot be interrupted, so small requests can run only in the pauses between writes.

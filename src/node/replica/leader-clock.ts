@@ -19,7 +19,7 @@ export class LeaderClock {
   }
 
   /** Collects timing information from an incoming Raft message. `term` is this node's current term. */
-  received(message: RaftMessage, term: number, now: number): void {
+  onReceived(message: RaftMessage, term: number, now: number): void {
     if (message.type === 'appendEntries') this.#receivedEntries(message, now);
     if (message.type !== 'readIndexResponse' || message.term !== term || message.index === 0)
       return;
@@ -31,7 +31,7 @@ export class LeaderClock {
    * Updates the clock estimate when the tracked entry is applied. `timeMs` is the store's new clock value, or undefined
    * if the entry did not advance it.
    */
-  applied({ index, term }: Entry, timeMs: number | undefined): void {
+  onApplied({ index, term }: Entry, timeMs: number | undefined): void {
     const arrived = this.#arrived;
     if (arrived === undefined || index < arrived.index) return;
     this.#arrived = undefined;

@@ -42,13 +42,13 @@ it('rejects the entries of an old term as soon as a newer term is applied', () =
     [9, 1],
     [9, 3],
   ] as const) {
-    proposals.proposedChange({ type: 'proposed', index, term }, (error) =>
+    proposals.onChangeProposed({ type: 'proposed', index, term }, (error) =>
       endings.push(error?.message),
     );
   }
-  proposals.applied(6, 1, []);
+  proposals.onApplied(6, 1, []);
   expect(endings).toEqual([]);
-  proposals.applied(7, 2, []);
+  proposals.onApplied(7, 2, []);
   expect(endings).toEqual(Array(2).fill('leadership was lost and the write was not applied'));
   expect(proposals.hasOutstanding).toBe(true);
 });

@@ -38,7 +38,7 @@ const limits = {
   waitingMax: 65_536,
 } as const;
 
-interface Waiting {
+interface QueuedProposal {
   readonly command: Command;
   readonly bytes: number;
   readonly done: Done<CommandOutcome>;
@@ -46,7 +46,7 @@ interface Waiting {
 }
 
 /** A proposed log entry that a caller is waiting on. */
-interface Pending {
+interface PendingProposal {
   readonly term: number;
   settle(outcomes: readonly CommandOutcome[]): void;
   reject(error: MokvError): void;
@@ -58,14 +58,14 @@ interface Pending {
  */
 export class Proposals {
   readonly #waitingBytesMax: number;
-  #waiting: Waiting[] = [];
+  #waiting: QueuedProposal[] = [];
   #waitingBytes = 0;
   #finishingRestores = 0;
   /**
    * Pending entries by index. An index can have several: a re-elected leader may reuse the index of an earlier entry
    * that is still undecided, because another node may hold that entry and win an election.
    */
-  readonly #pending = new Map<number, Pending[]>();
+  readonly #pending = new Map<number, PendingProposal[]>();
   #appliedTerm = 0;
 
   /**
@@ -147,9 +147,9 @@ export class Proposals {
     format: CommandFormat,
     allowance: Allowance,
     mustWait?: (command: Command) => boolean,
-  ): readonly (readonly Waiting[])[] {
-    const entries: Waiting[][] = [];
-    let current: Waiting[] = [];
+  ): readonly (readonly QueuedProposal[])[] {
+    const entries: QueuedProposal[][] = [];
+    let current: QueuedProposal[] = [];
     let bytes = 0;
     const taken = mustWait ? this.#takeReady(allowance, mustWait) : this.#takeWrite(allowance);
     for (const waiting of taken) {
@@ -173,7 +173,7 @@ export class Proposals {
     return entries;
   }
 
-  proposed({ index, term }: Proposed, waiting: readonly Waiting[]): void {
+  onProposed({ index, term }: Proposed, waiting: readonly QueuedProposal[]): void {
     this.#await(index, {
       term,
       settle: (outcomes) => settleAll(waiting, outcomes),
@@ -182,7 +182,7 @@ export class Proposals {
   }
 
   /** Calls `done` when a proposed non-command entry is applied. */
-  proposedChange({ index, term }: Proposed, done: Done<void>): void {
+  onChangeProposed({ index, term }: Proposed, done: Done<void>): void {
     this.#await(index, {
       term,
       settle: () => done(undefined, undefined),
@@ -191,12 +191,12 @@ export class Proposals {
   }
 
   /** Rejects these commands and all queued ones, so that no command is applied without its predecessors. */
-  rejectWithQueued(waiting: readonly Waiting[], refusal: RaftRejection): void {
+  rejectWithQueued(waiting: readonly QueuedProposal[], refusal: RaftRejection): void {
     rejectAll([...waiting, ...this.#takeAll()], toRejectionError(refusal));
   }
 
   /** Settles the proposals at this index. The applied entry is either ours or another leader's replacement. */
-  applied(index: number, term: number, outcomes: readonly CommandOutcome[]): void {
+  onApplied(index: number, term: number, outcomes: readonly CommandOutcome[]): void {
     if (term > this.#appliedTerm) this.#rejectBefore(term);
     const all = this.#pending.get(index);
     if (all === undefined) return;
@@ -208,7 +208,7 @@ export class Proposals {
   }
 
   /** A snapshot replaced the log up to this index, so the outcome of the proposals it covers is unknown. */
-  restored(index: number): void {
+  onRestored(index: number): void {
     for (const [pendingIndex, all] of this.#pending) {
       if (pendingIndex > index) continue;
       this.#pending.delete(pendingIndex);
@@ -219,7 +219,7 @@ export class Proposals {
   /** Fails all outstanding proposals on shutdown. */
   abandon(): void {
     rejectAll(this.#takeAll(), nodeStoppingError());
-    this.restored(Number.POSITIVE_INFINITY);
+    this.onRestored(Number.POSITIVE_INFINITY);
   }
 
   /**
@@ -237,12 +237,12 @@ export class Proposals {
     }
   }
 
-  #takeAll(): Waiting[] {
+  #takeAll(): QueuedProposal[] {
     this.#waitingBytes = 0;
     return this.#waiting.splice(0);
   }
 
-  #takeReady(allowance: Allowance, mustWait: (command: Command) => boolean): Waiting[] {
+  #takeReady(allowance: Allowance, mustWait: (command: Command) => boolean): QueuedProposal[] {
     const all = this.#waiting;
     let deferred: DeferredCommands | undefined;
     let heldBytes = 0;
@@ -265,10 +265,10 @@ export class Proposals {
    * Dequeues the oldest commands, plus small commands from other callers that would otherwise wait behind megabytes of
    * data.
    */
-  #takeWrite({ smallBytesMax, largeBytesMax }: Allowance): Waiting[] {
+  #takeWrite({ smallBytesMax, largeBytesMax }: Allowance): QueuedProposal[] {
     if (this.#waitingBytes <= Math.min(limits.iterationBytesMax, largeBytesMax))
       return this.#takeAll();
-    const taken: Waiting[] = [];
+    const taken: QueuedProposal[] = [];
     const deferred = new DeferredCommands();
     let bytes = 0;
     let largeBytes = 0;
@@ -297,7 +297,7 @@ export class Proposals {
     return taken;
   }
 
-  #await(index: number, pending: Pending): void {
+  #await(index: number, pending: PendingProposal): void {
     const earlier = this.#pending.get(index);
     if (earlier === undefined) this.#pending.set(index, [pending]);
     else earlier.push(pending);
@@ -331,7 +331,7 @@ export function nodeStoppingError(): MokvError {
   return new MokvError('UNAVAILABLE', 'the node is stopping');
 }
 
-function settleAll(waiting: readonly Waiting[], outcomes: readonly CommandOutcome[]): void {
+function settleAll(waiting: readonly QueuedProposal[], outcomes: readonly CommandOutcome[]): void {
   invariant(outcomes.length === waiting.length, 'an entry must have one outcome per command');
   waiting.forEach(({ done }, position) => {
     const outcome = outcomes[position];
@@ -341,7 +341,7 @@ function settleAll(waiting: readonly Waiting[], outcomes: readonly CommandOutcom
   });
 }
 
-function rejectAll(waiting: readonly Waiting[], error: MokvError): void {
+function rejectAll(waiting: readonly QueuedProposal[], error: MokvError): void {
   for (const { done } of waiting) done(error, undefined);
 }
 

@@ -11,7 +11,7 @@ const limits = {
 
 type ReadDone = Done<void>;
 
-interface Confirmed {
+interface ConfirmedRead {
   readonly index: number;
   readonly done: readonly ReadDone[];
 }
@@ -26,7 +26,7 @@ export class Reads {
   #lastId = 0;
   readonly #requested = new Map<number, readonly ReadDone[]>();
   /** In confirmation order, which is also index order. */
-  #confirmed: Confirmed[] = [];
+  #confirmed: ConfirmedRead[] = [];
 
   add(done: ReadDone): void {
     if (this.#waitingCount >= limits.waitingMax) {
@@ -61,7 +61,7 @@ export class Reads {
     }
   }
 
-  applied(appliedIndex: number): void {
+  onApplied(appliedIndex: number): void {
     if (this.#confirmed.length === 0) return;
     const ready = this.#confirmed.filter(({ index }) => index <= appliedIndex);
     this.#confirmed = this.#confirmed.filter(({ index }) => index > appliedIndex);

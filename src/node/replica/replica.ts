@@ -92,9 +92,9 @@ export class Replica {
     });
     this.#snapshots = new Snapshots(ports, snapshotLimits, this.views, () => this.#wake());
     this.#applier = new Applier(store, ports, this, {
-      applied: (entry, outcomes, timeMs) => this.#applied(entry, outcomes, timeMs),
+      applied: (entry, outcomes, timeMs) => this.#onApplied(entry, outcomes, timeMs),
       dropped: () => syncMemory(memory, undefined, raft),
-      restored: (meta) => this.#restored(meta),
+      restored: (meta) => this.#onRestored(meta),
       resume: (work) =>
         this.#guard(() => {
           work();
@@ -274,7 +274,7 @@ export class Replica {
 
   /** Calls `done` once a non-command entry proposed by this node has been applied locally. */
   awaitApplied(proposed: Proposed, done: Done<void>): void {
-    this.#proposals.proposedChange(proposed, done);
+    this.#proposals.onChangeProposed(proposed, done);
   }
 
   /** Starts a leadership transfer. Check `status()` for the result. */
@@ -356,7 +356,7 @@ export class Replica {
     const inbox = this.#inbox;
     this.#inbox = [];
     for (const message of inbox) {
-      this.#leaderClock.received(message, this.term, now);
+      this.#leaderClock.onReceived(message, this.term, now);
       this.#raft.step(message, now);
     }
     this.#propose(now);
@@ -375,12 +375,12 @@ export class Replica {
   #propose(now: number): void {
     if (this.#raft.isLeader && (this.#raft.logCapacity === 'none' || this.#applier.isRestoring)) {
       // Leases cannot be renewed right now, so do not count this time against them.
-      this.#elapsed.logged(this.elapsedMs);
+      this.#elapsed.onLogged(this.elapsedMs);
       return;
     }
     // Also pause the lease clock while applying entries is blocked because snapshots or backups pin too much memory.
     // Leases cannot be renewed then either, since a client waits for each renewal to complete before sending the next.
-    if (this.views.isBlocking) this.#elapsed.logged(this.elapsedMs);
+    if (this.views.isBlocking) this.#elapsed.onLogged(this.elapsedMs);
     if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
     const format = this.#formats.choose();
     const wallMs = this.#ports.wallClock();
@@ -396,9 +396,9 @@ export class Replica {
         this.#proposals.rejectWithQueued(batches.slice(position).flat(), result);
         return;
       }
-      this.#elapsed.logged(elapsedMs);
-      this.#proposals.proposed(result, waiting);
-      this.#largeWrites.proposed(result.index, waiting, now);
+      this.#elapsed.onLogged(elapsedMs);
+      this.#proposals.onProposed(result, waiting);
+      this.#largeWrites.onProposed(result.index, waiting, now);
     }
   }
 
@@ -431,17 +431,17 @@ export class Replica {
    */
   #abandonStuckProposals(now: number): void {
     if (!this.#isWriting || !this.#proposals.hasOutstanding || this.leader === undefined) return;
-    if (!this.#raft.freshness(now).isCurrent) this.#proposals.restored(Number.POSITIVE_INFINITY);
+    if (!this.#raft.freshness(now).isCurrent) this.#proposals.onRestored(Number.POSITIVE_INFINITY);
   }
 
   #expire(): void {
     if (!this.#raft.isLeader || this.#applier.isRestoring) return;
     const { term } = this;
-    const command = this.#expiry.due(this.store, this);
+    const command = this.#expiry.nextCommand(this.store, this);
     if (command === undefined) return;
     const started = this.#ports.now();
     this.propose(command, (error) => {
-      this.#expiry.settled(term);
+      this.#expiry.onSettled(term);
       if (error !== undefined) return;
       const workMs = this.#ports.now() - started;
       const pauseMs = Math.min(this.pacer.pauseMs('background', workMs), limits.expiryPauseMsMax);
@@ -480,7 +480,7 @@ export class Replica {
     if (this.#applier.isDue && this.views.mayApply()) {
       this.#applier.applySome();
       this.#raft.applied(this.store.appliedIndex);
-      this.#reads.applied(this.store.appliedIndex);
+      this.#reads.onApplied(this.store.appliedIndex);
       reportStore(this.memory, this.store);
       if (this.#applier.isDue) this.#wake();
     }
@@ -506,23 +506,23 @@ export class Replica {
     });
   }
 
-  #applied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void {
+  #onApplied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void {
     this.#appliedTerm = entry.term;
-    this.#formats.applied(entry);
-    this.#proposals.applied(entry.index, entry.term, outcomes);
+    this.#formats.onApplied(entry);
+    this.#proposals.onApplied(entry.index, entry.term, outcomes);
     if (entry.type === entryTypes.noop) this.#dropOrphanedStagedKeys();
-    this.#leaderClock.applied(entry, timeMs);
-    this.#snapshots.applied(entry);
+    this.#leaderClock.onApplied(entry, timeMs);
+    this.#snapshots.onApplied(entry);
     this.views.applied(entry.data.length);
-    const pauseMs = this.#largeWrites.applied(entry.index, this.#ports.now());
+    const pauseMs = this.#largeWrites.onApplied(entry.index, this.#ports.now());
     if (pauseMs !== undefined) this.#ports.later(pauseMs, () => this.#wake());
   }
 
-  #restored(meta: SnapshotMeta): void {
-    this.#snapshots.restored(meta);
-    this.#proposals.restored(meta.index);
+  #onRestored(meta: SnapshotMeta): void {
+    this.#snapshots.onRestored(meta);
+    this.#proposals.onRestored(meta.index);
     this.#raft.applied(meta.index);
     // Release reads waiting for an index covered by the snapshot, since the next entry may not arrive for a long time.
-    this.#reads.applied(this.store.appliedIndex);
+    this.#reads.onApplied(this.store.appliedIndex);
   }
 }

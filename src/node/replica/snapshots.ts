@@ -94,13 +94,13 @@ export class Snapshots {
     this.#taken = taken;
   }
 
-  applied(entry: Entry): void {
+  onApplied(entry: Entry): void {
     this.#appliedTerm = entry.term;
     this.#bytesSince += entryOverheadBytes + entry.data.length;
     this.#entriesSince += 1;
   }
 
-  restored(meta: SnapshotMeta): void {
+  onRestored(meta: SnapshotMeta): void {
     this.#appliedTerm = meta.term;
     this.#bytesSince = 0;
     this.#entriesSince = 0;

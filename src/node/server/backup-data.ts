@@ -45,7 +45,7 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
       get reader() {
         return isSpooling() ? undefined : reader;
       },
-      hurry: () => this.#startSpooling(),
+      expedite: () => this.#startSpooling(),
     });
   }
 

@@ -20,7 +20,7 @@ export class Administration implements NodeAdministration {
 
   constructor(parts: NodeParts) {
     this.#parts = parts;
-    this.#timer = new Interval(() => void this.#stayDrained(), limits.drainPollMs).unref();
+    this.#timer = new Interval(() => void this.#enforceDrain(), limits.drainPollMs).unref();
   }
 
   close(): void {
@@ -37,7 +37,8 @@ export class Administration implements NodeAdministration {
 
   async drain(drained: boolean): Promise<void> {
     const { config, journal, readiness } = this.#parts;
-    if (drained && this.#leadsOthers()) await this.#parts.membership.transferLeadership(undefined);
+    if (drained && this.#isLeaderWithPeers())
+      await this.#parts.membership.transferLeadership(undefined);
     readiness.drain(drained);
     journal.record({ code: drained ? 'drained' : 'undrained', node: config.nodeName });
   }
@@ -82,15 +83,15 @@ export class Administration implements NodeAdministration {
   }
 
   /** Transfers leadership away again if this node was elected while drained. */
-  async #stayDrained(): Promise<void> {
-    if (this.#isTransferring || !this.isDrained || !this.#leadsOthers()) return;
+  async #enforceDrain(): Promise<void> {
+    if (this.#isTransferring || !this.isDrained || !this.#isLeaderWithPeers()) return;
     this.#isTransferring = true;
     // Fails if a transfer is in progress or there is no eligible target. The next poll retries.
     await this.#parts.membership.transferLeadership(undefined).catch(() => undefined);
     this.#isTransferring = false;
   }
 
-  #leadsOthers(): boolean {
+  #isLeaderWithPeers(): boolean {
     const { role, configuration } = this.#parts.replica.status();
     return role === 'leader' && votersOf(configuration).length > 1;
   }

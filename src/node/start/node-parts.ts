@@ -13,12 +13,12 @@ import type { Replica } from '../replica/replica.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { LocalNode } from '../server/local-node.ts';
-import type { DiskReserve } from '../storage/reserve.ts';
+import type { DiskReserve } from '../storage/disk-reserve.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import type { Revocations } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
-import type { ContentsComparison } from '../verification/contents-comparison.ts';
+import type { ConsistencyCheck } from '../verification/consistency-check.ts';
 
 export interface StartNodeOptions {
   readonly config: NodeConfig;
@@ -65,5 +65,5 @@ export interface NodeParts extends BaseParts {
   readonly membership: MemberChanges;
   readonly readiness: Readiness;
   /** Undefined if `verify-every` is `never`. */
-  readonly comparison: ContentsComparison | undefined;
+  readonly comparison: ConsistencyCheck | undefined;
 }

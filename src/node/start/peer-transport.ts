@@ -3,7 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
-import { checkFit } from '../memory/check-fit.ts';
+import { checkStoreFits } from '../memory/check-fit.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
@@ -11,7 +11,7 @@ import { peerSecurity } from '../tls/peer-tls.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { RaftTransport } from '../transport/raft-transport.ts';
 import type { TransportEvent } from '../transport/transport-event.ts';
-import { checkGoEntries, keylessSnapshotError } from './go-cluster.ts';
+import { checkGoEntries, keylessSnapshotError } from './go-compat.ts';
 import type { BaseParts } from './node-parts.ts';
 
 export interface PeerTransportOptions extends BaseParts {
@@ -80,7 +80,7 @@ function abandonJoin({ gossip, onFailure }: BaseParts, reason: unknown): void {
 function checkSnapshotFits(options: PeerTransportOptions, snapshot: Footprint): void {
   const { config, replica, onFailure } = options;
   try {
-    checkFit(config.memory, snapshot);
+    checkStoreFits(config.memory, snapshot);
   } catch (error) {
     if (replica().status().lastIndex === 0) abandonJoin(options, error);
     else onFailure(error);

@@ -3,10 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { rejectUnusableAuditFile } from '../audit/open-audit.ts';
-import { blame } from '../config/blame.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
 import { type ConfigKeyName, securityKeys } from '../config/config-keys.ts';
+import { withConfigSource } from '../config/error-source.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
@@ -44,7 +44,7 @@ export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<rea
   // because it may have to wait for DNS.
   const { bindAddress, advertised } = loaded.config;
   await advertisedEndpoint({ bindAddress, advertisedAddress: advertised.gossip, log }).catch(
-    blame(loaded, ['advertise-addr']),
+    withConfigSource(loaded, ['advertise-addr']),
   );
   return missing;
 }
@@ -59,11 +59,15 @@ async function checkPathsAndAddresses(
 ): Promise<readonly string[]> {
   const { config } = loaded;
   const { dataDir, backup } = config;
-  await checkDataDirectory(dataDir).catch(blame(loaded, ['data-dir']));
-  await rejectForeignData(dataDir, config.nodeName).catch(blame(loaded, ['data-dir', 'node-name']));
-  await checkAuditFile(config).catch(blame(loaded, ['audit-file']));
+  await checkDataDirectory(dataDir).catch(withConfigSource(loaded, ['data-dir']));
+  await rejectForeignData(dataDir, config.nodeName).catch(
+    withConfigSource(loaded, ['data-dir', 'node-name']),
+  );
+  await checkAuditFile(config).catch(withConfigSource(loaded, ['audit-file']));
   if (backup !== undefined) {
-    await checkBackupDirectory(backup.directory, log).catch(blame(loaded, ['backup-dir']));
+    await checkBackupDirectory(backup.directory, log).catch(
+      withConfigSource(loaded, ['backup-dir']),
+    );
   }
   await checkAddresses(loaded, log);
   const missing = await filesToProvision(loaded);
@@ -81,7 +85,7 @@ async function checkFiles(
 ): Promise<void> {
   const check = async (keys: readonly ConfigKeyName[], reading: Promise<unknown>) => {
     await reading.catch((error: unknown) => {
-      if (!missing.includes(missingPathOf(error) ?? '')) blame(loaded, keys)(error);
+      if (!missing.includes(missingPathOf(error) ?? '')) withConfigSource(loaded, keys)(error);
     });
   };
   const { config } = loaded;

@@ -2,7 +2,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import { Store } from '../kv/store.ts';
-import { checkFit } from '../memory/check-fit.ts';
+import { checkStoreFits } from '../memory/check-fit.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
@@ -35,7 +35,7 @@ export async function openData(options: OpenDataOptions): Promise<OpenedStorage>
   const { config, logger } = options;
   const { dataDir, setAside: clusterId } = config;
   if (clusterId !== undefined) await finishSettingAside(dataDir, clusterId);
-  checkFit(config.memory, { bytes: await segmentBytesIn(dataDir), heapBytes: 0 });
+  checkStoreFits(config.memory, { bytes: await segmentBytesIn(dataDir), heapBytes: 0 });
   let opened = await open(options);
   if (clusterId !== undefined && opened.durable.hardState.cluster?.id === clusterId) {
     await opened.storage.close();
@@ -129,7 +129,7 @@ export function loadFittingStore(
   const logBytes = entries.reduce((sum, { data }) => sum + data.length, 0);
   const onProgress = createProgressLogger(log, () => performance.now());
   return loadStore(storage, snapshot, (progress) => {
-    checkFit(config.memory, {
+    checkStoreFits(config.memory, {
       bytes: logBytes + progress.bytesTotal,
       heapBytes: progress.heapBytesMin,
     });

@@ -70,7 +70,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     onEvent: (event) => {
       gossip.onEvent(event);
       pod?.onEvent(event);
-      stopOnLostName(event, id, onFailure);
+      stopOnNameConflict(event, id, onFailure);
     },
     onFailure,
   });
@@ -159,7 +159,11 @@ async function leave(
 }
 
 /** Stops the node if it lost a gossip name conflict vote (serf-wire §6.7). */
-function stopOnLostName(event: GossipEvent, id: string, onFailure: (error: unknown) => void): void {
+function stopOnNameConflict(
+  event: GossipEvent,
+  id: string,
+  onFailure: (error: unknown) => void,
+): void {
   if (event.type !== 'nameLost') return;
   onFailure(
     new MokvError('CONFIG', `another node in the gossip pool is named ${id}`, {

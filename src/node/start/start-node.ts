@@ -25,7 +25,7 @@ import { createMetrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
 import { diagnose } from '../observability/progress-alarms.ts';
 import { logCatchUp, Readiness, type ReadinessState } from '../observability/readiness.ts';
-import { type ForeignCluster, replicaObserver } from '../observability/replica-observer.ts';
+import { createReplicaObserver, type ForeignCluster } from '../observability/replica-observer.ts';
 import { storeAlarms } from '../observability/store-alarms.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import type { DurableState } from '../raft/persistence.ts';
@@ -53,7 +53,7 @@ import { createProgressLogger, loadFittingStore, openData, replicaDisk } from '.
 import { openBackups, startBackups } from './start-backups.ts';
 import { checkGossipKey, startGossip } from './start-gossip.ts';
 import { startServices } from './start-services.ts';
-import { openComparison, startVerification } from './start-verification.ts';
+import { openConsistencyCheck, startVerification } from './start-verification.ts';
 import { StopBudget, stopLimits } from './stop-budget.ts';
 
 export interface RunningNode {
@@ -117,7 +117,7 @@ async function startParts(
     acceptCalls: (connection) => forwarding.accept(connection),
   });
   const changes = new ChangeFeed();
-  const observer = replicaObserver({
+  const observer = createReplicaObserver({
     ...base,
     nodeId: id,
     changes,
@@ -137,7 +137,7 @@ async function startParts(
     observer,
     failure,
   });
-  const comparison = await openComparison(base, replica);
+  const comparison = await openConsistencyCheck(base, replica);
   shutdown.add(startTicking(monotonicMs, () => replica.tick()));
   const membership = new MemberChanges(replica, (peer, term) => transport.probe(peer, term));
   const clientAddressOf = clientAddresses(config, base.gossip);

@@ -24,7 +24,7 @@ import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
-import { accessLog, denialJournal } from '../server/grpc/access-log.ts';
+import { createAccessLogger, createDenialRecorder } from '../server/grpc/access-log.ts';
 import type { CallRecord, Interceptor } from '../server/grpc/call-context.ts';
 import type { GracePeriod } from '../server/grpc/drain.ts';
 import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grpc/grpc-server.ts';
@@ -175,8 +175,8 @@ function createInterceptors(
   parts: Pick<Interceptor, 'memory' | 'users' | 'authorization'>,
 ): Interceptors {
   const { config, node, log, metrics, journal, audit, statistics } = options;
-  const logCall = accessLog(log);
-  const noteDenial = denialJournal(journal);
+  const logCall = createAccessLogger(log);
+  const noteDenial = createDenialRecorder(journal);
   const recordExecuted = (call: CallRecord): void => {
     statistics.callEnded(call);
     noteDenial(call);

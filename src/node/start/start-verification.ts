@@ -1,7 +1,7 @@
 import { votersOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import { ContentsComparison, startEmptyHint } from '../verification/contents-comparison.ts';
+import { ConsistencyCheck, startEmptyHint } from '../verification/consistency-check.ts';
 import { FileScrub } from '../verification/file-scrub.ts';
 import { fromCallback } from './local-node.ts';
 import type { BaseParts, NodeParts } from './node-parts.ts';
@@ -10,13 +10,13 @@ import type { BaseParts, NodeParts } from './node-parts.ts';
  * Creates the check that compares this node's data with its peers', and loads its saved state so that a diverged node
  * stays marked after a restart. Returns undefined if `verify-every` is `never`.
  */
-export async function openComparison(
+export async function openConsistencyCheck(
   parts: BaseParts,
   replica: Replica,
-): Promise<ContentsComparison | undefined> {
+): Promise<ConsistencyCheck | undefined> {
   const { nodeName: self, dataDir, verifyEveryMs: everyMs } = parts.config;
   if (everyMs === undefined) return undefined;
-  const comparison = new ContentsComparison({ ...parts, replica, self, dataDir, everyMs });
+  const comparison = new ConsistencyCheck({ ...parts, replica, self, dataDir, everyMs });
   await comparison.loadMarker();
   return comparison;
 }

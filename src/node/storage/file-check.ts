@@ -57,7 +57,7 @@ export class FileCheck {
     const found = await statOf(dir);
     this.#directory ??= found;
     const before = this.#directory;
-    if (before !== undefined && before.dev !== (found?.dev ?? (await deviceAbove(dir)))) {
+    if (before !== undefined && before.dev !== (found?.dev ?? (await parentDevice(dir)))) {
       return `the file system containing ${dir} was unmounted or mounted over`;
     }
     if (found === undefined) return `${dir} was deleted or moved`;
@@ -125,8 +125,8 @@ async function statOf(path: string): Promise<BigIntStats | undefined> {
   }
 }
 
-async function deviceAbove(path: string): Promise<bigint> {
-  return (await statOf(dirname(path)))?.dev ?? deviceAbove(dirname(path));
+async function parentDevice(path: string): Promise<bigint> {
+  return (await statOf(dirname(path)))?.dev ?? parentDevice(dirname(path));
 }
 
 function lostFileError(problem: string): MokvError {

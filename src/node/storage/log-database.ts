@@ -47,7 +47,7 @@ function missingLevelDb(cause: unknown): MokvError {
 function openError(path: string, error: unknown): MokvError {
   const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
   const code = errnoCodeOf(reason);
-  if (code === 'LEVEL_LOCKED') return inUse(path, reason);
+  if (code === 'LEVEL_LOCKED') return inUseError(path, reason);
   const text = messageOf(reason);
   if (code === 'LEVEL_IO_ERROR' && !/No such file|not a directory/i.test(text)) {
     return diskError(path, reason);
@@ -55,7 +55,7 @@ function openError(path: string, error: unknown): MokvError {
   return corrupt(path, `LevelDB cannot open the log: ${text.replaceAll(/\s+/g, ' ')}`, reason);
 }
 
-function inUse(path: string, cause: unknown): MokvError {
+function inUseError(path: string, cause: unknown): MokvError {
   return new MokvError('CONFIG', `${path}: another mokv is running on this data directory`, {
     hint: 'stop it, or use a different data-dir for this node',
     cause,

@@ -16,7 +16,7 @@ export interface SnapshotName {
 }
 
 /** Tracks a snapshot's active readers. If the file is deleted while in use, the last reader frees its disk space. */
-interface Reading {
+interface ActiveRead {
   readers: number;
   readonly removed: UnlinkedFile[];
 }
@@ -28,7 +28,7 @@ export class SnapshotDirectory {
   #names: readonly SnapshotName[];
   #sinks = 0;
   /** Snapshots currently being read, keyed by path. */
-  readonly #readings = new Map<string, Reading>();
+  readonly #readings = new Map<string, ActiveRead>();
 
   private constructor(path: string, names: readonly SnapshotName[]) {
     this.path = path;
@@ -57,7 +57,7 @@ export class SnapshotDirectory {
     this.#sinks += 1;
     const final = this.pathOf(meta);
     const temporary = `${final}.${this.#sinks}.tmp`;
-    return SnapshotSink.create({ final, temporary }, meta, () => this.#committed(meta));
+    return SnapshotSink.create({ final, temporary }, meta, () => this.#onCommitted(meta));
   }
 
   /** Yields the payload, even if the snapshot is removed meanwhile. Throws the errors of `openFile`. */
@@ -118,7 +118,7 @@ export class SnapshotDirectory {
     await syncPath(this.path);
   }
 
-  async #committed({ index, term }: SnapshotMeta): Promise<void> {
+  async #onCommitted({ index, term }: SnapshotMeta): Promise<void> {
     if (!this.has({ index, term })) {
       this.#names = [...this.#names, { index, term }].sort(newestFirst);
     }

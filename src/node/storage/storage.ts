@@ -51,7 +51,7 @@ export class Storage {
 
   /** Starts monitoring the files. The storage fails if any file needed for a restart is moved, deleted or replaced. */
   async watchFiles(): Promise<void> {
-    this.#watch.after(await this.#checkFiles());
+    this.#watch.runAfter(await this.#checkFiles());
   }
 
   /** Resolves once the write is durable. After a DISK error, all later calls fail too. */
@@ -65,7 +65,7 @@ export class Storage {
     try {
       await this.#writing;
     } catch (error) {
-      throw this.#failed(error);
+      throw this.#onFailure(error);
     } finally {
       this.#writing = undefined;
     }
@@ -88,7 +88,7 @@ export class Storage {
     try {
       await this.#renewing;
     } catch (error) {
-      throw this.#failed(error);
+      throw this.#onFailure(error);
     } finally {
       this.#renewing = undefined;
     }
@@ -138,7 +138,7 @@ export class Storage {
       : this.#format.raise(version).then(() => this.#files.log.apply(write));
   }
 
-  #failed(error: unknown): StorageFailure {
+  #onFailure(error: unknown): StorageFailure {
     const isBug = error instanceof InvariantViolation;
     return this.#failure.raise(isBug ? error : diskError(this.#files.log.path, error));
   }

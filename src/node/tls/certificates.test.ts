@@ -10,10 +10,10 @@ import { issued } from '../../../test/support/issued-certificate.ts';
 import { until } from '../../../test/support/poll.ts';
 import { TestServer } from '../../../test/support/server/test-server.ts';
 import {
+  type CertificateWithKey,
   createAuthority,
   type Identity,
   issueIdentity,
-  type KeyedCertificate,
   type NewAuthority,
 } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
@@ -52,11 +52,14 @@ function issue(
   identity: Identity,
   now = new Date(),
   { authority } = ca,
-): Promise<KeyedCertificate> {
+): Promise<CertificateWithKey> {
   return issueIdentity(authority, identity, { profile: builtInProfiles[identity.type], now });
 }
 
-async function install(base: string, { certificatePem, keyPem }: KeyedCertificate): Promise<void> {
+async function install(
+  base: string,
+  { certificatePem, keyPem }: CertificateWithKey,
+): Promise<void> {
   await writeFile(join(home, `${base}.pem`), certificatePem);
   await writeFile(join(home, `${base}-key.pem`), keyPem, { mode: 0o600 });
 }
@@ -72,7 +75,7 @@ async function follow(log = new CapturedLog()): Promise<Certificates> {
 
 const otherCa = (): Promise<NewAuthority> => createAuthority(builtInProfiles.ca, new Date());
 
-it.each<[string, () => Promise<KeyedCertificate>]>([
+it.each<[string, () => Promise<CertificateWithKey>]>([
   ['was issued for node n2', () => issue({ ...n1, nodeId: 'n2' })],
   ['was not issued by any CA', async () => issue(n1, new Date(), await otherCa())],
   ['expired on', () => issue(n1, inDays(-400))],

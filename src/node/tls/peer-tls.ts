@@ -35,17 +35,17 @@ export function peerSecurity(
     options: () => peer.content.credentials,
     listenerOptions: () => listening,
     nodeIdOf: nodeIdOfCertificate,
-    refusalOf: (certificate) => {
+    rejectionReason: (certificate) => {
       if (nodeIdOfCertificate(certificate) !== undefined) return undefined;
       try {
         const user = userOfCertificate(certificate.toLegacyObject(), Date.now());
-        if (authorization.policy.mayCluster(user, 'peer')) return undefined;
+        if (authorization.policy.allowsCluster(user, 'peer')) return undefined;
         return `the certificate contains no node name, and user "${user}" lacks the peer permission`;
       } catch (error) {
         return messageOf(error);
       }
     },
-    revocationOf: (socket) => revocations?.checkConnection(socket),
+    revocationReason: (socket) => revocations?.checkConnection(socket),
     opened: (socket, certificate, direction) => {
       peer.follow(socket, certificate);
       if (direction === 'accepted') return;

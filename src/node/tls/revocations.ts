@@ -3,8 +3,8 @@ import type { TLSSocket } from 'node:tls';
 import { isSameAuthority } from '../../pki/certificate-chain.ts';
 import { isRevokedBy, type RevocationList, readRevocationFile } from '../../pki/revocation-list.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { lacksRoot } from '../../shared/net/ca-bundle.ts';
 import { commonNameOf } from '../../shared/net/certificate-validity.ts';
-import { lacksRoot } from '../../shared/net/trusted-authorities.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
@@ -104,7 +104,7 @@ export class Revocations {
 
   /** The earliest nextUpdate of any CRL in Unix milliseconds, or undefined if none has one. */
   get nextMs(): number | undefined {
-    const times = this.#lists.flatMap(({ nextAt }) => nextAt?.getTime() ?? []);
+    const times = this.#lists.flatMap(({ nextUpdate }) => nextUpdate?.getTime() ?? []);
     return times.length === 0 ? undefined : Math.min(...times);
   }
 

@@ -76,7 +76,7 @@ it('uses the configured TLS settings in both directions', async () => {
 
 it('sends nothing to a peer whose certificate has been revoked', async () => {
   const security = peersOnly(await peers.pki.peer('n1'));
-  const one = await peers.startWith('n1', { ...security, revocationOf: () => 'revoked' });
+  const one = await peers.startWith('n1', { ...security, revocationReason: () => 'revoked' });
   const two = await peers.start('n2');
   one.transport.send(heartbeat(one, two, 1));
   await until('the failure', () => some(one.failed));

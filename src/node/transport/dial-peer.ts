@@ -9,7 +9,7 @@ import { describeVerifyError, isVerificationError } from '../../shared/net/certi
 import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
-import { greet } from './plain-greeting.ts';
+import { sendHandshake } from './plaintext-handshake.ts';
 import {
   callsProtocol,
   checkPeerIdentity,
@@ -80,7 +80,7 @@ async function dialPlain(
 ): Promise<DialedConnection> {
   const greeted = await withConnection(address, signal, async (socket) => {
     onAccepted?.();
-    return (await exchangeGreetings(socket, id, 'raft')) ? socket : undefined;
+    return (await plaintextHandshake(socket, id, 'raft')) ? socket : undefined;
   });
   if (greeted !== undefined) return { socket: greeted, speaksMokv: true };
   if (await withConnection(address, signal, supportsTls)) {
@@ -103,7 +103,7 @@ export async function dialForCalls(
   const address = parsePeerAddress(peer.address);
   return withConnection(address, signal, async (socket) => {
     if (security === undefined) {
-      return (await exchangeGreetings(socket, peer.id, 'calls')) ? socket : undefined;
+      return (await plaintextHandshake(socket, peer.id, 'calls')) ? socket : undefined;
     }
     const server = { id: peer.id, host: address.host };
     const tls = await upgradeToTls(server, socket, security, [callsProtocol, mokvProtocol]);
@@ -114,12 +114,12 @@ export async function dialForCalls(
 }
 
 /** Resolves to true if the peer recognizes the greeting. Otherwise closes the socket. */
-async function exchangeGreetings(
+async function plaintextHandshake(
   socket: Socket,
   id: ServerId,
   purpose: 'raft' | 'calls',
 ): Promise<boolean> {
-  const greetedId = await greet(socket, purpose);
+  const greetedId = await sendHandshake(socket, purpose);
   if (greetedId !== undefined && greetedId !== id) throw wrongServerError(greetedId, id);
   if (greetedId === undefined) socket.destroy();
   return greetedId !== undefined;
@@ -205,7 +205,7 @@ async function upgradeToTls(
       });
     },
   );
-  const revocation = security.revocationOf(tls);
+  const revocation = security.revocationReason(tls);
   if (revocation !== undefined) throw new MokvError('UNAUTHENTICATED', revocation);
   if (presented.raw !== undefined)
     security.opened(tls, new X509Certificate(presented.raw), 'dialled');

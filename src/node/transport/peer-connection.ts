@@ -147,7 +147,7 @@ export class PeerConnection {
     const attempt = new AbortController();
     this.#state = { type: 'dialing', attempt };
     this.#options.dial(attempt.signal).then(
-      (socket) => this.#opened(attempt, socket),
+      (socket) => this.#onOpened(attempt, socket),
       (error) => {
         if (this.#isDialing(attempt)) this.#fail(messageOf(error));
       },
@@ -158,7 +158,7 @@ export class PeerConnection {
     return this.#state.type === 'dialing' && this.#state.attempt === attempt;
   }
 
-  #opened(attempt: AbortController, socket: Duplex): void {
+  #onOpened(attempt: AbortController, socket: Duplex): void {
     if (!this.#isDialing(attempt)) {
       socket.destroy();
       return;

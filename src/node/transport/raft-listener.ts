@@ -6,7 +6,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { describeVerifyError } from '../../shared/net/certificate-validity.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import { configureSocket } from './dial-peer.ts';
-import { receiveGreeting } from './plain-greeting.ts';
+import { acceptHandshake } from './plaintext-handshake.ts';
 import { callsProtocol, mokvProtocol, type TransportSecurity } from './transport-security.ts';
 
 export const limits = {
@@ -112,7 +112,7 @@ export class RaftListener {
   async #receivePlain(socket: Socket): Promise<void> {
     const remote = formatRemote(socket);
     const timer = setTimeout(() => socket.destroy(), limits.handshakeMs).unref();
-    const preamble = await receiveGreeting(socket, this.#options.id);
+    const preamble = await acceptHandshake(socket, this.#options.id);
     clearTimeout(timer);
     // The connection was closed or evicted, which has already been reported.
     if (preamble === 'nothing' || socket.destroyed) {
@@ -224,7 +224,7 @@ function findRejectionReason(
       Date.now(),
     );
   }
-  return security.refusalOf(certificate) ?? security.revocationOf(socket);
+  return security.rejectionReason(certificate) ?? security.revocationReason(socket);
 }
 
 /** Disables session tickets, so that a peer presents its certificate on every connection and revocation is detected. */

@@ -7,7 +7,7 @@ import type { ServerId } from '../raft/membership/configuration.ts';
 import type { RaftMessage, RaftRequest, RaftResponse, ReadIndex } from '../raft/messages.ts';
 import type { RaftSettings } from '../raft/settings.ts';
 import { dialForCalls, dialPeer, type Peer } from './dial-peer.ts';
-import { asSentByGo, mayBlockPipeline } from './go-leader.ts';
+import { mayBlockPipeline, withGoBatchLimit } from './hashicorp-compat.ts';
 import { InboundConnection, type InboundOptions } from './inbound-connection.ts';
 import { PeerAddress, PeerClient } from './peer-client.ts';
 import { type AddressOwner, type ProbedPeer, probePeer, SelfProbe } from './probe-peer.ts';
@@ -64,7 +64,7 @@ export class RaftTransport {
   readonly #serving = new Set<Promise<void>>();
   readonly #inbound = new Set<InboundConnection>();
   /** Whether each peer was running mokv (true) or Go mökv (false) when it last connected. */
-  readonly #speakMokv = new Map<ServerId, boolean>();
+  readonly #isMokvByPeer = new Map<ServerId, boolean>();
   readonly #selfProbe: SelfProbe;
   #lastRpcId = 0;
   #incomingSnapshots = 0;
@@ -115,7 +115,7 @@ export class RaftTransport {
 
   /** Whether the peer was running mokv, as opposed to Go mökv, when it last connected. */
   speaksMokv(id: ServerId): boolean {
-    return this.#speakMokv.get(id) === true;
+    return this.#isMokvByPeer.get(id) === true;
   }
 
   /** Requests a prospective peer's cluster ID and version. Rejects if the server is unreachable. */
@@ -166,11 +166,11 @@ export class RaftTransport {
    * not support it and would log an error and close the connection.
    */
   #sendReadIndex(request: ReadIndex): void {
-    if (this.#speakMokv.get(request.to) !== false) this.#clientOf(request).send(request);
-    else setImmediate(() => this.#failed(request));
+    if (this.#isMokvByPeer.get(request.to) !== false) this.#clientOf(request).send(request);
+    else setImmediate(() => this.#onFailed(request));
   }
 
-  #failed({ to, rpcId }: RaftRequest): void {
+  #onFailed({ to, rpcId }: RaftRequest): void {
     if (!this.#isClosed) this.#options.onFailed(to, rpcId);
   }
 
@@ -213,7 +213,7 @@ export class RaftTransport {
       settings,
       random,
       onResponse: onMessage,
-      onFailed: (request) => this.#failed(request),
+      onFailed: (request) => this.#onFailed(request),
       onConnected: () => this.#options.log({ type: 'peerConnected', peer: id, address }),
       onBroken: (reason) => {
         const suppressed = this.#limiter.admit(`peerFailed ${id} ${address}`, performance.now());
@@ -225,7 +225,7 @@ export class RaftTransport {
 
   async #dial(peer: Peer, signal: AbortSignal): Promise<Duplex> {
     const { socket, speaksMokv } = await dialPeer(peer, this.#options.security, signal);
-    this.#speakMokv.set(peer.id, speaksMokv);
+    this.#isMokvByPeer.set(peer.id, speaksMokv);
     return socket;
   }
 
@@ -244,8 +244,8 @@ export class RaftTransport {
         return { rpcId: this.#lastRpcId, id, address };
       },
       onRequest: (request, from) => {
-        this.#speakMokv.set(request.from, speaksMokv);
-        this.#receive(speaksMokv ? request : asSentByGo(request), (response) => {
+        this.#isMokvByPeer.set(request.from, speaksMokv);
+        this.#receive(speaksMokv ? request : withGoBatchLimit(request), (response) => {
           if (speaksMokv || !mayBlockPipeline(request, response)) from.answer(response);
           else if (!tcp.destroyed) {
             isReset = true;

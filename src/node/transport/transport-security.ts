@@ -23,12 +23,12 @@ export interface TransportSecurity {
   /** Returns the node ID in a certificate, or undefined if it has no mokv peer name, as with Go nodes. */
   nodeIdOf(certificate: X509Certificate): ServerId | undefined;
   /** Returns why this CA-signed client certificate is not authorized for Raft, or undefined if it is. */
-  refusalOf(certificate: X509Certificate): string | undefined;
+  rejectionReason(certificate: X509Certificate): string | undefined;
   /**
    * Returns why the peer's certificate is revoked, or undefined. Checked on both inbound and outbound connections. If
    * the certificate is revoked later, the connection is closed.
    */
-  revocationOf(socket: TLSSocket): string | undefined;
+  revocationReason(socket: TLSSocket): string | undefined;
   /**
    * Called for each established connection with the peer's certificate. The connection is retired and closed when the
    * certificate expires or its CA is removed.

@@ -52,7 +52,7 @@ async function runningNode() {
     log,
     /** The alarms after a pass. */
     pass: async () => {
-      await scrub.pass();
+      await scrub.runPass();
       return alarms.raised.map(({ kind, subject }) => `${kind} ${subject}`);
     },
     /** Returns the last file, in sorted order, whose path matches. */

@@ -55,7 +55,7 @@ export class FileScrub {
 
   constructor(options: FileScrubOptions) {
     this.#options = options;
-    this.#task.after(options.everyMs);
+    this.#task.runAfter(options.everyMs);
   }
 
   /** Does not wait for an in-flight read, which may hang. */
@@ -64,9 +64,11 @@ export class FileScrub {
     this.#stop.abort();
   }
 
-  async pass(): Promise<void> {
+  async runPass(): Promise<void> {
     const { alarms, storage } = this.#options;
-    const found = await this.#confirmed(await this.#findCorruption(await storage.neededFiles()));
+    const found = await this.#confirmCorruption(
+      await this.#findCorruption(await storage.neededFiles()),
+    );
     this.#report(found);
     const left = await this.#repair(found);
     this.#report(left);
@@ -86,7 +88,7 @@ export class FileScrub {
     const { everyMs, log } = this.#options;
     const startedMs = performance.now();
     try {
-      await this.pass();
+      await this.runPass();
       log.debug({ ms: Math.round(performance.now() - startedMs) }, 'files verified');
     } catch (error) {
       if (!this.#stop.signal.aborted) log.warn({ reason: messageOf(error) }, 'files not verified');
@@ -128,7 +130,7 @@ export class FileScrub {
   }
 
   /** Rechecks suspect files, which may have changed while being read. Real corruption recurs at the same offset. */
-  async #confirmed(suspects: readonly Corruption[]): Promise<Corruption[]> {
+  async #confirmCorruption(suspects: readonly Corruption[]): Promise<Corruption[]> {
     if (suspects.length === 0) return [];
     await this.#options.storage.whenWritten();
     const again = await this.#findCorruption(await this.#stillNeeded(suspects));

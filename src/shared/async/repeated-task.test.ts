@@ -12,10 +12,10 @@ afterEach(() => {
 it('runs immediately when triggered, then waits for the pause', async () => {
   const run = vi.fn(async () => 30_000);
   const task = new RepeatedTask(run, 200);
-  for (let failures = 0; failures < 5; failures += 1) task.soon();
+  for (let failures = 0; failures < 5; failures += 1) task.runSoon();
   await vi.advanceTimersByTimeAsync(0);
   expect(run).toHaveBeenCalledTimes(1);
-  task.soon();
+  task.runSoon();
   await vi.advanceTimersByTimeAsync(199);
   expect(run).toHaveBeenCalledTimes(1);
   await vi.advanceTimersByTimeAsync(1);
@@ -28,9 +28,9 @@ it('never overlaps runs, and reruns if triggered during one', async () => {
   let end = (_nextMs: number): void => undefined;
   const run = vi.fn(() => new Promise<number>((resolve) => (end = resolve)));
   const task = new RepeatedTask(run, 200);
-  task.after(250);
+  task.runAfter(250);
   await vi.advanceTimersByTimeAsync(250);
-  task.soon();
+  task.runSoon();
   await vi.advanceTimersByTimeAsync(1000);
   expect(run).toHaveBeenCalledTimes(1);
   end(30_000);

@@ -10,7 +10,7 @@ export class RepeatedTask {
 
   /**
    * `run` must resolve with the delay in milliseconds until the next run, and never reject. Runs start at least
-   * `pauseMs` apart, no matter how often `soon` is called.
+   * `pauseMs` apart, no matter how often `runSoon` is called.
    */
   constructor(run: () => Promise<number>, pauseMs: number) {
     this.#run = run;
@@ -18,17 +18,17 @@ export class RepeatedTask {
   }
 
   /** Reschedules the next run for `ms` from now. */
-  after(ms: number): void {
+  runAfter(ms: number): void {
     if (this.#isClosed) return;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => void this.#begin(), ms).unref();
   }
 
   /** Runs the task as soon as `pauseMs` allows. Use it when the last result may be stale. */
-  soon(): void {
+  runSoon(): void {
     if (this.#isDue) return;
     this.#isDue = true;
-    if (!this.#isRunning) this.after(this.#remainingPauseMs);
+    if (!this.#isRunning) this.runAfter(this.#remainingPauseMs);
   }
 
   close(): void {
@@ -46,6 +46,6 @@ export class RepeatedTask {
     this.#isDue = false;
     const nextMs = await this.#run();
     this.#isRunning = false;
-    this.after(this.#isDue ? this.#remainingPauseMs : nextMs);
+    this.runAfter(this.#isDue ? this.#remainingPauseMs : nextMs);
   }
 }

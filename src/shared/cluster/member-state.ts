@@ -42,7 +42,7 @@ export function isMemberState(name: string): name is MemberState {
   return Object.hasOwn(levelByState, name);
 }
 
-export function countsAs(level: keyof typeof levels, state: MemberState): boolean {
+export function meetsLevel(level: keyof typeof levels, state: MemberState): boolean {
   return levelByState[state] >= levels[level];
 }
 
@@ -88,7 +88,7 @@ export interface Quorum {
 /** Computes the quorum status. Voters listed in `stopping` count toward the cluster size, but are treated as down. */
 export function quorumOf(voters: readonly Voter[], stopping: readonly string[] = []): Quorum {
   const count = (level: keyof typeof levels): number =>
-    voters.filter(({ id, state }) => countsAs(level, state) && !stopping.includes(id)).length;
+    voters.filter(({ id, state }) => meetsLevel(level, state) && !stopping.includes(id)).length;
   const needed = majorityOf(voters.length);
   const voting = count('voting');
   const healthy = count('healthy');

@@ -41,7 +41,7 @@ export function isMissingFile(error: unknown): error is MokvError {
 }
 
 /** For `catch`: throws the result of `toFileError`. */
-export function failedTo(action: string, path: string): (error: unknown) => never {
+export function rethrowFileError(action: string, path: string): (error: unknown) => never {
   return (error) => {
     throw toFileError(error, action, path);
   };

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, link, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { errnoCodeOf, failedTo, toFileError } from './file-error.ts';
+import { errnoCodeOf, rethrowFileError, toFileError } from './file-error.ts';
 
 export const privateMode = 0o600;
 
@@ -35,12 +35,12 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
     for (const file of files) {
       const temporary = temporaryPath(file);
       unfinished.set(temporary, file);
-      await write(temporary, file).catch(failedTo('write', file.path));
+      await write(temporary, file).catch(rethrowFileError('write', file.path));
     }
     for (const [temporary, { path, ifPresent }] of unfinished) {
       // Unlike rename, link fails if the target exists. It leaves the temporary file, which is removed below.
       await (ifPresent === 'refuse' ? link : rename)(temporary, path).catch(
-        failedTo('write', path),
+        rethrowFileError('write', path),
       );
       if (ifPresent !== 'refuse') unfinished.delete(temporary);
     }

@@ -3,7 +3,7 @@ import { createSecureContext } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { createAuthority, issueIdentity } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
-import { buildCaBundle } from '../net/trusted-authorities.ts';
+import { buildCaBundle } from '../net/ca-bundle.ts';
 import { parseCertificates, parseKeyPair, parsePrivateKey, tlsPemsOf } from './pem.ts';
 
 const now = new Date();

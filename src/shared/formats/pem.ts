@@ -162,7 +162,7 @@ export function parseKeyPair(certificates: PemSource, privateKey: PemSource): Ke
   );
 }
 
-/** Builds the TLS `cert` and `key` options. See trusted-authorities.ts for `ca`. */
+/** Builds the TLS `cert` and `key` options. See ca-bundle.ts for `ca`. */
 export function tlsPemsOf({ chain, key }: KeyPair): Readonly<Record<'cert' | 'key', Buffer>> {
   return {
     cert: Buffer.from(chain.map(({ pem }) => pem).join('')),

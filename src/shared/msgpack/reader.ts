@@ -68,7 +68,7 @@ export class Reader {
       case 0xce:
         return this.#unsigned(4);
       case 0xcf:
-        return safe(this.#bytes.readBigUInt64BE(this.#take(8)));
+        return toSafeInteger(this.#bytes.readBigUInt64BE(this.#take(8)));
       case 0xd0:
         return this.#bytes.readInt8(this.#take(1));
       case 0xd1:
@@ -76,7 +76,7 @@ export class Reader {
       case 0xd2:
         return this.#bytes.readInt32BE(this.#take(4));
       case 0xd3:
-        return safe(this.#bytes.readBigInt64BE(this.#take(8)));
+        return toSafeInteger(this.#bytes.readBigInt64BE(this.#take(8)));
       default:
         throw malformed('expected an integer');
     }
@@ -230,7 +230,7 @@ export class Reader {
  */
 const internedStrings = new Array<string>(256).fill('');
 
-function safe(value: bigint): number {
+function toSafeInteger(value: bigint): number {
   const number = Number(value);
   if (!Number.isSafeInteger(number)) throw malformed('integer exceeds 2^53');
   return number;

@@ -45,7 +45,8 @@ export class Writer {
 
   /** An unsigned integer up to 2^53-1. */
   uint(value: number): void {
-    if (!Number.isSafeInteger(value) || value < 0) unwritable(value, 'not an unsigned integer');
+    if (!Number.isSafeInteger(value) || value < 0)
+      throwUnencodable(value, 'not an unsigned integer');
     if (value <= 0x7f) this.byte(value);
     else if (value <= 0xff) this.#header(0xcc, value, 1);
     else if (value <= 0xffff) this.#header(0xcd, value, 2);
@@ -54,7 +55,7 @@ export class Writer {
   }
 
   uint64(value: bigint): void {
-    if (value < 0n || value >= 1n << 64n) unwritable(value, 'not an unsigned 64-bit integer');
+    if (value < 0n || value >= 1n << 64n) throwUnencodable(value, 'not an unsigned 64-bit integer');
     if (value <= 0xffff_ffffn) {
       this.uint(Number(value));
     } else {
@@ -66,7 +67,7 @@ export class Writer {
 
   /** Writes a signed integer. Like Go, uses the signed encodings even for values above 127. */
   int(value: number): void {
-    if (!Number.isSafeInteger(value)) unwritable(value, 'not an integer');
+    if (!Number.isSafeInteger(value)) throwUnencodable(value, 'not an integer');
     if (value >= -32 && value <= 0x7f) this.byte(value & 0xff);
     else if (value >= -0x80 && value < 0) this.#header(0xd0, value & 0xff, 1);
     else if (value >= -0x8000 && value <= 0x7fff) this.#header(0xd1, value & 0xffff, 2);
@@ -162,6 +163,6 @@ export class Writer {
   }
 }
 
-function unwritable(value: number | bigint, what: string): never {
+function throwUnencodable(value: number | bigint, what: string): never {
   throw new InvariantViolation(`${value} is ${what}`);
 }

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../errors.ts';
 import { readSmallText } from '../files/small-file.ts';
 import { parseCertificates } from '../formats/pem.ts';
-import { buildCaBundle } from './trusted-authorities.ts';
+import { buildCaBundle } from './ca-bundle.ts';
 
 const limits = { callMs: 5000 } as const;
 

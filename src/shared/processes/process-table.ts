@@ -54,11 +54,11 @@ export function isShell({ pid, executable }: ProcessInfo): boolean {
 export function isBackgroundJob(child: ProcessInfo, shell: ProcessInfo): boolean {
   const ignoresInterrupt = (one: ProcessInfo): boolean =>
     dispositionOf(one, 'SIGINT') === 'ignored';
-  return [ignoresInterrupt, readsNull].some((hasMark) => hasMark(child) && !hasMark(shell));
+  return [ignoresInterrupt, hasNullStdin].some((hasMark) => hasMark(child) && !hasMark(shell));
 }
 
 /** Whether stdin is /dev/null, opened read-only. The permissions of the link show how a descriptor was opened. */
-function readsNull({ pid }: ProcessInfo): boolean {
+function hasNullStdin({ pid }: ProcessInfo): boolean {
   const stdin = `/proc/${pid}/fd/0`;
   const isNull = attempt(() => readlinkSync(stdin)) === '/dev/null';
   return isNull && attempt(() => lstatSync(stdin).mode & 0o200) === 0;

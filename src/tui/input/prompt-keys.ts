@@ -2,8 +2,8 @@ import { durationToMs } from '../../shared/text/quantity.ts';
 import { listPageSize } from '../screen/layout.ts';
 import { type Movement, rejectInput, showNotice } from '../state/actions.ts';
 import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
-import { momentHint, parseMoment, ttlHint } from '../state/moments.ts';
 import type { DashboardState, Prompt } from '../state/state.ts';
+import { parseTimeOrRevision, timeOrRevisionHint, ttlHint } from '../state/time-or-revision.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 import { scrolledAction } from './scrolling.ts';
@@ -108,8 +108,8 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
     case 'command':
       return [editAction([], 0), effect({ type: 'runLine', line: text })];
     case 'since': {
-      const since = parseMoment(text.trim(), state.nowMs);
-      if (since === undefined) return [rejectInput(prompt, momentHint)];
+      const since = parseTimeOrRevision(text.trim(), state.nowMs);
+      if (since === undefined) return [rejectInput(prompt, timeOrRevisionHint)];
       return [accepted, { type: 'changesShown', prefix: state.ui.watch?.prefix ?? '', since }];
     }
     case 'newKey':

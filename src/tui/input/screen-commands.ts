@@ -2,8 +2,8 @@ import { nodeVerbs } from '../../terminal/dashboard-host.ts';
 import { resolvePath } from '../../terminal/key-path.ts';
 import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
 import { showNotice } from '../state/actions.ts';
-import { momentHint, parseMoment } from '../state/moments.ts';
 import { type DashboardState, views } from '../state/state.ts';
+import { parseTimeOrRevision, timeOrRevisionHint } from '../state/time-or-revision.ts';
 import { controlAction } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
 
@@ -44,7 +44,7 @@ export function screenCommandActions(
 
 /** Returns the argument hint for a dashboard command, or undefined to use the REPL's hint. */
 export function screenCommandHint(line: string): string | undefined {
-  return line === 'changes ' ? `[since, ${momentHint}] [prefix]` : undefined;
+  return line === 'changes ' ? `[since, ${timeOrRevisionHint}] [prefix]` : undefined;
 }
 
 function wordActions(name: string): readonly KeyAction[] | undefined {
@@ -70,8 +70,8 @@ function changesActions(
   moment: string,
   prefix: string,
 ): readonly KeyAction[] {
-  const since = parseMoment(moment, state.nowMs);
+  const since = parseTimeOrRevision(moment, state.nowMs);
   if (since === undefined)
-    return [showNotice('warning', `changes requires a start time, ${momentHint}`)];
+    return [showNotice('warning', `changes requires a start time, ${timeOrRevisionHint}`)];
   return [{ type: 'changesShown', prefix, since }];
 }

@@ -5,14 +5,14 @@ import type { Movement, UiAction } from '../state/actions.ts';
 import { consoleTop } from '../state/reduce-console.ts';
 import type { DashboardState } from '../state/state.ts';
 
-type Scrolled = Extract<UiAction, { type: 'scrolled' }>;
+type ScrollAction = Extract<UiAction, { type: 'scrolled' }>;
 
 /** Creates the action that scrolls a text pane from its current position. Used for both keys and the mouse wheel. */
 export function scrolledAction(
   state: DashboardState,
-  pane: Scrolled['pane'],
+  pane: ScrollAction['pane'],
   to: Movement,
-): Scrolled {
+): ScrollAction {
   const { console, detail, dialog } = state.ui;
   const bands = computeBands(state);
   const action = { type: 'scrolled', pane, to, page: bands.view - 2 } as const;

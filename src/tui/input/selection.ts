@@ -1,6 +1,6 @@
+import { changeId } from '../lists/changes.ts';
 import { nameOf } from '../lists/keys.ts';
 import type { NodeRow } from '../lists/nodes.ts';
-import { changeId } from '../lists/watched.ts';
 import { showNotice, type UiAction } from '../state/actions.ts';
 import { selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { shownCluster } from '../state/selectors.ts';

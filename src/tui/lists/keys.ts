@@ -176,7 +176,7 @@ export function foldersOf(name: string): readonly string[] {
  * Whether a list entry represents `name`. True for an exact match, for a folder that contains `name`, and for a key
  * that is listed in place of the single-key folder `name`.
  */
-export function represents(entry: KeyEntry, name: string): boolean {
+export function coversKey(entry: KeyEntry, name: string): boolean {
   const own = nameOf(entry);
   if (entry.type === 'group' && name.startsWith(own)) return true;
   return name.endsWith(delimiters.softDelimiter) ? own.startsWith(name) : own === name;

@@ -92,7 +92,7 @@ export function toNodeRow(
     id,
     addr: member.addr ?? undefined,
     raft: raft ?? undefined,
-    ghost: ghostOf(member, view),
+    ghost: findMembershipMismatch(member, view),
     gossip: gossip ?? undefined,
     role: roleOf(status?.role),
     // If the node did not report its applied index, fall back to the leader's match index for it. That estimate is only
@@ -117,7 +117,7 @@ export function toNodeRow(
   };
 }
 
-function ghostOf(member: ReportedMember, { pool }: ClusterView): NodeRow['ghost'] {
+function findMembershipMismatch(member: ReportedMember, { pool }: ClusterView): NodeRow['ghost'] {
   if (member.raft === null) return 'gossip-only';
   return pool !== undefined && member.gossip === null ? 'raft-only' : undefined;
 }
@@ -196,14 +196,14 @@ export function paneColumns({
   return [
     { ...always, name: '', text: mark },
     { ...always, name: 'NODE', text: ({ id }) => id },
-    unlessLost({ ...always, name: 'ROLE', text: paneRoleText }),
+    blankIfLost({ ...always, name: 'ROLE', text: paneRoleText }),
     // Other nodes still report an unreachable node's gossip state, so hide it only when all nodes are unreachable.
-    { ...(cluster?.nodes.every(isLost) ? unlessLost(gossipColumn) : gossipColumn), hideOrder: 12 },
+    { ...(cluster?.nodes.every(isLost) ? blankIfLost(gossipColumn) : gossipColumn), hideOrder: 12 },
     // In a narrow pane, hide the CONTACT column before RTT, because the last column already reports a long loss of
     // contact.
     ...statColumns(nowMs)
       .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
-      .map((column) => (column.wideOnly ? column : unlessLost(column))),
+      .map((column) => (column.wideOnly ? column : blankIfLost(column))),
     { ...always, name: 'REMARK', flexible: { min: 40 }, text: (row) => remarkText(row, nowMs) },
   ];
 }
@@ -251,7 +251,7 @@ function isLost({ condition }: NodeRow): boolean {
   return condition.type === 'lost';
 }
 
-function unlessLost(column: Column<NodeRow>): Column<NodeRow> {
+function blankIfLost(column: Column<NodeRow>): Column<NodeRow> {
   return {
     ...column,
     text: (row) => (isLost(row) ? '-' : column.text(row)),

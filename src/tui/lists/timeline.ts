@@ -96,8 +96,8 @@ function lineFor(timeline: Timeline, event: Report): Line {
     const { term } = event;
     if (timeline.leader !== undefined && term < timeline.leader.term) return timeline.leader.line;
     return event.code === 'leader-elected'
-      ? leaderFound(timeline, event, event.leader, term)
-      : leaderLost(timeline, event, term);
+      ? onLeaderFound(timeline, event, event.leader, term)
+      : onLeaderLost(timeline, event, term);
   }
   switch (event.code) {
     case 'started':
@@ -131,7 +131,7 @@ function lineFor(timeline: Timeline, event: Report): Line {
   }
 }
 
-function leaderLost(timeline: Timeline, event: Report, term: number): Line {
+function onLeaderLost(timeline: Timeline, event: Report, term: number): Line {
   const { leader } = timeline;
   const [node = ''] = event.seenBy;
   const removal = removalOf(timeline, node);
@@ -165,7 +165,7 @@ function leaderLossEntry(timeline: Timeline, event: Report): Line {
   return line;
 }
 
-function leaderFound(timeline: Timeline, event: Report, id: string, term: number): Line {
+function onLeaderFound(timeline: Timeline, event: Report, id: string, term: number): Line {
   const { leader, leaderLoss } = timeline;
   if (term === leader?.term) {
     if (!leaderLoss?.events[0]?.seenBy.some((node) => event.seenBy.includes(node)))
@@ -179,11 +179,11 @@ function leaderFound(timeline: Timeline, event: Report, id: string, term: number
   // nodes may learn the result much later.
   const electedAt = event.cause === undefined ? '' : formatTimeOfDay(event.timeMs);
   const summary = electedAt ? `${id} elected at ${electedAt}` : `${id} is the leader`;
-  const transfer = leaderLoss && transferred(timeline, event, leaderLoss, id);
+  const transfer = leaderLoss && onTransfer(timeline, event, leaderLoss, id);
   const line =
     leaderLoss === undefined
       ? addEntry(timeline, event, { text: summary, tone: 'leader' })
-      : (transfer ?? elected(timeline, event, leaderLoss, { id, summary }));
+      : (transfer ?? onElected(timeline, event, leaderLoss, { id, summary }));
   if (electedAt && !transfer) line.electionTime = line.text === summary ? 'alone' : 'included';
   timeline.leaderLoss = undefined;
   timeline.absent.delete(id);
@@ -192,7 +192,7 @@ function leaderFound(timeline: Timeline, event: Report, id: string, term: number
   return line;
 }
 
-function transferred(
+function onTransfer(
   timeline: Timeline,
   event: Report,
   leaderLoss: Line,
@@ -212,7 +212,7 @@ function transferred(
   );
 }
 
-function elected(
+function onElected(
   timeline: Timeline,
   event: Report,
   leaderLoss: Line,

@@ -22,7 +22,7 @@ import type { DashboardState, Detail } from '../state/state.ts';
 import { clampScroll, contentArea, detailArea, scrollTo } from './layout.ts';
 import type { TextPaneProps } from './pane.tsx';
 import { formatKeyMetadata } from './preview.tsx';
-import { shownValue } from './shown-value.ts';
+import { renderValueLines } from './render-value.ts';
 
 /** Builds the detail pane: a node with its configuration and log, or a key with its recent versions. */
 export function detailPaneProps(state: DashboardState, detail: Detail): TextPaneProps {
@@ -145,7 +145,7 @@ function keyLines(
   if (entry !== undefined)
     return [
       plain(formatKeyMetadata(entry, format, state.nowMs).join('  '), 'dim'),
-      ...shownValue(state, entry.value, format, width),
+      ...renderValueLines(state, entry.value, format, width),
     ];
   if (detail?.key !== key) return [plain('loading', 'dim')];
   const { item, history } = detail;
@@ -162,7 +162,7 @@ function keyLines(
     ...(name.length > 1 ? name : []),
     plain(`${facts}  version ${item.version}  created at ${item.createRevision}`, 'dim'),
     ...wrapSpans(authorLine(history[0]?.author), available),
-    ...shownValue(state, item.value, format, width),
+    ...renderValueLines(state, item.value, format, width),
     ...past,
   ];
 }

@@ -1,9 +1,9 @@
 import { Box, Spacer } from 'ink';
 import type { ReactNode } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { momentHint, ttlHint } from '../state/moments.ts';
 import { interruptVerb, showsValues } from '../state/selectors.ts';
 import type { DashboardState, Purpose, View } from '../state/state.ts';
+import { timeOrRevisionHint, ttlHint } from '../state/time-or-revision.ts';
 import { InputLine } from './input-line.tsx';
 import { Row } from './row.tsx';
 
@@ -99,7 +99,7 @@ function promptLabels(
     case 'find':
       return ['/', 'text to find; then n for the next match, N for the previous'];
     case 'since':
-      return ['changes since: ', momentHint];
+      return ['changes since: ', timeOrRevisionHint];
     case 'newKey':
       return ['new key: '];
     case 'value':

@@ -12,8 +12,8 @@ import { valueSearchText, wheelScrollOffset } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { type Area, clampScroll, contentArea, scrollTo } from './layout.ts';
 import { type FrameProps, headingWidth, Pane, TextPane } from './pane.tsx';
+import { renderValueLines } from './render-value.ts';
 import { Row } from './row.tsx';
-import { shownValue } from './shown-value.ts';
 import { Table, type TableProps } from './table.tsx';
 
 interface PreviewProps extends Pick<FrameProps, 'area' | 'title' | 'staleMs'> {
@@ -64,7 +64,7 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
       facts: failure ? plain(` ${failure} `, 'bad') : plain(` ${count(entry.keys, 'key')} `, 'dim'),
     };
   }
-  const lines = shownValue(state, entry.value, 'auto', width);
+  const lines = renderValueLines(state, entry.value, 'auto', width);
   const matches = findMatches(lines, searchPattern(valueSearchText(state), charset));
   const scroll = clampScroll(
     peeked ?? scrollTo(matches[0]?.[0]?.line ?? 0, height),

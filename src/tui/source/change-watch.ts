@@ -1,7 +1,7 @@
 import type { Item, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { createPreview, type ValuePreview } from '../../terminal/value-preview.ts';
-import type { ChangeRow, WatchQuery } from '../lists/watched.ts';
+import type { ChangeRow, WatchQuery } from '../lists/changes.ts';
 import { outageOf } from '../state/staleness.ts';
 import { afterFailure, type SourceContext, showFailure } from './source-context.ts';
 

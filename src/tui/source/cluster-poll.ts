@@ -5,7 +5,7 @@ import { MokvError } from '../../shared/errors.ts';
 import type { NodeResponses, TimedResponse } from '../lists/nodes.ts';
 import type { Failure } from '../state/model.ts';
 import { buildClusterState, type PollResults } from './cluster-state.ts';
-import { retryMs, type SourceContext, toFailure, untilRulesChange } from './source-context.ts';
+import { retryMs, type SourceContext, toFailure, waitForAclChange } from './source-context.ts';
 
 const limits = {
   /** Timeout for finding a reachable node. The client may try several nodes within this time. */
@@ -57,7 +57,7 @@ export class ClusterPoll {
       return intervalMs();
     } catch (error) {
       if (signal.aborted) return 0;
-      return this.#failed(error, signal);
+      return this.#onFailure(error, signal);
     }
   }
 
@@ -84,7 +84,7 @@ export class ClusterPoll {
     } catch (error) {
       // On failure, the gossip columns stay empty or keep their last values.
       if (!signal.aborted && toFailure(error).type === 'denied') {
-        return untilRulesChange(this.#context, signal);
+        return waitForAclChange(this.#context, signal);
       }
     }
     return intervalMs();
@@ -116,7 +116,7 @@ export class ClusterPoll {
         error: error instanceof MokvError ? error : undefined,
       } as const;
       this.#nodes.set(id, { last: before?.last, attempt });
-      if (type === 'denied') return untilRulesChange(this.#context, signal);
+      if (type === 'denied') return waitForAclChange(this.#context, signal);
       this.#leader ??= await this.#forwardedLeader(signal);
       this.#publish();
       return intervalMs();
@@ -135,13 +135,13 @@ export class ClusterPoll {
     return Date.now() + (this.#first === undefined ? ms : scaleTimeout(ms, this.#first.value));
   }
 
-  async #failed(error: unknown, signal: AbortSignal): Promise<number> {
+  async #onFailure(error: unknown, signal: AbortSignal): Promise<number> {
     const failure = toFailure(error);
     const waitMs = retryMs(this.#failures);
     this.#publishConnection(failure, waitMs);
     if (failure.type !== 'denied') return waitMs;
     this.#context.updates.add({ type: 'failure', part: 'cluster', failure }, 'soon');
-    return untilRulesChange(this.#context, signal, (next, ms) => this.#publishConnection(next, ms));
+    return waitForAclChange(this.#context, signal, (next, ms) => this.#publishConnection(next, ms));
   }
 
   /** Updates the connection state. A permission error still counts as connected. */

@@ -15,7 +15,7 @@ import {
   type SourceContext,
   showFailure,
   toFailure,
-  untilRulesChange,
+  waitForAclChange,
 } from './source-context.ts';
 import type { Urgency } from './update-buffer.ts';
 
@@ -157,7 +157,7 @@ export class KeysPane {
       if (this.#closedAt !== undefined) return limits.burst.ms;
     } catch (error) {
       if (!signal.aborted && toFailure(error).type === 'denied')
-        await untilRulesChange(this.#context, signal, () => this.#invalidate('count'));
+        await waitForAclChange(this.#context, signal, () => this.#invalidate('count'));
     }
     this.#invalidate('count');
     return intervalMs();

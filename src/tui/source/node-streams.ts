@@ -12,7 +12,7 @@ import {
   retryMs,
   type SourceContext,
   toFailure,
-  untilRulesChange,
+  waitForAclChange,
 } from './source-context.ts';
 
 const limits = {
@@ -51,7 +51,7 @@ export class NodeStreams {
       }
       return retryLimits.initialMs;
     } catch (error) {
-      return this.#failed('load', error, signal);
+      return this.#onFailure('load', error, signal);
     }
   }
 
@@ -73,7 +73,7 @@ export class NodeStreams {
       }
       return retryLimits.initialMs;
     } catch (error) {
-      return this.#failed('events', error, signal);
+      return this.#onFailure('events', error, signal);
     }
   }
 
@@ -81,12 +81,12 @@ export class NodeStreams {
    * Handles a stream failure. Only permission errors are shown: an unreachable node is already flagged in the node
    * list, and the other nodes still supply data.
    */
-  async #failed(part: 'load' | 'events', error: unknown, signal: AbortSignal): Promise<number> {
+  async #onFailure(part: 'load' | 'events', error: unknown, signal: AbortSignal): Promise<number> {
     if (signal.aborted) return 0;
     const failure = toFailure(error);
     if (failure.type === 'denied') {
       this.#context.updates.add({ type: 'failure', part, failure }, 'soon');
-      return untilRulesChange(this.#context, signal);
+      return waitForAclChange(this.#context, signal);
     }
     this.#failures[part] += 1;
     return retryMs(this.#failures[part]);

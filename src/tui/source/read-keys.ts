@@ -9,13 +9,13 @@ import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { escapePattern } from '../../shared/keys/key-pattern.ts';
 import { createPreview } from '../../terminal/value-preview.ts';
 import {
+  coversKey,
   delimiters,
   foldersOf,
   type KeyEntry,
   type KeysQuery,
   nameOf,
   parseSearch,
-  represents,
 } from '../lists/keys.ts';
 import { selectedEntry } from '../state/lists.ts';
 import type { FolderQuery } from '../state/subscriptions.ts';
@@ -166,7 +166,7 @@ function findPosition(all: readonly KeyEntry[], name: string): number {
   const isFolder = foldersOf(name).includes(name);
   const places = [
     all.findIndex((entry) => nameOf(entry) === name),
-    all.findIndex((entry) => represents(entry, name)),
+    all.findIndex((entry) => coversKey(entry, name)),
     all.findIndex((entry) =>
       entry.type === 'key' ? isFolder || entry.key > name : isFolder && entry.prefix > name,
     ),

@@ -75,7 +75,7 @@ export async function afterFailure(
   signal: AbortSignal,
 ): Promise<number> {
   const { type } = showFailure(context, part, error);
-  return type === 'denied' ? untilRulesChange(context, signal) : retryMs(failures);
+  return type === 'denied' ? waitForAclChange(context, signal) : retryMs(failures);
 }
 
 /**
@@ -83,7 +83,7 @@ export async function afterFailure(
  * because retrying the denied call would create an event and an audit record each time. `onContact` receives each
  * poll's result. Resolves with 0, meaning retry immediately.
  */
-export async function untilRulesChange(
+export async function waitForAclChange(
   { client, polling, intervalMs }: SourceContext,
   signal: AbortSignal,
   onContact?: (failure: Failure | undefined, waitMs: number) => void,

@@ -1,7 +1,6 @@
 import type { Line } from '../../terminal/styled-text.ts';
 import type { Change } from './changes.ts';
 import type { Failure, LoadBucket, Part, Parts } from './model.ts';
-import type { Moment } from './moments.ts';
 import type {
   Confirmation,
   DashboardState,
@@ -14,6 +13,7 @@ import type {
   Purpose,
   View,
 } from './state.ts';
+import type { TimeOrRevision } from './time-or-revision.ts';
 
 /** All state changes. `received` comes from the data source, and the rest come from the UI. */
 export type Action =
@@ -91,7 +91,7 @@ export type UiAction =
   /** Starts a watch whose changes stay visible in every view. */
   | { readonly type: 'watchPinned'; readonly prefix: string }
   | { readonly type: 'watchEnded' }
-  | { readonly type: 'changesShown'; readonly prefix: string; readonly since: Moment }
+  | { readonly type: 'changesShown'; readonly prefix: string; readonly since: TimeOrRevision }
   | { readonly type: 'detailOpened'; readonly detail: Detail }
   | { readonly type: 'versionSelected'; readonly selected: number; readonly scroll: number }
   | { readonly type: 'formatStepped' }

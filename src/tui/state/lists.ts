@@ -1,3 +1,4 @@
+import { changeColumns, changeId } from '../lists/changes.ts';
 import { type KeyEntry, type KeysPage, keyColumns, nameOf } from '../lists/keys.ts';
 import { leaseColumns, lockColumns, sessionColumns } from '../lists/leases.ts';
 import { paneColumns } from '../lists/nodes.ts';
@@ -11,10 +12,9 @@ import {
   withFilterHighlight,
 } from '../lists/table.ts';
 import { timelineColumns } from '../lists/timeline.ts';
-import { changeColumns, changeId } from '../lists/watched.ts';
-import { revisionTimeLookup } from './moments.ts';
 import { keysQuery, shownAtMs, shownCluster, shownTimeline, showsValues } from './selectors.ts';
 import type { DashboardState, ListView } from './state.ts';
+import { revisionTimeLookup } from './time-or-revision.ts';
 
 /** A view's sorted and filtered rows, and its selection. */
 export interface List {

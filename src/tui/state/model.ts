@@ -2,12 +2,12 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { Finding } from '../../client/health/finding.ts';
 import type { Author, SessionsResult } from '../../client/kv-api.ts';
 import type { ValuePreview } from '../../terminal/value-preview.ts';
+import type { WatchedChanges } from '../lists/changes.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { KeyEntry, KeysPage } from '../lists/keys.ts';
 import type { Leases } from '../lists/leases.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { PeerRow } from '../lists/peers.ts';
-import type { WatchedChanges } from '../lists/watched.ts';
 
 /**
  * The dashboard's data model. Fields ending in `AtMs` are Unix milliseconds on the local clock. Strings are unescaped

@@ -12,8 +12,9 @@ export const listReducers = {
   ) => (view === undefined ? state : moveSelection(state, view, movement)),
   rowClicked: (state, { view, id, cursorRow }) =>
     withList(state, view, { selectedId: id, cursorRow }),
-  sorted: (state, action) => sorted(state, action.view, action.column),
-  sortReversed: (state) => (state.ui.view === 'load' ? state : reversed(state, state.ui.view)),
+  sorted: (state, action) => withSort(state, action.view, action.column),
+  sortReversed: (state) =>
+    state.ui.view === 'load' ? state : withReversedSort(state, state.ui.view),
   keyShown: (state, action) => withKeyShown(state, action.key),
   prefixEntered: (state, action) => withPrefix(state, action.prefix, { type: 'first' }, undefined),
   prefixLeft: (state) => withParentPrefix(state),
@@ -142,7 +143,11 @@ function anchorNear(names: readonly string[], index: number): string {
   return candidates.find((name) => !mayBeInexact(name)) ?? names[index] ?? '';
 }
 
-function sorted(state: DashboardState, view: ListView, column: string | undefined): DashboardState {
+function withSort(
+  state: DashboardState,
+  view: ListView,
+  column: string | undefined,
+): DashboardState {
   const sort =
     column === undefined
       ? undefined
@@ -150,7 +155,7 @@ function sorted(state: DashboardState, view: ListView, column: string | undefine
   return withUi(withList(state, view, { sort }), { dialog: undefined });
 }
 
-function reversed(state: DashboardState, view: ListView): DashboardState {
+function withReversedSort(state: DashboardState, view: ListView): DashboardState {
   const { sort } = state.ui.lists[view];
   if (sort === undefined) return withNotice(state, 'info', 'press s to choose a sort column first');
   const direction = sort.direction === 'up' ? 'down' : 'up';

@@ -1,8 +1,6 @@
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { valueFormats } from '../../terminal/value-preview.ts';
 import type { Reducers, UiAction } from './actions.ts';
-import { type Moment, resolveStart } from './moments.ts';
-
 import { movedIndex, withParentPrefix } from './reduce-list.ts';
 import { withFilter, withoutPrompt, withSearch } from './reduce-prompt.ts';
 import { readOnlyMessage, shownCluster, valueSearchText } from './selectors.ts';
@@ -15,12 +13,13 @@ import {
   withNotice,
   withUi,
 } from './state.ts';
+import { resolveStart, type TimeOrRevision } from './time-or-revision.ts';
 
 /**
  * By default, the Changes view starts 14 minutes ago, because times can be mapped to revisions only for the last 15
  * minutes.
  */
-const defaultChangesStart: Moment = { type: 'ago', ms: 14 * 60_000 };
+const defaultChangesStart: TimeOrRevision = { type: 'ago', ms: 14 * 60_000 };
 
 /** The possible poll intervals in milliseconds. */
 const intervalsMs = [500, 1000, 2000, 5000, 10_000, 30_000, 60_000] as const;
@@ -67,11 +66,11 @@ export const paneReducers = {
   versionSelected: (state, { selected, scroll }) => {
     const { detail } = state.ui;
     return detail?.type === 'key'
-      ? withUi(state, { detail: { ...scrolledTo(detail, scroll), selected } })
+      ? withUi(state, { detail: { ...withScroll(detail, scroll), selected } })
       : state;
   },
   formatStepped: (state) => withNextFormat(state),
-  scrolled: (state, action) => scrolled(state, action),
+  scrolled: (state, action) => applyScroll(state, action),
   watchPinned: (state, action) => withPinnedWatch(state, action.prefix),
   watchEnded: (state) => withoutPin(state),
   changesShown: (state, action) => withChanges(state, action.prefix, action.since),
@@ -109,7 +108,7 @@ function withView(state: DashboardState, view: View): DashboardState {
   return view === 'changes' && !isKept ? withChanges(chosen, '', defaultChangesStart) : chosen;
 }
 
-function withChanges(state: DashboardState, prefix: string, since: Moment): DashboardState {
+function withChanges(state: DashboardState, prefix: string, since: TimeOrRevision): DashboardState {
   const isPinned = state.ui.watch?.isPinned ?? false;
   const watch = { prefix, ...resolveStart(state, since), isPinned };
   return withUi(
@@ -174,7 +173,7 @@ function withNextFormat(state: DashboardState): DashboardState {
 
 type Scrolling = Extract<UiAction, { readonly type: 'scrolled' }>;
 
-function scrolled(state: DashboardState, scrolling: Scrolling): DashboardState {
+function applyScroll(state: DashboardState, scrolling: Scrolling): DashboardState {
   const { console, detail } = state.ui;
   const scroll = movedIndex(scrolling.from, Math.max(scrolling.lines - scrolling.page, 0) + 1, {
     to: scrolling.to,
@@ -190,11 +189,11 @@ function scrolled(state: DashboardState, scrolling: Scrolling): DashboardState {
     }
     case 'detail':
       if (detail?.type === 'key')
-        return withUi(state, { detail: { ...scrolledTo(detail, scroll), selected: undefined } });
-      return withUi(state, { detail: detail && scrolledTo(detail, scroll) });
+        return withUi(state, { detail: { ...withScroll(detail, scroll), selected: undefined } });
+      return withUi(state, { detail: detail && withScroll(detail, scroll) });
   }
 }
 
-function scrolledTo<Open extends Detail>(detail: Open, scroll: number): Open {
+function withScroll<Open extends Detail>(detail: Open, scroll: number): Open {
   return { ...detail, scroll, search: detail.search && { ...detail.search, isFollowed: false } };
 }

@@ -1,5 +1,5 @@
 import type { EventRow } from '../lists/events.ts';
-import { delimiters, foldersOf, type KeyEntry, type KeysPage, represents } from '../lists/keys.ts';
+import { coversKey, delimiters, foldersOf, type KeyEntry, type KeysPage } from '../lists/keys.ts';
 import type { Freshness, Update } from './actions.ts';
 import { entryId, shownEntries, shownPage } from './lists.ts';
 import type { ClusterState, LoadBucket, Part, Parts, Resource } from './model.ts';
@@ -24,15 +24,18 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     case 'cluster':
       return withWatchesCurrentAt(update.value.heard.statusAtMs, {
         ...state,
-        cluster: loaded(update.value, nowMs),
+        cluster: toResource(update.value, nowMs),
         newest: updateNewest(state.newest, update.value),
         recordings: appendRecording(state.recordings, update.value),
       });
     case 'load':
-      return { ...state, load: loaded(withBuckets(state, update.nodeId, update.buckets), nowMs) };
+      return {
+        ...state,
+        load: toResource(withBuckets(state, update.nodeId, update.buckets), nowMs),
+      };
     case 'events': {
       const before = state.events.latest?.value ?? [];
-      return { ...state, events: loaded(mergeEvents(before, update.value), nowMs) };
+      return { ...state, events: toResource(mergeEvents(before, update.value), nowMs) };
     }
     case 'keys':
       return acceptsPage(state, update.value)
@@ -43,7 +46,7 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
       const sameAtMs = latest?.value.prefix === update.value.prefix ? latest.atMs : 0;
       return {
         ...withRevision(state, update),
-        folder: loaded(update.value, nowMs, update, sameAtMs),
+        folder: toResource(update.value, nowMs, update, sameAtMs),
       };
     }
     case 'failure':
@@ -51,11 +54,11 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     case 'connected':
       return state.connection.type === 'live' ? state : { ...state, connection: { type: 'live' } };
     case 'disconnected':
-      return { ...state, connection: stale(state, update) };
+      return { ...state, connection: toStaleConnection(state, update) };
     default:
       return isFrozenList(state, update.type)
         ? state
-        : { ...state, [update.type]: loaded(update.value, nowMs, update) };
+        : { ...state, [update.type]: toResource(update.value, nowMs, update) };
   }
 }
 
@@ -63,7 +66,7 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
  * Wraps a loaded value with the time at which it was last up to date. For a cached value, pass the displayed copy's
  * timestamp as `sameAtMs`, since it may be more recent than the cache's.
  */
-function loaded<Value>(
+function toResource<Value>(
   value: Value,
   atMs: number,
   { staleSinceMs, revision, wasCurrent }: Freshness = {},
@@ -110,7 +113,7 @@ function withWatchesCurrentAt(atMs: number, state: DashboardState): DashboardSta
   const confirmed = (['keys', 'folder', 'keyDetail', 'changes'] as const).flatMap((part) => {
     const { latest, failure } = state[part];
     const isCurrent = subscribed[part] && latest && !latest.isStale && failure === undefined;
-    return isCurrent && latest.atMs < atMs ? [[part, loaded(latest.value, atMs)] as const] : [];
+    return isCurrent && latest.atMs < atMs ? [[part, toResource(latest.value, atMs)] as const] : [];
   });
   return { ...state, ...Object.fromEntries(confirmed) };
 }
@@ -127,7 +130,7 @@ function isFrozenList(state: DashboardState, part: Part): boolean {
 /** Applies a new page of keys. If the selected key is gone, selects the entry that replaced it. */
 function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): DashboardState {
   const sameAtMs = shownPage(state) && state.keys.latest?.atMs;
-  const next = { ...state, keys: loaded(page, state.nowMs, freshness, sameAtMs) };
+  const next = { ...state, keys: toResource(page, state.nowMs, freshness, sameAtMs) };
   if (page.entries.length === 0 && (page.earlier || page.more)) {
     // All keys on this page were deleted, but others remain. Jump to the last or first page.
     const anchor = { type: page.earlier ? 'last' : 'first' } as const;
@@ -145,7 +148,7 @@ function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): 
   if (selectedId === undefined || page.entries.some(isSelected)) return next;
   const name = selectedId.slice(selectedId.indexOf(' ') + 1);
   const index = Math.min(shownEntries(state).findIndex(isSelected), page.entries.length - 1);
-  const replacement = page.entries.find((entry) => represents(entry, name)) ?? page.entries[index];
+  const replacement = page.entries.find((entry) => coversKey(entry, name)) ?? page.entries[index];
   return replacement ? withList(next, 'keys', { selectedId: entryId(replacement) }) : next;
 }
 
@@ -191,7 +194,7 @@ function acceptsPage({ ui, keys }: DashboardState, { query }: KeysPage): boolean
   return JSON.stringify(shown) !== JSON.stringify(query);
 }
 
-function stale(
+function toStaleConnection(
   { connection, cluster, nowMs }: DashboardState,
   disconnection: Disconnection,
 ): DashboardState['connection'] {
@@ -203,10 +206,10 @@ function stale(
 
 /** Merges both lists, oldest first. Reports of the same event by several nodes become one event. */
 export function mergeEvents(
-  loaded: readonly EventRow[],
+  toResource: readonly EventRow[],
   added: readonly EventRow[],
 ): readonly EventRow[] {
-  const rows = [...loaded];
+  const rows = [...toResource];
   const latest = new Map(rows.map((event, at) => [contentOf(event), at]));
   for (const event of added.toSorted(byTime)) {
     const content = contentOf(event);
@@ -218,7 +221,7 @@ export function mergeEvents(
       isSame(same, event) &&
       !followsFailure(event, rows.slice(at))
     ) {
-      rows[at] = merged(same, event);
+      rows[at] = mergeEvent(same, event);
       continue;
     }
     latest.set(content, rows.length);
@@ -257,7 +260,7 @@ function followsFailure(
   return type === 'member-join' && since.some((one) => one.type === 'member-failed' && isOwn(one));
 }
 
-function merged(first: EventRow, second: EventRow): EventRow {
+function mergeEvent(first: EventRow, second: EventRow): EventRow {
   return {
     ...first,
     seenBy: [...new Set([...first.seenBy, ...second.seenBy])],

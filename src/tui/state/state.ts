@@ -2,8 +2,8 @@ import type { DashboardHost } from '../../terminal/dashboard-host.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
+import type { WatchQuery } from '../lists/changes.ts';
 import type { KeysAnchor } from '../lists/keys.ts';
-import type { WatchQuery } from '../lists/watched.ts';
 import type { Change } from './changes.ts';
 import type { ClusterState, Resource, Resources } from './model.ts';
 

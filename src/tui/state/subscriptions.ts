@@ -1,6 +1,6 @@
 import type { Consistency } from '../../client/kv-api.ts';
+import type { WatchQuery } from '../lists/changes.ts';
 import type { KeysQuery } from '../lists/keys.ts';
-import type { WatchQuery } from '../lists/watched.ts';
 import { selectedEntry } from './lists.ts';
 import { keysQuery } from './selectors.ts';
 import { consistencyOf } from './staleness.ts';

@@ -11,9 +11,9 @@ import type { DashboardState } from '../state/state.ts';
 /** Describes the changes between two states in sentences, for a screen reader. */
 export function changeLines(before: DashboardState, after: DashboardState): readonly string[] {
   const sentences = [
-    ...connectionSentences(before, after),
-    ...clusterSentences(before.cluster.latest?.value, after.cluster.latest?.value),
-    ...eventSentences(before, after),
+    ...connectionMessages(before, after),
+    ...clusterMessages(before.cluster.latest?.value, after.cluster.latest?.value),
+    ...eventMessages(before, after),
     ...(['cluster', 'load', 'events'] as const).flatMap((part) => {
       const { failure } = after[part];
       const isNew = failure?.type === 'denied' && before[part].failure?.type !== 'denied';
@@ -24,7 +24,7 @@ export function changeLines(before: DashboardState, after: DashboardState): read
   return sentences.map((text) => `${time} ${printable(text, after.setup.charset)}`);
 }
 
-function connectionSentences(before: DashboardState, after: DashboardState): readonly string[] {
+function connectionMessages(before: DashboardState, after: DashboardState): readonly string[] {
   const { connection } = after;
   if (before.connection.type === connection.type) return [];
   switch (connection.type) {
@@ -37,7 +37,7 @@ function connectionSentences(before: DashboardState, after: DashboardState): rea
   }
 }
 
-function clusterSentences(
+function clusterMessages(
   before: ClusterState | undefined,
   after: ClusterState | undefined,
 ): readonly string[] {
@@ -55,7 +55,7 @@ function clusterSentences(
     ...(before !== undefined && quorumText(before.quorum) === quorumText(quorum)
       ? []
       : [quorumText(quorum)]),
-    ...nodes.flatMap((row) => nodeSentences(known.get(row.id), row)),
+    ...nodes.flatMap((row) => nodeMessages(known.get(row.id), row)),
     ...[...known.keys()]
       .filter((id) => !nodes.some((row) => row.id === id))
       .map((id) => `${id} is no longer in the cluster`),
@@ -74,7 +74,7 @@ function missingIn(known: readonly Finding[], findings: readonly Finding[]): Fin
   return findings.filter((one) => isProblem(one) && !known.map(keyOf).includes(keyOf(one)));
 }
 
-function nodeSentences(before: NodeRow | undefined, after: NodeRow): readonly string[] {
+function nodeMessages(before: NodeRow | undefined, after: NodeRow): readonly string[] {
   const { id, gossip, problem } = after;
   const raft = after.raft ?? 'not in the Raft configuration';
   if (before === undefined) {
@@ -87,7 +87,7 @@ function nodeSentences(before: NodeRow | undefined, after: NodeRow): readonly st
   ];
 }
 
-function eventSentences(before: DashboardState, after: DashboardState): readonly string[] {
+function eventMessages(before: DashboardState, after: DashboardState): readonly string[] {
   const known = new Set((before.events.latest?.value ?? []).map(({ id }) => id));
   const added = (after.events.latest?.value ?? []).filter(({ id }) => !known.has(id));
   // Skip the first batch, which contains events from before the dashboard started.

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import {
+  encodeSnapshotFile,
+  readSnapshotData,
   readSnapshotFile,
-  snapshotBytes,
-  snapshotData,
   writeSnapshotFile,
 } from '../../../src/api/snapshot-file.ts';
 import { connect, type KvClient } from '../../../src/client/index.ts';
@@ -82,7 +82,7 @@ export const mokvOperations: Operations = {
 
   restore: withClient(async (client, store, measured) => {
     if (!existsSync(store.backupFile)) await saveBackup(client, store);
-    const read = () => snapshotData(store.backupFile);
+    const read = () => readSnapshotData(store.backupFile);
     await measured(async () => {
       const { digest } = await readSnapshotFile(store.backupFile);
       await client.cluster.restoreSnapshot({ read, digest }, call);
@@ -154,7 +154,7 @@ async function deleteAll(client: KvClient, { keys }: Store): Promise<void> {
 }
 
 async function saveBackup(client: KvClient, { backupFile }: Store): Promise<void> {
-  const pieces = snapshotBytes(client.cluster.saveSnapshot(call), () => undefined);
+  const pieces = encodeSnapshotFile(client.cluster.saveSnapshot(call), () => undefined);
   await writeSnapshotFile(backupFile, pieces);
 }
 

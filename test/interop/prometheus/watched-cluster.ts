@@ -141,7 +141,7 @@ export class WatchedCluster implements AsyncDisposable {
 
   /** Writes an empty CRL with its next update due at `nextMs`. */
   async writeRevocationList(nextMs: number): Promise<void> {
-    const times = { madeAt: new Date(Date.now() - dayMs), nextAt: new Date(nextMs) };
+    const times = { thisUpdate: new Date(Date.now() - dayMs), nextUpdate: new Date(nextMs) };
     const content = { number: BigInt(Date.now()), revoked: [], ...times };
     await writeFile(this.file('crl.pem'), signRevocationList(await this.authority(), content));
   }

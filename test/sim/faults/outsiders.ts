@@ -1,7 +1,7 @@
 import { encodeSnapshot } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import { replayLog } from '../../../src/node/offline/offline-data.ts';
-import { planRecovery, recoverable } from '../../../src/node/offline/recover-data.ts';
+import { planRecovery, toRecoverable } from '../../../src/node/offline/recover-data.ts';
 import { entryTypes } from '../../../src/node/raft/entry.ts';
 import { serverOf } from '../../../src/node/raft/membership/configuration.ts';
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
@@ -77,7 +77,7 @@ export class Outsiders {
         const store = await loadStore(storage, durable.snapshot);
         const contents = { ...replayLog(member.id, durable, store), servers: [] };
         const { snapshot, state } = planRecovery(
-          recoverable(contents),
+          toRecoverable(contents),
           outsider.address,
           dice.process.random,
           0,

@@ -74,7 +74,7 @@ export const mutants: readonly Mutant[] = [
     'a duplicate append is acknowledged before the original is on disk',
     `${raft}/persistence.ts`,
     {
-      'if (index <= this.#durableIndex) return 0;': 'if (index <= this.#handedOverIndex) return 0;',
+      'if (index <= this.#durableIndex) return 0;': 'if (index <= this.#submittedIndex) return 0;',
     },
   ),
   one('an in-flight write marks its replacement entries as durable', `${raft}/persistence.ts`, {
@@ -312,8 +312,8 @@ export const mutants: readonly Mutant[] = [
     patches: [
       {
         file: `${kv}/keyspace.ts`,
-        find: 'NoCounter {\n    const { key, condition } = write;',
-        replace: 'NoCounter {\n    const { key } = write;\n    const condition = undefined;',
+        find: 'CounterError {\n    const { key, condition } = write;',
+        replace: 'CounterError {\n    const { key } = write;\n    const condition = undefined;',
       },
       {
         file: `${replica}/replica.ts`,

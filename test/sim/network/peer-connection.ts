@@ -250,7 +250,7 @@ class Inbound implements Connection {
 
 /**
  * If requests never hit the byte limit, leaders batch by entry count alone, like hashicorp/raft. In that case, passes
- * the batch limit to the receiver, as src/node/transport/go-leader.ts does.
+ * the batch limit to the receiver, as src/node/transport/hashicorp-compat.ts does.
  */
 function withBatchLimit(request: RaftRequest, { profile }: World): RaftRequest {
   const { settings, workload } = profile;

@@ -6,7 +6,7 @@ import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
 import type { AuthorFields } from '../../../src/node/kv/stamp.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import { computeBudget } from '../../../src/node/memory/budget.ts';
-import { keepHeapSteady } from '../../../src/node/memory/steady-heap.ts';
+import { limitHeapGrowth } from '../../../src/node/memory/heap-growth.ts';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
 import { until } from '../poll.ts';
@@ -113,7 +113,7 @@ export async function measureInSubprocess(
  * 512 MiB would accumulate.
  */
 export async function measure({ fill, change }: Shape, footprintBytes: number) {
-  keepHeapSteady(computeBudget({ bytes: 512 * mebibyte, heapBytes: 4096 * mebibyte }));
+  limitHeapGrowth(computeBudget({ bytes: 512 * mebibyte, heapBytes: 4096 * mebibyte }));
   const { rss } = memoryAfterGc();
   let store = raiseVersion(new Store());
   let batch: Command[] = [];

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { clusterService } from '../../../src/api/services.ts';
 import { issueIdentity } from '../../../src/pki/authority.ts';
-import { readAuthority, writeKeyedCertificate } from '../../../src/pki/certificate-files.ts';
+import { readAuthority, writeCertificateAndKey } from '../../../src/pki/certificate-files.ts';
 import { createIdentitySet } from '../../../src/pki/identity-set.ts';
 import { builtInProfiles } from '../../../src/pki/profiles.ts';
 import { until } from '../poll.ts';
@@ -180,7 +180,7 @@ async function issuePeerCertificate(home: string, nodeId: string, program: strin
     { type: 'peer', nodeId, hosts: [] },
     { profile: builtInProfiles.peer, now: new Date() },
   );
-  await writeKeyedCertificate({ directory, base: `${nodeId}-peer` }, issued, 'replace');
+  await writeCertificateAndKey({ directory, base: `${nodeId}-peer` }, issued, 'replace');
 }
 
 async function mustRun(home: string, args: readonly string[], program: string): Promise<void> {

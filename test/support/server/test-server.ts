@@ -28,7 +28,7 @@ import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-s
 import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
 import { lazyGateway } from '../../../src/node/server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../../../src/node/server/gateway/probes.ts';
-import { accessLog } from '../../../src/node/server/grpc/access-log.ts';
+import { createAccessLogger } from '../../../src/node/server/grpc/access-log.ts';
 import type { CallRecord, Interceptor } from '../../../src/node/server/grpc/call-context.ts';
 import { ForwardedCalls } from '../../../src/node/server/grpc/forwarded-calls.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
@@ -299,7 +299,7 @@ export class TestServer {
     });
     // Discard the warning about a policy with no admin, which is irrelevant to these tests.
     log.lines.length = 0;
-    const writeLine = accessLog(log);
+    const writeLine = createAccessLogger(log);
     const interceptor: Interceptor = {
       startedMs: this.startedMs,
       memory: this.memory,

@@ -1,8 +1,8 @@
 import type { TlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
 import {
+  type CertificateWithKey,
   createAuthority,
   issueCertificate,
-  type KeyedCertificate,
   type NewAuthority,
 } from '../../../src/pki/authority.ts';
 import type { NamePart } from '../../../src/pki/profiles.ts';
@@ -76,7 +76,7 @@ export class TestAuthority {
     subject,
     purposes = ['clientAuth'],
     now = new Date(),
-  }: Leaf): Promise<KeyedCertificate> {
+  }: Leaf): Promise<CertificateWithKey> {
     const names = [
       { type: 'dns', value: 'localhost' },
       { type: 'ip', value: '127.0.0.1' },

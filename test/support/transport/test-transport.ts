@@ -41,9 +41,9 @@ export function peersOnly(options: SecureContextOptions): TransportSecurity {
     options: () => options,
     listenerOptions: () => options,
     nodeIdOf,
-    refusalOf: (certificate) =>
+    rejectionReason: (certificate) =>
       nodeIdOf(certificate) === undefined ? 'its certificate names no peer' : undefined,
-    revocationOf: () => undefined,
+    revocationReason: () => undefined,
     opened: () => undefined,
   };
 }

@@ -6,7 +6,7 @@ import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confi
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { CommandContext, Run } from '../../command-context.ts';
-import { diffLines } from '../../keys/files/line-differences.ts';
+import { diffLines } from '../../keys/files/diff-lines.ts';
 import { isJson, writeLines } from '../../output/output.ts';
 import {
   callEach,

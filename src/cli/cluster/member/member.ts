@@ -1,4 +1,4 @@
-import { gatherView } from '../../../client/administration/gather-view.ts';
+import { fetchClusterView } from '../../../client/administration/fetch-cluster-view.ts';
 import { assess } from '../../../client/health/assess.ts';
 import { quorumRecord } from '../../../client/health/quorum.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -116,7 +116,7 @@ export const command: GroupDeclaration = {
 };
 
 async function listMembers(run: Run): Promise<void> {
-  const assessment = assess(await withClient(run, gatherView));
+  const assessment = assess(await withClient(run, fetchClusterView));
   await printListing(run, {
     items: assessment.members,
     columns: memberColumns,

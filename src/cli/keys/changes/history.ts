@@ -11,7 +11,7 @@ import { singleKeyRange } from '../../arguments/key-argument.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, printWarning } from '../../output/output.ts';
-import { connectionNotes } from '../connection-notes.ts';
+import { connectionListeners } from '../connection-listeners.ts';
 import { folderHint } from '../folder-hint.ts';
 import {
   createKeyFilter,
@@ -73,7 +73,7 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
     const window = await findWindow(client, { range, isSelected, since, limit }, call);
     const options = {
       ...call,
-      ...connectionNotes(run),
+      ...connectionListeners(run),
       ...noteIfRestricted(run, range),
       previous: run.options.diff,
     };

@@ -9,7 +9,7 @@ import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote, write } from '../../output/output.ts';
 import { Launcher } from '../../programs/launcher.ts';
-import { connectionNotes } from '../connection-notes.ts';
+import { connectionListeners } from '../connection-listeners.ts';
 import {
   createKeyFilter,
   describeSelection,
@@ -27,7 +27,7 @@ import { recordFlags, recordFormats } from '../record-printer.ts';
 import { unsafeArgumentReason } from '../skipped-keys.ts';
 import { extractChanges, type KeyChange } from './change-output.ts';
 import { ChangePrinter } from './change-printer.ts';
-import { IdleLimit } from './idle-limit.ts';
+import { IdleTimeout } from './idle-timeout.ts';
 
 const flags = [
   ...selectionFlags('key prefix (alternative to the argument)'),
@@ -80,7 +80,7 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
     // Watches have no deadline, so start with a read that times out if the cluster is unreachable.
     const isUsed = await hasKey(client, range, call);
     if (!isUsed && options.match === undefined) await checkPrefix(run, argument);
-    const idle = new IdleLimit(options.idle, async (signal) => {
+    const idle = new IdleTimeout(options.idle, async (signal) => {
       const read = { timeoutMs: options.timeout, signal };
       return (await peek(client, range, read)).revision;
     });
@@ -110,7 +110,7 @@ async function checkPrefix(run: Run<typeof flags>, argument = ''): Promise<void>
 
 interface WatchState {
   readonly selection: Selection;
-  readonly idle: IdleLimit;
+  readonly idle: IdleTimeout;
   readonly printer: ChangePrinter;
   /** Set only with --exec. */
   readonly launcher: Launcher | undefined;
@@ -127,7 +127,7 @@ async function follow(
     initial: options.initial,
     progressIntervalMs: options.idle === undefined ? undefined : limits.idleProgressMs,
     signal: AbortSignal.any([run.signal, idle.signal]),
-    ...connectionNotes(run),
+    ...connectionListeners(run),
   });
   const isSelected = createKeyFilter(selection);
   const { range, matching } = selection;

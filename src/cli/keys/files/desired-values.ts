@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { MokvError } from '../../../shared/errors.ts';
-import { failedTo } from '../../../shared/files/file-error.ts';
+import { rethrowFileError } from '../../../shared/files/file-error.ts';
 import {
   type JsonRecord,
   readJsonRecords,
@@ -95,7 +95,7 @@ function checkFlags(format: FileFormat | 'export' | 'directory', options: FileOp
 }
 
 async function isDirectory(path: string): Promise<boolean> {
-  return (await stat(path).catch(failedTo('read', path))).isDirectory();
+  return (await stat(path).catch(rethrowFileError('read', path))).isDirectory();
 }
 
 async function readExport(

@@ -4,10 +4,10 @@ import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printResult, printWarning } from '../../output/output.ts';
+import { compareTrees, rejectTreeFlags, resolveTree, treeFlags } from './compare-trees.ts';
 import { buildPlan, type FilePlan, planFlags, planHelp } from './file-plan.ts';
 import type { PlannedChange } from './plan.ts';
 import { countChanges, formatSummary, printPlan } from './plan-output.ts';
-import { compareTrees, rejectTreeFlags, resolveTree, treeFlags } from './two-trees.ts';
 
 const flags = [
   ...planFlags('also show keys under --prefix that are not in the file'),

@@ -111,18 +111,18 @@ class EnvReader {
     let above = '';
     while (this.#rest !== '') {
       const comment = this.#takeLineEnd();
-      if (comment === undefined) yield this.#variable(above);
+      if (comment === undefined) yield this.#readVariable(above);
       above = comment ?? '';
     }
   }
 
-  #variable(above: string): Variable {
+  #readVariable(above: string): Variable {
     const start = this.#text.length - this.#rest.length;
     try {
       const [head = '', name] =
         this.#take(this.#isCompose ? composeAssignment : envAssignment) ?? [];
       if (name === undefined) throw new Error('expected NAME=value');
-      const value = /[=:]$/.test(head) ? this.#value() : this.#interpolator.lookUp(name);
+      const value = /[=:]$/.test(head) ? this.#readValue() : this.#interpolator.lookUp(name);
       if (this.#takeLineEnd() === undefined)
         throw new Error('unexpected text after the closing quote');
       if (value !== undefined) this.#interpolator.define(name, value ?? '');
@@ -137,13 +137,13 @@ class EnvReader {
     }
   }
 
-  #value(): string | null {
-    if (!this.#take(/^[ \t]*(?=["'])/)) return this.#bareValue() || null;
+  #readValue(): string | null {
+    if (!this.#take(/^[ \t]*(?=["'])/)) return this.#readBareValue() || null;
     const isWrittenEmpty = /^(""|'')/.test(this.#rest);
-    return this.#quotedValue() || (isWrittenEmpty ? '' : null);
+    return this.#readQuotedValue() || (isWrittenEmpty ? '' : null);
   }
 
-  #bareValue(): string {
+  #readBareValue(): string {
     const [written = ''] = this.#take(/^[^\n]*/) ?? [];
     const text = written.replace(/[ \t]#.*/s, '').trim();
     if (!this.#isCompose) {
@@ -159,7 +159,7 @@ class EnvReader {
   }
 
   /** Concatenates adjacent quoted parts, as in `'it'\''s'`. The Compose equivalent is `'it\'s'`. */
-  #quotedValue(): string {
+  #readQuotedValue(): string {
     const escaped = this.#isCompose ? this.#take(/^'([^'\\]*(?:\\.[^'\\]*)*)'/s)?.[1] : undefined;
     if (escaped !== undefined) return escaped.replaceAll("\\'", "'");
     let value = '';

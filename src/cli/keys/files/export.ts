@@ -26,7 +26,7 @@ import { warnIfRestricted } from '../restricted-reads.ts';
 import { SkippedKeys } from '../skipped-keys.ts';
 import { formatEnv } from './env-file.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
-import { endsInName, filterExpiring, warnAboutKeys, withoutLeased } from './read-tree.ts';
+import { endsMidSegment, filterExpiring, warnAboutKeys, withoutLeased } from './read-tree.ts';
 import { keepNamesHint } from './variable-names.ts';
 import { formatYaml } from './yaml-tree.ts';
 
@@ -69,7 +69,7 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   const past = run.options.rev ?? run.options.at;
   const { prefix = '' } = selection.range;
   const isTree = format === 'yaml' || format === 'env';
-  if (isTree && run.options.prefix === undefined && endsInName(prefix))
+  if (isTree && run.options.prefix === undefined && endsMidSegment(prefix))
     throw missingSlashError(run, prefix);
   const tree: Item[] = [];
   const names = keysFrom === undefined ? undefined : await readKeyNames(run, keysFrom);

@@ -68,7 +68,7 @@ export async function detectFileFormat(
   const format = (['toml', 'properties'] as const).find((one) =>
     path.toLowerCase().endsWith(`.${one}`),
   );
-  return format && !isYamlInstead(format, await readHead(path)) ? format : undefined;
+  return format && !looksLikeYaml(format, await readHead(path)) ? format : undefined;
 }
 
 /** Whether the name suggests a format that `apply` reads and `import` does not. */
@@ -80,7 +80,7 @@ export function isConfigFileName(path: string): boolean {
  * Detects YAML in a .toml or .properties file, which releases up to 0.3.0 parsed as YAML. A flat `a: b` is also a valid
  * property, so only nesting identifies YAML in .properties files.
  */
-function isYamlInstead(format: 'toml' | 'properties', head: string): boolean {
+function looksLikeYaml(format: 'toml' | 'properties', head: string): boolean {
   const lines = head
     .replaceAll('\r\n', '\n')
     .replaceAll(/^\s*#.*\n/gm, '')

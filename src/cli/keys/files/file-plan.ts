@@ -17,7 +17,7 @@ import { findFormerLists } from './former-lists.ts';
 import { enclosingLists } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { readAllItems, readItems } from './read-items.ts';
-import { endsInName, warnAboutKeys } from './read-tree.ts';
+import { endsMidSegment, warnAboutKeys } from './read-tree.ts';
 import { siblingError, siblingsFlag } from './sibling-trees.ts';
 import { checkLeftovers, readLists, replaceListsFlag } from './stored-lists.ts';
 import { byVariableName, variableName } from './variable-names.ts';
@@ -59,7 +59,7 @@ export async function buildPlan(run: Run<PlanOptions>, path: string): Promise<Fi
   const file = await readDesired(run, path, run.options);
   for (const note of file.warnings()) await printWarning(run, note);
   const [first = ''] = file.values.keys();
-  if (endsInName(prefix) && endsInName(first.charAt(prefix.length))) {
+  if (endsMidSegment(prefix) && endsMidSegment(first.charAt(prefix.length))) {
     await printWarning(
       run,
       `the prefix does not end with /, which produces keys such as ${quoted(first)}`,

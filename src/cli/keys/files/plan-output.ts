@@ -6,7 +6,7 @@ import type { LocalRun } from '../../command-context.ts';
 import { colorLevel, loadChalk } from '../../output/color.ts';
 import { isJson, printResult, writeRaw } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
-import { commonPrefixLength, diffLines } from './line-differences.ts';
+import { commonPrefixLength, diffLines } from './diff-lines.ts';
 import type { Plan, PlannedChange } from './plan.ts';
 
 const signs = { create: '+', update: '~', delete: '-' } as const;

@@ -1,6 +1,6 @@
 import { opendir, realpath, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import { failedTo, toFileError } from '../../../shared/files/file-error.ts';
+import { rethrowFileError, toFileError } from '../../../shared/files/file-error.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
@@ -46,7 +46,7 @@ async function* walk(
   folder: string,
 ): AsyncGenerator<{ readonly name: string; readonly isFile: boolean }, void, void> {
   const path = join(root, folder);
-  const entries = await opendir(path, { bufferSize: 1024 }).catch(failedTo('read', path));
+  const entries = await opendir(path, { bufferSize: 1024 }).catch(rethrowFileError('read', path));
   for await (const entry of entries) {
     if (entry.name.startsWith('.')) continue;
     if (entry.isDirectory()) yield* walk(root, `${folder}${entry.name}/`);

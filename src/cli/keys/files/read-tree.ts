@@ -4,7 +4,7 @@ import { printWarning } from '../../output/output.ts';
 import { formatKeyCount } from '../key-selection.ts';
 
 /** Returns true if a prefix has no trailing separator such as `/` or `:`, so `app` would also match `apple`. */
-export function endsInName(prefix: string): boolean {
+export function endsMidSegment(prefix: string): boolean {
   return /[\p{L}\p{M}\p{N}]$/u.test(prefix);
 }
 
@@ -37,5 +37,5 @@ export function filterExpiring(items: readonly Item[]): Item[] {
 
 /** Returns the prefix for `-r`. As with `cp -r`, `app` means the folder `app/`. */
 export function treePrefix(name: string): string {
-  return endsInName(name) ? `${name}/` : name;
+  return endsMidSegment(name) ? `${name}/` : name;
 }

@@ -3,7 +3,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { formatKeyCount } from '../key-selection.ts';
 import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
-import { endsInName } from './read-tree.ts';
+import { endsMidSegment } from './read-tree.ts';
 
 export const siblingsFlag = flag(
   '--include-siblings',
@@ -15,7 +15,7 @@ export const siblingsFlag = flag(
  * `app:`, `app.`), most likely first.
  */
 export function candidateTrees(prefix: string): string[] {
-  return endsInName(prefix) ? ['/', ':', '.'].map((separator) => prefix + separator) : [];
+  return endsMidSegment(prefix) ? ['/', ':', '.'].map((separator) => prefix + separator) : [];
 }
 
 interface PlanScope {
@@ -33,7 +33,7 @@ interface PlanScope {
 
 /** Returns the affected keys that belong to a sibling tree, e.g. `shop-eu/pool` for the prefix `shop`. */
 export function siblingKeys({ prefix, affected, intended, isFirstUse }: PlanScope): string[] {
-  if (!endsInName(prefix)) return [];
+  if (!endsMidSegment(prefix)) return [];
   // If `intended` is empty, only `/` and `:` count as separators, so the prefix `flag` covers `flag_a` and `flag-b`
   // without treating them as siblings.
   const folder = intended.length > 0 ? /^(.*?[/:]|[._-])/s : /^.*?[/:]/s;

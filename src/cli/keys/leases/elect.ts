@@ -11,9 +11,9 @@ import { defineCommand, type Run } from '../../command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../../exit-codes.ts';
 import { isJson, printJson, printNote, write } from '../../output/output.ts';
 import { renderValue, valueLine } from '../../output/value-output.ts';
-import { connectionNotes } from '../connection-notes.ts';
-import { graceFlag, runWhileHeld } from './held-program.ts';
+import { connectionListeners } from '../connection-listeners.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
+import { graceFlag, runWhileHeld } from './run-while-held.ts';
 
 const flags = [
   flag('--observe', 'print the current leader and every leader change'),
@@ -112,7 +112,7 @@ async function lead(run: Run<typeof flags>, name: string, candidate: Candidate):
     await using leadership = await campaign(
       client,
       { name, value },
-      { ttlMs: run.options.ttl, signal, ...connectionNotes(run) },
+      { ttlMs: run.options.ttl, signal, ...connectionListeners(run) },
     );
     const { fencingToken } = leadership;
     // When running a program, report the election on stderr and leave stdout to the program.
@@ -141,7 +141,7 @@ async function observeLeaders(run: Run<typeof flags>, name: string): Promise<voi
   let remaining = run.options.count ?? Number.POSITIVE_INFINITY;
   await withClient(run, async (client, call) => {
     await firstInQueue(client, name, call);
-    const leaders = observe(client, name, { signal: run.signal, ...connectionNotes(run) });
+    const leaders = observe(client, name, { signal: run.signal, ...connectionListeners(run) });
     for await (const leader of leaders) {
       await printLeader(run, leader);
       remaining -= 1;

@@ -11,10 +11,10 @@ import { warnAboutConsumedFlags } from '../../arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote } from '../../output/output.ts';
-import { connectionNotes } from '../connection-notes.ts';
+import { connectionListeners } from '../connection-listeners.ts';
 import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
-import { graceFlag, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
+import { graceFlag, runWhileHeld } from './run-while-held.ts';
 
 const flags = [
   queueTtlFlag,
@@ -86,13 +86,13 @@ async function acquire(
   const { options } = run;
   const first = await firstInQueue(client, name, call);
   if (options.wait === 0 && first !== undefined) throw alreadyHeldError(run, name, first);
-  if (first?.leaseId === 0) await printNote(run, 'waiting for the lock', strayHint(first));
+  if (first?.leaseId === 0) await printNote(run, 'waiting for the lock', strayKeyHint(first));
   const waitMs = options.wait === 0 ? limits.freeWaitMs : options.wait;
   const timer = new AbortController();
   const timeout = waitMs === undefined ? undefined : setTimeout(() => timer.abort(), waitMs);
   try {
     const signal = AbortSignal.any([run.signal, timer.signal]);
-    return await lock(client, name, { ttlMs: options.ttl, signal, ...connectionNotes(run) });
+    return await lock(client, name, { ttlMs: options.ttl, signal, ...connectionListeners(run) });
   } catch (error) {
     if (!timer.signal.aborted || run.signal.aborted) throw error;
     // The wait also times out if the cluster is unreachable. In that case, this read throws the real error.
@@ -108,12 +108,12 @@ function alreadyHeldError(place: FolderContext, name: string, holder: Item | und
     holder &&
     `to see when it was acquired: mokv get ${keyToPaste(place, holder.key, 'KEY')} --meta`;
   return new MokvError('CONDITION_FAILED', `lock ${quoted(name)} is already held`, {
-    hint: holder?.leaseId === 0 ? strayHint(holder) : since,
+    hint: holder?.leaseId === 0 ? strayKeyHint(holder) : since,
   });
 }
 
 /** Any key under the lock's prefix counts as a waiter, including an unleased key that will never be released. */
-function strayHint({ key }: Item): string {
+function strayKeyHint({ key }: Item): string {
   return `${quoted(key)} is blocking the lock and has no lease; delete the key or use a different lock name`;
 }
 

@@ -4,7 +4,7 @@ import { sha256Of } from '../../../shared/sha256.ts';
 import { singleKeyRange, underPrefix } from '../../arguments/key-argument.ts';
 import { hasCode } from '../../errors.ts';
 import type { KeyChange } from '../changes/change-output.ts';
-import { commonPrefixLength } from '../files/line-differences.ts';
+import { commonPrefixLength } from '../files/diff-lines.ts';
 import type { Plan } from '../files/plan.ts';
 import { readItems } from '../files/read-items.ts';
 import { formatKeyCount } from '../key-selection.ts';
@@ -48,7 +48,7 @@ async function checkUndoRemainder(
   const undone = new Set(reversal.undone.map((one) => one.revision));
   const isUndone = (change: KeyChange): boolean =>
     undone.has(change.revision) && isInScope(scope, change.key);
-  const rest = await stillInEffect(
+  const rest = await filterEffective(
     cluster,
     changes.filter((change) => !isUndone(change)),
   );
@@ -111,7 +111,7 @@ async function renamesSince(
   const warnings: Warning[] = [];
   for (const action of Map.groupBy(changes, actionIdOf).values()) {
     const outside = action.filter(({ key }) => !isInScope(scope, key));
-    const lost = await stillInEffect(cluster, findRenameSources(action, outside, deleted));
+    const lost = await filterEffective(cluster, findRenameSources(action, outside, deleted));
     const [first] = lost;
     if (first === undefined) continue;
     const flags = `--undo ${first.revision}${first.author?.changeset ? ' --whole' : ''}`;
@@ -149,7 +149,7 @@ async function readChanges(
  * Returns the first change to each key, omitting keys with a lease or TTL and keys that have since been restored to
  * their previous value.
  */
-async function stillInEffect(
+async function filterEffective(
   { client, call }: Cluster,
   changes: readonly KeyChange[],
 ): Promise<KeyChange[]> {

@@ -101,7 +101,7 @@ async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anch
     skipped += 1;
     if (!next.changes.some(({ item, previous }) => isPermanent(item) || isPermanent(previous)))
       continue;
-    if (!(anchor && seemsToContinue(anchor, next))) seriesStart = next.revision;
+    if (!(anchor && isLikelyContinuation(anchor, next))) seriesStart = next.revision;
     [anchor, skipped] = [next, 0];
   }
   const warnings: Warning[] = [];
@@ -119,7 +119,7 @@ async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anch
  * Guesses whether two revisions without a changeset ID were written by the same command. Older mokv releases and etcd
  * clients send no ID, but write a large change as a series of maximum-size transactions or as a single batch.
  */
-function seemsToContinue(
+function isLikelyContinuation(
   { author: earlier, changes }: Revision,
   { author: later }: Revision,
 ): boolean {

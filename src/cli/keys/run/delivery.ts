@@ -16,7 +16,7 @@ import { buildVariables, type Variables } from './variables.ts';
 import type { Entry } from './watched-keys.ts';
 
 /** Which outputs changed since the keys were last rendered. */
-export interface Changed {
+export interface DeliveryChanges {
   variables: boolean;
   files: boolean;
 }
@@ -62,7 +62,7 @@ export class Delivery {
     return changed.variables || changed.files || isDirectoryOutdated;
   }
 
-  async deliver(entries: readonly Entry[], options: DeliverOptions): Promise<Changed> {
+  async deliver(entries: readonly Entry[], options: DeliverOptions): Promise<DeliveryChanges> {
     const { dir, mode, validate } = this.#run.options;
     const { variables, files, changed } = await this.#prepare(entries);
     const printed = await Promise.all(
@@ -105,7 +105,7 @@ export class Delivery {
     }
     const variables = setsVariables(options) ? this.#resolveVariables(entries) : {};
     const files = await renderFiles(this.#templates, entries, options.mode);
-    const changed: Changed = {
+    const changed: DeliveryChanges = {
       variables: !isDeepStrictEqual(variables, this.variables),
       files: files.some(({ isChanged }) => isChanged),
     };

@@ -15,7 +15,7 @@ import {
   type StoredAttempt,
 } from './rollout-status.ts';
 import { type RunOptions, rolloutKeys } from './run-options.ts';
-import { Trial, type TrialParts } from './trial.ts';
+import { Trial, type TrialDeps } from './trial.ts';
 import { type Keys, pause } from './watched-keys.ts';
 import { checkWritePermission } from './write-permission.ts';
 
@@ -25,7 +25,7 @@ const limits = {
   lastRecordMs: 2000,
 } as const;
 
-interface Parts extends TrialParts {
+interface RolloutDeps extends TrialDeps {
   readonly name: string;
   readonly client: KvClient;
 }
@@ -34,7 +34,7 @@ interface Parts extends TrialParts {
 export class Rollout {
   readonly status: RolloutStatus;
   readonly #run: Run<RunOptions>;
-  readonly #parts: Parts;
+  readonly #parts: RolloutDeps;
   readonly #lockName: string;
   readonly #instance: string;
   /**
@@ -43,7 +43,7 @@ export class Rollout {
    */
   #ownFailure: StoredAttempt | undefined;
 
-  constructor(run: Run<RunOptions>, parts: Parts) {
+  constructor(run: Run<RunOptions>, parts: RolloutDeps) {
     const { status, turn } = rolloutKeys(parts.name);
     this.#run = run;
     this.#parts = parts;
@@ -58,7 +58,7 @@ export class Rollout {
   }
 
   /** Returns the failed or in-progress attempt for these keys, if any. Used at startup. */
-  async unprovenAttempt(keys: Keys, signal: AbortSignal): Promise<Attempt | undefined> {
+  async findUnverifiedAttempt(keys: Keys, signal: AbortSignal): Promise<Attempt | undefined> {
     const last = await this.status.read(this.#call(signal)).catch(this.#explainDenial);
     return last && last.state !== 'ok' && compareWithAttempt(last, keys) === 'same'
       ? last

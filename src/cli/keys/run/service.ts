@@ -6,7 +6,7 @@ import type { Run } from '../../command-context.ts';
 import { exitCodeOfSignal } from '../../exit-codes.ts';
 import type { Launcher } from '../../programs/launcher.ts';
 import type { Program } from '../../programs/program.ts';
-import type { Changed, Delivery } from './delivery.ts';
+import type { Delivery, DeliveryChanges } from './delivery.ts';
 import { type HealthCheck, runCheck } from './health-check.ts';
 import type { Registration } from './registration.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
@@ -24,7 +24,7 @@ const withoutCredentials = Object.fromEntries(
   credentialKeys.map((key) => [variableNames[key], undefined]),
 );
 
-export interface ServiceParts {
+export interface ServiceDeps {
   readonly words: readonly string[];
   readonly launcher: Launcher;
   readonly delivery: Delivery;
@@ -36,7 +36,7 @@ export class Service {
   /** The files have changed since the service last loaded them. */
   isReloadDue = false;
   readonly #run: Run<RunOptions>;
-  readonly #parts: ServiceParts;
+  readonly #parts: ServiceDeps;
   readonly #exit = Promise.withResolvers<number>();
   #program: Program | undefined;
   /** Aborted when the current program exits, with an error as the reason. */
@@ -45,7 +45,7 @@ export class Service {
   #isOnTrial = false;
   #hasExited = false;
 
-  constructor(run: Run<RunOptions>, parts: ServiceParts) {
+  constructor(run: Run<RunOptions>, parts: ServiceDeps) {
     this.#run = run;
     this.#parts = parts;
   }
@@ -81,7 +81,7 @@ export class Service {
     return (await this.#parts.registration?.stop()) ?? false;
   }
 
-  needsRestart(changed: Changed): boolean {
+  needsRestart(changed: DeliveryChanges): boolean {
     const { signal, reload } = this.#run.options;
     if (!this.hasProgram) return false;
     const hasCrashed = this.#isOnTrial && this.#running.signal.aborted;
@@ -142,7 +142,7 @@ export class Service {
   }
 
   /** Rejects with UNHEALTHY if --check does not pass within --start-timeout. */
-  async untilCheckPasses(signal: AbortSignal): Promise<void> {
+  async waitUntilHealthy(signal: AbortSignal): Promise<void> {
     const { startTimeout } = rolloutTimes(this.#run.options);
     const deadline = performance.now() + startTimeout;
     while (!signal.aborted) {

@@ -5,13 +5,13 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure, unreachableCodes } from '../../errors.ts';
 import { exitCodeOfSignal } from '../../exit-codes.ts';
-import type { Changed, Delivery } from './delivery.ts';
+import type { Delivery, DeliveryChanges } from './delivery.ts';
 import type { CacheFile } from './files/cache-file.ts';
 import { checkNoSectionIsLost, isEmpty } from './lost-sections.ts';
 import { Registration } from './registration.ts';
 import { Rollout } from './rollout.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
-import { Service, type ServiceParts } from './service.ts';
+import { Service, type ServiceDeps } from './service.ts';
 import { StatusReporter } from './status-reporter.ts';
 import { type Keys, pause, WatchedKeys } from './watched-keys.ts';
 
@@ -21,7 +21,7 @@ import { type Keys, pause, WatchedKeys } from './watched-keys.ts';
  */
 const limits = { retry: { initialMs: 2000, maxMs: 60_000 } } as const;
 
-interface Parts extends Omit<ServiceParts, 'registration'> {
+interface SupervisorDeps extends Omit<ServiceDeps, 'registration'> {
   readonly cache: CacheFile | undefined;
 }
 
@@ -45,7 +45,11 @@ export class Supervisor {
   #isVerified: boolean;
   #isHeldBack = false;
 
-  constructor(run: Run<RunOptions>, client: KvClient, { words, launcher, delivery, cache }: Parts) {
+  constructor(
+    run: Run<RunOptions>,
+    client: KvClient,
+    { words, launcher, delivery, cache }: SupervisorDeps,
+  ) {
     const { register, rolling: name } = run.options;
     const registration = register ? new Registration(run, client, register) : undefined;
     const service = new Service(run, { words, launcher, delivery, registration });
@@ -110,7 +114,7 @@ export class Supervisor {
   async #readAtStart(): Promise<Keys> {
     const { signal } = this.#run;
     const keys = await this.#keys.read(signal);
-    const attempt = await this.#rollout?.unprovenAttempt(keys, signal);
+    const attempt = await this.#rollout?.findUnverifiedAttempt(keys, signal);
     if (!attempt || !this.#rollout) return keys;
     const halted = this.#rollout.haltedError(attempt);
     const cached = await orFailure(this.#fromCache(halted));
@@ -135,7 +139,7 @@ export class Supervisor {
     const { changeCount } = this.#delivery;
     await this.#service.whileRunning(signal, async (running) => {
       await pause(rolloutTimes(this.#run.options).minUptime, running);
-      const failure = await orFailure(this.#service.untilCheckPasses(running));
+      const failure = await orFailure(this.#service.waitUntilHealthy(running));
       if (running.aborted || this.#delivery.changeCount > changeCount) return;
       if (failure) {
         this.#notes.report(
@@ -154,14 +158,17 @@ export class Supervisor {
     this.#keys.watch(signal);
     // Watch the status key too, because deleting it retries a halted rollout.
     if (this.#rollout)
-      this.#keys.watchAlso(this.#rollout.status.key, () => this.#isHeldBack, signal);
+      this.#keys.watchExtraPrefix(this.#rollout.status.key, () => this.#isHeldBack, signal);
     let retries = 0;
     while (!signal.aborted) {
       await service
         .reload(signal)
         .catch(this.#notes.onFailure('failed to reload the new files', signal));
       const hasFailed = service.isReloadDue || this.#isHeldBack;
-      await this.#keys.nextBurst(signal, hasFailed ? backoffMs(limits.retry, retries) : undefined);
+      await this.#keys.waitForChanges(
+        signal,
+        hasFailed ? backoffMs(limits.retry, retries) : undefined,
+      );
       retries = hasFailed ? retries + 1 : 0;
       await this.#update(signal).catch(this.#notes.onFailure('change not applied', signal));
     }
@@ -197,7 +204,7 @@ export class Supervisor {
   }
 
   /** Triggers a restart or reload, and returns a description of the action. */
-  #notifyService(changed: Changed): string {
+  #notifyService(changed: DeliveryChanges): string {
     const { signal, reload } = this.#run.options;
     const isRestart = this.#service.needsRestart(changed);
     this.#service.isReloadDue = !isRestart;

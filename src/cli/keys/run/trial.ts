@@ -1,7 +1,7 @@
 import { within } from '../../../shared/async/within.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import type { Changed, Delivery } from './delivery.ts';
+import type { Delivery, DeliveryChanges } from './delivery.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
 import type { Service } from './service.ts';
 import type { StatusReporter } from './status-reporter.ts';
@@ -9,7 +9,7 @@ import { type Keys, pause } from './watched-keys.ts';
 
 const limits = { registeredMs: 1000 } as const;
 
-export interface TrialParts {
+export interface TrialDeps {
   readonly delivery: Delivery;
   readonly service: Service;
   readonly notes: StatusReporter;
@@ -20,10 +20,10 @@ export class Trial {
   /** True once the new keys have been delivered to the service. */
   hasDelivered = false;
   readonly #options: RunOptions;
-  readonly #parts: TrialParts;
+  readonly #parts: TrialDeps;
   readonly #signal: AbortSignal;
 
-  constructor({ options }: Run<RunOptions>, parts: TrialParts, signal: AbortSignal) {
+  constructor({ options }: Run<RunOptions>, parts: TrialDeps, signal: AbortSignal) {
     this.#options = options;
     this.#parts = parts;
     this.#signal = signal;
@@ -78,7 +78,7 @@ export class Trial {
   }
 
   /** Restarts or reloads the service, and registers it once it is healthy. */
-  async #load(changed: Changed): Promise<void> {
+  async #load(changed: DeliveryChanges): Promise<void> {
     const { service } = this.#parts;
     const { check } = this.#options;
     const { minUptime } = rolloutTimes(this.#options);
@@ -89,13 +89,13 @@ export class Trial {
       const uptime = pause(minUptime, signal);
       // Wait first: right after a reload, the health check may still hit the old configuration.
       if (check === undefined || !isRestart) await uptime;
-      await service.untilCheckPasses(signal);
+      await service.waitUntilHealthy(signal);
       if (signal.aborted) return;
       const registered = service.register().then(() => true);
       // Check again, since a program may crash or hang only under traffic. Keep checking while waiting, because an
       // unhealthy program never registers.
       await uptime;
-      do await service.untilCheckPasses(signal);
+      do await service.waitUntilHealthy(signal);
       while (!signal.aborted && !(await within(limits.registeredMs, registered)));
     });
   }

@@ -7,7 +7,7 @@ import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
-import { connectionNotes } from '../connection-notes.ts';
+import { connectionListeners } from '../connection-listeners.ts';
 import { peek } from '../read-keys.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import type { RunOptions } from './run-options.ts';
@@ -45,7 +45,7 @@ export interface Keys {
 }
 
 /** Prefixes to read at an earlier revision. */
-interface Past {
+interface PastRead {
   readonly prefixes: readonly string[];
   readonly revision: number;
 }
@@ -93,7 +93,7 @@ export class WatchedKeys {
    * Reads and merges the keys under all prefixes. The read is linearizable, so a leaderless cluster returns an error
    * rather than an incomplete set of keys.
    */
-  async read(signal: AbortSignal, past?: Past): Promise<Keys> {
+  async read(signal: AbortSignal, past?: PastRead): Promise<Keys> {
     const { timeout } = this.#run.options;
     this.#readRevision = Math.max(this.#readRevision, this.#changedRevision);
     const range = { prefix: this.#prefixes[0] };
@@ -118,12 +118,12 @@ export class WatchedKeys {
   }
 
   /** Watches an additional prefix. Its changes trigger a read only while `isRelevant` returns true. */
-  watchAlso(prefix: string, isRelevant: () => boolean, signal: AbortSignal): void {
+  watchExtraPrefix(prefix: string, isRelevant: () => boolean, signal: AbortSignal): void {
     void this.#watch(prefix, signal, isRelevant);
   }
 
   /** Resolves when a burst of new changes has settled, after `retryMs` without changes, or on abort. */
-  async nextBurst(signal: AbortSignal, retryMs: number | undefined): Promise<void> {
+  async waitForChanges(signal: AbortSignal, retryMs: number | undefined): Promise<void> {
     if (this.#changedRevision <= this.#readRevision && !signal.aborted) {
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#wake = resolve;
@@ -167,7 +167,7 @@ export class WatchedKeys {
     signal: AbortSignal,
     isRelevant = (): boolean => true,
   ): Promise<void> {
-    const contact = prefix === this.#prefixes[0] ? connectionNotes(this.#run) : {};
+    const contact = prefix === this.#prefixes[0] ? connectionListeners(this.#run) : {};
     const options = { ...contact, signal, keysOnly: true };
     let notes = new StatusReporter(this.#run);
     while (!signal.aborted) {

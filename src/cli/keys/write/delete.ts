@@ -9,7 +9,7 @@ import { checkKey, describeKeyRange, underPrefix } from '../../arguments/key-arg
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
-import { resolveTree } from '../files/two-trees.ts';
+import { resolveTree } from '../files/compare-trees.ts';
 import {
   emptySelectionError,
   formatKeySamples,
@@ -64,10 +64,10 @@ export const command = defineCommand({
       rev: revisionSchema.optional(),
       dry_run: z.literal(true).optional().describe('nothing was deleted'),
     }),
-  action: deleteChosen,
+  action: runDelete,
 });
 
-async function deleteChosen(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
+async function runDelete(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   for (const key of keys) checkKey(key);
   const { prefix, match, range, all } = run.options;
   const selection = parsePrefixSelection(undefined, run.options);
@@ -123,7 +123,7 @@ async function deleteSelected(run: Run<typeof flags>, selection: Selection): Pro
   const range = asRange(selection);
   const { deleted, revision } = await (range === undefined
     ? deleteMatching(run, selection)
-    : deleteRange(run, range).catch((error: unknown) => deleteInParts(run, selection, error)));
+    : deleteRange(run, range).catch((error: unknown) => deleteInBatches(run, selection, error)));
   const none = deleted === 0 ? emptySelectionError(run, 'delete', selection) : undefined;
   if (mustExist && none) throw none;
   const text = `OK ${count(deleted, 'key')} deleted, rev ${revision}`;
@@ -136,7 +136,7 @@ async function deleteSelected(run: Run<typeof flags>, selection: Selection): Pro
 }
 
 /** Falls back to batches if the server rejects a range delete that covers too many keys with retained versions. */
-async function deleteInParts(
+async function deleteInBatches(
   run: Run<typeof flags>,
   selection: Selection,
   error: unknown,

@@ -43,7 +43,7 @@ export const command = defineCommand({
 
 /** Opens a copy of the value in an editor and saves it with compare-and-swap. */
 async function editKey(run: Run, key: string): Promise<void> {
-  const before = await readBefore(run, key);
+  const before = await readOriginal(run, key);
   const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-'));
   const path = join(directory, fileNameOf(key));
   let isKept = false;
@@ -118,12 +118,12 @@ export function stripAddedNewline(before: Uint8Array, after: Uint8Array): Uint8A
   return isNewText ? after : after.subarray(0, -1);
 }
 
-interface Before {
+interface OriginalValue {
   readonly value: Uint8Array;
   readonly condition: Condition;
 }
 
-function readBefore(run: Run, key: string): Promise<Before> {
+function readOriginal(run: Run, key: string): Promise<OriginalValue> {
   return withClient(run, async (client, call) => {
     const item = await client.find(key, call);
     if (item)

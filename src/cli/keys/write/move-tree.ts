@@ -12,13 +12,19 @@ import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { formatStderrMessage, write } from '../../output/output.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
+import {
+  readTree,
+  resolveTree,
+  type Tree,
+  toTargetKey,
+  treeFlags,
+} from '../files/compare-trees.ts';
 import { enclosingLists, inferLists } from '../files/list-items.ts';
 import { type Plan, type PlannedChange, planPruning, type Values } from '../files/plan.ts';
 import { countChanges } from '../files/plan-output.ts';
 import { readAllItems } from '../files/read-items.ts';
 import { filterExpiring, warnAboutKeys, withoutLeased } from '../files/read-tree.ts';
 import { mixedItemsError, replaceListsFlag } from '../files/stored-lists.ts';
-import { readTree, resolveTree, type Tree, toTargetKey, treeFlags } from '../files/two-trees.ts';
 import { formatKeyCount } from '../key-selection.ts';
 import { expiredKeyError } from './move-key.ts';
 

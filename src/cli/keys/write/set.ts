@@ -26,7 +26,7 @@ import { isJson, printNote, printResult, printWarning } from '../../output/outpu
 import { printValue } from '../../output/value-output.ts';
 import { isInteractiveRun } from '../key-selection.ts';
 import { type FolderContext, relativeKeyPath } from '../key-to-paste.ts';
-import { twinKeyHint } from '../slash-hint.ts';
+import { slashVariantHint } from '../slash-hint.ts';
 
 const flags = [
   flag('--base64', 'decode the value from Base64'),
@@ -102,7 +102,7 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
     client.set(key, value, { ...call, ...setOptions }),
   );
   await print(run, key, result);
-  await warnAboutTwinKey(run, key, result);
+  await warnAboutSlashVariant(run, key, result);
   if (isEmptyInput) {
     const hint = `to set an empty value explicitly: mokv set ${shellWord(relativeKeyPath(run, key))} '', or pass - for stdin`;
     await printNote(run, `stdin was empty; ${quoted(key)} was set to an empty value`, hint);
@@ -122,13 +122,13 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   }
 }
 
-async function warnAboutTwinKey(
+async function warnAboutSlashVariant(
   run: Run<typeof flags>,
   key: string,
   { created }: SetResult,
 ): Promise<void> {
   if (!created || !run.folder?.isTyped) return;
-  const hint = await withClient(run, (client, call) => twinKeyHint(run, client, call, key));
+  const hint = await withClient(run, (client, call) => slashVariantHint(run, client, call, key));
   if (hint) await printWarning(run, `created a new key ${quoted(key)}`, hint);
 }
 

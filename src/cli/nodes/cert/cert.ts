@@ -6,7 +6,7 @@ import {
   type CertificateLocation,
   certificatePaths,
   readAuthority,
-  writeKeyedCertificate,
+  writeCertificateAndKey,
 } from '../../../pki/certificate-files.ts';
 import { createIdentitySet, type GeneratedFiles } from '../../../pki/identity-set.ts';
 import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
@@ -154,7 +154,7 @@ async function createCaFiles(run: LocalRun<typeof caFlags>): Promise<void> {
   const created = await createAuthority(profiles.ca, new Date());
   await makePrivateDirectory(directory);
   const place = { directory, base: authorityBase };
-  const made = await writeKeyedCertificate(place, created, ifPresent(run.options));
+  const made = await writeCertificateAndKey(place, created, ifPresent(run.options));
   await printFiles(run, { made, kept: [] });
 }
 
@@ -185,7 +185,7 @@ async function issueFiles(
     { profile: { ...profile, validityMs }, now: new Date() },
   );
   const place = { directory, base: validateBaseName(options.name ?? base) };
-  const made = await writeKeyedCertificate(place, issued, ifPresent(options));
+  const made = await writeCertificateAndKey(place, issued, ifPresent(options));
   await printFiles(run, { made, kept: [] });
 }
 

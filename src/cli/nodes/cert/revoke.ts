@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { LoadedAuthority } from '../../../pki/authority.ts';
+import { authorityPaths, readOtherAuthority } from '../../../pki/ca-directory.ts';
 import { isSameAuthority } from '../../../pki/certificate-chain.ts';
 import { isPresent, readAuthority } from '../../../pki/certificate-files.ts';
-import { authorityPaths, readOtherAuthority } from '../../../pki/directory-authority.ts';
 import { publishCrls, readCrls, signNextCrl } from '../../../pki/directory-crls.ts';
 import { readChain } from '../../../pki/inspect-certificate.ts';
 import { crlName } from '../../../pki/node-directories.ts';
@@ -53,19 +53,19 @@ async function revokeCertificates(
   const other = await readOtherAuthority(directory);
   const authorities = [await readAuthority(directory), ...(other === undefined ? [] : [other])];
   const old = await readCrls(directory);
-  const named: Revoked[] = [];
+  const named: RevocationTarget[] = [];
   for (const word of words) {
     for (const one of [word, ...(await findPredecessor(word, authorities))]) {
       named.push(await resolveRevocation(one, authorities, directory));
     }
   }
-  const madeAt = new Date();
-  const nextAt = new Date(madeAt.getTime() + run.options.days * dayMs);
+  const thisUpdate = new Date();
+  const nextUpdate = new Date(thisUpdate.getTime() + run.options.days * dayMs);
   const signed = authorities.map((authority) => {
     const own = named.filter(({ issuers }) => issuers.includes(authority));
     return signNextCrl({ authority, serials: own.map(({ serial }) => serial) }, old, {
-      madeAt,
-      nextAt,
+      thisUpdate,
+      nextUpdate,
     });
   });
   const foreign = old.filter((list) =>
@@ -77,7 +77,7 @@ async function revokeCertificates(
   const revoked = new Set(signed.flatMap(({ serials }) => serials));
   const added = [...revoked].filter((serial) => !old.some((list) => list.revoked.has(serial)));
   const servers = named.filter(({ isServer }) => isServer).map(({ word }) => word);
-  const due = formatDate(nextAt);
+  const due = formatDate(nextUpdate);
   await printResult(run, {
     text: [
       ...added.map((serial) => `revoked ${serial}`),
@@ -91,7 +91,7 @@ async function revokeCertificates(
     record: {
       file: path,
       number: Number(number),
-      next_update: nextAt.toISOString(),
+      next_update: nextUpdate.toISOString(),
       revoked: added,
       serials: [...revoked],
     },
@@ -110,7 +110,7 @@ async function findPredecessor(
   return isOurs && old.subject === present.subject && notAfterOf(old) > new Date() ? [path] : [];
 }
 
-interface Revoked {
+interface RevocationTarget {
   readonly word: string;
   readonly serial: string;
   readonly isServer: boolean;
@@ -123,7 +123,7 @@ async function resolveRevocation(
   word: string,
   authorities: readonly LoadedAuthority[],
   directory: string,
-): Promise<Revoked> {
+): Promise<RevocationTarget> {
   const isFile = await isPresent(word);
   if (!isFile && !/^(0x)?[0-9a-f]+(:[0-9a-f]+)*$/i.test(word)) {
     throw new MokvError('USAGE', `${quoted(word)} is neither a file nor a serial number`, {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import { authorityPaths, type Rotation, readRotation } from '../../../pki/ca-directory.ts';
 import { isPresent } from '../../../pki/certificate-files.ts';
-import { authorityPaths, type Rotation, readRotation } from '../../../pki/directory-authority.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import {
   dropOldAuthority,
@@ -17,7 +17,7 @@ import { hasCode, wrapError } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import { rootFilesIn } from '../root-files.ts';
 import { dirFlag, resolveCertDir } from './directory.ts';
-import { awaitProgress, type Goal, type NodeProgress } from './rotation-progress.ts';
+import { awaitProgress, type NodeProgress, type RotationTarget } from './rotation-progress.ts';
 
 const steps = ['trust', 'issue', 'drop'] as const;
 
@@ -191,7 +191,10 @@ async function checkNodes(
   return withClient(asRoot, ({ cluster }, call) => awaitProgress(cluster, goal, call));
 }
 
-async function readGoal(directory: string, rotation: Rotation | undefined): Promise<Goal> {
+async function readGoal(
+  directory: string,
+  rotation: Rotation | undefined,
+): Promise<RotationTarget> {
   if (rotation !== undefined) {
     return {
       step: rotation.step,

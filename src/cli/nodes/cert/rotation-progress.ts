@@ -16,7 +16,7 @@ const limits = {
 } as const;
 
 /** The rotation state that the nodes should reach, read from the CA directory. CAs are identified by fingerprint. */
-export type Goal =
+export type RotationTarget =
   | { readonly step: 'trust' | 'issue'; readonly old: string; readonly new: string }
   | { readonly step: 'none'; readonly trusted: readonly string[] };
 
@@ -31,7 +31,7 @@ export interface NodeProgress {
 /** Polls all members until they reach the goal or the deadline nears. Nodes take a few seconds to reload new files. */
 export async function awaitProgress(
   cluster: ClusterClient,
-  goal: Goal,
+  goal: RotationTarget,
   call: CallLimits,
 ): Promise<NodeProgress[]> {
   for (;;) {
@@ -44,7 +44,7 @@ export async function awaitProgress(
 
 async function pollProgress(
   cluster: ClusterClient,
-  goal: Goal,
+  goal: RotationTarget,
   call: CallLimits,
 ): Promise<NodeProgress[]> {
   const outcomes = await callEach(await listNodes(cluster, call), async ({ id, at }) => {
@@ -71,7 +71,10 @@ async function pollProgress(
   );
 }
 
-export function pendingReason(status: mokv.v1.IStatusResponse, goal: Goal): string | null {
+export function pendingReason(
+  status: mokv.v1.IStatusResponse,
+  goal: RotationTarget,
+): string | null {
   const { tlsFiles, revocations } = status;
   if (!tlsFiles?.length) return 'does not tell which CAs it trusts: it runs an older mokv';
   const refusal = rejectedTlsFiles(status)[0]?.reason ?? revocations?.refusal;
@@ -90,7 +93,7 @@ export function pendingReason(status: mokv.v1.IStatusResponse, goal: Goal): stri
 
 function pendingReasonForFiles(
   { use, issuer, authorities }: mokv.v1.ITlsFiles,
-  goal: Goal,
+  goal: RotationTarget,
 ): string | null {
   if (goal.step === 'none') {
     const isSame = authorities?.every((one) => goal.trusted.includes(one));

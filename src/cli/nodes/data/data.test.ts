@@ -10,7 +10,7 @@ import {
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
 import { releasedSamples } from '../../../../test/support/processes/released-build.ts';
-import { snapshotData } from '../../../api/snapshot-file.ts';
+import { readSnapshotData } from '../../../api/snapshot-file.ts';
 import { SnapshotReader } from '../../../node/kv/snapshot/snapshot-reader.ts';
 
 const sample = join(releasedSamples, '321f01d');
@@ -131,7 +131,7 @@ describe('restore', () => {
 
 async function keysIn(file: string): Promise<unknown[]> {
   const reader = new SnapshotReader(0);
-  for await (const piece of snapshotData(file)) reader.push(piece);
+  for await (const piece of readSnapshotData(file)) reader.push(piece);
   const entries = [...reader.finish().view().entries()];
   return entries.map(([key, { value, version, expiresAtMs }]) => [
     key,

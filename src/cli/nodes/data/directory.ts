@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../../node/config/node-config.ts';
-import { keepHeapSteady } from '../../../node/memory/steady-heap.ts';
+import { limitHeapGrowth } from '../../../node/memory/heap-growth.ts';
 import {
   type DataLocation,
   type OfflineData,
@@ -30,7 +30,7 @@ export function tuneGc({ memory }: NodeConfig): void {
   if (isGcTuned) return;
   isGcTuned = true;
   flagChange.publish(undefined);
-  keepHeapSteady(memory);
+  limitHeapGrowth(memory);
 }
 
 /** Resolves the data directory as `mokv serve` does. If no node name is configured, any node's data is accepted. */

@@ -3,7 +3,7 @@ import {
   planRecovery,
   type Recoverable,
   recover,
-  recoverable,
+  toRecoverable,
 } from '../../../node/offline/recover-data.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
@@ -51,10 +51,10 @@ this node: you would have two clusters. The previous data is kept in a subdirect
 async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
   requireConfirmable(run, 'creating a new cluster from this node');
   const { config } = await resolveLocation(run);
-  const data = await loadData(run).then(recoverable);
+  const data = await loadData(run).then(toRecoverable);
   const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random, Date.now());
   const keys = plan.state.items.size;
-  if (!run.options.quiet) await writeLines(run.stderr, consequences(data, keys));
+  if (!run.options.quiet) await writeLines(run.stderr, describeConsequences(data, keys));
   await confirm(run, `Create a new cluster with ${data.nodeId} as its only member?`);
   const aside = await recover(data, plan);
   const { nodeId } = data;
@@ -79,7 +79,7 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
 }
 
 /** Describes what the recovery keeps and loses, for the confirmation prompt. */
-function consequences(data: Recoverable<OfflineData>, keys: number): string[] {
+function describeConsequences(data: Recoverable<OfflineData>, keys: number): string[] {
   const { nodeId, last } = data;
   const others = otherServers(data);
   const held = `${nodeId} has ${count(keys, 'key')} at revision ${data.state.revision}, up to ${formatPosition(last)}.`;

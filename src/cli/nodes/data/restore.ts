@@ -1,4 +1,4 @@
-import { snapshotData } from '../../../api/snapshot-file.ts';
+import { readSnapshotData } from '../../../api/snapshot-file.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import {
   planRestore,
@@ -61,7 +61,7 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
   tuneGc(config);
   const { contents, plan } = await withFile(run, file, async (path) => ({
     contents: await verifySnapshotFile(run, path),
-    plan: await planRestore(config, snapshotData(path), run.options.withUsers),
+    plan: await planRestore(config, readSnapshotData(path), run.options.withUsers),
   }));
   await restoreData(config, plan, file);
   const lines = [

@@ -2,7 +2,11 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { issueIdentity } from '../../../pki/authority.ts';
-import { isPresent, readAuthority, writeKeyedCertificate } from '../../../pki/certificate-files.ts';
+import {
+  isPresent,
+  readAuthority,
+  writeCertificateAndKey,
+} from '../../../pki/certificate-files.ts';
 import { createIdentitySet } from '../../../pki/identity-set.ts';
 import { writeNewFile } from '../../../pki/private-file.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
@@ -142,7 +146,7 @@ async function ensurePeerCertificate(directory: string, name: string, now: Date)
   const authority = await readAuthority(directory);
   const identity = { type: 'peer', nodeId: name, hosts: [] } as const;
   const issued = await issueIdentity(authority, identity, { profile: builtInProfiles.peer, now });
-  await writeKeyedCertificate(place, issued, 'replace');
+  await writeCertificateAndKey(place, issued, 'replace');
 }
 
 function configText(directory: string, node: DevNode, nodes: readonly DevNode[]): string {

@@ -12,7 +12,7 @@ import type { DevNode } from './prepare-cluster.ts';
 const limits = { readyMs: 60_000, attemptMs: 2000, pollMs: 200 } as const;
 
 /** Rejects when a node exits before `work` is done. */
-export async function whileAllRun(
+export async function raceNodeExit(
   processes: DevNodes['processes'],
   work: Promise<void>,
 ): Promise<void> {
@@ -35,7 +35,7 @@ export async function waitUntilReady(
   try {
     for (;;) {
       const call = { deadline: Date.now() + limits.attemptMs, signal };
-      const missing = await unreadyReason(client, nodes.length, call);
+      const missing = await notReadyReason(client, nodes.length, call);
       if (missing === undefined) return;
       if (Date.now() > deadline) {
         const waited = `${limits.readyMs / 1000} s`;
@@ -49,7 +49,7 @@ export async function waitUntilReady(
 }
 
 /** Why the cluster is not ready; undefined when it is. */
-async function unreadyReason(
+async function notReadyReason(
   { cluster }: KvClient,
   count: number,
   call: { readonly deadline: number; readonly signal: AbortSignal },

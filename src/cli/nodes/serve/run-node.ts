@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { auditFileIn, type NodeConfig } from '../../../node/config/node-config.ts';
-import { keepHeapSteady } from '../../../node/memory/steady-heap.ts';
+import { limitHeapGrowth } from '../../../node/memory/heap-growth.ts';
 import {
   createLogger,
   type LogDestination,
@@ -15,8 +15,8 @@ import type { Logger } from '../../../node/runtime/logger.ts';
 import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
 import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
+import { DiskReserve } from '../../../node/storage/disk-reserve.ts';
 import { readDataOwner } from '../../../node/storage/node-file.ts';
-import { DiskReserve } from '../../../node/storage/reserve.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { whenAborted } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -99,11 +99,11 @@ async function runUntilStopped(
   process.on('uncaughtException', (error) => (node?.fail ?? failure.reject)(error));
   process.umask(privateUmask);
   flagChange.publish(undefined);
-  keepHeapSteady(config.memory);
+  limitHeapGrowth(config.memory);
   const systemd = SystemdNotifier.open(log);
   const ending = new AbortController();
   try {
-    const made = await unlessStopped(signal, prepareStart({ ...loaded, config }, log));
+    const made = await raceStop(signal, prepareStart({ ...loaded, config }, log));
     logCreatedFiles(log, made);
     const isFirst = (await readDataOwner(config.dataDir)) === undefined;
     log.info(
@@ -197,7 +197,7 @@ async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'
  * Rejects with CANCELLED if a startup step is still running shortly after a stop signal, which indicates stuck file
  * I/O.
  */
-export function unlessStopped<Result>(signal: AbortSignal, step: Promise<Result>): Promise<Result> {
+export function raceStop<Result>(signal: AbortSignal, step: Promise<Result>): Promise<Result> {
   const timedOut = whenAborted(signal).then(async () => {
     await delay(limits.stepMs);
     throw new MokvError('CANCELLED', 'stopped during startup: file I/O is stuck');

@@ -48,7 +48,7 @@ async function resolveDestination(run: Run<typeof cdFlags>, path: string): Promi
   if (path === '-') return previousFolder(run);
   const target = resolveTarget(run, path, asFolder);
   if (run.options.force) return target.prefix;
-  if (run.folder?.isTyped) return checkedFolder(run, target);
+  if (run.folder?.isTyped) return requireFolder(run, target);
   // Skip the existence check in scripts, whose behavior must not depend on which keys exist.
   if (path !== '/') return target.prefix;
   throw new MokvError('USAGE', '"cd /" is ambiguous in a script', {
@@ -62,7 +62,7 @@ function previousFolder(run: Run<typeof cdFlags>): string {
   throw new MokvError('USAGE', 'there is no previous folder', { hint: "use 'cd FOLDER' first" });
 }
 
-function checkedFolder(run: Run<typeof cdFlags>, target: Target): Promise<string> {
+function requireFolder(run: Run<typeof cdFlags>, target: Target): Promise<string> {
   return withClient(run, async (client, call) => {
     const found = await orFailure(findFolder(run, client, call, target), [
       'PERMISSION_DENIED',

@@ -12,7 +12,7 @@ import {
   type Declaration,
   type GroupDeclaration,
   type LocalRun,
-  mayChange,
+  mayMutate,
   withOptions,
 } from '../../command-context.ts';
 import { treePrefix } from '../../keys/files/read-tree.ts';
@@ -67,7 +67,7 @@ function withPaths(
     const { values, options } = resolveInput(paths, placeholders, command.flags ?? [], input);
     if (name === 'delete') rejectRoot(run, input);
     const isShown = !run.options.quiet && !wantsJson(run.argv, run.environment);
-    if (isShown && mayChange(run, run.argv)) await writeLines(run.stderr, paths.summary());
+    if (isShown && mayMutate(run, run.argv)) await writeLines(run.stderr, paths.summary());
     return command.action(withOptions(run, options), ...values);
   };
   return { ...command, action };

@@ -1,14 +1,14 @@
 import { formatTimeLeft } from '../active-certificates.ts';
 import { type Agreement, computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
-import { type Facts, type Findings, idsOf } from '../finding.ts';
+import { type Findings, type HealthContext, idsOf } from '../finding.ts';
 
 const limits = {
   /** Report a token as expiring in its last week or the last quarter of its lifetime, whichever is shorter. */
   soonMs: 7 * 86_400_000,
 } as const;
 
-export function* accessFindings(facts: Facts): Findings {
+export function* accessFindings(facts: HealthContext): Findings {
   yield* differenceFindings(facts);
   yield* policyFindings(facts);
   yield* tokenFindings(facts);
@@ -27,17 +27,17 @@ export function* accessFindings(facts: Facts): Findings {
 }
 
 /** Compares the active access rules of the members that report them. */
-export function agreementOnRules(facts: Facts): Agreement {
+export function agreementOnRules(facts: HealthContext): Agreement {
   return computeAgreement(new Map(rulesOf(facts).map(({ id, digest }) => [id, digest ?? ''])));
 }
 
-function rulesOf(facts: Facts) {
+function rulesOf(facts: HealthContext) {
   return memberStatuses(facts).flatMap(([id, { accessRules }]) =>
     accessRules ? { id, ...accessRules } : [],
   );
 }
 
-function* differenceFindings(facts: Facts): Findings {
+function* differenceFindings(facts: HealthContext): Findings {
   const { groups, majority } = agreementOnRules(facts);
   if (groups.length < 2) return;
   const subjects = groups.flatMap((group) => (group === majority ? [] : group.ids));
@@ -54,7 +54,7 @@ function* differenceFindings(facts: Facts): Findings {
   };
 }
 
-function* policyFindings(facts: Facts): Findings {
+function* policyFindings(facts: HealthContext): Findings {
   const rules = rulesOf(facts);
   const source = rules.find(({ refusal }) => !refusal);
   const orSync = source ? `, or: mokv acl policy sync --from ${source.id}` : '';
@@ -83,7 +83,7 @@ function* policyFindings(facts: Facts): Findings {
   };
 }
 
-function* tokenFindings({ tokenAuth, tokens = [], now }: Facts): Findings {
+function* tokenFindings({ tokenAuth, tokens = [], now }: HealthContext): Findings {
   const bySetting = Map.groupBy(tokenAuth?.keys() ?? [], (id) => tokenAuth?.get(id));
   const [on, off] = [bySetting.get(true), bySetting.get(false)];
   if (on && off) {

@@ -1,7 +1,7 @@
-import { type Facts, type Findings, idsOf } from '../finding.ts';
+import { type Findings, type HealthContext, idsOf } from '../finding.ts';
 
 /** Converts node alarms to findings. Nodes that report the same alarm share a finding. */
-export function* alarmFindings({ nodes, members }: Facts): Findings {
+export function* alarmFindings({ nodes, members }: HealthContext): Findings {
   const all = [...nodes]
     .flatMap(([id, { alarms }]) => alarms.map((alarm) => ({ id, ...alarm })))
     // Drop `behind` alarms for nodes that have caught up. Alarms linger for a few seconds to avoid repeated logging.

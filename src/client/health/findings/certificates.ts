@@ -15,10 +15,10 @@ import {
 } from '../active-certificates.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
-import { type Facts, type Findings, idsOf } from '../finding.ts';
+import { type Findings, type HealthContext, idsOf } from '../finding.ts';
 
 /** Uses handshake errors to distinguish a member with a bad certificate from one that is down. */
-export function* handshakeFindings({ status, failures, trustsClusterCa }: Facts): Findings {
+export function* handshakeFindings({ status, failures, trustsClusterCa }: HealthContext): Findings {
   for (const [id, failure] of failures ?? []) {
     const code = errnoCodeOf(failure.cause) ?? '';
     const isRejected = isValidityError(code) || (trustsClusterCa && isVerificationError(code));
@@ -36,7 +36,7 @@ export function* handshakeFindings({ status, failures, trustsClusterCa }: Facts)
   }
 }
 
-export function* certificateFindings(facts: Facts): Findings {
+export function* certificateFindings(facts: HealthContext): Findings {
   yield* expiryFindings(facts);
   for (const [id, node] of memberStatuses(facts)) {
     for (const { use, reason } of rejectedTlsFiles(node)) {
@@ -54,7 +54,7 @@ export function* certificateFindings(facts: Facts): Findings {
   yield* revocationFindings(facts);
 }
 
-export function memberCertificates(facts: Facts) {
+export function memberCertificates(facts: HealthContext) {
   const { now, certWarnMs } = facts;
   return memberStatuses(facts).flatMap(([id, node]) =>
     activeCertificates(node).map((one) => ({
@@ -67,7 +67,7 @@ export function memberCertificates(facts: Facts) {
 }
 
 /** Reports expiring certificates. A CA shared by several nodes produces a single finding. */
-function* expiryFindings(facts: Facts): Findings {
+function* expiryFindings(facts: HealthContext): Findings {
   const { now } = facts;
   const expiring = memberCertificates(facts).filter(({ isExpiring }) => isExpiring);
   const groups = Map.groupBy(expiring, (one) =>
@@ -90,7 +90,7 @@ function* expiryFindings(facts: Facts): Findings {
   }
 }
 
-function* revocationFindings({ nodes, now }: Facts): Findings {
+function* revocationFindings({ nodes, now }: HealthContext): Findings {
   for (const [id, { revocations }] of nodes) {
     if (revocations?.refusal) {
       yield {

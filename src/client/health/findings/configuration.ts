@@ -2,9 +2,9 @@ import { electionTimeouts } from '../../../shared/cluster/election-timeout.ts';
 import { buildText } from '../../../shared/version.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
-import type { Facts, Findings } from '../finding.ts';
+import type { Findings, HealthContext } from '../finding.ts';
 
-export function* configurationFindings(facts: Facts): Findings {
+export function* configurationFindings(facts: HealthContext): Findings {
   yield* versionFindings(facts);
   yield* timeoutFindings(facts);
   const { voters, needed } = facts.quorum;
@@ -18,7 +18,7 @@ export function* configurationFindings(facts: Facts): Findings {
   };
 }
 
-function* versionFindings({ members }: Facts): Findings {
+function* versionFindings({ members }: HealthContext): Findings {
   const known = members.flatMap(({ id, version, commit }) =>
     version ? { id, version, commit } : [],
   );
@@ -40,7 +40,7 @@ function* versionFindings({ members }: Facts): Findings {
  * Reports nodes configured with different election timeouts. Only a notice, because all nodes adopt the longest
  * timeout, except for those on older releases.
  */
-function* timeoutFindings(facts: Facts): Findings {
+function* timeoutFindings(facts: HealthContext): Findings {
   const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;
   const effective = inSeconds(facts.status.electionTimeoutMs);
   const { groups } = computeAgreement(
@@ -66,7 +66,7 @@ const clusterVersionMaxByRelease: Readonly<Record<string, number>> = { '0.1.0': 
  * Reports nodes whose release is too old for the cluster version. They reject the leader's log entries, so they also
  * appear to be empty or lagging.
  */
-export function* clusterVersionFindings({ status, nodes }: Facts): Findings {
+export function* clusterVersionFindings({ status, nodes }: HealthContext): Findings {
   const subjects = [...nodes].flatMap(([id, { version, clusterVersion, clusterVersionMax }]) => {
     const max = clusterVersionMax ?? clusterVersionMaxByRelease[version] ?? status.clusterVersion;
     // 0 means that the node's release predates cluster versions.

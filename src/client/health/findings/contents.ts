@@ -1,28 +1,28 @@
 import { computeAgreement, formatGroups } from '../agreement.ts';
-import type { Facts, Findings } from '../finding.ts';
+import type { Findings, HealthContext } from '../finding.ts';
 
 /**
  * Reports members whose data has diverged. A member whose state hash differs from the majority's must restart with an
  * empty disk. If no hash has a majority, any member could be correct, so the only advice is to back up each one.
  */
-export function* contentsFindings(facts: Facts): Findings {
+export function* contentsFindings(facts: HealthContext): Findings {
   const { groups, majority } = computeAgreement(facts.hashes ?? new Map());
   if (groups.length < 2) return;
   const ids = groups.flatMap((group) => (group === majority ? [] : group.ids)).toSorted();
   const evidence = `hashes at index ${facts.status.appliedIndex}: ${formatGroups(groups)}`;
   const common = { code: 'contents-differ', severity: 'critical', evidence } as const;
   if (majority === undefined) {
-    const fix = ids.map((id) => save(facts, id)).join(' && ');
+    const fix = ids.map((id) => backupFix(facts, id)).join(' && ');
     yield { ...common, subjects: ids, what: `the data on ${ids.join(', ')} has diverged`, fix };
     return;
   }
   for (const id of ids) {
     const what = `the data on ${id} differs from ${majority.ids.join(', ')}`;
-    yield { ...common, subjects: [id], what, fix: saveAndStartEmpty(facts, id) };
+    yield { ...common, subjects: [id], what, fix: backupAndWipeFix(facts, id) };
   }
 }
 
-function save({ members }: Facts, id: string): string {
+function backupFix({ members }: HealthContext, id: string): string {
   const addr = members.find((member) => member.id === id)?.addr ?? 'HOST:PORT';
   return `mokv -e ${addr} snapshot save ${id}.snap`;
 }
@@ -31,11 +31,11 @@ function save({ members }: Facts, id: string): string {
  * Returns instructions to back up a node and restart it with an empty disk. The backup is needed because the node may
  * have keys that no other node has.
  */
-export function saveAndStartEmpty(facts: Facts, id: string): string {
-  return `${save(facts, id)}; then ${startEmpty(facts, id)}`;
+export function backupAndWipeFix(facts: HealthContext, id: string): string {
+  return `${backupFix(facts, id)}; then ${wipeFix(facts, id)}`;
 }
 
-export function startEmpty({ pool }: Facts, id: string): string {
+export function wipeFix({ pool }: HealthContext, id: string): string {
   const others =
     pool?.members.filter(({ name, status }) => name !== id && status === 'alive') ?? [];
   const seed = others.find(({ name }) => name === pool?.nodeId)?.addr ?? others[0]?.addr;

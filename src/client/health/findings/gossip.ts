@@ -1,14 +1,14 @@
-import { countsAs } from '../../../shared/cluster/member-state.ts';
+import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
-import type { Facts, Finding, Findings } from '../finding.ts';
+import type { Finding, Findings, HealthContext } from '../finding.ts';
 import { keyMismatch } from '../gossip-keys.ts';
 import { isPoolReliable, type ReportedMember } from '../members.ts';
-import { saveAndStartEmpty, startEmpty } from './contents.ts';
+import { backupAndWipeFix, wipeFix } from './contents.ts';
 
 /** A finding about one member. The severity defaults to warning. */
 type Details = Omit<Finding, 'severity'> & Partial<Finding>;
 
-export function* gossipFindings(facts: Facts): Findings {
+export function* gossipFindings(facts: HealthContext): Findings {
   const { pool, members, status } = facts;
   // Skip if the node has no Raft configuration, because every other node would look like a non-member.
   if (status.servers.length === 0) return;
@@ -49,7 +49,10 @@ export function* gossipFindings(facts: Facts): Findings {
   }
 }
 
-function otherCluster({ status, pool }: Facts, member: ReportedMember): Details | undefined {
+function otherCluster(
+  { status, pool }: HealthContext,
+  member: ReportedMember,
+): Details | undefined {
   const { id, announced_addr } = member;
   const other = pool?.members.find(({ name }) => name === id)?.tags?.cluster;
   if (status.clusterId === '' || !other || other === status.clusterId) return undefined;
@@ -67,7 +70,10 @@ function otherCluster({ status, pool }: Facts, member: ReportedMember): Details 
 }
 
 /** Reports a disagreement between gossip and Raft about a member. */
-function poolMismatch({ pool, status, nodes }: Facts, member: ReportedMember): Details | undefined {
+function poolMismatch(
+  { pool, status, nodes }: HealthContext,
+  member: ReportedMember,
+): Details | undefined {
   const { id, state, gossip, addr, announced_addr, gossip_addr } = member;
   if (gossip === null && state !== 'unreachable') {
     const own = pool?.members.find(({ name }) => name === pool.nodeId)?.addr;
@@ -87,7 +93,7 @@ function poolMismatch({ pool, status, nodes }: Facts, member: ReportedMember): D
     };
   }
   // Only the leader's status shows which members are reachable over Raft.
-  if (gossip === 'failed' && status.role === 'leader' && countsAs('inContact', state)) {
+  if (gossip === 'failed' && status.role === 'leader' && meetsLevel('inContact', state)) {
     const areKeysKnown = nodes.get(id)?.gossipKeys && nodes.get(pool?.nodeId ?? '')?.gossipKeys;
     const orKeys = areKeysKnown ? '' : ', and check that they have the same gossip-key-file';
     return {
@@ -107,7 +113,7 @@ function poolMismatch({ pool, status, nodes }: Facts, member: ReportedMember): D
 }
 
 /** Reports a node that is in the gossip pool but not in the Raft configuration. */
-function nonMember(facts: Facts, member: ReportedMember): Details | undefined {
+function nonMember(facts: HealthContext, member: ReportedMember): Details | undefined {
   const { status, nodes } = facts;
   const { id, addr, gossip, gossip_addr } = member;
   const { clusterId, servers = [] } = nodes.get(id) ?? {};
@@ -121,7 +127,7 @@ function nonMember(facts: Facts, member: ReportedMember): Details | undefined {
       code: 'other-cluster',
       what: `${id} has data from another cluster, which has no ID`,
       evidence: `this is cluster ${status.clusterId}`,
-      fix: startEmpty(facts, id),
+      fix: wipeFix(facts, id),
     };
   }
   if (servers.length > 0 && !sharesMembers) {
@@ -133,7 +139,7 @@ function nonMember(facts: Facts, member: ReportedMember): Details | undefined {
       // A larger cluster is probably in use, so only suggest separating the gossip pools.
       fix:
         servers.length === 1
-          ? saveAndStartEmpty(facts, id)
+          ? backupAndWipeFix(facts, id)
           : 'use a separate gossip-key-file for each cluster',
     };
   }

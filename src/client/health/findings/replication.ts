@@ -1,14 +1,14 @@
-import { countsAs } from '../../../shared/cluster/member-state.ts';
+import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
 import { isLeaderUnreachable, unreachableFromClient } from '../cluster-view.ts';
-import { type Facts, type Finding, type Findings, idsOf } from '../finding.ts';
+import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
 import { isEmptyVoter, isVoter, type ReportedMember } from '../members.ts';
 import { healthyVotersText, quorumSeverity } from '../quorum.ts';
 import { describeState } from '../states.ts';
 
 const directAccessFix = 'run this command from a host that can reach every node directly';
 
-export function* memberFindings(facts: Facts): Findings {
+export function* memberFindings(facts: HealthContext): Findings {
   for (const member of facts.members.filter(({ raft }) => raft !== null)) {
     const { id, raft, state, lag } = member;
     const subjects = [id];
@@ -48,7 +48,7 @@ type Details = Pick<Finding, 'evidence' | 'fix'> & Partial<Finding>;
 /**
  * Returns the evidence and fix for a member's state, or undefined if the state is fine or covered by another finding.
  */
-function explainState(facts: Facts, member: ReportedMember): Details | undefined {
+function explainState(facts: HealthContext, member: ReportedMember): Details | undefined {
   const { id, state, addr, lag, applied_index } = member;
   const { role, commitIndex, leaderId, peers } = facts.status;
   const { lagMs } = peers.find((peer) => peer.id === id) ?? {};
@@ -103,7 +103,7 @@ function explainState(facts: Facts, member: ReportedMember): Details | undefined
 /**
  * Describes an unresponsive member. Includes this client's error, which distinguishes a dead process from a hung one.
  */
-function describeUnresponsive({ status, failures }: Facts, member: ReportedMember): string {
+function describeUnresponsive({ status, failures }: HealthContext, member: ReportedMember): string {
   const { id, addr, contact_ms, gossip } = member;
   const failure = failures?.get(id)?.message;
   if (status.role !== 'leader') return failure ?? `no response from ${addr}`;
@@ -123,7 +123,7 @@ function restartFix(ids: readonly string[]): string {
   return `restart ${ids.join(', ')} with --bootstrap=false`;
 }
 
-export function* quorumFindings(facts: Facts): Findings {
+export function* quorumFindings(facts: HealthContext): Findings {
   yield* facts.status.role === 'leader' ? toleranceFindings(facts) : [leaderFinding(facts)];
   const subjects = unreachableFromClient(facts);
   if (subjects.length === 0) return;
@@ -138,7 +138,7 @@ export function* quorumFindings(facts: Facts): Findings {
   };
 }
 
-function* toleranceFindings(facts: Facts): Findings {
+function* toleranceFindings(facts: HealthContext): Findings {
   const severity = quorumSeverity(facts.quorum);
   if (severity === undefined) return;
   const isQuorumLost = severity === 'critical';
@@ -153,7 +153,7 @@ function* toleranceFindings(facts: Facts): Findings {
   };
 }
 
-function leaderFinding(facts: Facts): Finding {
+function leaderFinding(facts: HealthContext): Finding {
   const { status, pool } = facts;
   if (status.servers.length === 0) {
     const others = pool?.members.filter(({ name }) => name !== status.nodeId).length ?? 0;
@@ -190,17 +190,17 @@ function leaderFinding(facts: Facts): Finding {
   };
 }
 
-function unhealthyVoters({ members }: Facts): ReportedMember[] {
-  return members.filter((member) => isVoter(member) && !countsAs('healthy', member.state));
+function unhealthyVoters({ members }: HealthContext): ReportedMember[] {
+  return members.filter((member) => isVoter(member) && !meetsLevel('healthy', member.state));
 }
 
-function votersText(facts: Facts): string {
+function votersText(facts: HealthContext): string {
   const byState = Map.groupBy(unhealthyVoters(facts), ({ state }) => state);
   const states = [...byState].map(([state, group]) => `; ${state}: ${idsOf(group).join(', ')}`);
   return `${healthyVotersText(facts.quorum)}, ${facts.quorum.needed} needed${states.join('')}`;
 }
 
-function noLeaderFix(facts: Facts): string {
+function noLeaderFix(facts: HealthContext): string {
   if (facts.quorum.failureTolerance >= 0) {
     const cutOff = facts.members.filter(
       ({ id, gossip }) => gossip === 'failed' && facts.nodes.has(id),

@@ -77,51 +77,52 @@ export class StreamFramer {
       throw new MokvError('CORRUPT', 'Remote state is encrypted and encryption is not configured');
     }
     this.#offset = 1;
-    yield* this.#body(type);
+    yield* this.#scanBody(type);
   }
 
-  #body(type: number): Generator<void, void, void> {
+  #scanBody(type: number): Generator<void, void, void> {
     switch (type) {
       case streamTypes.encrypt:
-        return this.#encrypted();
+        return this.#scanEncrypted();
       case compressType:
-        return this.#value(limits.frameBytesMax);
+        return this.#scanValue(limits.frameBytesMax);
       case pushPullType:
-        return this.#pushPull();
+        return this.#scanPushPull();
       case streamTypes.user:
-        return this.#user();
+        return this.#scanUserMessage();
       case streamTypes.ping:
       case streamTypes.ackResp:
       case streamTypes.errResp:
-        return this.#value(limits.messageBytesMax);
+        return this.#scanValue(limits.messageBytesMax);
       default:
         throw malformed(`unknown stream message type ${type}`);
     }
   }
 
-  *#encrypted(): Generator<void, void, void> {
+  *#scanEncrypted(): Generator<void, void, void> {
     yield* this.#await(encryptionHeaderBytes);
     const length = this.#queue.view().readUInt32BE(1);
-    yield* this.#raw(encryptionHeaderBytes - this.#offset + length);
+    yield* this.#scanRaw(encryptionHeaderBytes - this.#offset + length);
   }
 
-  *#pushPull(): Generator<void, void, void> {
+  *#scanPushPull(): Generator<void, void, void> {
     const start = this.#offset;
-    yield* this.#value(limits.messageBytesMax);
+    yield* this.#scanValue(limits.messageBytesMax);
     const header = decodePushPullHeader(this.#queue.view().subarray(start));
-    for (let node = 0; node < header.nodes; node += 1) yield* this.#value(limits.messageBytesMax);
-    yield* this.#raw(header.userStateBytes);
+    for (let node = 0; node < header.nodes; node += 1)
+      yield* this.#scanValue(limits.messageBytesMax);
+    yield* this.#scanRaw(header.userStateBytes);
   }
 
-  *#user(): Generator<void, void, void> {
+  *#scanUserMessage(): Generator<void, void, void> {
     const start = this.#offset;
-    yield* this.#value(limits.messageBytesMax);
+    yield* this.#scanValue(limits.messageBytesMax);
     const { value } = decodePrefix(userHeader, this.#queue.view().subarray(start));
-    yield* this.#raw(value.UserMsgLen);
+    yield* this.#scanRaw(value.UserMsgLen);
   }
 
   /** Skips one msgpack value. */
-  *#value(bytesMax: number): Generator<void, void, void> {
+  *#scanValue(bytesMax: number): Generator<void, void, void> {
     const scanner = new ValueScanner(Math.min(bytesMax, limits.frameBytesMax - this.#offset));
     let scanned = this.#offset;
     for (;;) {
@@ -136,7 +137,7 @@ export class StreamFramer {
     }
   }
 
-  *#raw(count: number): Generator<void, void, void> {
+  *#scanRaw(count: number): Generator<void, void, void> {
     if (this.#offset + count > limits.frameBytesMax) throw malformed('stream exceeds 20 MiB');
     yield* this.#await(this.#offset + count);
     this.#offset += count;

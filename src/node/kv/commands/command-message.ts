@@ -333,13 +333,13 @@ function readStageRestore(message: mokv.v1.IStageRestoreCommand): LoggedOf<'stag
     type: 'stageRestore',
     restoreId: readBytes(restoreId),
     keys: (keys ?? []).map(readStagedKey),
-    ...(records?.length ? { records: checked(records, readStagedRecords) } : {}),
+    ...(records?.length ? { records: requireValid(records, readStagedRecords) } : {}),
     ...(leases?.length ? { leases: leases.map(readStagedLease) } : {}),
-    ...(kept?.length ? { kept: kept.map((record) => checked(record, decodeRetained)) } : {}),
+    ...(kept?.length ? { kept: kept.map((record) => requireValid(record, decodeRetained)) } : {}),
   };
 }
 
-function checked(bytes: Uint8Array, read: (bytes: Uint8Array) => unknown): Uint8Array {
+function requireValid(bytes: Uint8Array, read: (bytes: Uint8Array) => unknown): Uint8Array {
   try {
     read(bytes);
     return bytes;

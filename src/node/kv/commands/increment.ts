@@ -3,7 +3,7 @@ import { parseCounter } from '../../../shared/keys/counter.ts';
 import type { StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import type { FailedOutcome, SetWrite } from './command.ts';
 
-export type NoCounter = Extract<FailedOutcome, { type: 'noCounter' }>;
+export type CounterError = Extract<FailedOutcome, { type: 'noCounter' }>;
 
 export function isIncrement<Part extends { readonly type: string }>(
   part: Part,
@@ -17,11 +17,11 @@ export function isIncrement<Part extends { readonly type: string }>(
  * In the log, an increment is a field of the set command, so permissions, quotas, sessions and watches need no special
  * case. In the API it is a separate operation, because an older server would ignore the field and store an empty value.
  */
-export function incremented(
+export function applyIncrement(
   key: ByteString,
   value: StoredBytes | undefined,
   by: bigint,
-): ByteString | NoCounter {
+): ByteString | CounterError {
   const before = typeof value === 'object' ? undefined : parseCounter(value ?? '0');
   const sum = before === undefined ? undefined : parseCounter(`${before + by}`);
   if (sum !== undefined) return `${sum}` as ByteString;

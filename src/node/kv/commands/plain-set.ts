@@ -132,10 +132,10 @@ export class PlainSetReader {
     const keyEnd = fields.consumeTag(tags.key, bodyEnd) ? fields.fieldEnd(bodyEnd) : undefined;
     if (keyEnd === undefined || !this.#isKey(keyEnd)) return undefined;
     const key = this.#readString(keyEnd);
-    const value = this.#value(bodyEnd);
+    const value = this.#readValue(bodyEnd);
     if (value === undefined) return undefined;
     const hasRequest = fields.consumeTwoByteTag(tags.request, tags.end, end);
-    const request = hasRequest ? this.#request(end) : undefined;
+    const request = hasRequest ? this.#readRequest(end) : undefined;
     if (hasRequest && request === undefined) return undefined;
     return this.#readAuthor(end) ? this.#buildCommand(key, value, request) : undefined;
   }
@@ -153,13 +153,13 @@ export class PlainSetReader {
 
   /** Returns whether the command ends after an optional user and an optional changeset. */
   #readAuthor(end: number): boolean {
-    this.#user = this.#authorField(tags.user, this.#user, end);
-    this.#changeset = this.#authorField(tags.changeset, this.#changeset, end);
+    this.#user = this.#readAuthorField(tags.user, this.#user, end);
+    this.#changeset = this.#readAuthorField(tags.changeset, this.#changeset, end);
     return this.#fields.at === end;
   }
 
   /** Consumes nothing if the field is absent, empty or malformed. */
-  #authorField(
+  #readAuthorField(
     tag: number,
     earlier: ByteString | undefined,
     commandEnd: number,
@@ -174,7 +174,7 @@ export class PlainSetReader {
     return undefined;
   }
 
-  #value(bodyEnd: number): StoredBytes | undefined {
+  #readValue(bodyEnd: number): StoredBytes | undefined {
     const fields = this.#fields;
     if (fields.at === bodyEnd) return '' as ByteString;
     if (!fields.consumeTag(tags.value, bodyEnd)) return undefined;
@@ -185,7 +185,7 @@ export class PlainSetReader {
     return value;
   }
 
-  #request(commandEnd: number): LoggedRequest | undefined {
+  #readRequest(commandEnd: number): LoggedRequest | undefined {
     const fields = this.#fields;
     const end = fields.fieldEnd(commandEnd);
     if (end === undefined) return undefined;
@@ -195,7 +195,7 @@ export class PlainSetReader {
     this.#client = client;
     const sequence = fields.consumeTag(tags.sequence, end) ? fields.varint(end) : undefined;
     const firstOpen = fields.consumeTag(tags.firstOpen, end) ? fields.varint(end) : undefined;
-    const commandHash = this.#hash(end);
+    const commandHash = this.#readHash(end);
     if (!sequence || firstOpen === undefined || commandHash === undefined) return undefined;
     return { client, sequence, firstOpen, commandHash };
   }
@@ -222,7 +222,7 @@ export class PlainSetReader {
     return earlier;
   }
 
-  #hash(end: number): number | undefined {
+  #readHash(end: number): number | undefined {
     const { buffer } = this.#fields;
     if (!this.#fields.consumeTag(tags.commandHash, end) || this.#fields.at + 8 !== end)
       return undefined;

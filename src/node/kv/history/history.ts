@@ -157,7 +157,7 @@ export class RecentChanges implements History {
   }
 
   /** Marks all changes so far as possibly missing on other nodes, whose snapshots did not include history. */
-  shareFromHere(): void {
+  markUnshared(): void {
     this.#unsharedRevision = this.#revision;
   }
 
@@ -252,7 +252,7 @@ export interface Undo {
 }
 
 /** Yields the events newest first. */
-export function* undoLogOf(history: HistoryState): Generator<Undo> {
+export function* buildUndoLog(history: HistoryState): Generator<Undo> {
   for (let { revision } = history; revision > history.compactedRevision; revision -= 1) {
     const events = history.eventsAt(revision);
     let { stamp } = events;

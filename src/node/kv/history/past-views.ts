@@ -1,9 +1,9 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
-import type { Past } from '../transaction.ts';
+import type { PastReader } from '../transaction.ts';
 import type { Items } from '../tree/items.ts';
 import { pack } from '../tree/packed-item.ts';
 import { keyOfEvent } from './events.ts';
-import { type RecentChanges, type Undo, undoLogOf } from './history.ts';
+import { buildUndoLog, type RecentChanges, type Undo } from './history.ts';
 
 const limits = {
   /** Number of past revisions cached, so that paginated reads do not rebuild the view for every page. */
@@ -40,7 +40,7 @@ export class PastViews {
     const view = this.#views.find((each) => each.revision === revision) ?? {
       revision,
       items: present.clone(),
-      toUndo: undoLogOf(history.state(revision)),
+      toUndo: buildUndoLog(history.state(revision)),
       isComplete: false,
     };
     track?.(view.items);
@@ -60,7 +60,7 @@ export class PastViews {
    * Synchronous variant for transactions. Unless `at` has already built the view, changes are undone lazily: only for
    * the ranges that are read, and so only on the node that responds to the client.
    */
-  rangesAt(revision: number, present: Items, history: RecentChanges): ReturnType<Past['at']> {
+  rangesAt(revision: number, present: Items, history: RecentChanges): ReturnType<PastReader['at']> {
     if (revision < Math.max(history.sharedRevision, history.compaction))
       return { type: 'noRevision', why: 'compacted' };
     const known = this.#views.find((view) => view.revision === revision && view.isComplete);

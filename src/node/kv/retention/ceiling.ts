@@ -16,7 +16,7 @@ interface BoundedStore {
  * nothing by itself. This runs in the state machine because a purge proposed by the leader would lag behind pipelined
  * deletes.
  */
-export function withinCeiling<Outcome>(store: BoundedStore, command: () => Outcome): Outcome {
+export function enforceCeiling<Outcome>(store: BoundedStore, command: () => Outcome): Outcome {
   const { retention } = store;
   const { ceiling } = store.limits;
   if (ceiling === undefined || retention.rules.length === 0) return command();

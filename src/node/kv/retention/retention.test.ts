@@ -16,7 +16,7 @@ import { rangeOfKey, rangeOfPrefix, resolveRangeSpec } from '../key-range.ts';
 import { SnapshotReader } from '../snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from '../snapshot/snapshot-writer.ts';
 import type { Store } from '../store.ts';
-import { retainedRevisionAt } from './retained-past.ts';
+import { retainedRevisionAt } from './retained-view.ts';
 
 const keys = ['a', 'a\0', 'a\0\0', 'a/b', 'b'].map(text);
 const prefixes = ['', 'a', 'a\0', 'a/'].map(text);

@@ -97,7 +97,7 @@ export class Retention {
       if (events.count(start, end) === 0) continue;
       const spans: LeasedSpan[] = [];
       for (const event of events.between(start, end)) {
-        this.#keep(event, revision, timeMs);
+        this.#retain(event, revision, timeMs);
         const { key, item, previous } = event;
         if (!item && previous?.leaseId)
           spans.push({ key, createRevision: previous.createRevision, deleteRevision: revision });
@@ -132,7 +132,7 @@ export class Retention {
     if (isOneKey(range)) this.kept.trim(range.start, 0);
     else if (this.kept.bytesIn(range) > 0) {
       this.kept.drop(range);
-      for (const rule of this.#rulesIn(range)) this.#raise(rule, now);
+      for (const rule of this.#rulesIn(range)) this.#advanceSince(rule, now);
     }
   }
 
@@ -151,7 +151,7 @@ export class Retention {
   dropFirstDeleted(timeMs: number): void {
     const { key, endRevision, endStamp } = this.kept.dropFirst();
     const sinceMs = endStamp ? timeOf(endStamp) : timeMs;
-    this.#raise(this.ruleOf(key), { sinceRevision: endRevision, sinceMs });
+    this.#advanceSince(this.ruleOf(key), { sinceRevision: endRevision, sinceMs });
   }
 
   /**
@@ -187,7 +187,7 @@ export class Retention {
     return new Retention(this.#rules, this.kept.clone(), this.restoredMs, this.#leased);
   }
 
-  #keep(event: KeyEvent, revision: number, timeMs: number): void {
+  #retain(event: KeyEvent, revision: number, timeMs: number): void {
     const { key, item, previous, expired, stamp } = event;
     const { versions, deletedMs } = this.ruleOf(key) as Rule;
     const isStillLive = item?.leaseId === 0;
@@ -223,7 +223,7 @@ export class Retention {
   #remove(rule: Rule): void {
     this.#rules = this.#rules.filter((other) => other !== rule);
     this.#ranges = undefined;
-    this.#raise(this.ruleOf(rule.prefix), rule);
+    this.#advanceSince(this.ruleOf(rule.prefix), rule);
     const whole = rangeOfPrefix(rule.prefix);
     let { start } = whole;
     for (const covered of this.partsOf(whole)) {
@@ -234,7 +234,7 @@ export class Retention {
     this.kept.drop({ start, end: whole.end });
   }
 
-  #raise(rule: Rule | undefined, since: Since): void {
+  #advanceSince(rule: Rule | undefined, since: Since): void {
     if (rule) this.#put({ ...rule, ...latest([rule, since]) });
   }
 

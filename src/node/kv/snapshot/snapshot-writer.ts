@@ -4,7 +4,7 @@ import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { ClientSession, CompletedRequest } from '../client-sessions.ts';
 import { keyOfEvent } from '../history/events.ts';
-import { type Undo, undoLogOf } from '../history/history.ts';
+import { buildUndoLog, type Undo } from '../history/history.ts';
 import { varintBytes, writeBytes, writeVarint } from '../protobuf-fields.ts';
 import { toSpansMessage } from '../retention/leased-spans.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
@@ -98,7 +98,7 @@ export function* drainSnapshot(
       if (chunks.hasFullChunk) yield* chunks.full();
     }
   }
-  for (const undo of undoLogOf(state.history)) {
+  for (const undo of buildUndoLog(state.history)) {
     chunks.addEvent(undo);
     if (chunks.hasFullChunk) yield* chunks.full();
   }

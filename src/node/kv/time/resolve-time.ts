@@ -1,6 +1,6 @@
 import { allRevisions, type History, type RevisionSpan, revisionAt } from '../history/history.ts';
 import type { KeyRange } from '../key-range.ts';
-import { isProvablyUnchanged, retainedRevisionAt } from '../retention/retained-past.ts';
+import { isProvablyUnchanged, retainedRevisionAt } from '../retention/retained-view.ts';
 import type { StoreView } from '../store-state.ts';
 import type { Interpretation } from './interpret-time.ts';
 

@@ -16,10 +16,10 @@ import {
   createLeaf,
   emptyLeaf,
   emptySummary,
+  ensureOwnedChild,
   insertChild,
   isLeaf,
   isTooWide,
-  ownedChild,
   rebalanceChild,
   type Summary,
   splitChild,
@@ -142,7 +142,7 @@ export function append(root: TreeNode, leaf: TreeNode): TreeNode {
 
 function appendBelow(branch: TreeNode, separator: ByteString, leaf: TreeNode): void {
   const last = branch.separators.length;
-  const child = ownedChild(branch, last);
+  const child = ensureOwnedChild(branch, last);
   if (isLeaf(child)) insertChild(branch, last, separator, leaf);
   else appendBelow(child, separator, leaf);
   if (isTooWide(child)) splitChild(branch, last, true);
@@ -153,7 +153,7 @@ function writeBelow(node: TreeNode, change: Write): void {
   if (isLeaf(node)) writeToLeaf(node, change);
   else {
     const index = findChildIndex(node, change.key);
-    const child = ownedChild(node, index);
+    const child = ensureOwnedChild(node, index);
     writeBelow(child, change);
     const { isLast } = change;
     change.isLast &&= index === node.separators.length;
@@ -198,12 +198,12 @@ function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefi
   const first = findChildIndex(branch, start);
   const last = end === undefined ? branch.separators.length : findChildIndex(branch, end);
   const separators = branch.separators.slice(first, last);
-  const children = [cut(ownedChild(branch, first), start, end)];
+  const children = [cut(ensureOwnedChild(branch, first), start, end)];
   if (last > first) {
     const between = last - first - 1;
     children.push(...branch.children.splice(first + 1, between));
     branch.separators = branch.separators.toSpliced(first, between);
-    children.push(cut(ownedChild(branch, first + 1), start, end));
+    children.push(cut(ensureOwnedChild(branch, first + 1), start, end));
     rebalanceChild(branch, first + 1);
   }
   rebalanceChild(branch, first);
@@ -242,7 +242,7 @@ function pickFromBranch(
     const index = findChildIndex(branch, keys[from] as ByteString);
     const end = branch.separators[index];
     while (to < keys.length && (end === undefined || (keys[to] as ByteString) < end)) to += 1;
-    add(picked, pick(ownedChild(branch, index), keys.slice(from, to), taken));
+    add(picked, pick(ensureOwnedChild(branch, index), keys.slice(from, to), taken));
     rebalanceChild(branch, index);
   }
   return picked;

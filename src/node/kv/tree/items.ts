@@ -37,8 +37,8 @@ import type { Owner } from './page.ts';
 import {
   createLeaf,
   emptyLeaf,
+  ensureOwned,
   footprintOfSummary,
-  owned,
   type Summary,
   summaryOf,
   type TreeNode,
@@ -222,18 +222,21 @@ export class Items implements ItemsView {
 
   /** Sets a key's item, or removes the key if `packed` is undefined. */
   write(key: ByteString, packed: PackedItem | undefined): void {
-    this.#root = write(owned(this.#root, this.#owner), key, packed);
+    this.#root = write(ensureOwned(this.#root, this.#owner), key, packed);
   }
 
   /** Appends a whole leaf. Its keys must sort after all existing keys. */
   append(itemsFor: (owner: Owner) => LeafItems, summary: Summary): void {
-    this.#root = append(owned(this.#root, this.#owner), createLeaf(itemsFor(this.#owner), summary));
+    this.#root = append(
+      ensureOwned(this.#root, this.#owner),
+      createLeaf(itemsFor(this.#owner), summary),
+    );
   }
 
   /** Removes and returns the keys in [start, end) in O(log n). */
   removeRange(start: ByteString, end: ByteString | undefined): Items {
     if (end !== undefined && end <= start) return new Items();
-    const root = owned(this.#root, this.#owner);
+    const root = ensureOwned(this.#root, this.#owner);
     const removed = collapseRoot(cut(root, start, end));
     this.#root = collapseRoot(root);
     return new Items(removed, this.#restoredRevision);
@@ -244,7 +247,7 @@ export class Items implements ItemsView {
    * keys, because lazy removal would complicate every read of the tree.
    */
   removeKeys(keys: readonly ByteString[]): Items {
-    const root = owned(this.#root, this.#owner);
+    const root = ensureOwned(this.#root, this.#owner);
     const removed = new Items(undefined, this.#restoredRevision);
     // Move one leaf's worth of keys at a time, because all the items of a large lease might not fit on the heap.
     for (let at = 0; at < keys.length; at += widthInOrder) {

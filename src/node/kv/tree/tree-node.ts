@@ -71,7 +71,7 @@ export function createBranch(
 }
 
 /** Returns the node if `owner` already owns it, and otherwise a copy. */
-export function owned(node: TreeNode, owner: Owner): TreeNode {
+export function ensureOwned(node: TreeNode, owner: Owner): TreeNode {
   if (node.owner === owner) return node;
   const { page, slots, fingerprints, children, separators } = node;
   return isLeaf(node)
@@ -113,10 +113,10 @@ export function childAt({ children }: TreeNode, index: number): TreeNode {
 }
 
 /** Returns a writable child of a writable branch, copying the child if needed. */
-export function ownedChild(branch: TreeNode, index: number): TreeNode {
+export function ensureOwnedChild(branch: TreeNode, index: number): TreeNode {
   const child = childAt(branch, index);
   if (child.owner === branch.owner) return child;
-  const copy = owned(child, branch.owner);
+  const copy = ensureOwned(child, branch.owner);
   branch.children[index] = copy;
   return copy;
 }
@@ -255,7 +255,7 @@ function join(branch: TreeNode, index: number): boolean {
   const pair = [childAt(branch, index), right] as const;
   if (pair.some(({ size }) => size === 0)) return false;
   if (widthOf(pair[0]) + widthOf(pair[1]) > limits.widthMax) return false;
-  const left = ownedChild(branch, index);
+  const left = ensureOwnedChild(branch, index);
   if (isLeaf(left)) addItems(left, right);
   else {
     left.children = left.children.concat(right.children);

@@ -149,7 +149,7 @@ const etcdOperations = [
   [maintenanceMethods.downgrade, ofAdmin('UNIMPLEMENTED')],
   [authMethods.status, ofAnyUser(ok)],
   [authMethods.authenticate, ofAnyUser('FAILED_PRECONDITION')],
-  ...authMethods.withoutEffect.map((method) => [method, ofAnyUser(ok)] as const),
+  ...authMethods.noOpMethods.map((method) => [method, ofAnyUser(ok)] as const),
   ...authMethods.refused.map((method) => [method, ofAnyUser('UNIMPLEMENTED')] as const),
 ] as const;
 
@@ -403,7 +403,7 @@ describe('access control with tokens and cluster rules', () => {
     [authMethods.status.path, ok],
     [authMethods.authenticate.path, 'INVALID_ARGUMENT'],
   ]);
-  const refused = new Set(authMethods.withoutEffect.map(({ path }) => path));
+  const refused = new Set(authMethods.noOpMethods.map(({ path }) => path));
 
   it.each(matrix)('%s', async (_, [method, request], ofCallers) => {
     const { path } = method;

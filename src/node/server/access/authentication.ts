@@ -64,7 +64,7 @@ export class Authentication {
       identity = parseIdentity(certificate);
       this.#identityCache.set(certificate, identity);
     }
-    return checkedUser(identity, this.#now());
+    return requireUser(identity, this.#now());
   }
 }
 
@@ -73,10 +73,10 @@ export class Authentication {
  * @throws UNAUTHENTICATED
  */
 export function userOfCertificate(certificate: CallerCertificate, nowMs: number): string {
-  return checkedUser(parseIdentity(certificate), nowMs);
+  return requireUser(parseIdentity(certificate), nowMs);
 }
 
-function checkedUser(identity: Identity, nowMs: number): string {
+function requireUser(identity: Identity, nowMs: number): string {
   if (identity.type === 'refused') throw identity.error;
   if (nowMs > identity.validToMs) {
     throw unauthenticatedError(`the certificate of "${identity.user}" has expired`);

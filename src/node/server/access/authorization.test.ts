@@ -8,7 +8,7 @@ import { modelText } from '../../../pki/default-acl.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import {
   type Authorization,
-  noKeyAllowed,
+  noKeyAccessError,
   openAuthorization,
   permissionDenied,
 } from './authorization.ts';
@@ -119,7 +119,7 @@ describe('openAuthorization', () => {
     await until('the refused reload', () => failures > 0 || undefined);
     const reason = `${files.policyFile} would leave the cluster without an admin`;
     expect(opened.activeRules).toEqual({ ...kept, refusal: reason });
-    expect(opened.policy.mayCluster('alice', 'admin')).toBe(true);
+    expect(opened.policy.allowsCluster('alice', 'admin')).toBe(true);
     expect(log.lines.at(-1)).toMatchObject({
       facts: { reason, hint: expect.stringContaining('p, root, cluster, admin') },
     });
@@ -168,7 +168,7 @@ describe('openAuthorization', () => {
     await promises.writeFile(`${files.policyFile}.new`, 'p, bob, a, consume\n');
     await promises.rename(`${files.policyFile}.new`, files.policyFile);
     await until('the new policy', () => !mayConsume(opened) || undefined);
-    expect(opened.policy.mayKey('bob', 'consume', 'a')).toBe(true);
+    expect(opened.policy.allowsKey('bob', 'consume', 'a')).toBe(true);
     expect(failures).toBe(0);
   });
 
@@ -177,7 +177,7 @@ describe('openAuthorization', () => {
     await promises.writeFile(files.policyFile, 'p, bob, a, consume\np, al');
     await until('the failed reload', () => failures > 0 || undefined);
     expect(mayConsume(opened)).toBe(true);
-    expect(opened.policy.mayKey('bob', 'consume', 'a')).toBe(false);
+    expect(opened.policy.allowsKey('bob', 'consume', 'a')).toBe(false);
     expect(log.lines.at(-1)).toMatchObject({
       level: 'error',
       facts: { reason: expect.stringContaining('policy.csv:2: 1 fields after "p"') },
@@ -210,7 +210,7 @@ describe('openAuthorization', () => {
     await opened.reload();
     await promises.writeFile(files.policyFile, policyOf('root'));
     await opened.reload();
-    expect(opened.policy.mayCluster('alice', 'admin')).toBe(false);
+    expect(opened.policy.allowsCluster('alice', 'admin')).toBe(false);
   });
 
   it('does not attribute errors in a submitted policy to the policy file', async () => {
@@ -242,7 +242,7 @@ describe('openAuthorization', () => {
   }
 
   function mayConsume({ policy }: Authorization): boolean {
-    return policy.mayKey('alice', 'consume', 'a');
+    return policy.allowsKey('alice', 'consume', 'a');
   }
 });
 
@@ -256,7 +256,7 @@ describe('a denial', () => {
       'user "nobody" may not admin the cluster',
       'to grant it, add to the policy file: p, nobody, cluster, admin',
     ]);
-    expect(denial(noKeyAllowed(onlyFile, 'nobody', 'consume'))).toEqual([
+    expect(denial(noKeyAccessError(onlyFile, 'nobody', 'consume'))).toEqual([
       'user "nobody" may not consume any key',
       'to grant access to all keys, add to the policy file: p, nobody, *, consume',
     ]);

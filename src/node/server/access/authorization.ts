@@ -195,7 +195,7 @@ export function permissionDenied(
 }
 
 /** Like `permissionDenied`, for a method that requires the permission on at least one key. */
-export function noKeyAllowed(policy: Subjects, user: string, action: Action): MokvError {
+export function noKeyAccessError(policy: Subjects, user: string, action: Action): MokvError {
   const hint = `to grant access to all keys, add to the policy file: p, ${user}, *, ${action}`;
   return denialError(policy, { user, action, object: '' }, 'any key', hint);
 }

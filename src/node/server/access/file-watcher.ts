@@ -66,7 +66,7 @@ export function watchFiles(
     return pollMs;
   };
   const task = new RepeatedTask(poll, 0);
-  task.after(pollMs);
+  task.runAfter(pollMs);
   return {
     close: () => {
       closed = true;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { namedRange } from '../store/key-uses.ts';
+import { namedRange } from '../store/key-access.ts';
 import { allowAll, anonymousAuthentication } from './insecure-access.ts';
 
 const noCertificate = { getAuthContext: () => ({}) };
@@ -8,11 +8,11 @@ it('treats all callers as one user with full access', async () => {
   const { policy } = await allowAll();
   const user = anonymousAuthentication.userOf(noCertificate);
   expect([
-    ...(['produce', 'consume'] as const).map((action) => policy.mayKey(user, action, 'any/key')),
+    ...(['produce', 'consume'] as const).map((action) => policy.allowsKey(user, action, 'any/key')),
     ...(['produce', 'consume'] as const).map((action) =>
-      policy.mayRange(user, action, namedRange({})),
+      policy.allowsRange(user, action, namedRange({})),
     ),
-    ...(['admin', 'observe'] as const).map((action) => policy.mayCluster(user, action)),
+    ...(['admin', 'observe'] as const).map((action) => policy.allowsCluster(user, action)),
   ]).toEqual([true, true, true, true, true, true]);
 });
 

@@ -64,7 +64,7 @@ export function hasAdmin(policy: Policy, users: ReadonlySet<string>, before = po
   const roleNames = new Set([...assignedRoles(policy), ...assignedRoles(before)]);
   const named = rules.filter(({ action }) => action === 'admin').map(({ subject }) => subject);
   return [...new Set([...named, ...roles.keys()])].some(
-    (name) => (users.has(name) || !roleNames.has(name)) && policy.mayCluster(name, 'admin'),
+    (name) => (users.has(name) || !roleNames.has(name)) && policy.allowsCluster(name, 'admin'),
   );
 }
 
@@ -101,8 +101,8 @@ function assignedRoles({ file }: Policy): string[] {
 function isAllowed(policy: Policy, { user, action, object }: AccessQuery): boolean {
   const cluster = clusterActions.find((candidate) => candidate === action);
   return cluster === undefined
-    ? policy.mayKey(user, action as KeyAction, object)
-    : policy.mayCluster(user, cluster);
+    ? policy.allowsKey(user, action as KeyAction, object)
+    : policy.allowsCluster(user, cluster);
 }
 
 function matchesQuery(rule: Rule, { action, object }: AccessQuery): boolean {

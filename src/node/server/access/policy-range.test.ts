@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { modelText } from '../../../pki/default-acl.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { contains } from '../../kv/key-range.ts';
-import { namedRange } from '../store/key-uses.ts';
+import { namedRange } from '../store/key-access.ts';
 import { compilePolicy, type Policy } from './policy.ts';
 
 const denyModel = `[request_definition]
@@ -62,9 +62,9 @@ describe('range permission', () => {
     ['nobody', {}, false, false],
   ])('for %s on %j: all keys %s, some keys %s', async (user, range, all, some) => {
     const policy = await compile(policyText, denyModel);
-    expect(policy.mayRange(user, 'produce', namedRange(range))).toBe(all);
-    expect(policy.maySomeOf(user, 'produce', namedRange(range))).toBe(some);
-    expect(policy.mayRange(user, 'consume', namedRange(range))).toBe(false);
+    expect(policy.allowsRange(user, 'produce', namedRange(range))).toBe(all);
+    expect(policy.allowsAnyInRange(user, 'produce', namedRange(range))).toBe(some);
+    expect(policy.allowsRange(user, 'consume', namedRange(range))).toBe(false);
   });
 
   it('agrees with the per-key permissions', async () => {
@@ -88,9 +88,9 @@ describe('range permission', () => {
           const policy = await compile(lines.join('\n'), denyModel);
           const bounds = namedRange(asked);
           const inside = keys.filter((one) => contains(bounds, byteStringOfText(one)));
-          const allowed = inside.filter((one) => policy.mayKey('u', 'consume', one));
-          if (policy.mayRange('u', 'consume', bounds)) expect(allowed).toEqual(inside);
-          if (!policy.maySomeOf('u', 'consume', bounds)) expect(allowed).toEqual([]);
+          const allowed = inside.filter((one) => policy.allowsKey('u', 'consume', one));
+          if (policy.allowsRange('u', 'consume', bounds)) expect(allowed).toEqual(inside);
+          if (!policy.allowsAnyInRange('u', 'consume', bounds)) expect(allowed).toEqual([]);
         },
       ),
     );
@@ -98,7 +98,7 @@ describe('range permission', () => {
 
   it('works with a model that has no deny effect', async () => {
     const policy = await compile('p, root, *, produce', modelText);
-    expect(policy.mayRange('root', 'produce', namedRange({}))).toBe(true);
+    expect(policy.allowsRange('root', 'produce', namedRange({}))).toBe(true);
   });
 });
 

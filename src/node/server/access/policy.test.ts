@@ -21,37 +21,41 @@ m = g(r.sub, p.sub) && keyMatch(r.obj, p.obj) && r.act == p.act
 describe('Policy', () => {
   it("reads mökv's own policy per key", async () => {
     const policy = await compile('p, root, *, produce\np, root, *, consume\n');
-    expect(policy.mayKey('root', 'produce', 'any/key')).toBe(true);
-    expect(policy.mayKey('root', 'consume', '*')).toBe(true);
-    expect(policy.mayKey('nobody', 'consume', 'any/key')).toBe(false);
-    expect(policy.mayCluster('root', 'admin')).toBe(false);
+    expect(policy.allowsKey('root', 'produce', 'any/key')).toBe(true);
+    expect(policy.allowsKey('root', 'consume', '*')).toBe(true);
+    expect(policy.allowsKey('nobody', 'consume', 'any/key')).toBe(false);
+    expect(policy.allowsCluster('root', 'admin')).toBe(false);
   });
 
   it('grants root key and cluster access in the default policy, but not peer access', async () => {
     const policy = await compile(policyText);
     const actions = ['admin', 'observe', 'peer'] as const;
-    expect(actions.map((action) => policy.mayCluster('root', action))).toEqual([true, true, false]);
+    expect(actions.map((action) => policy.allowsCluster('root', action))).toEqual([
+      true,
+      true,
+      false,
+    ]);
   });
 
   it('denies all access when empty', async () => {
     const policy = await compile('');
-    expect(policy.mayKey('root', 'consume', 'a')).toBe(false);
+    expect(policy.allowsKey('root', 'consume', 'a')).toBe(false);
     expect(policy.hasGrant('root')).toBe(false);
   });
 
   it('matches keys literally, with no case folding, path or regex semantics', async () => {
     const policy = await compile('p, a, x/y, consume\np, a, (a+)+$, consume\np, a, pre/*, consume');
-    const allowed = (key: string) => policy.mayKey('a', 'consume', key);
+    const allowed = (key: string) => policy.allowsKey('a', 'consume', key);
     expect(['x/y', '(a+)+$', 'pre/', 'pre/../x', 'pre/*'].filter(allowed)).toHaveLength(5);
     expect(['x/y/', 'X/y', 'x/./y', 'aaa', 'pre', 'x/', ''].filter(allowed)).toEqual([]);
-    expect(policy.mayKey('A', 'consume', 'x/y')).toBe(false);
-    expect(policy.mayKey('__proto__', 'consume', 'x/y')).toBe(false);
+    expect(policy.allowsKey('A', 'consume', 'x/y')).toBe(false);
+    expect(policy.allowsKey('__proto__', 'consume', 'x/y')).toBe(false);
   });
 
   it('never confuses a key named cluster with the cluster object', async () => {
     const policy = await compile('p, a, cluster, consume\np, b, cluster, observe');
-    expect(policy.mayCluster('a', 'observe')).toBe(false);
-    expect(policy.mayKey('b', 'consume', 'cluster')).toBe(false);
+    expect(policy.allowsCluster('a', 'observe')).toBe(false);
+    expect(policy.allowsKey('b', 'consume', 'cluster')).toBe(false);
   });
 
   it('reports whether a user has any grant, including through roles', async () => {
@@ -63,8 +67,8 @@ describe('Policy', () => {
       false,
       false,
     ]);
-    expect(policy.maySomeKey('alice', 'consume')).toBe(true);
-    expect(policy.maySomeKey('alice', 'produce')).toBe(false);
+    expect(policy.allowsAnyKey('alice', 'consume')).toBe(true);
+    expect(policy.allowsAnyKey('alice', 'produce')).toBe(false);
   });
 
   it('decides exactly as Casbin does over its whole policy', async () => {
@@ -100,7 +104,7 @@ describe('Policy', () => {
           const policy = await compile(lines.join('\n'), fullModel);
           for (const [user, action, asked] of questions) {
             const expected = await enforcer.enforce(user, asked, action);
-            expect(policy.mayKey(user, action as 'produce' | 'consume', asked)).toBe(expected);
+            expect(policy.allowsKey(user, action as 'produce' | 'consume', asked)).toBe(expected);
           }
         },
       ),
@@ -114,12 +118,12 @@ describe('Policy', () => {
       `p, one, ${'k'.repeat(index % 100)}${index}/*, consume`,
     ]);
     const policy = await compile(rules.flat().join('\n'));
-    policy.mayKey('one', 'consume', 'warm up');
+    policy.allowsKey('one', 'consume', 'warm up');
     const questions = 2000;
     const spentMs = processorMs(() => {
       for (let index = 0; index < questions; index += 1) {
-        policy.mayKey('one', 'consume', `${'k'.repeat(index % 100)}${index}/x`);
-        policy.mayKey(`u${index % 50}`, 'consume', `key/${index}`);
+        policy.allowsKey('one', 'consume', `${'k'.repeat(index % 100)}${index}/x`);
+        policy.allowsKey(`u${index % 50}`, 'consume', `key/${index}`);
       }
     });
     expect(spentMs / (2 * questions)).toBeLessThan(1);
@@ -131,7 +135,7 @@ describe('Policy', () => {
     const questions = 2000;
     const spentMs = processorMs(() => {
       for (let index = 0; index < questions; index += 1) {
-        policy.mayKey(`user${index}`, 'consume', 'key/1/');
+        policy.allowsKey(`user${index}`, 'consume', 'key/1/');
       }
     });
     expect(spentMs / questions).toBeLessThan(1);

@@ -135,26 +135,26 @@ export class Policy {
     ]);
   }
 
-  mayKey(user: string, action: KeyAction, key: string): boolean {
+  allowsKey(user: string, action: KeyAction, key: string): boolean {
     return this.#decide(user, action, key);
   }
 
-  mayCluster(user: string, action: ClusterAction): boolean {
+  allowsCluster(user: string, action: ClusterAction): boolean {
     return this.#decide(user, action, clusterObject);
   }
 
   /** Whether at least one key might be allowed. If not, List is rejected instead of filtered. */
-  maySomeKey(user: string, action: KeyAction): boolean {
+  allowsAnyKey(user: string, action: KeyAction): boolean {
     return this.#indexCache.of(user, action).some((rule) => rule.effect === 'allow');
   }
 
   /** Whether a single rule allows every key in the range, as whole-range operations require. */
-  mayRange(user: string, action: KeyAction, range: KeyRange): boolean {
+  allowsRange(user: string, action: KeyAction, range: KeyRange): boolean {
     return this.#indexCache.of(user, action).ranges.allowsAllOf(range);
   }
 
   /** Whether at least one key in the range might be allowed. If not, a range read is rejected instead of filtered. */
-  maySomeOf(user: string, action: KeyAction, range: KeyRange): boolean {
+  allowsAnyInRange(user: string, action: KeyAction, range: KeyRange): boolean {
     return this.#indexCache.of(user, action).ranges.allowsSomeOf(range);
   }
 

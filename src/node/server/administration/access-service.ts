@@ -150,7 +150,7 @@ async function setPolicy(
     const code = error.code === 'FILE_PERMISSION' ? 'CONDITION_FAILED' : 'INVALID_ARGUMENT';
     throw new MokvError(code, error.message, { hint: error.hint, cause: error });
   });
-  if (!compiled.with(subjects).mayCluster(user, 'admin')) {
+  if (!compiled.with(subjects).allowsCluster(user, 'admin')) {
     throw new MokvError(
       'CONDITION_FAILED',
       `this policy would revoke the admin permission of the current user "${user}"`,
@@ -160,7 +160,7 @@ async function setPolicy(
     );
   }
   if (
-    !compiled.mayCluster(user, 'admin') &&
+    !compiled.allowsCluster(user, 'admin') &&
     !hasAdmin(compiled, new Set(['root']), authorization.policy)
   ) {
     throw new MokvError(

@@ -178,7 +178,7 @@ function logLinesFor(
   user: string,
   count: number,
 ): readonly string[] {
-  const isAdmin = authorization.policy.mayCluster(user, 'admin');
+  const isAdmin = authorization.policy.allowsCluster(user, 'admin');
   const lines = administration.logLines(limits.logLinesMax);
   const shown = lines.filter((line) => isAdmin || !line.startsWith('{"level":"debug"'));
   return shown.slice(Math.max(0, shown.length - count));

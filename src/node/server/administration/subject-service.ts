@@ -240,7 +240,7 @@ class SubjectService {
   }
 
   #checkResult(after: AccessState['subjects'], author: string): void {
-    if (!this.#users.policy.with(after.byName).mayCluster(author, 'admin')) {
+    if (!this.#users.policy.with(after.byName).allowsCluster(author, 'admin')) {
       throw new MokvError(
         'CONDITION_FAILED',
         `this change would revoke the admin permission of the current user "${author}"`,

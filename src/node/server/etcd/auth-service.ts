@@ -31,15 +31,15 @@ const alternatives = {
   RoleGrantPermission: "'mokv role grant NAME --read PREFIX/ --write PREFIX/'",
   RoleRevokePermission: "'mokv role revoke NAME --read PREFIX/ --write PREFIX/'",
 };
-const withoutEffect = ['AuthDisable', 'UserList', 'RoleList'];
+const noOpMethods = ['AuthDisable', 'UserList', 'RoleList'];
 
 export const authMethods = {
   status: etcdMethod(`${path}/AuthStatus`, pb.AuthRequest, pb.AuthStatusResponse),
   authenticate: etcdMethod(`${path}/Authenticate`, pb.AuthRequest, pb.AuthResponse),
   /** With token auth disabled, these methods respond like an etcd with no users or roles. */
-  withoutEffect: withoutEffect.map(stubMethod),
+  noOpMethods: noOpMethods.map(stubMethod),
   refused: Object.keys(alternatives)
-    .filter((name) => !withoutEffect.includes(name))
+    .filter((name) => !noOpMethods.includes(name))
     .map(stubMethod),
 };
 
@@ -73,7 +73,7 @@ export function authRpcs({ member, users }: EtcdContext): Rpc[] {
         method: stubMethod(name),
         requires: { type: 'authenticated' },
         handle: () => {
-          if (!enabled && withoutEffect.includes(name)) return { header: member.header() };
+          if (!enabled && noOpMethods.includes(name)) return { header: member.header() };
           throw new MokvError(
             'UNIMPLEMENTED',
             "users and roles are not managed through etcd's API",

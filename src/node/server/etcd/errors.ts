@@ -14,11 +14,11 @@ export function etcdError(code: ErrorCode, text: string): MokvError {
 }
 
 /** Creates a lock or election error, which etcd reports with status UNKNOWN. */
-export function recipeError(text: string): MokvError {
+export function concurrencyError(text: string): MokvError {
   return new MokvError('CONDITION_FAILED', text, { metadata: { reason: 'recipe' } });
 }
 
-export function noRevision(why: 'compacted' | 'future'): MokvError {
+export function revisionError(why: 'compacted' | 'future'): MokvError {
   const state = why === 'future' ? 'is a future revision' : 'has been compacted';
   return etcdError('COMPACTED', `mvcc: required revision ${state}`);
 }
@@ -28,7 +28,7 @@ export function expectEtcdOutcome<Type extends CommandOutcome['type']>(
   outcome: CommandOutcome,
   type: Type,
 ): Extract<CommandOutcome, { type: Type }> {
-  if (outcome.type === 'noRevision') throw noRevision(outcome.why);
+  if (outcome.type === 'noRevision') throw revisionError(outcome.why);
   if (outcome.type === 'leaseExists') throw etcdError('CONDITION_FAILED', 'lease already exists');
   if (outcome.type === 'notFound' && outcome.what === 'key')
     throw etcdError('INVALID_ARGUMENT', 'key not found');

@@ -12,7 +12,7 @@ import { usesKeys } from '../grpc/call-audit.ts';
 import { callLeader } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
-import { isCompacted, recipeError } from './errors.ts';
+import { concurrencyError, isCompacted } from './errors.ts';
 import { kvMethods } from './kv-service.ts';
 import { leaseMethods } from './lease-service.ts';
 import type { EtcdContext } from './member.ts';
@@ -100,7 +100,7 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
         const response = await contenderFor(call).ifQueued(leader, {
           requestPut: { ...leader, value },
         });
-        if (!response.succeeded) throw recipeError('election: not leader');
+        if (!response.succeeded) throw concurrencyError('election: not leader');
         return response;
       },
     }),
@@ -109,7 +109,7 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
       ...rules,
       handle: async ({ name }, call) => {
         const response = await contenderFor(call).first(name);
-        if (response.kv === null) throw recipeError('election: no leader');
+        if (response.kv === null) throw concurrencyError('election: no leader');
         return response;
       },
     }),
@@ -172,7 +172,7 @@ class Contender {
     });
     const leader = new election.LeaderKey({ name, key, lease, rev: kv?.createRevision ?? 0 });
     try {
-      return { header: await this.#untilFirst(leader), leader };
+      return { header: await this.#waitUntilFirst(leader), leader };
     } catch (error) {
       // Best effort: if cleanup fails, the key is deleted when its lease expires.
       await Promise.allSettled([this.transact(buildWithdrawal(leader, kv?.modRevision ?? 0))]);
@@ -198,13 +198,13 @@ class Contender {
       sent = kv?.modRevision;
       await stream.waitForCapacity();
       const range = kv?.key ? rangeOfKey(byteStringOf(kv.key)) : queueRange(name);
-      await this.#untilChanged(range, header, () => this.#context.member.checkLeader(this.#call));
+      await this.#waitForChange(range, header, () => this.#context.member.checkLeader(this.#call));
     }
   }
 
   /** Runs the operation only if the contender's key still exists with the same create revision. */
   ifQueued(entry: QueueEntry, operation: pb.IRequestOp): Promise<TxnResult> {
-    if (!entry) throw recipeError('"leader" field must be provided');
+    if (!entry) throw concurrencyError('"leader" field must be provided');
     const { key = null, rev: createRevision = null } = entry;
     return this.transact({
       compare: [{ key, target: pb.Compare.CompareTarget.CREATE, createRevision }],
@@ -222,7 +222,7 @@ class Contender {
   }
 
   /** Watches only the preceding key in the queue, so that a release wakes a single contender. */
-  async #untilFirst(entry: election.LeaderKey): Promise<pb.IResponseHeader> {
+  async #waitUntilFirst(entry: election.LeaderKey): Promise<pb.IResponseHeader> {
     const before = {
       ...byAge(entry.name),
       sortOrder: SortOrder.DESCEND,
@@ -231,9 +231,9 @@ class Contender {
     for (;;) {
       const { header, succeeded, kv } = await this.ifQueued(entry, { requestRange: before });
       if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the client canceled the request');
-      if (!succeeded) throw recipeError('mutex: session is expired');
+      if (!succeeded) throw concurrencyError('mutex: session is expired');
       if (!kv?.key) return header;
-      await this.#untilChanged(rangeOfKey(byteStringOf(kv.key)), header);
+      await this.#waitForChange(rangeOfKey(byteStringOf(kv.key)), header);
     }
   }
 
@@ -241,7 +241,7 @@ class Contender {
    * Resolves when the range may have changed since the header's revision, or when the call is canceled. Rejects if the
    * periodic `check` throws.
    */
-  async #untilChanged(
+  async #waitForChange(
     range: KeyRange,
     { revision }: pb.IResponseHeader,
     check?: () => void,

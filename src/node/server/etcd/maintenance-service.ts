@@ -10,7 +10,7 @@ import { clusterObject } from '../access/policy-file.ts';
 import { transferLeadership } from '../administration/cluster-service.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 import { type ClusterContext, findServerByMemberId } from './cluster-service.ts';
-import { etcdError, noRevision } from './errors.ts';
+import { etcdError, revisionError } from './errors.ts';
 import { memberIdOf } from './member.ts';
 import { etcdMethod, etcdVersion } from './method.ts';
 import { sendSnapshot } from './send-snapshot.ts';
@@ -152,7 +152,7 @@ async function alarm(
   const alarms = raisedAlarms(context).filter((one) => !type || one.alarm === type);
   const header = member.header();
   if (action === AlarmAction.GET) return { header, alarms };
-  if (!authorization.policy.mayCluster(user, 'admin')) {
+  if (!authorization.policy.allowsCluster(user, 'admin')) {
     throw permissionDenied(authorization.policy, user, 'admin', clusterObject);
   }
   if (action !== AlarmAction.DEACTIVATE) {
@@ -180,9 +180,9 @@ async function hashAt(
   using _ = store.lists.take(call.user);
   await member.ready(call);
   if (node.leader !== undefined) await member.catchUp();
-  if (revision > 0 && revision < node.history.compaction) throw noRevision('compacted');
+  if (revision > 0 && revision < node.history.compaction) throw revisionError('compacted');
   const view = revision > 0 ? await node.viewAt(revision) : node.view();
-  if (view === undefined) throw noRevision(revision > node.revision ? 'future' : 'compacted');
+  if (view === undefined) throw revisionError(revision > node.revision ? 'future' : 'compacted');
   return {
     header: member.header(),
     compactRevision: node.history.compaction || -1,

@@ -78,7 +78,7 @@ export class Member {
   async ready({ identity }: ServedCall): Promise<void> {
     const { node, leaderCalls, store } = this.#context;
     if (!this.isReady) await store.reads.barrier();
-    if (!this.isReady) await this.#untilUpgraded();
+    if (!this.isReady) await this.#waitForUpgrade();
     if (this.isReady) return;
     if (isLeader(node)) await node.propose({ type: 'firstRevision' });
     else await callLeader(leaderCalls, timeToLiveMethod, {}, { identity });
@@ -138,7 +138,7 @@ export class Member {
   };
 
   /** Waits for the cluster version to support the etcd API. A single-node cluster upgrades on demand instead. */
-  async #untilUpgraded(): Promise<void> {
+  async #waitForUpgrade(): Promise<void> {
     const { node } = this.#context;
     if (node.status().raft.configuration.servers.length === 1) return;
     if (

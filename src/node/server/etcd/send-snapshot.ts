@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { snapshotHead } from '../../../api/snapshot-head.ts';
+import { encodeSnapshotHead } from '../../../api/snapshot-head.ts';
 import { version } from '../../../shared/version.ts';
 import { drainKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import { cloneView, type StoreView, treesOf } from '../../kv/store-state.ts';
@@ -35,7 +35,7 @@ export async function sendSnapshot(
     version,
   };
   const slices = node.pacer.slices('bulk');
-  const sizeBytes = snapshotHead(origin).length + (await encodedBytes(node, counted, stream));
+  const sizeBytes = encodeSnapshotHead(origin).length + (await encodedBytes(node, counted, stream));
   if (stream.cancelled) return;
   let remainingBytes = Math.ceil(sizeBytes / sectorBytes) * sectorBytes;
   const digest = createHash('sha256');
@@ -46,7 +46,7 @@ export async function sendSnapshot(
     await stream.drained();
     await slices.next();
   };
-  await send(snapshotHead(origin, remainingBytes - sizeBytes));
+  await send(encodeSnapshotHead(origin, remainingBytes - sizeBytes));
   for await (const chunk of data) {
     if (stream.cancelled) return;
     await send(chunk);

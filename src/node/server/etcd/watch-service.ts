@@ -10,7 +10,7 @@ import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
 import type { WatchPermit } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch } from '../watch/watch.ts';
-import { formatWithHint, isCompacted, noRevision } from './errors.ts';
+import { formatWithHint, isCompacted, revisionError } from './errors.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 import { parseKey, toKeyRange } from './operations.ts';
@@ -133,7 +133,7 @@ class WatchStream {
 
   #permit({ key, rangeEnd, startRevision, watchId }: pb.IWatchCreateRequest): WatchPermit {
     const range = toKeyRange(parseKey(key?.length ? key : Buffer.of(0)), rangeEnd);
-    if ((startRevision ?? 0) < 0) throw noRevision('compacted');
+    if ((startRevision ?? 0) < 0) throw revisionError('compacted');
     if (isEmpty(range)) throw invalid('mvcc: watcher range is empty');
     if (watchId && this.#open.has(watchId))
       throw invalid('mvcc: duplicate watch ID provided on the WatchStream');

@@ -152,7 +152,7 @@ export class HttpCall implements CallStream {
       this.#unreadBytes = frame.length;
       await new Promise<void>((resolve) => {
         this.#allRead = resolve;
-        reader.receivedWith(frame, this.#body.takeReservation());
+        reader.receiveMessage(frame, this.#body.takeReservation());
       });
       if (slices.isOver()) await slices.next();
     }

@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs';
-import { longOf } from '../../../api/int64.ts';
+import { toLong } from '../../../api/int64.ts';
 import { parseExactJson } from '../../../shared/formats/json.ts';
 import { malformed } from './object-splitter.ts';
 
@@ -100,7 +100,7 @@ function parseBase64(json: unknown): Buffer | undefined {
 
 function parseLong(wrap: typeof BigInt.asIntN, json: unknown): object | undefined {
   const integer = parseInteger(json);
-  return integer !== undefined && wrap(64, integer) === integer ? longOf(integer) : undefined;
+  return integer !== undefined && wrap(64, integer) === integer ? toLong(integer) : undefined;
 }
 
 /** Accepts any JSON number with an integer value, such as 1.5e3. */

@@ -4,7 +4,7 @@ import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { Journal } from '../../observability/journal.ts';
 import { permissionDenied } from '../access/authorization.ts';
-import { accessLog, denialJournal } from './access-log.ts';
+import { createAccessLogger, createDenialRecorder } from './access-log.ts';
 import type { CallRecord } from './call-context.ts';
 
 const onlyFile = { subjects: new Map(), mayBeStaleFor: () => false };
@@ -20,7 +20,7 @@ const served: CallRecord = {
 };
 const facts = { method: '/api.KV/Get', user: 'root', peer: '127.0.0.1:4242', ms: 1.235 };
 
-describe('accessLog', () => {
+describe('createAccessLogger', () => {
   let log: CapturedLog;
 
   beforeEach(() => {
@@ -28,8 +28,8 @@ describe('accessLog', () => {
   });
 
   it('logs each successful call at debug level, with its key escaped', () => {
-    accessLog(log)(served);
-    accessLog(log)({ ...served, key: undefined });
+    createAccessLogger(log)(served);
+    createAccessLogger(log)({ ...served, key: undefined });
     expect(log.lines).toEqual([
       { level: 'debug', facts: { ...facts, code: 'OK', key: '"a\\n"' }, message: 'call' },
       { level: 'debug', facts: { ...facts, code: 'OK' }, message: 'call' },
@@ -38,7 +38,7 @@ describe('accessLog', () => {
 
   it('logs why a call was rejected, without the key', () => {
     const error = new MokvError('NO_LEADER', 'no leader is known');
-    accessLog(log)({ ...served, code: status.UNAVAILABLE, error });
+    createAccessLogger(log)({ ...served, code: status.UNAVAILABLE, error });
     expect(log.lines).toEqual([
       {
         level: 'info',
@@ -50,7 +50,7 @@ describe('accessLog', () => {
 
   it('logs unexpected errors in full', () => {
     const error = new TypeError('x is undefined');
-    accessLog(log)({ ...served, code: status.INTERNAL, error });
+    createAccessLogger(log)({ ...served, code: status.INTERNAL, error });
     expect(log.lines).toEqual([
       { level: 'error', facts: { ...facts, code: 'INTERNAL', error }, message: 'call' },
     ]);
@@ -59,7 +59,7 @@ describe('accessLog', () => {
 
 it('records the user and method of a denial, but not the key', () => {
   const journal = new Journal(() => 1);
-  denialJournal(journal)({
+  createDenialRecorder(journal)({
     method: '/api.KV/Get',
     user: 'anna',
     peer: '127.0.0.1:4242',

@@ -23,7 +23,7 @@ const message = 'call';
  * adds about 10% to a call's cost. Values are never logged, and keys only at debug level. Any error other than a
  * MokvError is a bug, so its stack is logged.
  */
-export function accessLog(log: Logger): (call: CallRecord) => void {
+export function createAccessLogger(log: Logger): (call: CallRecord) => void {
   const unauthenticated = new RateLimit(limits.unauthenticatedLinesMax, 1);
   let suppressed = 0;
   return ({ method, user, peer, code, durationMs, error, key }) => {
@@ -50,7 +50,7 @@ export function accessLog(log: Logger): (call: CallRecord) => void {
 }
 
 /** Records denied calls in the journal. The key is omitted, because observers may not be allowed to see it. */
-export function denialJournal(journal: Journal): (call: CallRecord) => void {
+export function createDenialRecorder(journal: Journal): (call: CallRecord) => void {
   const unauthenticated = new RateLimit(limits.unauthenticatedLinesMax, 1 / 60);
   let second = 0;
   let recorded = 0;

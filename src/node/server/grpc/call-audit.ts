@@ -1,8 +1,8 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { AuditObject, AuditRecorder } from '../audit.ts';
 import { outcomeOf } from '../audit.ts';
-import { auditsKeys, recordUses } from '../store/key-audit.ts';
-import type { KeyUse } from '../store/key-uses.ts';
+import type { KeyAccess } from '../store/key-access.ts';
+import { auditAccesses, auditsKeys } from '../store/key-audit.ts';
 import type { CallContext, UserRequirement } from './call-context.ts';
 
 /** How a method's calls are audited. Methods without a rule are not audited. */
@@ -20,7 +20,7 @@ export type AuditRule<Request> =
    */
   | {
       readonly type: 'keys';
-      readonly usesOf: (request: Request | undefined, user: string) => readonly KeyUse[];
+      readonly usesOf: (request: Request | undefined, user: string) => readonly KeyAccess[];
     };
 
 /** The result of a call. `error` is set on failure. */
@@ -55,7 +55,7 @@ export function callAudit<Request>(
   if (!auditsKeys(audit)) return undefined;
   return (context, request, { error }) => {
     if (context.isAdmitted) return;
-    recordUses(
+    auditAccesses(
       audit,
       context,
       rule.usesOf(isDecoded(request) ? request : undefined, context.user),

@@ -11,7 +11,7 @@ import type { AuthContext, Authentication } from '../access/authentication.ts';
 import {
   type Authorization,
   grantCommand,
-  noKeyAllowed,
+  noKeyAccessError,
   permissionDenied,
 } from '../access/authorization.ts';
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
@@ -354,11 +354,11 @@ function checkUser(
 ): void {
   switch (requirement.type) {
     case 'someKey':
-      if (!requirement.actions.some((action) => policy.maySomeKey(user, action)))
-        throw noKeyAllowed(policy, user, requirement.actions[0]);
+      if (!requirement.actions.some((action) => policy.allowsAnyKey(user, action)))
+        throw noKeyAccessError(policy, user, requirement.actions[0]);
       return;
     case 'cluster':
-      if (!requirement.actions.some((action) => policy.mayCluster(user, action))) {
+      if (!requirement.actions.some((action) => policy.allowsCluster(user, action))) {
         throw permissionDenied(policy, user, requirement.actions[0], clusterObject);
       }
       return;

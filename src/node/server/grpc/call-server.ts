@@ -213,7 +213,7 @@ export class CallServer {
   #serveHttp2(socket: Socket, connection: Connection, settled?: () => void): Http2Socket {
     const served = new Http2Socket(socket, this.pacer.connectionScheduler, {
       opened: (stream, fields) => this.#openHttp2(stream, fields, connection),
-      unrequestedBytesMax: this.#memory.unaskedBytesMax,
+      unrequestedBytesMax: this.#memory.unrequestedBytesMax,
       settingsReceived: () => settled?.(),
     });
     connection.longLivedCalls = new LongLivedCalls(served, this.#memory.clients);
@@ -251,7 +251,7 @@ export class CallServer {
     }
     try {
       if (fields.isTooLarge) throw headersTooLargeError();
-      if (connection.abandonedCalls >= limits.abandonedCallsMax) throw tooManyAbandoned();
+      if (connection.abandonedCalls >= limits.abandonedCallsMax) throw tooManyAbandonedError();
       if (fields.timeout !== undefined) call.expireIn(parseGrpcTimeout(fields.timeout));
       call.dialect = method.dialect;
       // Reject unauthenticated clients before reading the request body.
@@ -264,7 +264,7 @@ export class CallServer {
     }
     if (isUnauthenticated && method.delaysRejection) {
       const reject = (): void => this.#reject(call, path, toRequestError(auth.refusal));
-      call.servedUntil(delay(limits.streamRejectionDelayMs).then(reject));
+      call.trackHandler(delay(limits.streamRejectionDelayMs).then(reject));
     } else method.accept(call, connection);
   }
 
@@ -275,7 +275,7 @@ export class CallServer {
     switch (handler.type) {
       case 'unary':
         return (call) =>
-          call.onlyMessage((message) => call.servedUntil(handler.handle(call, message)));
+          call.onlyMessage((message) => call.trackHandler(handler.handle(call, message)));
       case 'serverStream':
         return (transport, connection) => {
           const call = new StreamingCall(transport, codec, this.pacer);
@@ -283,31 +283,33 @@ export class CallServer {
             const request = Buffer.isBuffer(bytes) ? codec.deserialize(bytes) : bytes;
             transport.releaseRequest();
             const served = handler.handle(call, request);
-            transport.servedUntil(served);
+            transport.trackHandler(served);
             if (!handler.isEndless) return;
-            this.#untilClosed(connection, transport, served, (reason) => call.terminate(reason));
+            this.#trackEndlessCall(connection, transport, served, (reason) =>
+              call.terminate(reason),
+            );
           });
         };
       case 'clientStream':
         return (transport) => {
           const call = new StreamingCall(transport, codec, this.pacer);
-          transport.servedUntil(handler.handle(call));
+          transport.trackHandler(handler.handle(call));
         };
       case 'bidi':
         return (transport, connection) => {
           const call = new StreamingCall(transport, codec, this.pacer);
           const served = handler.handle(call);
-          transport.servedUntil(served);
+          transport.trackHandler(served);
           // When the connection is closing, terminate open-ended streams. Other streams stop reading, but still respond
           // to the requests already received.
-          this.#untilClosed(connection, transport, served, (reason) =>
+          this.#trackEndlessCall(connection, transport, served, (reason) =>
             handler.isEndless ? call.terminate(reason) : transport.endRequests(),
           );
         };
     }
   }
 
-  #untilClosed(
+  #trackEndlessCall(
     { endless }: Connection,
     call: TransportCall,
     served: Promise<void>,
@@ -344,7 +346,7 @@ function headersTooLargeError(): MokvError {
   return new MokvError('RESOURCE_EXHAUSTED', message);
 }
 
-function tooManyAbandoned(): MokvError {
+function tooManyAbandonedError(): MokvError {
   const { abandonedCallsMax } = limits;
   return new MokvError(
     'UNAVAILABLE',

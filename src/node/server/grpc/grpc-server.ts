@@ -16,7 +16,7 @@ import type { ConnectionHandler } from './rpc-listener.ts';
 const limits = {
   /**
    * Chunk size for feeding the ClientHello to TLS. Must be smaller than Node's initial TLS input buffer (see
-   * `withHelloInPieces`).
+   * `withChunkedHello`).
    */
   helloPieceBytes: 1000,
 } as const;
@@ -113,7 +113,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
       const name = remoteName(socket);
       handshakes.set(name, { established, refusal });
       socket.on('close', () => handshakes.delete(name));
-      tls.emit('connection', withHelloInPieces(socket));
+      tls.emit('connection', withChunkedHello(socket));
     },
     replaceCredentials: (credentials) => tls.setSecureContext(tlsOptions(credentials)),
     close: (grace) => drain(server, sockets, grace),
@@ -147,7 +147,7 @@ function certificateRejecter(
  * Feeds the buffered ClientHello to TLS in small reads. If one read fills Node's initial buffer, as most ClientHellos
  * do, Node allocates another 16 KiB for the life of the connection, a quarter of its total memory.
  */
-function withHelloInPieces(socket: Socket): Socket {
+function withChunkedHello(socket: Socket): Socket {
   socket.read = readPiece;
   return socket;
 }

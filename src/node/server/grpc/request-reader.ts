@@ -74,7 +74,7 @@ export class RequestReader implements StreamReader, Transfer {
   }
 
   /** Receives a complete message, along with its memory reservation if it already has one. */
-  receivedWith(frame: Buffer, reservation: Reservation | undefined): void {
+  receiveMessage(frame: Buffer, reservation: Reservation | undefined): void {
     if (this.#onMessage !== undefined && reservation?.granted === undefined) {
       this.#reservation = reservation;
       reservation?.resize(frame.length);

@@ -26,7 +26,7 @@ export interface MessageCodec<Request, Response> {
   readonly isHeavy?: ((bytes: Buffer) => boolean) | undefined;
 }
 
-interface Written<Response> {
+interface QueuedResponse<Response> {
   readonly response: Response;
   readonly sent: () => void;
 }
@@ -37,7 +37,7 @@ export class StreamingCall<Request, Response> extends EventEmitter {
   readonly #codec: MessageCodec<Request, Response>;
   readonly #pacer: Pacer;
   /** Responses queued behind the send in progress; undefined when idle. */
-  #waiting: Written<Response>[] | undefined;
+  #waiting: QueuedResponse<Response>[] | undefined;
   #isEnded = false;
 
   constructor(transport: TransportCall, codec: MessageCodec<Request, Response>, pacer: Pacer) {
@@ -91,7 +91,7 @@ export class StreamingCall<Request, Response> extends EventEmitter {
   }
 
   /** Batches queued messages into one write, because a write costs as much as encoding a message. */
-  #send(written: Written<Response>[]): void {
+  #send(written: QueuedResponse<Response>[]): void {
     const frames = this.#encodeBatch(written);
     const count = frames.length || written.length;
     const waiting = written.slice(count);
@@ -113,7 +113,7 @@ export class StreamingCall<Request, Response> extends EventEmitter {
   }
 
   /** Encodes the next batch of responses. Returns no frames if the call has ended. */
-  #encodeBatch(written: readonly Written<Response>[]): Buffer[] {
+  #encodeBatch(written: readonly QueuedResponse<Response>[]): Buffer[] {
     const { isFramed, dialect } = this.#codec;
     const frames: Buffer[] = [];
     let bytes = 0;

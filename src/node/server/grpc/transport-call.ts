@@ -168,7 +168,7 @@ export class TransportCall implements Transfer {
   }
 
   /** Registers the handler's promise. The handler may keep running after the client has disconnected. */
-  servedUntil(served: Promise<void>): void {
+  trackHandler(served: Promise<void>): void {
     this.#served = served;
     if (this.#request.mayHoldMemory) void served.then(() => this.releaseRequest());
   }
@@ -199,8 +199,8 @@ export class TransportCall implements Transfer {
     } else if (!isCounted) return;
     this.#stream.onClosed(() => {
       connection.tokenCalls?.delete(this);
-      if (this.#hasResponded) this.#uncount();
-      else void Promise.resolve(this.#served).then(() => this.#uncount());
+      if (this.#hasResponded) this.#releaseCallBytes();
+      else void Promise.resolve(this.#served).then(() => this.#releaseCallBytes());
     });
   }
 
@@ -217,7 +217,7 @@ export class TransportCall implements Transfer {
     this.releaseRequest();
     if (this.#shortCallBytes === 0) return;
     this.#connection.longLivedCalls?.add(kind);
-    this.#uncount();
+    this.#releaseCallBytes();
     this.#isLongLived = true;
   }
 
@@ -316,7 +316,7 @@ export class TransportCall implements Transfer {
     this.#abandon();
   }
 
-  #uncount(): void {
+  #releaseCallBytes(): void {
     this.memory.removeCall(this.#shortCallBytes);
     this.#shortCallBytes = 0;
     if (this.#isLongLived) this.#connection.longLivedCalls?.remove();

@@ -130,7 +130,7 @@ export class CallMemory {
    * Bytes that each client connection may send before memory is reserved for them. The allowance shrinks as clients
    * connect, but existing connections temporarily keep their larger one.
    */
-  readonly unaskedBytesMax = (): number => this.pool.floors.calls / 16 / this.#connections;
+  readonly unrequestedBytesMax = (): number => this.pool.floors.calls / 16 / this.#connections;
 
   connect(name: string, probe?: Probe): ConnectionMemory {
     const user = this.#users.get(name) ?? { name, connections: 0, calls: this.openBacklog() };

@@ -21,7 +21,7 @@ interface Holder {
 }
 
 /** The progress of a monitored transfer. Times use the detector's clock, which advances only on each poll. */
-interface Watched {
+interface WatchedTransfer {
   readonly transfer: Transfer;
   /** Bytes transferred as of the last poll. */
   movedBytes: number;
@@ -37,7 +37,7 @@ interface Watched {
  */
 export class StallDetector<Held extends Holder> {
   readonly #onPoll: (stalled: readonly Held[]) => void;
-  readonly #watched = new ChurningMap<Held, Watched>();
+  readonly #watched = new ChurningMap<Held, WatchedTransfer>();
   #timer: NodeJS.Timeout | undefined;
   #nowMs = 0;
 

@@ -7,7 +7,13 @@ import type { Requirement } from '../grpc/call-context.ts';
 import { type Rpc, type ServedMethod, unary } from '../grpc/rpc.ts';
 import type { StoreClock } from '../local-node.ts';
 import { throwResponseLost } from '../memory/call-memory.ts';
-import { type Caller, type KeyUse, namedRange, readOf, usesOf } from '../store/key-uses.ts';
+import {
+  type Caller,
+  type KeyAccess,
+  keyAccessesOf,
+  namedRange,
+  readAccessOf,
+} from '../store/key-access.ts';
 import type { KeyCommand, StoreService } from '../store/store-service.ts';
 import { toCommand, type WriteRequest } from './requests.ts';
 
@@ -56,7 +62,7 @@ export function operationRules<Request extends object>(
     },
     audit: {
       type: 'keys',
-      usesOf: (request) => (request ? usesIfValid(() => toOperation(request)) : []),
+      usesOf: (request) => (request ? accessesIfValid(() => toOperation(request)) : []),
     },
   };
 }
@@ -68,15 +74,15 @@ export function rangeRules(
     requires: { type: 'checkedByStore' },
     audit: {
       type: 'keys',
-      usesOf: (request) => (request ? [readOf(operation, namedRange(request.range))] : []),
+      usesOf: (request) => (request ? [readAccessOf(operation, namedRange(request.range))] : []),
     },
   };
 }
 
 /** Returns the keys that a request accesses, or none if it is invalid. */
-export function usesIfValid(translate: () => TransactionOperation): KeyUse[] {
+export function accessesIfValid(translate: () => TransactionOperation): KeyAccess[] {
   try {
-    return usesOf(translate());
+    return keyAccessesOf(translate());
   } catch (error) {
     if (error instanceof MokvError) return [];
     throw error;

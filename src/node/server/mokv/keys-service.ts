@@ -4,13 +4,13 @@ import { invalid } from '../errors.ts';
 import { withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
-import { namedRange, usesOf } from '../store/key-uses.ts';
+import { keyAccessesOf, namedRange } from '../store/key-access.ts';
 import { batchResponse, checkTxnResponseSize, runBatch } from './batches/batch.ts';
 import { executorFor } from './batches/forwarded-operations.ts';
 import { importKeys } from './batches/import-keys.ts';
 import type { BatchContext } from './batches/operation-executor.ts';
 import { runPipeline } from './batches/pipeline.ts';
-import { rangeRules, usesIfValid, writeRpc } from './key-rpc.ts';
+import { accessesIfValid, rangeRules, writeRpc } from './key-rpc.ts';
 import { leaseRpcs } from './lease-rpcs.ts';
 import { rangeKeys } from './range-keys.ts';
 import {
@@ -60,7 +60,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       audit: {
         type: 'keys',
         usesOf: (request) =>
-          request && !request.dryRun ? usesOf(toDeleteRangeWrite(request)) : [],
+          request && !request.dryRun ? keyAccessesOf(toDeleteRangeWrite(request)) : [],
       },
       handle: (request, call) => {
         const write = toDeleteRangeWrite(request);
@@ -112,8 +112,9 @@ function batchRpcs(context: BatchContext): Rpc[] {
       audit: {
         type: 'keys',
         usesOf: (request, user) =>
-          request?.operations.flatMap((one) => usesIfValid(() => toBatchOperation(user, one))) ??
-          [],
+          request?.operations.flatMap((one) =>
+            accessesIfValid(() => toBatchOperation(user, one)),
+          ) ?? [],
       },
       handle: async ({ operations }, call) =>
         batchResponse(call, await runBatch(executorFor(context, call), pacer, operations)),

@@ -2,7 +2,7 @@ import type { api } from '../../../api/gen/messages.js';
 import { kvService } from '../../../api/services.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { namedRange, readOf } from '../store/key-uses.ts';
+import { namedRange, readAccessOf } from '../store/key-access.ts';
 import type { StoreService } from '../store/store-service.ts';
 import { operationRules, writeRpc } from './key-rpc.ts';
 import { listKeys } from './range-keys.ts';
@@ -30,7 +30,7 @@ export function kvRpcs(store: StoreService): Rpc[] {
       method: kvService.list,
       awaitsLog: isPlainRead,
       requires: { type: 'someKey', actions: ['consume'] },
-      audit: { type: 'keys', usesOf: () => [readOf('list', allKeys)] },
+      audit: { type: 'keys', usesOf: () => [readAccessOf('list', allKeys)] },
       handle: (request, stream, call) =>
         store.list(
           call,

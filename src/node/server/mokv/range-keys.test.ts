@@ -11,7 +11,7 @@ import { Store } from '../../kv/store.ts';
 import { readsOf, type StoreView } from '../../kv/store-state.ts';
 import { noItem } from '../../kv/tree/packed-item.ts';
 import { Pacer, pacing } from '../../pacer/pacer.ts';
-import { namedRange } from '../store/key-uses.ts';
+import { namedRange } from '../store/key-access.ts';
 import type { Listing } from '../store/listing.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
 

@@ -15,7 +15,7 @@ import type {
 } from '../../kv/commands/command.ts';
 import { type Compare, compareHolds } from '../../kv/commands/condition.ts';
 import { invalid } from '../errors.ts';
-import { namedRange } from '../store/key-uses.ts';
+import { namedRange } from '../store/key-access.ts';
 import { commandFor } from '../store/sessions.ts';
 import { checkValueSize } from '../store/store-limits.ts';
 import { type Consistency, isLinearizable } from '../store/store-reads.ts';
@@ -139,8 +139,8 @@ export function toTransaction(request: mokv.v1.ITxnRequest): Transaction {
     success: (success ?? []).map(toTxnOperation),
     failure: (failure ?? []).map(toTxnOperation),
   };
-  checkCostly(transaction.success);
-  checkCostly(transaction.failure);
+  checkExpensiveOps(transaction.success);
+  checkExpensiveOps(transaction.failure);
   checkTransactionSize(transaction);
   return transaction;
 }
@@ -155,7 +155,7 @@ function checkCount(what: string, list: readonly unknown[] | null | undefined): 
   }
 }
 
-function checkCostly(operations: readonly TransactionOperation[]): void {
+function checkExpensiveOps(operations: readonly TransactionOperation[]): void {
   if (operations.length <= sharedLimits.shortTxnListMax) return;
   const { length } = operations.filter(
     (one) => (one.type !== 'set' && one.type !== 'delete') || one.returnPrevious,

@@ -7,8 +7,8 @@ import { poll } from '../../runtime/poll.ts';
 import { compactedError, invalid } from '../errors.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
+import { namedRange } from '../store/key-access.ts';
 import type { ReadPermission } from '../store/key-permissions.ts';
-import { namedRange } from '../store/key-uses.ts';
 import type { StoreService } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch, WatchEncoder } from '../watch/watch.ts';
@@ -51,7 +51,7 @@ type WatchContext = Pick<StoreService, 'node' | 'reads' | 'watchHub'>;
 /** Serves one Watch call: the initial keys if requested, then the changes that the user may read. */
 export class WatchCall implements WatchEncoder {
   readonly #context: WatchContext;
-  readonly #right: ReadPermission;
+  readonly #permission: ReadPermission;
   readonly #request: mokv.v1.WatchRequest;
   readonly #stream: ResponseStream<Buffer>;
   readonly #progressMs: number;
@@ -75,7 +75,7 @@ export class WatchCall implements WatchEncoder {
     stream: ResponseStream<Buffer>,
   ) {
     this.#context = context;
-    this.#right = right;
+    this.#permission = right;
     this.#request = request;
     this.#stream = stream;
     if (request.initial && request.fromRevision > 0)
@@ -89,10 +89,10 @@ export class WatchCall implements WatchEncoder {
   async run(): Promise<void> {
     const { node, watchHub } = this.#context;
     await this.#waitUntilFresh();
-    this.#right.check();
+    this.#permission.check();
     const first = this.#request.fromRevision || node.revision + 1;
     if (first <= node.history.compactedRevision) throw compactedError(node, first);
-    using watch = watchHub.open(this.#right.range, first, this);
+    using watch = watchHub.open(this.#permission.range, first, this);
     this.#watch = watch;
     this.#mark(Kind.CREATED, first - 1, watch.behindAtStart !== undefined);
     if (this.#request.initial) {
@@ -122,10 +122,10 @@ export class WatchCall implements WatchEncoder {
   }
 
   send(batch: EventBatch): void {
-    this.#right.check();
-    const allowed = this.#right.allowsAll
+    this.#permission.check();
+    const allowed = this.#permission.allowsAll
       ? batch
-      : batch.filter(({ key }) => this.#right.allows(key));
+      : batch.filter(({ key }) => this.#permission.allows(key));
     if (allowed.events.length > 0) {
       this.#release(this.#held?.lastRevision === allowed.revision);
       this.#held = allowed;
@@ -135,7 +135,7 @@ export class WatchCall implements WatchEncoder {
 
   poll(behind: MokvError | undefined): void {
     const { node, watchHub } = this.#context;
-    this.#right.check();
+    this.#permission.check();
     // Drop a client that stalls while receiving the initial keys, because the store view that they are read from keeps
     // every overwritten value in memory.
     const first = this.#watch?.firstRevision ?? 0;
@@ -159,7 +159,9 @@ export class WatchCall implements WatchEncoder {
     const { node, reads, watchHub } = this.#context;
     const { fromRevision, initial } = this.#request;
     if (fromRevision === 0) {
-      return watchHub.waitUnlessStale(() => reads.barrierFor(initial ? [this.#right.range] : []));
+      return watchHub.waitUnlessStale(() =>
+        reads.barrierFor(initial ? [this.#permission.range] : []),
+      );
     }
     const isKnown = (): true | undefined =>
       node.freshness.isCurrent || node.freshness.isStale || this.#stream.cancelled || undefined;
@@ -174,10 +176,10 @@ export class WatchCall implements WatchEncoder {
     const slices = node.pacer.slices('bulk');
     let items = [];
     let bytes = 0;
-    const { start, end } = this.#right.range;
+    const { start, end } = this.#permission.range;
     for (const [key, item] of view.entries(start, end)) {
-      this.#right.check();
-      if (this.#right.allows(key)) {
+      this.#permission.check();
+      if (this.#permission.allows(key)) {
         const message = this.#messages.item(key, item);
         items.push(message);
         bytes += itemBytesOf(message);
@@ -185,7 +187,7 @@ export class WatchCall implements WatchEncoder {
       if (bytes >= limits.chunkBytesMin) {
         const room = this.#stream.waitForCapacity(bytes);
         if (room !== undefined) await Promise.race([room, this.#ended.promise]);
-        this.#right.check();
+        this.#permission.check();
         this.#write(this.#messages.initial(view.revision, items));
         items = [];
         bytes = 0;

@@ -1,6 +1,6 @@
 import { textOf } from '../../../shared/keys/byte-string.ts';
 import { type AuditObject, type AuditRecorder, type KeyScope, outcomeOf } from '../audit.ts';
-import { type Caller, type KeyUse, nameOfRange } from './key-uses.ts';
+import { type Caller, type KeyAccess, nameOfRange } from './key-access.ts';
 
 /** The result of a key access: an error, or success, usually with a revision. */
 export interface AccessResult {
@@ -8,16 +8,16 @@ export interface AccessResult {
   readonly revision?: number | undefined;
 }
 
-/** Whether key auditing is enabled. If not, callers can skip collecting data for `recordUses`. */
+/** Whether key auditing is enabled. If not, callers can skip collecting data for `auditAccesses`. */
 export function auditsKeys({ writes, reads }: AuditRecorder): boolean {
   return writes !== undefined || reads !== undefined;
 }
 
 /** Records the key accesses that fall within the configured audit scopes. */
-export function recordUses(
+export function auditAccesses(
   audit: AuditRecorder,
   { method, identity }: Caller,
-  uses: readonly KeyUse[],
+  uses: readonly KeyAccess[],
   { error, revision }: AccessResult,
 ): void {
   for (const use of uses) {
@@ -39,7 +39,7 @@ export function recordUses(
 
 function kindOf(
   audit: AuditRecorder,
-  { keys, writes, reads }: KeyUse,
+  { keys, writes, reads }: KeyAccess,
 ): 'write' | 'read' | undefined {
   const isIn = (scope: KeyScope | undefined): boolean =>
     scope !== undefined && (keys === undefined || scope.overlaps(keys));
@@ -48,11 +48,11 @@ function kindOf(
 }
 
 /** Detects a get or touch of a missing key, which can happen inside a successful transaction. */
-function isKeyMissing({ result }: KeyUse): boolean {
+function isKeyMissing({ result }: KeyAccess): boolean {
   return result?.type === 'notFound' || (result?.type === 'get' && result.item === undefined);
 }
 
-export function toAuditObject({ keys, result }: Pick<KeyUse, 'keys' | 'result'>): AuditObject {
+export function toAuditObject({ keys, result }: Pick<KeyAccess, 'keys' | 'result'>): AuditObject {
   if (keys === undefined) return {};
   if (typeof keys === 'string') return { key: textOf(keys) };
   const { prefix, start, end } = nameOfRange(keys);

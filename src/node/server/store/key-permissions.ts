@@ -6,7 +6,7 @@ import { isEmpty, isOneKey, type KeyRange } from '../../kv/key-range.ts';
 import { type Authorization, denialError, permissionDenied } from '../access/authorization.ts';
 import type { Policy } from '../access/policy.ts';
 import type { KeyAction } from '../access/policy-file.ts';
-import { type KeyUse, type NamedRange, nameOfRange } from './key-uses.ts';
+import { type KeyAccess, type NamedRange, nameOfRange } from './key-access.ts';
 
 /**
  * How a range read handles keys that the user may not read. mokv's API omits them. The etcd API rejects the whole
@@ -15,7 +15,7 @@ import { type KeyUse, type NamedRange, nameOfRange } from './key-uses.ts';
 export type ForbiddenKeys = 'omit' | 'refuse';
 
 /** @throws PERMISSION_DENIED unless the policy allows every key access in `uses` */
-export function checkUses(policy: Policy, user: string, uses: readonly KeyUse[]): void {
+export function checkAccesses(policy: Policy, user: string, uses: readonly KeyAccess[]): void {
   for (const { keys, writes, reads } of uses) {
     invariant(keys !== undefined, 'an operation must specify its keys');
     if (writes) checkPermission(policy, user, 'produce', keys);
@@ -31,14 +31,15 @@ function checkPermission(
 ): void {
   if (typeof keys === 'string') {
     const key = textOf(keys);
-    if (!policy.mayKey(user, action, key)) throw permissionDenied(policy, user, action, key);
-  } else if (!mayAll(policy, user, action, keys)) throw rangeDenied(policy, user, action, keys);
+    if (!policy.allowsKey(user, action, key)) throw permissionDenied(policy, user, action, key);
+  } else if (!allowsAllKeys(policy, user, action, keys))
+    throw rangeDenied(policy, user, action, keys);
 }
 
 /** Whether the user may access the whole range. For an empty range, having the permission on any key is enough. */
-function mayAll(policy: Policy, user: string, action: KeyAction, range: KeyRange): boolean {
-  if (!isEmpty(range)) return policy.mayRange(user, action, range);
-  return policy.maySomeKey(user, 'consume') || policy.maySomeKey(user, 'produce');
+function allowsAllKeys(policy: Policy, user: string, action: KeyAction, range: KeyRange): boolean {
+  if (!isEmpty(range)) return policy.allowsRange(user, action, range);
+  return policy.allowsAnyKey(user, 'consume') || policy.allowsAnyKey(user, 'produce');
 }
 
 /** Read permission on a range for the duration of a list or watch. Policy changes take effect immediately. */
@@ -67,11 +68,11 @@ export class ReadPermission {
   check(): void {
     const { policy } = this.#authorization;
     if (policy === this.#checked) return;
-    const allowsAll = mayAll(policy, this.#user, 'consume', this.range);
+    const allowsAll = allowsAllKeys(policy, this.#user, 'consume', this.range);
     const isAllowed =
       this.#forbidden === 'refuse'
         ? allowsAll
-        : policy.maySomeOf(this.#user, 'consume', this.range);
+        : policy.allowsAnyInRange(this.#user, 'consume', this.range);
     if (!isAllowed) throw rangeDenied(policy, this.#user, 'consume', this.range);
     this.#checked = policy;
     this.#allowsAll = allowsAll;
@@ -84,11 +85,13 @@ export class ReadPermission {
 
   /** Whether the user may read every key in the subrange `part`. */
   covers(part: KeyRange): boolean {
-    return this.allowsAll || this.#authorization.policy.mayRange(this.#user, 'consume', part);
+    return this.allowsAll || this.#authorization.policy.allowsRange(this.#user, 'consume', part);
   }
 
   allows(key: ByteString): boolean {
-    return this.allowsAll || this.#authorization.policy.mayKey(this.#user, 'consume', textOf(key));
+    return (
+      this.allowsAll || this.#authorization.policy.allowsKey(this.#user, 'consume', textOf(key))
+    );
   }
 }
 

@@ -36,24 +36,24 @@ export class LeasePermissions {
   /** Whether the user passes the ownership check for revoking the lease. `checkKeys` must pass too. */
   isOwn(user: string, { owner }: Lease): boolean {
     if (owner === noOwner || textOf(owner) === user) return true;
-    return this.#authorization.policy.mayCluster(user, 'admin');
+    return this.#authorization.policy.allowsCluster(user, 'admin');
   }
 
-  maySee(user: string, lease: Lease): boolean {
-    return this.isOwn(user, lease) || this.#authorization.policy.mayCluster(user, 'observe');
+  canView(user: string, lease: Lease): boolean {
+    return this.isOwn(user, lease) || this.#authorization.policy.allowsCluster(user, 'observe');
   }
 
-  maySeeKey(user: string, key: ByteString): boolean {
-    return this.#authorization.policy.mayKey(user, 'consume', textOf(key));
+  canViewKey(user: string, key: ByteString): boolean {
+    return this.#authorization.policy.allowsKey(user, 'consume', textOf(key));
   }
 
   /** Checks write permission on every key of the lease, yielding to other calls. Rejects with PERMISSION_DENIED. */
   async checkKeys(user: string, { id, keys }: Lease): Promise<void> {
     const { policy } = this.#authorization;
-    if (policy.mayCluster(user, 'admin') || mayWriteSpan(policy, user, keys)) return;
+    if (policy.allowsCluster(user, 'admin') || canWriteSpan(policy, user, keys)) return;
     const slices = this.#node.pacer.slices('call');
     for (const key of keys) {
-      if (!policy.mayKey(user, 'produce', textOf(key))) throw keysDenied(user, id);
+      if (!policy.allowsKey(user, 'produce', textOf(key))) throw keysDenied(user, id);
       if (slices.isOver()) await slices.next();
     }
   }
@@ -80,20 +80,20 @@ export class LeasePermissions {
     if (lease === undefined || textOf(lease.owner) === user) return undefined;
     const { policy } = this.#authorization;
     const isAllowed =
-      (lease.owner === noOwner || policy.mayKey(textOf(lease.owner), 'produce', textOf(key))) &&
-      (mayWriteSpan(policy, user, lease.keys) || mayWriteFew(policy, user, lease.keys));
+      (lease.owner === noOwner || policy.allowsKey(textOf(lease.owner), 'produce', textOf(key))) &&
+      (canWriteSpan(policy, user, lease.keys) || canWriteSmallLease(policy, user, lease.keys));
     return isAllowed ? undefined : leaseNotFound();
   }
 }
 
 /** Whether a single rule allows the whole range from the lease's first key to its last. */
-function mayWriteSpan(policy: Policy, user: string, { span }: Lease['keys']): boolean {
-  return span === undefined || policy.mayRange(user, 'produce', span);
+function canWriteSpan(policy: Policy, user: string, { span }: Lease['keys']): boolean {
+  return span === undefined || policy.allowsRange(user, 'produce', span);
 }
 
-function mayWriteFew(policy: Policy, user: string, keys: Lease['keys']): boolean {
+function canWriteSmallLease(policy: Policy, user: string, keys: Lease['keys']): boolean {
   if (keys.size > limits.keysMax) return false;
-  return [...keys].every((key) => policy.mayKey(user, 'produce', textOf(key)));
+  return [...keys].every((key) => policy.allowsKey(user, 'produce', textOf(key)));
 }
 
 function keysDenied(user: string, leaseId: number): MokvError {

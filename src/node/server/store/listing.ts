@@ -15,8 +15,8 @@ import type { StoreView } from '../../kv/store-state.ts';
 import { type ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
 import { type Pacer, pacing } from '../../pacer/pacer.ts';
 import { invalid } from '../errors.ts';
+import type { NamedRange } from './key-access.ts';
 import type { ReadPermission } from './key-permissions.ts';
-import type { NamedRange } from './key-uses.ts';
 import type { Age } from './store-reads.ts';
 
 const limits = {

@@ -44,7 +44,7 @@ export async function revisionAt(
   );
   const timeMs = 'agoMs' in time ? Math.max(timeline.wallMs - time.agoMs, 0) : time.timeMs;
   const skewMs = callerMs && timeline.wallMs - callerMs;
-  const otherMs = timeByCaller(timeline, time, skewMs);
+  const otherMs = toLeaderTime(timeline, time, skewMs);
   const times = otherMs === undefined ? [timeMs] : [timeMs, otherMs];
   const interpretations = times.flatMap((ms) => interpretTime(timeline, ms));
   if (interpretations.length === 0) {
@@ -71,7 +71,7 @@ export async function revisionAt(
  * Converts `time`, as the client's clock would interpret it, to the leader's clock, which is `skewMs` ahead. Returns
  * undefined if the skew makes no difference.
  */
-function timeByCaller(
+function toLeaderTime(
   { wallMs, epochs }: Timeline,
   time: PastTime,
   skewMs: number,

@@ -5,8 +5,8 @@ import type { CommandOutcome } from '../../kv/commands/command.ts';
 import type { Lease, LeaseRef } from '../../kv/leases.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
-import { type AccessResult, recordUses } from './key-audit.ts';
-import type { Caller, KeyUse } from './key-uses.ts';
+import type { Caller, KeyAccess } from './key-access.ts';
+import { type AccessResult, auditAccesses } from './key-audit.ts';
 import type { LeasePermissions } from './lease-permissions.ts';
 import { expectOutcome, leaseNotFound, type Outcome } from './outcomes.ts';
 import { RenewalRounds } from './renewal-rounds.ts';
@@ -29,7 +29,7 @@ interface Dependencies {
 }
 
 /** The audit entry for a lease revocation. A rejected revocation is recorded without keys. */
-export const revocation: KeyUse = { operation: 'revokeLease', writes: true, reads: false };
+export const revocation: KeyAccess = { operation: 'revokeLease', writes: true, reads: false };
 
 /** Lease operations for the store service. Leases that the caller may not see are reported as not found. */
 export class StoreLeases {
@@ -67,7 +67,7 @@ export class StoreLeases {
   ): Promise<Outcome<'revoked'>> {
     const { node, writes, audit } = this.#deps;
     const lease = await this.#findOwned(caller.user, leaseId).catch((error: unknown) => {
-      recordUses(audit, caller, [revocation], { error });
+      auditAccesses(audit, caller, [revocation], { error });
       throw error;
     });
     // With a request ID, continue even if the lease is gone. This may be a retry, in which case the state machine
@@ -90,14 +90,14 @@ export class StoreLeases {
     const { node, reads, permissions } = this.#deps;
     await reads.barrier();
     const lease = node.lease(name);
-    return lease && permissions.maySee(user, lease) ? lease : undefined;
+    return lease && permissions.canView(user, lease) ? lease : undefined;
   }
 
   async list({ user }: Caller, limit = Number.POSITIVE_INFINITY): Promise<Lease[]> {
     const { node, reads, permissions } = this.#deps;
     await reads.barrier();
     return node.pacer.run(
-      takeMatching(node.leases(), (lease) => permissions.maySee(user, lease), limit),
+      takeMatching(node.leases(), (lease) => permissions.canView(user, lease), limit),
     );
   }
 
@@ -108,7 +108,7 @@ export class StoreLeases {
     limit = Number.POSITIVE_INFINITY,
   ): Promise<ByteString[]> {
     const { node, permissions } = this.#deps;
-    return node.pacer.run(takeMatching(keys, (key) => permissions.maySeeKey(user, key), limit));
+    return node.pacer.run(takeMatching(keys, (key) => permissions.canViewKey(user, key), limit));
   }
 
   remainingMs({ expiresAtMs }: Lease): number {
@@ -142,7 +142,7 @@ export class StoreLeases {
       const uses = keys
         .slice(at, at + limits.auditedKeysMax)
         .map((key) => ({ ...revocation, keys: key }));
-      recordUses(this.#deps.audit, caller, uses, result);
+      auditAccesses(this.#deps.audit, caller, uses, result);
     }
   }
 }

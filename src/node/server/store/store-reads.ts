@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import type { CommandOutcome, Query } from '../../kv/commands/command.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
-import { retainedViewAt } from '../../kv/retention/retained-past.ts';
+import { retainedViewAt } from '../../kv/retention/retained-view.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Item } from '../../kv/tree/items.ts';
@@ -13,9 +13,9 @@ import { usedRanges } from '../../kv/used-ranges.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { checkNotDiverged, compactedError, notRetainedError, removedNodeError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import type { Caller } from './key-uses.ts';
+import type { Caller } from './key-access.ts';
 import { keyNotFound } from './outcomes.ts';
-import { Waits, waitMs } from './waits.ts';
+import { TimeoutQueue, waitMs } from './timeout-queue.ts';
 
 const limits = {
   /** Maximum reads waiting for a read barrier. Further reads are rejected. */
@@ -72,7 +72,9 @@ export class StoreReads {
   readonly #hasCaughtUp: () => boolean;
   readonly #pause: Pause;
   readonly #startedAt = performance.now();
-  readonly #waits = new Waits<(error: MokvError) => void>((reject) => reject(readTimeoutError()));
+  readonly #waits = new TimeoutQueue<(error: MokvError) => void>((reject) =>
+    reject(readTimeoutError()),
+  );
   /** The next read barrier. It has not been requested yet, so new reads can still share it. */
   #next: SharedBarrier | undefined;
   #waiting = 0;
@@ -86,11 +88,11 @@ export class StoreReads {
 
   /** Reads a key. Rejects with NOT_FOUND if it does not exist, or with the same errors as `view`. */
   get(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
-    if (!isLinearizable(consistency)) return this.#getEarlier(key, consistency, reader);
+    if (!isLinearizable(consistency)) return this.#getStaleOrPast(key, consistency, reader);
     return this.barrier().then(() => this.getCurrent(key, reader));
   }
 
-  async #getEarlier(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
+  async #getStaleOrPast(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
     const { view, age } = consistency.revision
       ? await this.view(consistency, rangeOfKey(key))
       : { view: this.#node, age: this.#staleAge(consistency) };
@@ -133,7 +135,7 @@ export class StoreReads {
 
   /** Executes a read-only transaction without writing to the log. */
   async query(query: Query, consistency: Consistency, reader: Reader): Promise<CommandOutcome> {
-    await this.#readable(consistency, usedRanges(query, this.#node));
+    await this.#waitUntilReadable(consistency, usedRanges(query, this.#node));
     const ranges = operationsOf(query).filter((part) => part.type === 'range');
     // Build the store view for the past revision in advance. The query would build it synchronously and block the event
     // loop.
@@ -147,7 +149,7 @@ export class StoreReads {
   }
 
   /** Resolves when the ranges can be read at the requested consistency. Rejects with NO_LEADER or UNAVAILABLE. */
-  async #readable(consistency: Consistency, ranges: readonly KeyRange[]): Promise<Age> {
+  async #waitUntilReadable(consistency: Consistency, ranges: readonly KeyRange[]): Promise<Age> {
     if (consistency.isStale) return this.#staleAge(consistency);
     await this.barrierFor(ranges);
     return {};
@@ -208,7 +210,7 @@ export class StoreReads {
     allowed: KeyTest = () => true,
   ): Promise<ReadView> {
     if (!consistency.revision) {
-      const age = await this.#readable(consistency, [range]);
+      const age = await this.#waitUntilReadable(consistency, [range]);
       return { view: this.#node.view(), age };
     }
     checkNotDiverged(this.#node);
@@ -217,7 +219,7 @@ export class StoreReads {
     const { isStale = false } = consistency;
     const known = isStale ? undefined : await this.#node.viewAt(consistency.revision);
     if (known !== undefined) return { view: known, age: {} };
-    const age = await this.#readable(consistency, []);
+    const age = await this.#waitUntilReadable(consistency, []);
     const { revision, isKept } = consistency;
     const isCompacted = revision < this.#node.history.compactedRevision;
     if (isKept && isCompacted)
@@ -229,7 +231,7 @@ export class StoreReads {
     const node = this.#node;
     const view = await node.pacer.run(
       node.views.guard((track) =>
-        retainedViewAt(node.view(), range, revision, { matters: allowed, track }),
+        retainedViewAt(node.view(), range, revision, { isRelevant: allowed, track }),
       ),
     );
     if ('forgotten' in view) throw notRetainedError(node, view.forgotten, `revision ${revision}`);

@@ -4,7 +4,7 @@ import type { Rule, RuleSetting } from '../../kv/retention/retained-record.ts';
 import type { Authorization } from '../access/authorization.ts';
 import { invalid } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import type { Caller } from './key-uses.ts';
+import type { Caller } from './key-access.ts';
 import { expectOutcome, type Outcome } from './outcomes.ts';
 import { checkKeySize } from './store-limits.ts';
 import type { StoreReads } from './store-reads.ts';
@@ -30,9 +30,11 @@ export class StoreRetention {
     const { node, authorization, reads } = this.#deps;
     await reads.barrier();
     const [{ rules, kept }, { policy }] = [node.retention, authorization];
-    const seesAll = policy.mayCluster(user, 'observe') || policy.mayCluster(user, 'admin');
+    const seesAll = policy.allowsCluster(user, 'observe') || policy.allowsCluster(user, 'admin');
     return rules
-      .filter(({ prefix }) => seesAll || policy.maySomeOf(user, 'consume', rangeOfPrefix(prefix)))
+      .filter(
+        ({ prefix }) => seesAll || policy.allowsAnyInRange(user, 'consume', rangeOfPrefix(prefix)),
+      )
       .map((rule) => ({ ...rule, bytes: kept.bytesIn(rangeOfPrefix(rule.prefix)) }));
   }
 

@@ -17,9 +17,9 @@ import type { LocalNode } from '../local-node.ts';
 import type { ClientMemory } from '../memory/client-memory.ts';
 import { UserSemaphore } from '../memory/user-semaphore.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
-import { type AccessResult, auditsKeys, recordUses } from './key-audit.ts';
-import { checkUses, type ForbiddenKeys, ReadPermission } from './key-permissions.ts';
-import { type Caller, type NamedRange, readOf, usesOf } from './key-uses.ts';
+import { type Caller, keyAccessesOf, type NamedRange, readAccessOf } from './key-access.ts';
+import { type AccessResult, auditAccesses, auditsKeys } from './key-audit.ts';
+import { checkAccesses, type ForbiddenKeys, ReadPermission } from './key-permissions.ts';
 import { LeasePermissions } from './lease-permissions.ts';
 import type { Listing } from './listing.ts';
 import { outcomeToError } from './outcomes.ts';
@@ -130,12 +130,12 @@ export class StoreService {
    * @throws PERMISSION_DENIED, or a validation error from `checkOperation`
    */
   admit(caller: Caller, operation: TransactionOperation): void {
-    const uses = usesOf(operation);
+    const uses = keyAccessesOf(operation);
     try {
-      checkUses(this.#authorization.policy, caller.user, uses);
+      checkAccesses(this.#authorization.policy, caller.user, uses);
       checkOperation(operation);
     } catch (error) {
-      recordUses(this.#audit, caller, uses, { error });
+      auditAccesses(this.#audit, caller, uses, { error });
       throw error;
     }
   }
@@ -148,7 +148,7 @@ export class StoreService {
   ): Promise<Result> {
     this.admit(caller, operation);
     return work().catch((error: unknown) => {
-      recordUses(this.#audit, caller, usesOf(operation), { error });
+      auditAccesses(this.#audit, caller, keyAccessesOf(operation), { error });
       throw error;
     });
   }
@@ -183,7 +183,7 @@ export class StoreService {
     { range, consistency = {}, reader }: ListRequest,
     send: (listing: Listing) => Promise<Result>,
   ): Promise<Result> {
-    const uses = [readOf('list', range)];
+    const uses = [readAccessOf('list', range)];
     try {
       const permission = new ReadPermission(this.#authorization, caller.user, range, 'omit');
       permission.check();
@@ -191,10 +191,10 @@ export class StoreService {
       const read = await this.#reads.view(consistency, range, (key) => permission.allows(key));
       using _view = reader && this.node.views.read(treesOf(read.view), reader);
       const result = await send({ ...read, permission, pacer: this.node.pacer });
-      recordUses(this.#audit, caller, uses, {});
+      auditAccesses(this.#audit, caller, uses, {});
       return result;
     } catch (error) {
-      recordUses(this.#audit, caller, uses, { error });
+      auditAccesses(this.#audit, caller, uses, { error });
       throw error;
     }
   }
@@ -202,7 +202,7 @@ export class StoreService {
   /** Executes a read-only transaction. The caller must be allowed to read every key in its ranges. */
   query(caller: Caller, query: Query, consistency: Consistency): Promise<CommandOutcome> {
     return new Promise((applied, failed) => {
-      const listener = this.#admitted(caller, query, { applied, failed });
+      const listener = this.#admitWrite(caller, query, { applied, failed });
       if (listener)
         this.#reads.query(query, consistency, caller).then(listener.applied, listener.failed);
     });
@@ -220,13 +220,13 @@ export class StoreService {
 
   /** Callback version of `write`. Writes with the same `sequence` are applied in order. */
   begin(caller: Caller, command: KeyCommand, listener: WriteListener, sequence?: object): void {
-    const admitted = this.#admitted(caller, command, listener);
+    const admitted = this.#admitWrite(caller, command, listener);
     if (admitted) this.#writes.begin(caller.user, command, admitted, sequence);
   }
 
   /** Dry run of a range delete. Requires the same permissions, but is not audited. */
   async dryRunDeleteRange({ user }: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
-    checkUses(this.#authorization.policy, user, usesOf(write));
+    checkAccesses(this.#authorization.policy, user, keyAccessesOf(write));
     using _slot = this.lists.take(user);
     const { view } = await this.#reads.view({}, write);
     return {
@@ -240,7 +240,7 @@ export class StoreService {
   watch(caller: Caller, range: NamedRange, forbidden: ForbiddenKeys): WatchPermit {
     const permission = new ReadPermission(this.#authorization, caller.user, range, forbidden);
     const record = (error?: unknown): void =>
-      recordUses(this.#audit, caller, [readOf('watch', range)], { error });
+      auditAccesses(this.#audit, caller, [readAccessOf('watch', range)], { error });
     try {
       permission.check();
       checkNotDiverged(this.node);
@@ -271,7 +271,7 @@ export class StoreService {
   async sessions({ user }: Caller, limit: number): Promise<SessionList> {
     using _slot = this.lists.take(user);
     await this.#reads.barrier();
-    const seesAll = this.#authorization.policy.mayCluster(user, 'observe');
+    const seesAll = this.#authorization.policy.allowsCluster(user, 'observe');
     return await latestSessions(this.node, seesAll ? undefined : user, limit);
   }
 
@@ -291,7 +291,7 @@ export class StoreService {
     if (!this.#audit.reads?.overlaps(key)) return read();
     const found = (async (): Promise<Awaited<Result>> => await read())();
     const record = (result: AccessResult): void =>
-      recordUses(this.#audit, caller, usesOf(get), result);
+      auditAccesses(this.#audit, caller, keyAccessesOf(get), result);
     found.then(record, (error: unknown) => record({ error }));
     return found;
   }
@@ -300,7 +300,7 @@ export class StoreService {
    * Admits a command and wraps the listener to audit its outcome. If it is rejected, fails the listener and returns
    * undefined.
    */
-  #admitted(
+  #admitWrite(
     caller: Caller,
     command: KeyCommand,
     listener: WriteListener,
@@ -316,11 +316,11 @@ export class StoreService {
       applied: (outcome) => {
         const error = outcomeToError(outcome);
         const result = !error && 'revision' in outcome ? outcome : { error };
-        recordUses(this.#audit, caller, usesOf(command, outcome), result);
+        auditAccesses(this.#audit, caller, keyAccessesOf(command, outcome), result);
         listener.applied(outcome);
       },
       failed: (error) => {
-        recordUses(this.#audit, caller, usesOf(command), { error });
+        auditAccesses(this.#audit, caller, keyAccessesOf(command), { error });
         listener.failed(error);
       },
     };

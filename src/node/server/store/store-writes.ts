@@ -13,7 +13,7 @@ import type { LocalNode } from '../local-node.ts';
 import type { LeasePermissions } from './lease-permissions.ts';
 import { validateRequestKey } from './sessions.ts';
 import { type ServiceLimits, writesMaxOf } from './store-limits.ts';
-import { type Wait, Waits } from './waits.ts';
+import { TimeoutQueue, type Wait } from './timeout-queue.ts';
 
 /**
  * Lease renewals may exceed `writes-per-user-max` by this much, so that a write backlog does not expire the user's
@@ -54,7 +54,9 @@ export class StoreWrites {
   /** Bytes that in-flight writes would add to the store, assuming no overwrites. */
   #addingBytes = 0;
   /** Tracks write timeouts. A timed-out write still counts toward the in-flight limits until the node completes it. */
-  readonly #waits = new Waits<WriteListener>((listener) => listener.failed(writeTimeoutError()));
+  readonly #waits = new TimeoutQueue<WriteListener>((listener) =>
+    listener.failed(writeTimeoutError()),
+  );
   #completed: CompletedWrite[] = [];
 
   constructor(

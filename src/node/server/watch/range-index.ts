@@ -37,7 +37,7 @@ export class RangeIndex<Member extends Indexed> {
       highest: end,
     };
     const [before, after] = split(this.#root, start, this.#lastArrival);
-    this.#root = merged(merged(before, added), after);
+    this.#root = merge(merge(before, added), after);
   }
 
   remove(member: Member): void {
@@ -47,7 +47,7 @@ export class RangeIndex<Member extends Indexed> {
     const { start } = member.range;
     const [before, rest] = split(this.#root, start, arrival);
     const [, after] = split(rest, start, arrival + 1);
-    this.#root = merged(before, after);
+    this.#root = merge(before, after);
   }
 
   containing(key: ByteString): Member[] {
@@ -81,24 +81,24 @@ function split<Member extends Indexed>(
   if (at < start || (at === start && tree.arrival < arrival)) {
     const [before, rest] = split(tree.right, start, arrival);
     tree.right = before;
-    return [refreshed(tree), rest];
+    return [updateHighest(tree), rest];
   }
   const [before, rest] = split(tree.left, start, arrival);
   tree.left = rest;
-  return [before, refreshed(tree)];
+  return [before, updateHighest(tree)];
 }
 
-function merged<Member extends Indexed>(before: Tree<Member>, after: Tree<Member>): Tree<Member> {
+function merge<Member extends Indexed>(before: Tree<Member>, after: Tree<Member>): Tree<Member> {
   if (before === undefined || after === undefined) return before ?? after;
   if (before.priority > after.priority) {
-    before.right = merged(before.right, after);
-    return refreshed(before);
+    before.right = merge(before.right, after);
+    return updateHighest(before);
   }
-  after.left = merged(before, after.left);
-  return refreshed(after);
+  after.left = merge(before, after.left);
+  return updateHighest(after);
 }
 
-function refreshed<Member extends Indexed>(branch: Branch<Member>): Branch<Member> {
+function updateHighest<Member extends Indexed>(branch: Branch<Member>): Branch<Member> {
   let { end } = branch.member.range;
   for (const child of [branch.left, branch.right]) {
     if (child === undefined || end === undefined) continue;

@@ -137,9 +137,9 @@ export class WatchHub {
     this.#revision = this.#node.revision;
     const unfollow = this.#node.followChanges({
       changed: (changes) => {
-        for (const change of changes) this.#changed(change);
+        for (const change of changes) this.#onChanged(change);
       },
-      restored: () => this.#restored(),
+      restored: () => this.#onRestored(),
     });
     const timer = setInterval(() => void this.#poll(), limits.pollMs).unref();
     return {
@@ -175,7 +175,7 @@ export class WatchHub {
     };
   }
 
-  #changed(change: RevisionChange): void {
+  #onChanged(change: RevisionChange): void {
     const { revision, events } = change;
     this.#revision = revision;
     if (events.length > limits.eagerEventsMax || events.bytes > limits.eagerBytesMax) {
@@ -191,7 +191,7 @@ export class WatchHub {
     }
   }
 
-  #restored(): void {
+  #onRestored(): void {
     for (const group of this.#groups.values()) {
       group.endBatch();
       for (const watch of group.members) watch.missed(this.#revision + 1);

@@ -109,13 +109,13 @@ export class Watch implements Disposable {
 
   /** Queues a new batch of live events, which all watches on this range share. */
   offer(batch: EventBatch): void {
-    if (batch.isContinuation || this.#staysFor(batch.revision)) this.#push(batch);
+    if (batch.isContinuation || this.#admitOrPause(batch.revision)) this.#push(batch);
   }
 
   /** Called when a revision that is too large for shared batches has events in the range. */
   offerLarge(large: LargeRevision): void {
     const { change } = large;
-    if (this.#staysFor(change.revision))
+    if (this.#admitOrPause(change.revision))
       this.#push(Replay.fromRevision(change, this.range), large.pinFor(this));
   }
 
@@ -204,7 +204,7 @@ export class Watch implements Disposable {
   /**
    * Returns whether the queue has room for this revision. If not, unsubscribes from live events until the queue drains.
    */
-  #staysFor(revision: number): boolean {
+  #admitOrPause(revision: number): boolean {
     const last = this.#last?.changes;
     if (!last || this.#queuedBytes + last.bytes <= this.#host.queuedBytesMax()) return true;
     this.#missedRevision = revision;

@@ -56,7 +56,7 @@ export async function stageFile(
   } catch (error) {
     const failure = toWriteError(error, path);
     if (!old || failure.code !== 'FILE_PERMISSION') throw failure;
-    return isValidated ? stageElsewhere(file) : undefined;
+    return isValidated ? stageInTempDir(file) : undefined;
   }
 }
 
@@ -81,7 +81,7 @@ async function canReplace(path: string, { uid }: Stats): Promise<boolean> {
  * Stages the file in the temp directory, or else in /dev/shm, which is often the only writable directory in a container
  * with a read-only root file system.
  */
-async function stageElsewhere(file: OutputFile): Promise<StagedFile> {
+async function stageInTempDir(file: OutputFile): Promise<StagedFile> {
   // Make the copy private to the current user, since the output directory's permissions don't protect it here.
   const privateFile = { ...file, mode: file.mode & 0o700, isPrivate: true };
   for (const directory of [tmpdir(), '/dev/shm']) {

@@ -16,12 +16,12 @@ import {
 } from 'liquidjs';
 import { wrapFilters, wrapOperators, wrapValue } from './hooks.ts';
 import {
-  findEqualityTrap,
-  findOrderTrap,
-  findTruthTrap,
+  findEqualityPitfall,
+  findOrderingPitfall,
+  findTruthinessPitfall,
+  type Pitfall,
   replacedFalse,
-  type Trap,
-} from './traps.ts';
+} from './pitfalls.ts';
 
 export type Warn = (message: string, hint?: string) => void;
 
@@ -40,9 +40,9 @@ export class Warnings {
     this.#path = path;
     this.#warn = warn;
     for (const [names, find] of Object.entries(operatorChecks))
-      wrapOperators(liquid, names.split(' '), this.#checking(find));
+      wrapOperators(liquid, names.split(' '), this.#withCheck(find));
     for (const [names, find] of Object.entries(filterChecks))
-      wrapFilters(liquid, names.split(' '), this.#checking(find));
+      wrapFilters(liquid, names.split(' '), this.#withCheck(find));
   }
 
   observe(node: Node): void {
@@ -51,13 +51,13 @@ export class Warnings {
       wrapValue(value, (run, context) => {
         this.#current = value;
         const result = run();
-        this.#report(findTagTrap(node, result, context), context);
+        this.#report(findTagPitfall(node, result, context), context);
         return result;
       });
     }
   }
 
-  #checking(find: Check): Parameters<typeof wrapFilters>[2] {
+  #withCheck(find: Check): Parameters<typeof wrapFilters>[2] {
     return (run, operands, context) => {
       const result = run();
       this.#report(find(operands, result, context), context);
@@ -65,7 +65,7 @@ export class Warnings {
     };
   }
 
-  #report(trap: Trap | undefined, context: Context): void {
+  #report(trap: Pitfall | undefined, context: Context): void {
     const value = this.#current;
     if (!trap || !value || this.#reported.has(value)) return;
     const tokens = value.initial.postfix;
@@ -82,19 +82,23 @@ export class Warnings {
   }
 }
 
-type Check = (operands: readonly unknown[], result: unknown, context: Context) => Trap | undefined;
+type Check = (
+  operands: readonly unknown[],
+  result: unknown,
+  context: Context,
+) => Pitfall | undefined;
 
 const operatorChecks: Readonly<Record<string, Check>> = {
-  '== !=': ([left, right]) => findEqualityTrap(left, [right]),
-  '< <= > >=': ([left, right]) => findOrderTrap(left, right),
+  '== !=': ([left, right]) => findEqualityPitfall(left, [right]),
+  '< <= > >=': ([left, right]) => findOrderingPitfall(left, right),
   contains: ([list, item], isFound) =>
-    !isFound && Array.isArray(list) ? findEqualityTrap(item, list) : undefined,
-  not: (operands) => findTruthTrap(operands),
-  and: (operands, result) => (result ? findTruthTrap(operands) : undefined),
+    !isFound && Array.isArray(list) ? findEqualityPitfall(item, list) : undefined,
+  not: (operands) => findTruthinessPitfall(operands),
+  and: (operands, result) => (result ? findTruthinessPitfall(operands) : undefined),
   or: (operands, _result, context) => {
     const traps = operands
       .filter((one) => isTruthy(one, context))
-      .map((one) => findTruthTrap([one]));
+      .map((one) => findTruthinessPitfall([one]));
     return traps.includes(undefined) ? undefined : traps[0];
   },
 };
@@ -102,12 +106,14 @@ const operatorChecks: Readonly<Record<string, Check>> = {
 const filterChecks: Readonly<Record<string, Check>> = {
   'where reject': ([items, property, expected], _result, context) => {
     const values = readProperties(items, property, context);
-    return expected === undefined ? findTruthTrap(values) : findEqualityTrap(expected, values);
+    return expected === undefined
+      ? findTruthinessPitfall(values)
+      : findEqualityPitfall(expected, values);
   },
   'find find_index has': ([items, property, expected], _result, context) => {
     const values = readProperties(items, property, context);
-    if (expected !== undefined) return findEqualityTrap(expected, values);
-    for (const value of values) if (isTruthy(value, context)) return findTruthTrap([value]);
+    if (expected !== undefined) return findEqualityPitfall(expected, values);
+    for (const value of values) if (isTruthy(value, context)) return findTruthinessPitfall([value]);
     return undefined;
   },
   'sort sort_natural': ([, property], sorted, context) => {
@@ -119,15 +125,17 @@ const filterChecks: Readonly<Record<string, Check>> = {
     // Warn only if all values are numeric strings, since a list of names may contain a few that look like numbers.
     if (values.some((value) => typeof value !== 'string' || Number.isNaN(Number(value))))
       return undefined;
-    return values.map((value, index) => findOrderTrap(value, values[index + 1])).find(Boolean);
+    return values
+      .map((value, index) => findOrderingPitfall(value, values[index + 1]))
+      .find(Boolean);
   },
   default: ([value], result) =>
     value === false && toValue(result) === true ? replacedFalse : undefined,
 };
 
-function findTagTrap(node: Node, result: unknown, context: Context): Trap | undefined {
-  if (node instanceof IfTag || node instanceof UnlessTag) return findTruthTrap([result]);
-  if (node instanceof CaseTag) return findEqualityTrap(result, readWhenValues(node, context));
+function findTagPitfall(node: Node, result: unknown, context: Context): Pitfall | undefined {
+  if (node instanceof IfTag || node instanceof UnlessTag) return findTruthinessPitfall([result]);
+  if (node instanceof CaseTag) return findEqualityPitfall(result, readWhenValues(node, context));
   return undefined;
 }
 

@@ -58,13 +58,13 @@ const alive = struct({
 export function encodeMessage(message: MemberlistMessage): Buffer {
   switch (message.type) {
     case 'ping':
-      return typed(types.ping, ping, {
+      return encodeWithType(types.ping, ping, {
         Node: message.node,
         SeqNo: message.seqNo,
         ...encodeSource(message.source),
       });
     case 'indirectPing':
-      return typed(types.indirectPing, indirectPing, {
+      return encodeWithType(types.indirectPing, indirectPing, {
         Nack: message.nack,
         Node: message.node,
         Port: message.target.port,
@@ -73,18 +73,21 @@ export function encodeMessage(message: MemberlistMessage): Buffer {
         ...encodeSource(message.source),
       });
     case 'ackResp':
-      return typed(types.ackResp, ackResp, { Payload: message.payload, SeqNo: message.seqNo });
+      return encodeWithType(types.ackResp, ackResp, {
+        Payload: message.payload,
+        SeqNo: message.seqNo,
+      });
     case 'nackResp':
-      return typed(types.nackResp, nackResp, { SeqNo: message.seqNo });
+      return encodeWithType(types.nackResp, nackResp, { SeqNo: message.seqNo });
     case 'suspect':
     case 'dead':
-      return typed(types[message.type], suspicion, {
+      return encodeWithType(types[message.type], suspicion, {
         From: message.from,
         Incarnation: message.incarnation,
         Node: message.node,
       });
     case 'alive':
-      return typed(types.alive, alive, {
+      return encodeWithType(types.alive, alive, {
         Addr: message.address,
         Incarnation: message.incarnation,
         Meta: message.meta,
@@ -136,7 +139,7 @@ export function decodeMessage(bytes: Uint8Array): MemberlistMessage {
   }
 }
 
-function typed<T>(type: number, codec: Codec<T>, value: T): Buffer {
+function encodeWithType<T>(type: number, codec: Codec<T>, value: T): Buffer {
   return Buffer.concat([Buffer.of(type), encode(codec, value)]);
 }
 

@@ -78,9 +78,9 @@ export function decodeQuery(body: Uint8Array): Query {
 function encodeFilter(filter: QueryFilter): Uint8Array {
   switch (filter.type) {
     case 'nodes':
-      return typed(filterTypes.nodes, encode(nodesFilter, filter.names));
+      return encodeWithType(filterTypes.nodes, encode(nodesFilter, filter.names));
     case 'tag':
-      return typed(
+      return encodeWithType(
         filterTypes.tag,
         encode(tagFilter, { Expr: filter.expression, Tag: filter.tag }),
       );
@@ -89,7 +89,7 @@ function encodeFilter(filter: QueryFilter): Uint8Array {
   }
 }
 
-function typed(type: number, body: Uint8Array): Buffer {
+function encodeWithType(type: number, body: Uint8Array): Buffer {
   return Buffer.concat([Buffer.of(type), body]);
 }
 

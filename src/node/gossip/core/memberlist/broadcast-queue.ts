@@ -73,7 +73,7 @@ export class BroadcastQueue {
         at = Math.max(at, firstFitting(tier, free - overhead));
       }
     }
-    for (const broadcast of taken) this.#sent(broadcast, transmitsMax);
+    for (const broadcast of taken) this.#recordTransmit(broadcast, transmitsMax);
     return taken.map(({ bytes }) => bytes);
   }
 
@@ -91,7 +91,7 @@ export class BroadcastQueue {
     return dropped;
   }
 
-  #sent(broadcast: Broadcast, transmitsMax: number): void {
+  #recordTransmit(broadcast: Broadcast, transmitsMax: number): void {
     broadcast.transmits += 1;
     if (broadcast.transmits >= transmitsMax) this.#forget(broadcast);
     else this.#insert(broadcast);

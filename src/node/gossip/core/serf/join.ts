@@ -96,8 +96,8 @@ export function retrySeeds(state: GossipState): void {
   if (now < timers.seedsAt || lifeCycle.type !== 'running') return;
   if (nodes.isAlone) {
     timers.seedsAt = now + limits.aloneIntervalMs;
-    for (const seed of joining.seeds) joinAgain(state, seed);
-    rejoinAgain(state);
+    for (const seed of joining.seeds) retryJoin(state, seed);
+    retryRejoin(state);
     return;
   }
   if (joining.seeds.length === 0) return;
@@ -105,7 +105,7 @@ export function retrySeeds(state: GossipState): void {
   joining.seedRetryMs = Math.min(2 * joining.seedRetryMs, limits.seedRetryMsMax);
   const missing = joining.seeds.filter((seed) => !isAliveAt(state, seed));
   const chosen = missing[Math.floor(random() * missing.length)];
-  if (chosen !== undefined) joinAgain(state, chosen);
+  if (chosen !== undefined) retryJoin(state, chosen);
 }
 
 /**
@@ -122,7 +122,7 @@ export function reconnect(state: GossipState): void {
 }
 
 /** Tries the next member from the snapshot file without waiting for pending attempts, wrapping around at the end. */
-function rejoinAgain(state: GossipState): void {
+function retryRejoin(state: GossipState): void {
   const { joining, nodes } = state;
   if (joining.rejoin.length === 0) {
     joining.rejoin = joining.previousMembers.filter(
@@ -132,7 +132,7 @@ function rejoinAgain(state: GossipState): void {
   rejoinNext(state);
 }
 
-function joinAgain(state: GossipState, seed: Endpoint): void {
+function retryJoin(state: GossipState, seed: Endpoint): void {
   if (!hasPendingPushPull(state, seed)) startPushPull(state, seed, 'join');
 }
 

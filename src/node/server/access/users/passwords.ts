@@ -145,7 +145,7 @@ export class PasswordQueue {
     for (const waiter of waiting) {
       const stays = !waiter.caller.cancelled && this.#waiting.length < limits.waitingMax;
       if (stays) this.#waiting.push(waiter);
-      else waiter.reject(queueIsFull);
+      else waiter.reject(queueFullError);
     }
   }
 
@@ -170,6 +170,6 @@ export class PasswordQueue {
   }
 }
 
-const queueIsFull = new MokvError('UNAVAILABLE', 'too many pending logins', {
+const queueFullError = new MokvError('UNAVAILABLE', 'too many pending logins', {
   hint: 'retry, or try another server',
 });

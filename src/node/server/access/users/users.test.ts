@@ -103,7 +103,7 @@ describe('cluster rules', () => {
       policyFile: '',
     });
     const policy = file.with(server.node.subjects.byName);
-    expect(['app/a', 'app/b'].map((key) => policy.mayKey('bob', 'consume', key))).toEqual([
+    expect(['app/a', 'app/b'].map((key) => policy.allowsKey('bob', 'consume', key))).toEqual([
       false,
       true,
     ]);

@@ -3,7 +3,7 @@ import { MokvError } from '../../../../shared/errors.ts';
 import type { Pacer } from '../../../pacer/pacer.ts';
 import { invalid } from '../../errors.ts';
 import { throwResponseLost } from '../../memory/call-memory.ts';
-import type { Caller } from '../../store/key-uses.ts';
+import type { Caller } from '../../store/key-access.ts';
 import { itemBytesOf, resultBytesOf, toFailure, txnTooLarge } from '../responses.ts';
 import { type ExecutorFactory, executeAll } from './operation-executor.ts';
 

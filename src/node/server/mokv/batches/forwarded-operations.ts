@@ -20,7 +20,7 @@ import {
 import { limits as frameLimits } from '../../grpc/message-frames.ts';
 import { type Rpc, type ServedCall, unary } from '../../grpc/rpc.ts';
 import type { LocalNode } from '../../local-node.ts';
-import type { Caller } from '../../store/key-uses.ts';
+import type { Caller } from '../../store/key-access.ts';
 import { toFailure } from '../responses.ts';
 import { batchResponse, limitResults } from './batch.ts';
 import {
@@ -173,7 +173,7 @@ class ForwardingExecutor implements Executor {
       // No leader accepted the operations. Run them locally: writes fail with the proper error, and gets may still
       // succeed.
       if (isNotLeaderError(error)) return { results: await executeAll(local, sent), isFinal: true };
-      return { results: sent.map((operation) => failedWith(error, operation)) };
+      return { results: sent.map((operation) => toFailedResult(error, operation)) };
     }
   }
 }
@@ -211,7 +211,7 @@ function afterResend(result: Result): Result {
 }
 
 /** A get has no side effects, so a lost response is reported as retryable rather than as an unknown outcome. */
-function failedWith(error: MokvError, { get }: Operation): Result {
+function toFailedResult(error: MokvError, { get }: Operation): Result {
   if (!get || error.code !== 'OUTCOME_UNKNOWN') return { failure: toFailure(error) };
   const message = 'the connection to the leader was lost';
   return {

@@ -12,7 +12,7 @@ import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Reservation } from '../../memory/memory-queue.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
-import { waitMs } from '../../store/waits.ts';
+import { waitMs } from '../../store/timeout-queue.ts';
 import { toSetWrite, type WriteRequest, withAnnotations } from '../requests.ts';
 import { executorFor } from './forwarded-operations.ts';
 import { type BatchContext, executeAll } from './operation-executor.ts';

@@ -67,14 +67,14 @@ export class KeyOrder {
   /** Registers a pending read. When the read finishes, call `ended` before completing `finished`. */
   addRead(key: ByteString, finished: Completion): void {
     const state = this.#stateOf(key);
-    state.reads = this.#joined(key, state.reads, finished);
+    state.reads = this.#joinPending(key, state.reads, finished);
   }
 
   /** Registers a pending write. When the write finishes, call `ended` for each key before completing `finished`. */
   addWrite(scope: WriteScope, finished: Completion): void {
     for (const key of scope.keys) {
       const state = this.#stateOf(key);
-      state.writes = this.#joined(key, state.writes, finished);
+      state.writes = this.#joinPending(key, state.writes, finished);
     }
     for (const range of scope.ranges) {
       const state: RangeState = { range, finished };
@@ -111,7 +111,7 @@ export class KeyOrder {
     return state;
   }
 
-  #joined(key: ByteString, earlier: Completion | undefined, finished: Completion): Completion {
+  #joinPending(key: ByteString, earlier: Completion | undefined, finished: Completion): Completion {
     if (earlier === undefined || earlier === finished) return finished;
     const joined = Completion.of(Promise.all([earlier.whenComplete, finished.whenComplete]));
     void joined.whenComplete.then(() => this.ended(key, joined));

@@ -4,7 +4,7 @@ import type { ByteString } from '../../../../shared/keys/byte-string.ts';
 import type { OperationKind, Statistics } from '../../../observability/operation-statistics.ts';
 import { withClientAddress } from '../../grpc/call-context.ts';
 import { sizes } from '../../memory/call-memory.ts';
-import type { Caller } from '../../store/key-uses.ts';
+import type { Caller } from '../../store/key-access.ts';
 import type { KeyReader, StoreService } from '../../store/store-service.ts';
 import { isPlainRead, toBatchOperation, toConsistency } from '../requests.ts';
 import { toFailure, toGetResponse } from '../responses.ts';

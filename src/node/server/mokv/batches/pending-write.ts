@@ -1,7 +1,7 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import type { CommandOutcome } from '../../../kv/commands/command.ts';
 import type { StoreClock } from '../../local-node.ts';
-import { usesOf } from '../../store/key-uses.ts';
+import { keyAccessesOf } from '../../store/key-access.ts';
 import type { KeyCommand } from '../../store/store-service.ts';
 import type { WriteListener } from '../../store/store-writes.ts';
 import { toOperationResult, toRecordedResult } from '../responses.ts';
@@ -123,7 +123,7 @@ export class WriteOrder {
  * operations on them wait for the transaction.
  */
 function scopeOf(command: KeyCommand): WriteScope {
-  const used = [...new Set(usesOf(command).map(({ keys }) => keys))];
+  const used = [...new Set(keyAccessesOf(command).map(({ keys }) => keys))];
   return {
     keys: used.filter((keys) => typeof keys === 'string'),
     ranges: used.filter((keys) => typeof keys === 'object'),

@@ -5,7 +5,7 @@ import { formatStderrMessage, write } from '../output/output.ts';
 /**
  * Reports watch disconnects and reconnects on stderr. Like errors, these are printed even with --quiet or JSON output.
  */
-export function connectionNotes(context: Pick<CommandContext, 'stderr'>): ContactListeners {
+export function connectionListeners(context: Pick<CommandContext, 'stderr'>): ContactListeners {
   // Ignore write errors: if stderr is closed, there is nowhere to report them.
   const note = (text: string): void =>
     void write(context.stderr, formatStderrMessage(text)).catch(() => undefined);

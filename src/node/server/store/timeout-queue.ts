@@ -15,7 +15,7 @@ export interface Wait<Listener> {
 /**
  * Times out operations that are waiting for the cluster. They all have the same timeout, so a single timer is enough.
  */
-export class Waits<Listener> {
+export class TimeoutQueue<Listener> {
   readonly #onTimeout: (listener: Listener) => void;
   /** Oldest first. May include finished entries. */
   #queue: Wait<Listener>[] = [];

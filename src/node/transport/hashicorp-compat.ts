@@ -4,7 +4,7 @@ import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
 const appendEntriesMax = 64;
 
 /** Annotates a request from a hashicorp/raft node with that library's known batch size. */
-export function asSentByGo(request: RaftRequest): RaftRequest {
+export function withGoBatchLimit(request: RaftRequest): RaftRequest {
   return request.type === 'appendEntries' ? { ...request, entriesMax: appendEntriesMax } : request;
 }
 

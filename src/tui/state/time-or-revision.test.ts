@@ -1,6 +1,6 @@
 import { beforeAll, expect, it } from 'vitest';
 import { exampleDashboard, exampleNowMs } from '../../../test/support/tui/example-dashboard.ts';
-import { parseMoment, resolveStart, revisionTimeLookup } from './moments.ts';
+import { parseTimeOrRevision, resolveStart, revisionTimeLookup } from './time-or-revision.ts';
 
 // The fixture's time is 12:04:00, with ten revisions per second up to revision 48,213.
 const state = exampleDashboard({ size: { columns: 80, rows: 24 } });
@@ -19,7 +19,7 @@ it.each([
   ['soon', undefined],
   ['', undefined],
 ])('%j is the moment %j', (text, moment) => {
-  expect(parseMoment(text, exampleNowMs)).toEqual(moment);
+  expect(parseTimeOrRevision(text, exampleNowMs)).toEqual(moment);
 });
 
 it("starts after the nodes' revision at that time, regardless of the local clock", () => {

@@ -29,7 +29,7 @@ while signaled=; do if read -r line; then echo .; elif [ -z "$signaled" ]; then 
  * so this runs a helper process that only receives broadcast signals. In mokv's process group, it detects terminal
  * signals and `kill -- -PGID`. In its own session, it detects a service manager signaling every process.
  */
-export class SignalWitness {
+export class SignalObserver {
   readonly #shell: HelperShell;
   readonly #isInOwnGroup: boolean;
   readonly #seenAt = new Map<string, number>();

@@ -38,7 +38,7 @@ const limits = {
   disputeGraceMs: 60_000,
 } as const;
 
-export interface ComparisonOptions {
+export interface ConsistencyCheckOptions {
   readonly self: string;
   readonly dataDir: string;
   readonly everyMs: number;
@@ -66,8 +66,8 @@ export interface ComparisonPool {
  * Compares this node's store with the other nodes' once per period (docs/internals/decisions.md, "Consistency checks
  * use gossip").
  */
-export class ContentsComparison {
-  readonly #options: ComparisonOptions;
+export class ConsistencyCheck {
+  readonly #options: ConsistencyCheckOptions;
   readonly #stop = new AbortController();
   /**
    * Marker file holding the ID of the cluster this node has diverged from, so that it stays out of service after a
@@ -90,7 +90,7 @@ export class ContentsComparison {
   #isHashing = false;
   #own: ContentsReport | undefined;
 
-  constructor(options: ComparisonOptions) {
+  constructor(options: ConsistencyCheckOptions) {
     this.#options = options;
     this.#path = join(options.dataDir, 'outvoted');
   }
@@ -223,7 +223,7 @@ export class ContentsComparison {
     const hasDispute = disputed.length > 0 && !this.#isDiverged;
     alarms.set('contents-differ', [
       ...diverged.map(divergedAlarm),
-      ...(hasDispute ? [disputeAlarm([self, ...disputed].toSorted())] : []),
+      ...(hasDispute ? [hashMismatchAlarm([self, ...disputed].toSorted())] : []),
     ]);
   }
 
@@ -249,7 +249,7 @@ function divergedAlarm(id: string) {
   };
 }
 
-function disputeAlarm(ids: readonly string[]) {
+function hashMismatchAlarm(ids: readonly string[]) {
   return {
     message: `the data on ${ids.join(', ')} differs, and there is no majority to determine which is correct`,
     remedy:

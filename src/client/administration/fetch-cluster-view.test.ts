@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { nodes, viewOf } from '../../../test/support/client/example-view.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { assess } from '../health/assess.ts';
-import { gatherView } from './gather-view.ts';
+import { fetchClusterView } from './fetch-cluster-view.ts';
 
 const view = viewOf({ nodes: { ...nodes, n3: { nodeId: 'n3', notReadyReason: 'replaying' } } });
 const timeOut = () => Promise.reject(new MokvError('DEADLINE_EXCEEDED', 'no answer'));
@@ -21,7 +21,10 @@ it.each([
       statusAt: timeOut,
       relayedStatus,
     };
-    const gathered = await gatherView({ cluster, gossip: { members: timeOut } }, { timeoutMs });
+    const gathered = await fetchClusterView(
+      { cluster, gossip: { members: timeOut } },
+      { timeoutMs },
+    );
     expect(assess(gathered).members[2]).toMatchObject({ id: 'n3', state });
   },
 );

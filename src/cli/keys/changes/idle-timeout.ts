@@ -6,15 +6,15 @@ import { wrapError } from '../../errors.ts';
  * stalled. The timeout is therefore confirmed by reading the cluster's current revision and waiting for the watch to
  * reach that revision without a change.
  */
-export class IdleLimit {
+export class IdleTimeout {
   readonly #controller = new AbortController();
   readonly #idleMs: number | undefined;
   readonly #readRevision: (signal: AbortSignal) => Promise<number>;
   /** Cancels the in-flight revision read. */
   #reading: AbortController | undefined;
   #timer: NodeJS.Timeout | undefined;
-  #reached = -1;
-  #needed = Number.POSITIVE_INFINITY;
+  #seenRevision = -1;
+  #targetRevision = Number.POSITIVE_INFINITY;
   /** Set if reading the cluster's revision failed. */
   failure: unknown;
 
@@ -31,8 +31,8 @@ export class IdleLimit {
 
   /** Records that the watch has handled all changes up to this revision. */
   reached(revision: number): void {
-    this.#reached = revision;
-    if (revision >= this.#needed) this.#controller.abort();
+    this.#seenRevision = revision;
+    if (revision >= this.#targetRevision) this.#controller.abort();
   }
 
   restart(): void {
@@ -44,7 +44,7 @@ export class IdleLimit {
   stop(): void {
     clearTimeout(this.#timer);
     this.#reading?.abort();
-    this.#needed = Number.POSITIVE_INFINITY;
+    this.#targetRevision = Number.POSITIVE_INFINITY;
   }
 
   async #confirm(): Promise<void> {
@@ -53,8 +53,8 @@ export class IdleLimit {
     try {
       const revision = await this.#readRevision(signal);
       if (signal.aborted) return;
-      this.#needed = revision;
-      this.reached(this.#reached);
+      this.#targetRevision = revision;
+      this.reached(this.#seenRevision);
     } catch (error) {
       if (signal.aborted) return;
       this.failure = error instanceof MokvError ? idleCheckError(error) : error;

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findMemory } from './find-memory.ts';
+import { detectMemory } from './detect-memory.ts';
 import { readLinuxLimits } from './linux-limits.ts';
 
 const MiB = 2 ** 20;
@@ -23,7 +23,11 @@ function findIn(files: Files): string {
     writeFileSync(join(root, path), `${content}\n`);
   }
   const limits = [...readLinuxLimits(root), machine];
-  const { source, bytes } = findMemory(none, { limits, heapBytes: 4 * GiB, heapBasisBytes: none });
+  const { source, bytes } = detectMemory(none, {
+    limits,
+    heapBytes: 4 * GiB,
+    heapBasisBytes: none,
+  });
   return `${source} ${bytes / GiB}`;
 }
 
@@ -138,7 +142,7 @@ it.each([
   ['an option', none, none, { source: 'heap' }],
 ])('checks a heap sized by %s', (_, setting, heapBasisBytes, expected) => {
   const heapBytes = 259 * MiB;
-  expect(findMemory(setting, { limits: [machine], heapBytes, heapBasisBytes })).toEqual({
+  expect(detectMemory(setting, { limits: [machine], heapBytes, heapBasisBytes })).toEqual({
     bytes: Math.min(setting, 8 * heapBytes),
     heapBytes,
     ...expected,

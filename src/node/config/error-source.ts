@@ -8,7 +8,7 @@ import type { LoadedConfig } from './load-config.ts';
  * If `keys` lists several settings, it picks the one whose value appears first in the message. Errors about default
  * files under cert-dir are attributed to cert-dir.
  */
-export function blame(
+export function withConfigSource(
   { values, sources }: Pick<LoadedConfig, 'values' | 'sources'>,
   keys: readonly ConfigKeyName[],
 ): (error: unknown) => never {

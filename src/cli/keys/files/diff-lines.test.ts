@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { diffLines } from './line-differences.ts';
+import { diffLines } from './diff-lines.ts';
 
 it.each([
   ['', '', []],

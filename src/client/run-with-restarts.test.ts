@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type ErrorCode, MokvError } from '../shared/errors.ts';
-import { restartsMax, runWithRestarts } from './start-over.ts';
+import { restartsMax, runWithRestarts } from './run-with-restarts.ts';
 
 it.each<[string, ErrorCode, boolean, number]>([
   ['starts over a limited number of times', 'UNAVAILABLE', true, restartsMax + 1],

@@ -1,7 +1,12 @@
 import { setFlagsFromString } from 'node:v8';
 import { alignedMs } from '../runtime/interval.ts';
 import type { MemoryBudget } from './budget.ts';
-import { Collector, newSpaceBytesMax, type UsedBytes, usedBytes } from './collector.ts';
+import {
+  GarbageCollector,
+  newSpaceBytesMax,
+  type UsedBytes,
+  usedBytes,
+} from './garbage-collector.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -61,11 +66,11 @@ const hasAccountingFlag = v8Version === 13.6;
  * On Node.js 24, these flags lowered peak RSS by 11-31% and CPU time by 6-10% for sets and imports. Adapting the share
  * to the allocation rate saved at most 5% more CPU, but used a third more memory for sets.
  */
-export function keepHeapSteady(budget: MemoryBudget): void {
+export function limitHeapGrowth(budget: MemoryBudget): void {
   // On a shared core, a parallel scavenge waits for helper threads that are not scheduled. V8 rereads this flag for
   // each scavenge; the flags for other parallel phases must not change after startup.
   setFlagsFromString('--no-parallel-scavenge');
-  const collector = new Collector();
+  const collector = new GarbageCollector();
   const pollBytes = Math.min(limits.pollShare * budget.garbageBytes, limits.pollBytesMax);
   let activeFlags = '';
   const poll = (waitedMs: number, bytesBefore: number): void => {
@@ -104,7 +109,7 @@ function growthFlags(used: UsedBytes, budget: MemoryBudget): string {
  * Triggers a garbage collection if memory has grown too much. V8 schedules its own collections by heap growth, so it
  * falls behind under heavy churn of large buffers.
  */
-function collectIfDue(collector: Collector, used: UsedBytes, budget: MemoryBudget): void {
+function collectIfDue(collector: GarbageCollector, used: UsedBytes, budget: MemoryBudget): void {
   const grown = collector.growthTo(used);
   let beginBytes = limits.beginShare * budget.garbageBytes;
   if (!countsBuffers(used, budget)) beginBytes = Math.min(beginBytes, limits.uncountedBytesMax);

@@ -36,7 +36,7 @@ export interface MemoryFacts {
 }
 
 /** Determines how much memory this process may use. */
-export function findMemory(
+export function detectMemory(
   settingBytes = Number.POSITIVE_INFINITY,
   { limits, heapBytes, heapBasisBytes }: MemoryFacts = readFacts(),
 ): DetectedMemory {

@@ -10,7 +10,7 @@ import type { DashboardState } from '../state/state.ts';
 const layoutCache = new WeakMap<ValuePreview, readonly [how: string, lines: readonly Line[]]>();
 
 /** Renders a value at the given width, or a placeholder if values are hidden. */
-export function shownValue(
+export function renderValueLines(
   state: DashboardState,
   value: ValuePreview | undefined,
   format: ValueFormat,

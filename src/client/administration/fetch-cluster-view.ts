@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
-import { contactMsMax, countsAs } from '../../shared/cluster/member-state.ts';
+import { contactMsMax, meetsLevel } from '../../shared/cluster/member-state.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { type CallLimits, withSharedDeadline } from '../connection/call-limits.ts';
 import {
@@ -33,7 +33,7 @@ interface StatusClient {
 }
 
 /** Queries all nodes concurrently, and rejects only if none responds. `first` is the first status received. */
-export async function gatherView(
+export async function fetchClusterView(
   { cluster, gossip }: StatusClient,
   options: CallOptions,
 ): Promise<ClusterView & { readonly first: Status }> {
@@ -106,7 +106,7 @@ export async function gatherView(
   await Promise.all([...status.servers, ...announced].map(queryDirectly));
   const missing = status.peers
     .map(({ id }) => id ?? '')
-    .filter((id) => !nodes.has(id) && countsAs('inContact', stateAtLeader(status, id)));
+    .filter((id) => !nodes.has(id) && meetsLevel('inContact', stateAtLeader(status, id)));
   await Promise.all(missing.map(queryThroughLeader));
   const sorted = new Map([...nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
   return { first, status, pool, nodes: sorted, now: Date.now(), clocks, failures, unresponsive };

@@ -7,7 +7,7 @@ import type { DashboardState } from './state.ts';
  * times are mapped to revisions using the per-second statistics that nodes keep for 15 minutes.
  */
 
-export type Moment =
+export type TimeOrRevision =
   | { readonly type: 'ago'; readonly ms: number }
   /** Exclusive: only changes after this revision are included. */
   | { readonly type: 'revision'; readonly revision: number };
@@ -18,11 +18,11 @@ interface Point {
   readonly revision: number;
 }
 
-export const momentHint = 'such as 5m, 14:30 or a revision';
+export const timeOrRevisionHint = 'such as 5m, 14:30 or a revision';
 export const ttlHint = '30s, 10m, 1h, 30d, or never';
 
 /** Parses a duration such as `5m`, a time of day such as `14:30`, or a revision. */
-export function parseMoment(text: string, nowMs: number): Moment | undefined {
+export function parseTimeOrRevision(text: string, nowMs: number): TimeOrRevision | undefined {
   if (/^\d{1,15}$/.test(text)) return { type: 'revision', revision: Number(text) };
   const time = tryParsePastTime(text, nowMs);
   if (time === undefined || 'problem' in time) return undefined;
@@ -36,7 +36,7 @@ export function parseMoment(text: string, nowMs: number): Moment | undefined {
  */
 export function resolveStart(
   state: DashboardState,
-  moment: Moment,
+  moment: TimeOrRevision,
 ): { readonly fromRevision: number; readonly since: string } {
   if (moment.type === 'revision') {
     return { fromRevision: moment.revision + 1, since: `after revision ${moment.revision}` };

@@ -7,10 +7,10 @@ import { callsProtocol, mokvProtocol } from './transport-security.ts';
  * string, and the listener echoes it, followed by a one-byte length and its node ID. A Go mökv node treats the first
  * byte as an unknown request and closes the connection. The node ID guards against misconfiguration, not attackers.
  */
-const greeting = Buffer.from(mokvProtocol, 'latin1');
+const raftPreamble = Buffer.from(mokvProtocol, 'latin1');
 
 /** The greeting for call-forwarding connections. Older versions respond by closing the connection. */
-const callsGreeting = Buffer.from(callsProtocol, 'latin1');
+const callsPreamble = Buffer.from(callsProtocol, 'latin1');
 
 /** The first byte of a TLS client hello. */
 const tlsFirstByte = 0x16;
@@ -19,11 +19,11 @@ const tlsFirstByte = 0x16;
  * Sends the greeting and returns the peer's ID. Returns undefined if the peer does not recognize the greeting, that is,
  * it closes the connection or sends something else.
  */
-export async function greet(
+export async function sendHandshake(
   socket: Socket,
   purpose: 'raft' | 'calls',
 ): Promise<ServerId | undefined> {
-  const sent = purpose === 'raft' ? greeting : callsGreeting;
+  const sent = purpose === 'raft' ? raftPreamble : callsPreamble;
   socket.write(sent);
   const reply = await readBytes(socket, sent.length + 1);
   const idBytes = reply[sent.length];
@@ -36,17 +36,17 @@ export async function greet(
 export type Preamble = 'greeting' | 'callsGreeting' | 'request' | 'tls' | 'nothing';
 
 /** Classifies the peer's first bytes, and replies to a greeting with this node's ID. */
-export async function receiveGreeting(socket: Socket, id: ServerId): Promise<Preamble> {
+export async function acceptHandshake(socket: Socket, id: ServerId): Promise<Preamble> {
   const first = await readBytes(socket, 1);
   if (first.length === 0) return 'nothing';
   if (first[0] === tlsFirstByte) return 'tls';
-  if (first[0] !== greeting[0]) {
+  if (first[0] !== raftPreamble[0]) {
     socket.unshift(first);
     return 'request';
   }
-  const received = Buffer.concat([first, await readBytes(socket, greeting.length - 1)]);
-  const isForCalls = received.equals(callsGreeting);
-  if (!isForCalls && !received.equals(greeting)) return 'nothing';
+  const received = Buffer.concat([first, await readBytes(socket, raftPreamble.length - 1)]);
+  const isForCalls = received.equals(callsPreamble);
+  if (!isForCalls && !received.equals(raftPreamble)) return 'nothing';
   const idBytes = Buffer.from(id);
   socket.write(Buffer.concat([received, Buffer.of(idBytes.length), idBytes]));
   return isForCalls ? 'callsGreeting' : 'greeting';

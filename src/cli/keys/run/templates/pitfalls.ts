@@ -4,7 +4,7 @@ import { unwrapFalse } from './data.ts';
 /**
  * A likely mistake in a template: an expression that is valid Liquid but probably doesn't do what its author intended.
  */
-export interface Trap {
+export interface Pitfall {
   /**
    * The offending value, used to find its variable. It may be a secret, so only words such as "false" are ever printed.
    */
@@ -19,14 +19,14 @@ const falseWord = /^(false|no|off|0)$/i;
 const trueWord = /^(true|yes|on|1)$/i;
 const numeric = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 
-export const replacedFalse: Trap = {
+export const replacedFalse: Pitfall = {
   value: false,
   message: 'the default filter replaces false with true',
   hint: () => 'write default: true, allow_false: true',
 };
 
 /** Finds values such as "false" and 0, which are truthy in Liquid. Only nil and the boolean false are falsy. */
-export function findTruthTrap(values: Iterable<unknown>): Trap | undefined {
+export function findTruthinessPitfall(values: Iterable<unknown>): Pitfall | undefined {
   for (const value of values) {
     if (value !== 0 && !(typeof value === 'string' && falseWord.test(value.trim()))) continue;
     const word = value === 0 ? '0' : `"${value.trim()}"`;
@@ -41,8 +41,11 @@ export function findTruthTrap(values: Iterable<unknown>): Trap | undefined {
 }
 
 /** Finds a candidate that differs from `wanted` only in type, unless another candidate matches exactly. */
-export function findEqualityTrap(wanted: unknown, candidates: Iterable<unknown>): Trap | undefined {
-  let trap: Trap | undefined;
+export function findEqualityPitfall(
+  wanted: unknown,
+  candidates: Iterable<unknown>,
+): Pitfall | undefined {
+  let trap: Pitfall | undefined;
   for (const candidate of candidates) {
     const [left, right] = [unwrapFalse(wanted), unwrapFalse(candidate)];
     if (left === right) return undefined;
@@ -51,7 +54,7 @@ export function findEqualityTrap(wanted: unknown, candidates: Iterable<unknown>)
   return trap;
 }
 
-function findTypeMismatch(text: unknown, typed: unknown): Trap | undefined {
+function findTypeMismatch(text: unknown, typed: unknown): Pitfall | undefined {
   if (typeof text !== 'string') return undefined;
   const isSpelled =
     typeof typed === 'boolean'
@@ -71,7 +74,7 @@ function findTypeMismatch(text: unknown, typed: unknown): Trap | undefined {
 }
 
 /** Finds numeric strings whose lexicographic order differs from their numeric order. */
-export function findOrderTrap(left: unknown, right: unknown): Trap | undefined {
+export function findOrderingPitfall(left: unknown, right: unknown): Pitfall | undefined {
   if (typeof left !== 'string' || typeof right !== 'string') return undefined;
   const difference = parseNumber(left) - parseNumber(right);
   if (!(left < right ? difference > 0 : difference < 0)) return undefined;

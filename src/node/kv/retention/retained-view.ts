@@ -10,27 +10,27 @@ import { isGap, type RetainedVersion } from './retained-record.ts';
 // Reconstructs past state from retained versions. The generators yield after each key so that other requests can run.
 
 /** A range that cannot be reconstructed at a revision: either one key's value or the set of keys is unknown. */
-interface Forgotten {
+interface NotRetained {
   readonly forgotten: KeyRange;
 }
 
 interface RetainedViewOptions {
-  readonly matters?: (key: ByteString) => boolean;
+  readonly isRelevant?: (key: ByteString) => boolean;
   /** Called with the trees that the generator keeps in memory. */
   readonly track?: (...trees: Tree[]) => void;
 }
 
 /**
  * Reconstructs a range at `revision` from retained versions. Leased keys that have changed since are omitted, and keys
- * outside the range have their current values. Keys for which `matters` returns false may also be omitted.
+ * outside the range have their current values. Keys for which `isRelevant` returns false may also be omitted.
  */
 export function* retainedViewAt(
   present: StoreView,
   range: KeyRange,
   revision: number,
-  { matters = () => true, track }: RetainedViewOptions = {},
-): Generator<void, StoreView | Forgotten> {
-  const areKeysKnown = knowsKeysAt(present, range, revision);
+  { isRelevant = () => true, track }: RetainedViewOptions = {},
+): Generator<void, StoreView | NotRetained> {
+  const areKeysKnown = hasAllKeysAt(present, range, revision);
   if (!areKeysKnown && !isOneKey(range)) return { forgotten: range };
   const items = present.items.clone();
   track?.(...treesOf(present), items);
@@ -41,7 +41,7 @@ export function* retainedViewAt(
   for (const version of present.retention.kept.in(range)) {
     const { key, item } = version;
     yield;
-    if (!(wasCurrentAt(version, revision) && matters(key))) continue;
+    if (!(wasCurrentAt(version, revision) && isRelevant(key))) continue;
     if (isGap(version)) return { forgotten: rangeOfKey(key) };
     items.write(key, pack(key, item));
   }
@@ -82,7 +82,7 @@ export function* retainedRevisionAt(
     if (revision > found && revision <= last && stamp && timeOf(stamp) <= timeMs) found = revision;
     yield;
   }
-  return found > 0 && (isOneKey(range) || knowsKeysAt(present, range, found)) ? found : undefined;
+  return found > 0 && (isOneKey(range) || hasAllKeysAt(present, range, found)) ? found : undefined;
 }
 
 /** Whether the retained versions prove that a range did not change between two revisions. */
@@ -99,7 +99,7 @@ export function* isProvablyUnchanged(
   return !('forgotten' in (yield* retainedViewAt(present, range, first)));
 }
 
-function knowsKeysAt({ retention }: StoreView, range: KeyRange, revision: number): boolean {
+function hasAllKeysAt({ retention }: StoreView, range: KeyRange, revision: number): boolean {
   return revision >= (retention.sinceOf(range)?.sinceRevision ?? Number.POSITIVE_INFINITY);
 }
 

@@ -4,7 +4,7 @@ import { connect, createServer, type TLSSocket } from 'node:tls';
 import { beforeAll, expect, it } from 'vitest';
 import { type Issued, issued } from '../../../test/support/issued-certificate.ts';
 import { parseCertificates } from '../formats/pem.ts';
-import { buildCaBundle } from './trusted-authorities.ts';
+import { buildCaBundle } from './ca-bundle.ts';
 
 let company: Issued;
 let office: Issued;

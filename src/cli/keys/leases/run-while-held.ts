@@ -5,7 +5,7 @@ import type { queueTtlFlag } from './queue.ts';
 
 export const graceFlag = durationOption('--grace', 'time between SIGTERM and SIGKILL', '5s');
 
-interface HeldProgram {
+interface GuardedProgram {
   readonly words: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
   readonly lost: AbortSignal;
@@ -14,7 +14,7 @@ interface HeldProgram {
 /** Runs a program while a lock or leadership is held. Returns its exit code once it is safe to release the key. */
 export async function runWhileHeld(
   run: Run<[typeof queueTtlFlag, typeof graceFlag]>,
-  { words, variables, lost }: HeldProgram,
+  { words, variables, lost }: GuardedProgram,
 ): Promise<number> {
   const { ttl, grace } = run.options;
   await using launcher = await Launcher.open(run);

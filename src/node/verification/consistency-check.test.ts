@@ -13,7 +13,7 @@ import { Alarms } from '../observability/alarms.ts';
 import { Journal } from '../observability/journal.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import { exists } from '../storage/directory.ts';
-import { ContentsComparison } from './contents-comparison.ts';
+import { ConsistencyCheck } from './consistency-check.ts';
 
 const everyMs = 10_000;
 const stepMs = 250;
@@ -49,7 +49,7 @@ async function clusterOf(names: readonly string[]) {
         status: () => ({ ...leaderStatus('n1', names), ...(name !== 'n1' && { peers: [] }) }),
       };
       const options = { self: name, dataDir, everyMs, alarms, log, replica };
-      const comparison = new ContentsComparison(options);
+      const comparison = new ConsistencyCheck(options);
       comparison.start({ members: () => members, setTag: (tag, value) => tags.set(tag, value) });
       return { ...options, comparison };
     }),
@@ -112,7 +112,7 @@ it('stays diverged after a restart in the same cluster, until its data matches a
   const isKept = (wanted: boolean) => async () =>
     (await exists(`${n1.dataDir}/outvoted`)) === wanted || undefined;
   const isOutvotedIn = async (id: string): Promise<boolean> => {
-    const restarted = new ContentsComparison({ ...n1, replica: { ...n1.replica, clusterId: id } });
+    const restarted = new ConsistencyCheck({ ...n1, replica: { ...n1.replica, clusterId: id } });
     await restarted.loadMarker();
     return restarted.isDiverged;
   };

@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
-import { DiskReserve, type FileSystem, reservedBytes } from './reserve.ts';
+import { DiskReserve, type FileSystem, reservedBytes } from './disk-reserve.ts';
 
 const mib = 2 ** 20;
 const zfs = 0x2fc12fc1;

@@ -35,7 +35,7 @@ export interface NamedRange extends KeyRange {
 }
 
 /** An operation's access to a key or range. Determines the required permissions and the audit record. */
-export interface KeyUse {
+export interface KeyAccess {
   readonly operation: string;
   /** Undefined if the call was rejected before its keys were known. */
   readonly keys?: ByteString | NamedRange;
@@ -47,14 +47,21 @@ export interface KeyUse {
 }
 
 /** Returns every key access that the operation could make or, given its result, those that it did make. */
-export function usesOf(operation: TransactionOperation, result?: KeyUse['result']): KeyUse[] {
+export function keyAccessesOf(
+  operation: TransactionOperation,
+  result?: KeyAccess['result'],
+): KeyAccess[] {
   switch (operation.type) {
     case 'get':
-      return [{ ...readOf('get', operation.key), result }];
+      return [{ ...readAccessOf('get', operation.key), result }];
     case 'range':
-      return [isOneKey(operation) ? readOf('get', operation.start) : readOf('list', operation)];
+      return [
+        isOneKey(operation)
+          ? readAccessOf('get', operation.start)
+          : readAccessOf('list', operation),
+      ];
     case 'txn':
-      return usesOfTransaction(operation, result?.type === 'txn' ? result : undefined);
+      return txnKeyAccesses(operation, result?.type === 'txn' ? result : undefined);
     default: {
       const keys = operation.type === 'deleteRange' ? operation : operation.key;
       const name = isIncrement(operation) ? 'increment' : operation.type;
@@ -63,20 +70,21 @@ export function usesOf(operation: TransactionOperation, result?: KeyUse['result'
   }
 }
 
-export function readOf(operation: string, keys: ByteString | NamedRange): KeyUse {
+export function readAccessOf(operation: string, keys: ByteString | NamedRange): KeyAccess {
   return { operation, keys, writes: false, reads: true };
 }
 
 /** Returns a transaction's key accesses. If it has not run yet, includes both the success and failure branches. */
-function usesOfTransaction(
+function txnKeyAccesses(
   { compares, success, failure }: Transaction,
   done: TransactionOutcome | undefined,
-): KeyUse[] {
+): KeyAccess[] {
   const operations = done ? (done.succeeded ? success : failure) : success.concat(failure);
   const uses = compares.map((compare) =>
-    readOf('compare', compare.end ? rangeOfCompare(compare) : compare.key),
+    readAccessOf('compare', compare.end ? rangeOfCompare(compare) : compare.key),
   );
-  for (const [at, each] of operations.entries()) uses.push(...usesOf(each, done?.results[at]));
+  for (const [at, each] of operations.entries())
+    uses.push(...keyAccessesOf(each, done?.results[at]));
   return uses;
 }
 

@@ -24,7 +24,7 @@ export interface UsedBytes {
 type Collection = 'young' | 'full';
 
 /** Tracks memory growth since the last garbage collection, and triggers collections on demand. */
-export class Collector {
+export class GarbageCollector {
   readonly #gc: (options: { type: 'minor' }) => void;
   /** Minimum usage since the last collection. A background thread may free dead buffers shortly after a collection. */
   #leastBytes = 0;
@@ -37,14 +37,14 @@ export class Collector {
   constructor() {
     setFlagsFromString('--expose-gc');
     this.#gc = runInNewContext('gc');
-    this.#note('full');
+    this.#recordUsage('full');
     new PerformanceObserver((list) => {
       const kinds = list
         .getEntries()
         .filter(({ startTime }) => startTime > this.#fullAtMs)
         .map((entry) => 'detail' in entry && (entry.detail as NodeGCPerformanceDetail).kind);
-      if (kinds.includes(constants.NODE_PERFORMANCE_GC_MAJOR)) this.#note('full');
-      else if (kinds.includes(constants.NODE_PERFORMANCE_GC_MINOR)) this.#note('young');
+      if (kinds.includes(constants.NODE_PERFORMANCE_GC_MAJOR)) this.#recordUsage('full');
+      else if (kinds.includes(constants.NODE_PERFORMANCE_GC_MINOR)) this.#recordUsage('young');
     }).observe({ type: 'gc' });
   }
 
@@ -63,10 +63,10 @@ export class Collector {
     setFlagsFromString('--no-concurrent-array-buffer-sweeping');
     this.#gc({ type: 'minor' });
     setFlagsFromString('--no-gc-global --concurrent-array-buffer-sweeping');
-    this.#note(kind);
+    this.#recordUsage(kind);
   }
 
-  #note(kind: Collection): void {
+  #recordUsage(kind: Collection): void {
     const { all, buffers } = usedBytes();
     this.#leastBufferBytes = buffers;
     if (kind === 'young') return;
