@@ -278,7 +278,7 @@ function incompatibleLogError(id: ServerId): MokvError {
     {
       hint:
         `if ${id} runs mokv, check that the address uses its rpc-port; ` +
-        'mokv nodes can join a cluster created by Go mökv, but not the reverse',
+        'a mokv node can join a cluster created by Go mökv, but not the reverse',
     },
   );
 }
