@@ -15,11 +15,11 @@ async function run(load: string, heapMebibytes: number, garbageMebibytes?: numbe
   };
   const program = `
     import v8 from 'node:v8';
-    import { keepHeapSteady } from '${new URL('../../src/node/memory/heap-growth.ts', import.meta.url)}';
+    import { limitHeapGrowth } from '${new URL('../../src/node/memory/heap-growth.ts', import.meta.url)}';
     let timer;
     globalThis.setTimeout = (work, _, ...words) => ({ unref: () => { timer = () => work(...words); } });
     const look = () => new Promise(setImmediate).then(() => timer?.());
-    ${budget ? `keepHeapSteady(${JSON.stringify(budget)});` : ''}
+    ${budget ? `limitHeapGrowth(${JSON.stringify(budget)});` : ''}
     const result = {};
     ${load}
     console.log(JSON.stringify(result));
