@@ -18,7 +18,7 @@ for (const [name, page] of Object.entries(pages)) {
   generate(`docs/reference/${name}.md`, `<!-- ${note} -->\n\n${page}`);
 }
 
-// Copy the rules into the chart, because Flux drops symlinks from charts.
+// Copy the Prometheus rules into the Helm chart instead of symlinking them, because Flux drops symlinks from charts.
 const rules = 'deploy/prometheus/rules.yaml';
 generate(
   'deploy/helm/mokv/files/rules.yaml',

@@ -1,5 +1,6 @@
-// Builds the package after `npm ci` in a checkout, or during an install from git. Written in JavaScript because it may
-// run on the system's Node: in a global install, npm runs it without installing the dev dependencies.
+// Builds the package after `npm ci` in a checkout, or during an install from git. This script is plain JavaScript
+// because it may run on the system's Node version: the pinned Node version is a dev dependency, which npm skips in a
+// global install.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';
@@ -10,7 +11,8 @@ const isNpmClone = existsSync(cache) && checkout.startsWith(realpathSync(cache) 
 const node = join('node_modules', 'node', 'bin', 'node');
 
 if (isNpmClone) unlinkClone();
-// Build only once: npm runs this script twice in its clone, and again from the `npm ci` below.
+// Build only once. During an install from git, npm runs this script twice in its temporary clone, and the `npm ci`
+// below runs it again.
 const isNeeded = !process.env.PREPARING_MOKV && !(isNpmClone && existsSync('dist/SHA256SUMS'));
 if (isNeeded) {
   if (!existsSync(node)) run('npm', ['ci', '--include=dev', '--include=optional', '--no-audit']);
@@ -18,8 +20,9 @@ if (isNeeded) {
 }
 
 /**
- * npm prepares a clone by running `npm install` in it, which inherits --global and replaces the package directory with
- * a symlink to the temporary clone. Restore the directory, because npm later unpacks the package into it.
+ * Restores mokv's global package directory, so that npm can unpack the package into it. During a global install from
+ * git, npm runs `npm install` in a temporary clone. That nested command inherits --global and replaces the package
+ * directory with a symlink to the clone.
  */
 function unlinkClone() {
   const place = join(prefix, 'lib', 'node_modules', 'mokv');

@@ -71,13 +71,15 @@ async function bundleEmbeddedNode(): Promise<RolldownOutput> {
     ...input,
     input: { node: 'src/node/embed.ts' },
     plugins,
-    // The dynamic imports exist for the CLI, so do not warn when they have no effect in this bundle.
+    // Code shared with the CLI uses dynamic imports for lazy loading. Suppress the warning that some of those imports
+    // have no effect in the embedded node's bundle.
     checks: { ineffectiveDynamicImport: false },
   });
   return bundle.write({
     dir: 'dist',
     format: 'es',
-    // Keep line breaks: Node prints the entire source line when the host application hits an uncaught error.
+    // Keep line breaks when minifying. Node prints the entire source line of an uncaught error, so a single-line bundle
+    // would flood the host application's output.
     minify: { mangle: { keepNames: true }, codegen: { removeWhitespace: false } },
     comments: false,
     chunkFileNames: 'node/[name]-[hash].js',
@@ -108,10 +110,13 @@ export function createEntryBundle(start: string): Promise<RolldownBuild> {
 const builtinPrefix = '\0builtin:';
 
 /**
- * Replaces imports of Node built-ins with getBuiltinModule. An `import` reads every export, which triggers lazy getters
- * and loads their dependencies: undici for `node:http`, workers and more for `node:process`. With getBuiltinModule,
- * exports stay lazy unless their property descriptors are inspected. The bundler inspects own properties to copy them,
- * so the shim exposes the module through its prototype.
+ * Replaces each import of a Node built-in with a shim that calls getBuiltinModule. An `import` reads every export,
+ * which triggers lazy getters and loads their dependencies: undici for `node:http`, workers and more for
+ * `node:process`.
+ *
+ * With getBuiltinModule, exports stay lazy unless their property descriptors are inspected, as the bundler does when it
+ * copies a module's own properties. To avoid that, the shim exports an empty object whose prototype is the built-in
+ * module.
  */
 const builtinsOnDemand: Plugin = {
   name: 'builtins-on-demand',

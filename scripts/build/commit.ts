@@ -9,7 +9,8 @@ const archived = '$Format:%H$';
 
 /** Returns the current commit, suffixed with `-dirty` if there are local changes, or '' if it is unknown. */
 export function readCurrentCommit(): string {
-  // Without a .git here, git would report the commit of an enclosing repository.
+  // Do not run git if there is no .git directory, as in a source archive, because git would report the commit of any
+  // enclosing repository.
   if (!existsSync('.git')) return archived.startsWith('$') ? '' : archived.slice(0, 7);
   try {
     const git = (...args: string[]): string =>

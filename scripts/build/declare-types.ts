@@ -14,7 +14,8 @@ export async function declareTypes(): Promise<void> {
   const entries = { ...libraries, node: 'src/node/embed.ts' };
   emitDeclarations(Object.values(entries));
   for (const file of globSync(`${directory}/client/**/*.d.ts`)) {
-    // Hide the constructors, which would pull in all internal types. Clients are created with connect().
+    // Hide the client classes' constructors, whose parameters would pull all internal types into the public
+    // declarations. Users create clients with connect() instead.
     const code = readFileSync(file, 'utf8');
     writeFileSync(
       file,
@@ -36,7 +37,7 @@ export async function declareTypes(): Promise<void> {
   rmSync(directory, { recursive: true });
 }
 
-/** Emits declarations with tsc, and copies the existing ones for the generated protobuf messages. */
+/** Emits type declarations with tsc, and copies the pregenerated declarations for the protobuf messages. */
 function emitDeclarations(sources: readonly string[]): void {
   const config = 'dist/tsconfig.types.json';
   const compilerOptions = {

@@ -6,7 +6,10 @@ export interface Step {
   readonly exitCode: number;
   readonly seconds: number;
   readonly output: string;
-  /** From vitest's JSON report. Empty if the step runs no tests, or crashed before it wrote the report. */
+  /**
+   * Per-file test results from Vitest's JSON report. Empty if the step runs no tests or crashed before writing the
+   * report.
+   */
   readonly files: readonly JsonTestResult[];
 }
 
@@ -17,7 +20,10 @@ export interface Summary {
 
 const limits = { messageCharacters: 4000 } as const;
 
-/** Repeats every skip and failure before the totals, because often only the end of a CI log is kept. */
+/**
+ * Builds the summary of a CI run. Lists every skipped and failed test again just before the totals, because often only
+ * the end of a CI log is kept.
+ */
 export function summarize(steps: readonly Step[]): Summary {
   const tests = steps.flatMap(({ files }) => files).flatMap((file) => file.assertionResults);
   const passed = tests.filter((test) => test.status === 'passed' && !wasRetried(test));
@@ -32,7 +38,10 @@ export function summarize(steps: readonly Step[]): Summary {
   return { lines, hasPassed: failures.length === 0 };
 }
 
-/** A step can fail without a failed test, for example with a lint error or an unhandled rejection. */
+/**
+ * Lists a CI step's failures. A step can fail without a failed test, for example with a lint error or an unhandled
+ * rejection.
+ */
 function listStepFailures({ name, exitCode, output, files }: Step): string[] {
   const failures = files.flatMap(listFileFailures);
   if (failures.length > 0 || exitCode === 0) return failures;
@@ -40,7 +49,7 @@ function listStepFailures({ name, exitCode, output, files }: Step): string[] {
   return [`FAILED step "${name}" with exit code ${exitCode}\n${lastOutput}`];
 }
 
-/** A file can fail during import or in a hook, even if none of its tests failed. */
+/** Lists a test file's failures. A file can fail during import or in a hook, even if none of its tests failed. */
 function listFileFailures({ name, status, message, assertionResults }: JsonTestResult): string[] {
   const failures = assertionResults
     .filter((test) => test.status === 'failed' || wasRetried(test))

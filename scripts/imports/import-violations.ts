@@ -48,8 +48,8 @@ function isAllowed({ file, target }: Import): boolean {
 }
 
 /**
- * Each import adds an edge between the two sibling directories where its paths diverge. Imports between a directory and
- * its own subdirectories are ignored.
+ * Builds the import graph between sibling directories. For example, if a/b/x.ts imports a/c/d/y.ts, the graph has an
+ * edge from a/b to a/c. Imports between a directory and its own subdirectories are ignored.
  */
 function buildDirectoryGraph(imports: readonly Import[]): DirectoryGraph {
   const graph: DirectoryGraph = new Map();

@@ -15,7 +15,8 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'api/': ['shared/**', 'node:*', 'npm:{@grpc/grpc-js,protobufjs}'],
   'pki/': ['shared/**', 'node:*', 'npm:{@peculiar/x509,reflect-metadata}'],
   'client/': ['{shared,api}/**', 'node:*', 'npm:{yaml,zod}'],
-  // Only `mokv from-etcd` uses client/etcd/, so grpc-js stays out of the client library.
+  // client/etcd/ may import grpc-js, because it is used only by `mokv from-etcd` and is not bundled into the client
+  // library.
   'client/etcd/': ['{shared,api,client}/**', 'node:*', 'npm:@grpc/grpc-js'],
   'grpc-js/': ['{shared,api}/**', 'npm:@grpc/grpc-js'],
 

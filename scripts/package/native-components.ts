@@ -47,7 +47,8 @@ export function nativeComponents(node: string): NativeComponent[] {
     },
     {
       name: 'Snappy',
-      // Unknown: the version in classic-level's generated headers is older than the vendored source.
+      // Snappy's version is unknown: classic-level's generated headers declare an older version than the source it
+      // vendors.
       version: undefined,
       license: 'BSD-3-Clause',
       product: 'google:snappy',

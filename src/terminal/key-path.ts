@@ -8,12 +8,12 @@ interface SplitPath {
 }
 
 /**
- * Splits a path into the folder it starts from and the remainder. A path may start with `~/` (the root), `./`, or any
- * number of `../`.
+ * Splits a path into its base folder and the remainder. A path may start with `~/` (the root), `./`, or any number of
+ * `../`.
  *
- * A leading `/`, common in etcd keys, is part of the key and makes the path absolute. If it meant the root instead,
- * `/registry/a` would refer to different keys before and after `cd`. `ls` and `tree` follow the same rule, since they
- * are used to preview deletes.
+ * A path with a leading `/` is absolute, and the slash remains part of the key, as is common in etcd. `/registry/a`
+ * therefore refers to the same key before and after `cd`. This also applies to `ls` and `tree`, because users run them
+ * to preview which keys a delete would remove.
  */
 export function splitPath(folder: string, path: string): SplitPath {
   if (path.startsWith('/')) return { base: '', rest: path };
@@ -29,7 +29,10 @@ export function resolvePath(folder: string, path: string): string {
   return base + rest;
 }
 
-/** Whether a path starts with the current folder's first segment, like a full key copied from a listing or hint. */
+/**
+ * Whether a relative path looks like a full key copied from a listing or hint, because it repeats the current folder's
+ * first segment: for example, `app/db/host` in the folder `app/db/`.
+ */
 export function looksLikeFullKey(folder: string, path: string): boolean {
   const top = folder.slice(0, folder.indexOf('/') + 1);
   return top.length > 1 && path.startsWith(top) && !/^(~|\.\.?)\/$/.test(top);

@@ -55,11 +55,14 @@ function partialMarkerLength(text: string): number {
   return 0;
 }
 
-/** Stores text pasted into the current line. Nothing runs until the user presses Enter. */
+/** Stores text pasted into the current input line, so that pasted commands do not run until the user presses Enter. */
 export class PastedText {
   readonly #texts = new Map<string, string>();
 
-  /** Returns the text to insert: the paste itself, its lines joined into one, or a placeholder. */
+  /**
+   * Returns the text to insert into the input line for a paste. A multiline paste is joined into one line or, if it is
+   * too long or cannot be joined safely, replaced with a placeholder.
+   */
   add(text: string): string {
     const lines = text.replace(/\r\n?/g, '\n').replace(/\n+$/, '');
     if (!lines.includes('\n')) return printable(lines);

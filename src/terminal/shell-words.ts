@@ -5,7 +5,10 @@ import { limits } from '../shared/keys/size-limits.ts';
 /** A parsed word and its offsets in the input. */
 interface Word {
   readonly value: string;
-  /** The value with quoted shell metacharacters replaced by `_`. Set only if there are any. */
+  /**
+   * The word's value with quoted shell metacharacters replaced by `_`. Undefined if the word has no quoted
+   * metacharacters.
+   */
   readonly masked?: string;
   readonly start: number;
   readonly end: number;
@@ -143,7 +146,10 @@ export function wordsOf(commands: SplitText['commands']): string[][] {
     .map((words) => words.map(({ value }) => value));
 }
 
-/** Whether a word is unquoted JSON, whose double quotes `splitText` removes. */
+/**
+ * Whether any word is JSON typed without surrounding quotes. `splitText` corrupts unquoted JSON by stripping its double
+ * quotes.
+ */
 export function hasBareJson(text: string, commands: SplitText['commands']): boolean {
   return commands
     .flat()
@@ -178,8 +184,8 @@ export function joinCommands(commands: readonly (readonly string[])[]): string {
 }
 
 /**
- * Joins multiline input into one line. Operators and JSON stay unquoted, so that input that was invalid is still
- * rejected.
+ * Joins multiline input into one line, requoting words as needed. Unquoted shell operators and JSON are left unquoted,
+ * because quoting them would turn input that the REPL rejects into a valid command.
  */
 export function joinLines(text: string): string {
   const retype = ({ value, masked = value, start, end }: Word): string => {

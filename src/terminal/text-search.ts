@@ -21,7 +21,8 @@ export function searchPattern(
 ): RegExp | undefined {
   const literal = (part: string): string =>
     printable(part, charset).replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-  // Highlight only the text after the last `*`, because `.*` would backtrack heavily on long names.
+  // For a wildcard search, highlight only the last `*`-separated part. Translating `*` to `.*` would cause
+  // heavy regex backtracking on long names.
   const last = text.split('*').findLast((part) => part !== '') ?? '';
   const source = syntax === 'literal' ? literal(text) : last.split('?').map(literal).join('.');
   return source === '' ? undefined : new RegExp(source, 'giu');

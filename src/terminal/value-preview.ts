@@ -17,7 +17,10 @@ export function decodedText({ head, sizeBytes }: ValuePreview): string | undefin
   return cut === undefined ? undefined : Buffer.from(head).toString('utf8', 0, head.length - cut);
 }
 
-/** Copies the bytes: a subarray would keep the whole received message in memory. */
+/**
+ * Creates a preview from the start of a value. Copies the bytes, because a subarray would keep the whole received
+ * message in memory.
+ */
 export function createPreview(value: Uint8Array, bytes: number): ValuePreview {
   return { head: Uint8Array.from(value.subarray(0, bytes)), sizeBytes: value.length };
 }

@@ -5,8 +5,9 @@ const parts = /^( *(?:-(?: +|$))*)(?:([\w$./@<][\w$./@<:-]*|"[^"]*"|'[^']*'):(?=
 const literal = /^(?:[-+]?\d[\d_]*(?:\.\d+)?(?:e[-+]?\d+)?|true|false|null|~)$/i;
 
 /**
- * Highlights a YAML document without changing it. Nearly any text is valid YAML, so detection is stricter: it requires
- * a field, a second field or list item, and no other unindented text.
+ * Highlights a YAML document without reformatting it. Nearly any text parses as YAML, so this uses a stricter
+ * heuristic: the text must have at least two entries (fields or list items), at least one of them a field, and no
+ * unindented plain text.
  * @returns undefined if the text does not look like YAML.
  */
 export function yamlLines(texts: readonly string[]): readonly Line[] | undefined {

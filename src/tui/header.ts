@@ -22,7 +22,10 @@ interface Segment extends Span {
   readonly hideOrder: number;
 }
 
-/** Returns the context name or the short cluster ID. An endpoint would identify only one node, which may be down. */
+/**
+ * Returns the cluster's display name: the context name or the short cluster ID. An endpoint address is not used,
+ * because it identifies only one node, which may be down.
+ */
 export function clusterLabel({ setup, cluster }: DashboardState): string {
   return (
     setup.clusterName ||
@@ -96,8 +99,8 @@ export interface PaneStatus {
   /** The age of data that may be out of date. */
   readonly staleMs: number | undefined;
   /**
-   * The escaped error message. Omitted during an outage, which the header reports, to leave space for the last known
-   * data.
+   * The escaped error message. Omitted during an outage, because the header already reports the outage and the pane
+   * needs the space for its last known data.
    */
   readonly failure: string | undefined;
 }
@@ -130,8 +133,8 @@ function behindText(state: DashboardState, part: Part): string | undefined {
 }
 
 /**
- * Whether the header includes the connection error. The dashboard uses `brief` and shows the error, with its list of
- * addresses, in a pane instead.
+ * Whether the header includes the connection error. The interactive dashboard uses `brief`, which omits the error, and
+ * shows the full message with the server addresses in a pane instead.
  */
 type Detail = 'brief' | 'withReason';
 

@@ -20,7 +20,8 @@ import { Dashboard } from './screen/dashboard.tsx';
  */
 export async function runScreen(options: ScreenOptions): Promise<void> {
   const { store, stdin, stdout, signal } = options;
-  // Override color detection in the chalk instance that Ink uses. The theme omits colors when they are disabled.
+  // Always enable styling in the chalk instance that Ink uses, overriding its color detection. If the user disabled
+  // colors, the dashboard's theme omits them instead.
   const { level } = chalk;
   chalk.level = 1;
   const resize = (): void =>
@@ -100,8 +101,8 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
       drawn: waitUntilRenderFlush,
       repaint: () => {
         waitUntilRenderFlush().then(() => {
-          // Clears from the top left corner down. Erasing the whole screen would also erase the
-          // lines above it.
+          // Move the cursor to the top left and erase downward. The erase-screen sequence is avoided because it would
+          // also affect the scrollback.
           write('\x1b[H\x1b[J');
         }, exit);
       },
@@ -113,7 +114,7 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
           return await use();
         } finally {
           if (!options.signal.aborted) keyboard.start();
-          // Repaint, or Ink would draw from wherever the other program left the cursor.
+          // Repaint the whole screen, or Ink would draw from wherever the editor or shell left the cursor.
           control.repaint();
         }
       },
@@ -122,7 +123,8 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
     const killGuard = new KillGuard(dispatchAll);
     return { control, keyboard };
   }, [options, exit, suspendTerminal, waitUntilRenderFlush, write]);
-  // A layout effect runs before the first frame, so no keystroke is echoed, and cleans up synchronously when Ink exits.
+  // Use a layout effect, so that terminal echo is disabled before the first frame and the terminal is restored
+  // synchronously when Ink exits.
   useLayoutEffect(() => {
     keyboard.start();
     return () => keyboard.stop();

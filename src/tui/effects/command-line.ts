@@ -31,7 +31,7 @@ export class CommandLine {
   #running: AbortController | undefined;
   /** Cancels the read-only command that previews a change's impact in the confirmation dialog. */
   #preview: AbortController | undefined;
-  /** Receives the next line while the running command is prompting. */
+  /** Callback for the user's reply. Set while the running command is prompting for input. */
   #answer: ((line: string) => void) | undefined;
   /** History navigation state. `typed` is the input from before the user recalled the entry at `index`. */
   #recalled: { readonly typed: string; readonly index: number; readonly text: string } | undefined;
@@ -87,8 +87,8 @@ export class CommandLine {
   async apply({ command, retry, selectAfter }: Change, draft: Prompt | undefined): Promise<void> {
     const { store, shell } = this.#options;
     if (this.#rejectIfBlocked()) return;
-    // Add the command to the in-memory history so that the user can retry it. The leading space keeps it, and the value
-    // in it, out of the history file.
+    // Add the command to the in-memory history so that the user can retry it. The command contains the key's value, so
+    // prefix it with a space, which keeps it out of the history file.
     if (retry !== undefined) await shell.history.add(` ${retry}`);
     const errors: string[] = [];
     const exitCode = await this.#runQueued(() => this.#runInShell(command, true, errors));

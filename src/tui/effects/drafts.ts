@@ -37,7 +37,10 @@ export async function reportFailure(
   if (purpose.type !== 'value') store.dispatch(rejectInput(draft, reason));
 }
 
-/** Explains a failed save. After a conflict, also updates the expected revision to the one shown to the user. */
+/**
+ * Adds notes to the value prompt that explain why a save failed. If the key was modified concurrently, the notes show
+ * its current value, and the expected revision is updated so that saving again overwrites that value.
+ */
 async function afterFailure(
   { store, source }: Options,
   purpose: ValuePurpose,

@@ -12,7 +12,8 @@ import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 
 const limits = {
   /**
-   * How long to wait for SIGCONT. The kernel ignores SIGTSTP in an orphaned process group, so SIGCONT may never arrive.
+   * How long to wait for SIGCONT after sending SIGTSTP to suspend the process. In an orphaned process group, the kernel
+   * ignores SIGTSTP, so the process keeps running and no SIGCONT arrives.
    */
   notStoppedMs: 300,
   lineBytesMax: 4096,

@@ -5,7 +5,10 @@ import type { DashboardStore } from '../state/store.ts';
 
 export interface ScreenOptions {
   readonly store: DashboardStore;
-  /** The few calls that the UI makes directly. Streams and polling are driven by the state. */
+  /**
+   * The data source methods that the UI calls directly. Streams and polls start and stop automatically, based on the
+   * dashboard state.
+   */
   readonly source: Pick<LiveSource, 'refresh' | 'nodeAt' | 'readValue' | 'exists'>;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;

@@ -56,8 +56,9 @@ function confirmActions(
   if (key === 'enter') return answerActions(state, dialog);
   const { setup } = state;
   const { typed } = dialog;
-  // If text arrives while there is unsaved input, require an explicit Confirm or Cancel. The text may be the next line
-  // of a slow paste, which would otherwise dismiss the dialog and be silently lost.
+  // If a character arrives while the dialog is confirming unsaved input, require the user to select Confirm or Cancel
+  // explicitly. The character may belong to a multiline paste that is still arriving, which would otherwise dismiss the
+  // dialog and be silently lost.
   if (!setup.isProduction && isCharacter(key) && state.ui.prompt !== undefined)
     return [{ type: 'answerChosen', choice: 'required' }];
   if (!setup.isProduction || (!isCharacter(key) && key !== 'backspace'))

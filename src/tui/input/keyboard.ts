@@ -70,7 +70,7 @@ export class Keyboard {
     this.#expired = '';
     this.#pastes = new PasteFilter();
     this.#stdin.off('data', this.#onData).pause();
-    // After a hangup, setRawMode fails and Node emits an error event.
+    // Ignore the error event that setRawMode emits if the terminal has hung up.
     const ignore = (): void => undefined;
     this.#stdin.on('error', ignore).setRawMode(false).off('error', ignore);
   }
@@ -83,10 +83,11 @@ export class Keyboard {
       if (type === 'paste') this.#events.paste(text);
       else this.#onKeys(text);
     }
-    // A partial mouse report cannot be typed input, so wait for the rest without a timeout.
+    // An incomplete mouse report cannot be mistaken for a key press, so wait for its remaining bytes without a timeout.
     if (this.#rest === '' || isMouseReport(this.#rest)) return;
     const waiting = setTimeout(
-      // Read pending input first: after a slow frame, timers fire before I/O callbacks.
+      // Defer the timeout with setImmediate so that pending input is read first. After a slow render, this timer can
+      // fire while the rest of the escape sequence is already waiting on stdin.
       () => setImmediate(() => this.#waiting === waiting && this.#expire()),
       this.#rest === '\x1b' ? limits.escapeMs : limits.sequenceMs,
     );

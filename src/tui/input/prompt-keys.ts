@@ -67,8 +67,8 @@ function consoleActions(
 }
 
 /**
- * Inserts pasted text without interpreting it as shortcuts. Newlines are preserved in values, and in commands because
- * they may be quoted.
+ * Inserts pasted text without interpreting it as shortcuts. Newlines are preserved in values, and also in commands,
+ * where they may be part of a quoted argument.
  */
 export function pasteActions(
   { ui: { prompt, dialog } }: DashboardState,

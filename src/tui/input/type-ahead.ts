@@ -8,8 +8,8 @@ const limits = {
 } as const;
 
 /**
- * Buffers keystrokes while their target is loading, such as search results or the inline editor that `i` opens.
- * Otherwise, fast typing would trigger shortcuts.
+ * Buffers keystrokes while the UI is loading data, such as search results or a value for the inline editor. Otherwise,
+ * text typed ahead would be interpreted as shortcuts.
  */
 export class TypeAhead {
   readonly #store: DashboardStore;

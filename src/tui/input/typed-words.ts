@@ -7,16 +7,16 @@ import { screenCommandNames } from './screen-commands.ts';
 const limits = { pauseMs: 1000, textLetters: 3 } as const;
 
 /**
- * Common commands, which are detected after their first two letters. Other commands are detected only when followed by
- * a space or Enter.
+ * Common commands. If the user types one while a pane has focus, the input moves to the console after the first two
+ * letters. Other commands are recognized only after a space or Enter.
  */
 const common =
   'get set delete list edit events exists ls put rm watch status help history lease member version';
 const commandPrefixes = new Set(`${common} ${common.toUpperCase()}`.match(/\b\w\w/g));
 
 /**
- * Shortcut keys that a user may press just before typing a command, and that are skipped when matching it. Other
- * leading characters count as part of the word, so `undelete` does not match `delete`.
+ * Shortcut keys that a user may press just before typing a command. They are skipped when matching command names, so
+ * `jget` matches `get`. Other leading characters are not skipped, so `undelete` does not match `delete`.
  */
 const leadingKeys = /^[jkW\d]$/;
 

@@ -45,8 +45,8 @@ const actionByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler>
 /** Handles write shortcuts. If writes are disabled, the shortcut is rejected before prompting for input. */
 export function writeActions(state: DashboardState, key: string): readonly KeyAction[] {
   const handler = actionByKey.get(key);
-  // Leave `u` (revert) unbound outside the key detail pane. `TypedWords` uses unbound letters to distinguish typed text
-  // from shortcuts, and few letters are unbound.
+  // Leave `u` (revert) unbound outside the key detail pane. `TypedWords` detects that the user is typing text when it
+  // sees a letter with no shortcut, and most other letters already have one.
   if (handler === undefined || (key === 'u' && state.ui.detail?.type !== 'key')) return [];
   const refusal = changesBlockedReason(state);
   return [refusal === undefined ? handler(state) : showNotice('warning', refusal)];
@@ -75,8 +75,8 @@ function deleteAction(state: DashboardState): KeyAction {
 }
 
 /**
- * Builds the command that deletes the selected item. For a lock, it revokes the lease, which is the only way to notify
- * the lock's holder.
+ * Builds the command that deletes the selected item. A lock is deleted by revoking its lease, because otherwise the
+ * holder would not notice that it lost the lock.
  */
 function buildDeletion(state: DashboardState): Change | undefined {
   const { view, detail } = state.ui;

@@ -34,7 +34,7 @@ export interface KeysQuery {
   readonly anchor: KeysAnchor;
   /** Number of visible rows. Twice as many entries are fetched per page. */
   readonly rows: number;
-  /** Hidden values are not requested from the server. */
+  /** Whether values are displayed. Hidden values are not requested from the server. */
   readonly values: 'hidden' | 'shown';
 }
 
@@ -173,8 +173,8 @@ export function foldersOf(name: string): readonly string[] {
 }
 
 /**
- * Whether a list entry represents `name`. True for an exact match, for a folder that contains `name`, and for a key
- * that is listed in place of the single-key folder `name`.
+ * Whether a list entry represents `name`: it is an exact match or a folder that contains `name`. A ":" folder with only
+ * one key is listed as that key, so the entry `a:b` also represents the folder `a:`.
  */
 export function coversKey(entry: KeyEntry, name: string): boolean {
   const own = nameOf(entry);

@@ -134,8 +134,8 @@ function lagOf(
 ): number | undefined {
   if (raft === null) return undefined;
   if (own === undefined) return lag ?? undefined;
-  // Add the replication lag reported by the leader to the node's own apply lag. The two nodes were polled at different
-  // times, so comparing their indexes directly would count the writes in between as lag.
+  // Total lag is the replication lag reported by the leader plus the node's own apply lag. The leader and the node were
+  // polled at different times, so subtracting their indexes would count writes made between the polls as lag.
   const { commitIndex } = lag === null ? status : own;
   return (lag ?? 0) + Math.max(commitIndex - own.appliedIndex, 0);
 }
@@ -197,10 +197,11 @@ export function paneColumns({
     { ...always, name: '', text: mark },
     { ...always, name: 'NODE', text: ({ id }) => id },
     blankIfLost({ ...always, name: 'ROLE', text: paneRoleText }),
-    // Other nodes still report an unreachable node's gossip state, so hide it only when all nodes are unreachable.
+    // Keep showing an unreachable node's gossip state, because other nodes still report it. Blank the column only when
+    // all nodes are unreachable.
     { ...(cluster?.nodes.every(isLost) ? blankIfLost(gossipColumn) : gossipColumn), hideOrder: 12 },
-    // In a narrow pane, hide the CONTACT column before RTT, because the last column already reports a long loss of
-    // contact.
+    // In a narrow pane, hide the CONTACT column before RTT, because the REMARK column already shows when a node has
+    // been unreachable for a long time.
     ...statColumns(nowMs)
       .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
       .map((column) => (column.wideOnly ? column : blankIfLost(column))),
@@ -260,7 +261,10 @@ function blankIfLost(column: Column<NodeRow>): Column<NodeRow> {
   };
 }
 
-/** Shows a voter in contact with the leader as a follower, even if this client cannot reach it. */
+/**
+ * Returns a node's role for the nodes pane. A voter that this client cannot reach is still shown as a follower if it is
+ * in contact with the leader.
+ */
 function paneRoleText(row: NodeRow): string {
   return row.raft === 'voter' && (row.role ?? row.contactMs) === undefined ? '-' : roleText(row);
 }

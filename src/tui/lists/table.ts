@@ -128,8 +128,8 @@ function fitCells<Row>(
 }
 
 /**
- * Truncates a name, keeping both the search match and the name's end visible, since names often differ only at the end.
- * The end gets half of the width left after the match.
+ * Truncates a name while keeping both the search match and the name's suffix visible, since names often differ only in
+ * their suffix. Half of the width not used by the match goes to the suffix.
  */
 function clipKeepingEnd(text: string, match: TextRange, width: number, charset: Charset): string {
   const ellipses = 2;

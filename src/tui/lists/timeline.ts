@@ -10,17 +10,23 @@ import { textColumn } from './table.ts';
 const limits = {
   /** Maximum time between events that are grouped as one operation, such as the stop and start of a restart. */
   stepMs: 10_000,
-  /** Time allowed for nodes to discover each other after startup, and for gossip to detect a failure. */
+  /**
+   * Window for grouping related startup or failure events. Long enough for nodes to discover each other after startup,
+   * and for gossip to detect a failure.
+   */
   settleMs: 30_000,
   /** Maximum time between repeats of an event for them to be collapsed into one timeline entry. */
   repeatMs: 20 * 60_000,
-  /** Losing contact with the leader for less than this counts as a reconnect and is not reported. */
+  /**
+   * If a node loses contact with the leader for less than this duration, the timeline treats it as a reconnect and does
+   * not report it.
+   */
   reconnectMs: 1000,
 } as const;
 
 /** A timeline entry, which may summarize many events reported by different nodes. */
 export interface TimelineEntry {
-  /** The first event's ID, so it stays stable as more events are added. */
+  /** The ID of the entry's first event, which stays the same as later events are merged into the entry. */
   readonly id: string;
   readonly timeMs: number;
   readonly text: string;
@@ -81,13 +87,17 @@ interface Timeline {
   /** Maps each node that is down to the timeline entry that reported it. */
   readonly absent: Map<string, Line>;
   /**
-   * The latest configuration's log index. Index 1 is the bootstrap configuration, which is shown as part of startup.
+   * The log index of the latest Raft membership change. Starts at 1, the bootstrap configuration, which the timeline
+   * shows as part of cluster startup.
    */
   index: number;
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
   /** The timeline entry for an ongoing loss of the leader. Cleared once a leader is known again. */
   leaderLoss?: Line | undefined;
-  /** Reports with unreliable timing, from nodes that may have been paused and then processed stale heartbeats. */
+  /**
+   * Leader-loss events to ignore when measuring an outage. The reporting node may have been paused and then processed
+   * old heartbeats, so its last-contact time is unreliable.
+   */
   readonly unreliable: Set<Report>;
 }
 
@@ -136,8 +146,8 @@ function onLeaderLost(timeline: Timeline, event: Report, term: number): Line {
   const [node = ''] = event.seenBy;
   const removal = removalOf(timeline, node);
   if (removal !== undefined && event.seenBy.length === 1) return removal;
-  // A step-down after the new leader's election means that the former leader is back and has just learned of its
-  // successor.
+  // If a former leader steps down only after its successor was elected, it was unreachable during the election and has
+  // just reconnected. Show the event as that node coming back.
   const isLate = term === leader?.term && node !== leader.id;
   if (event.type === 'step-down' && isLate) return nodeUp(timeline, event, node);
   const line = leaderLossEntry(timeline, event);
@@ -229,8 +239,8 @@ function onElected(
       lastContactMs(one) <= (stepDown ?? one).timeMs,
   );
   const ms = event.timeMs - Math.max(...losses.map(lastContactMs));
-  // Nodes running older versions omit `silent_ms` and report only when they detected the leader's loss, up to an
-  // election timeout late. The outage duration is then a lower bound.
+  // Older versions omit `silent_ms`, the time since the last heartbeat. Without it, the outage is measured from when a
+  // node detected the leader's loss, up to one election timeout after it happened, so the duration is a lower bound.
   const isExact = losses.every((one) => 'silent_ms' in one);
   const isKnown =
     event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.reconnectMs);
@@ -305,7 +315,8 @@ function nodeDown(timeline: Timeline, event: Report, node: string): Line {
   if (known === undefined && type === 'stop')
     return rewrite(line, `${node} was stopped`, 'warning');
   if ((line.events[0] ?? event).type !== 'member-failed') return line;
-  // If only one node reports the failure, name both nodes, because the reporting node may itself be partitioned.
+  // If only one node reports the failure, show "A cannot reach B" rather than "B is unreachable", because A may be the
+  // partitioned node.
   const who = reporters([...line.events, event]);
   return rewrite(
     line,
@@ -315,8 +326,8 @@ function nodeDown(timeline: Timeline, event: Report, node: string): Line {
 }
 
 /**
- * Returns the timeline entry for a node's removal, if any. A removed node is expected to lose the leader and shut down,
- * so those events are merged into this entry.
+ * Returns the timeline entry for a node's removal, if any. A removed node normally loses contact with the leader and
+ * shuts down, so callers merge those two events into the removal entry.
  */
 function removalOf(timeline: Timeline, node: string): Line | undefined {
   const line = timeline.latest.get(`member ${node}`);

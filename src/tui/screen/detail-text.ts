@@ -81,8 +81,8 @@ function statusOf(state: DashboardState, detail: Detail): PaneStatus {
 }
 
 /**
- * Returns the key's entry from the key list, as a fallback during an outage when the key's details are missing or older
- * than the list.
+ * Returns a key's entry from the key list. During an outage, the detail pane falls back to this entry if the key's
+ * details have not loaded or are older than the entry.
  */
 function listedEntry(
   state: DashboardState,

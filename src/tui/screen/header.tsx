@@ -66,8 +66,8 @@ export function headerProps(state: DashboardState): HeaderProps {
 }
 
 /**
- * Formats the operation rate. Adds keys written per second if that rate is more than twice as high, since ops/s counts
- * a whole transaction once and excludes imports that run on the leader.
+ * Formats the operation rate. Also shows keys written per second if that is more than twice the operation rate. The two
+ * can differ because ops/s counts a whole transaction once and excludes imports that run on the leader.
  */
 function loadText({ all, keysWritten }: LoadSummary): string {
   const operations = `${formatRate(all.perSecond)} ops/s`;

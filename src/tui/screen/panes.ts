@@ -89,7 +89,8 @@ function listPanes(state: DashboardState, view: ListView, area: Area): readonly 
   const hasWatch = isWatching(state) && strip === 0;
   if (!hasWatch && (area.width < 72 || (list !== 'keys' && list !== 'raft')))
     return [{ kind: list, area }];
-  // Search results show full key names, so they need the width more than the preview does.
+  // The Raft list always gets the wider of the two panes. On narrow terminals, so do key search results, because they
+  // show full key names.
   const isWide =
     list === 'raft' || (list === 'keys' && lists.keys.filter !== '' && size.columns < 120);
   const sidePane = list === 'raft' ? 'log' : 'preview';

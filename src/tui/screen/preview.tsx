@@ -97,7 +97,8 @@ export function formatKeyMetadata(
   return [
     ...(value ? [`${formatBytes(value.sizeBytes)} ${resolveValueFormat(value, format)}`] : []),
     `rev ${revision}`,
-    // Show the lease instead of a TTL. Keep-alives do not modify the key, so its last known expiry may be stale.
+    // For a leased key, show the lease ID instead of a TTL. Keep-alives extend the lease without a watch event for the
+    // key, so the last known TTL may be out of date.
     ...(leaseId === 0 ? ttl : [`lease ${leaseId}`]),
   ];
 }

@@ -5,7 +5,8 @@ import { showsValues } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 
 /**
- * Caches wrapped lines. Wrapping a long value exceeds the frame budget, and scrolling and search also need the lines.
+ * Caches each value's wrapped lines for rendering, scrolling and search. Wrapping a long value is too slow to repeat on
+ * every frame.
  */
 const layoutCache = new WeakMap<ValuePreview, readonly [how: string, lines: readonly Line[]]>();
 

@@ -29,7 +29,7 @@ export const Row = memo(
         </Text>
       );
     });
-    // An empty `Text` would have no height.
+    // Render a space for an empty line, because Ink gives an empty `Text` zero height.
     return (
       <Text wrap="truncate" inverse={inverse}>
         {left === width ? ' ' : spans}

@@ -11,8 +11,8 @@ const limits = {
   /** Minimum interval between publishing rows to the UI, regardless of the change rate. */
   publishMs: 100,
   /**
-   * Interval between watch progress messages. Each one republishes the rows, so that the dashboard catches up on
-   * updates that it ignored while frozen.
+   * Interval between watch progress messages. The rows are republished on each message, so that the list catches up
+   * after the user unfreezes the dashboard, even if no new change arrives.
    */
   progressMs: 1000,
 } as const;
@@ -83,7 +83,8 @@ export class ChangeWatch {
   }
 
   /**
-   * Skips past compacted revisions. A busy cluster keeps compacting between retries, so each retry skips further ahead.
+   * Advances the watch's start revision past the compacted history, and returns the retry delay in milliseconds. Each
+   * retry adds a larger margin, because a busy cluster may compact further before the watch restarts.
    */
   #skipCompacted({ metadata }: MokvError): number {
     const present = Number(metadata.revision ?? 0);

@@ -156,8 +156,8 @@ function describeProblem(
 }
 
 /**
- * Returns a "high RTT" note if a node is far from both the reporting node and this client. Both are checked, because
- * every node looks slow if the reporting node is itself the distant one.
+ * Returns a "high RTT" note for a distant member. The RTT must be high both from the node that supplied the gossip data
+ * and from this client. The gossip RTT alone would flag every member if the node that measured it were itself distant.
  */
 function describeDistance(
   { id, rtt_ms }: ReportedMember,

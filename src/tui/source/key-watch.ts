@@ -43,8 +43,8 @@ export class KeyWatch {
   /** The store revision of the stale read that returned `#item`. */
   #staleRevision: number | undefined;
   /**
-   * Whether the watch is connected. While it is disconnected, only stale reads update the pane, because any update
-   * clears the pane's error.
+   * Whether the watch is connected. While it is disconnected, the pane is updated only after a successful stale read,
+   * because publishing an update clears the error shown in the pane.
    */
   #isConnected = true;
 
@@ -87,7 +87,8 @@ export class KeyWatch {
   }
 
   /**
-   * Falls back to stale reads during an outage, when the watch may fail to start and cannot report its data's age.
+   * Polls the key with stale reads during an outage. A watch may fail to start then and, unlike a stale read, does not
+   * report how old its data is.
    * @returns how many milliseconds to wait before the next check.
    */
   async pollDuringOutage(signal: AbortSignal): Promise<number> {
@@ -142,7 +143,10 @@ export class KeyWatch {
     }
   }
 
-  /** Loads the versions up to revision `until`. The watch is paused meanwhile and then resumes from there. */
+  /**
+   * Loads the key's earlier versions, up to revision `until`. The watch is paused while they load, and then resumes
+   * after that revision.
+   */
   async #readEarlier(until: number, signal: AbortSignal): Promise<void> {
     const item = this.#item;
     const bytes = item ? item.version * (item.value.sizeBytes + limits.eventBytes) : 0;
@@ -153,7 +157,8 @@ export class KeyWatch {
   }
 
   /**
-   * Replays the key's history, including deletions. Changes arrive oldest first, so an incomplete replay is discarded.
+   * Replays the key's history, including deletions. An incomplete replay is discarded: changes arrive oldest first, so
+   * it would be missing the most recent versions.
    */
   async #replay(until: number, signal: AbortSignal): Promise<boolean> {
     const events: WatchEvent[] = [];

@@ -135,7 +135,8 @@ export class KeysPane {
     this.#closedAt = undefined;
     try {
       const range = { prefix: this.#query.prefix };
-      // For a value search, watch the values too, so that irrelevant changes do not trigger a full scan.
+      // During a value search, request values in watch events, so that the search, which scans all keys, is not rerun
+      // for changes that cannot affect its results.
       const needsValues = parseSearch(this.#query.search).in === 'values';
       const options = {
         keysOnly: !needsValues,
@@ -149,8 +150,8 @@ export class KeysPane {
         onInTouch: () => this.#setConnected(true),
       };
       this.#isConnected = true;
-      // When resuming the watch, fetch the current revision to detect when it has caught up, which the watch itself
-      // does not signal. A single-key count is a cheap way to get the revision.
+      // A resumed watch does not signal when it has caught up, so fetch the store's current revision to compare
+      // against. Counting a single key is a cheap way to get that revision.
       const present =
         last && (await client.count({ start: last.key, end: `${last.key}\0` }, { signal }));
       this.#closedAt = await this.#consumeChanges(client.watch(range, options), present?.revision);
@@ -164,8 +165,8 @@ export class KeysPane {
   }
 
   /**
-   * Consumes watch messages. Returns early to throttle a burst of writes, but only after catching up to revision
-   * `missedUntil`.
+   * Processes watch messages. During a burst of writes, returns the position reached, so that the caller can pause the
+   * watch and resume it later. Never pauses before reaching revision `missedUntil`.
    */
   async #consumeChanges(
     messages: AsyncIterable<WatchMessage>,

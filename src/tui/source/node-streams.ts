@@ -56,8 +56,8 @@ export class NodeStreams {
   }
 
   /**
-   * Streams the node's events. They are deduplicated by time first and cursor second, because cursors reset when the
-   * node restarts.
+   * Streams the node's events, skipping those already received before a reconnect. Events are compared by timestamp
+   * first and by cursor second, because cursors reset when the node restarts.
    */
   async followEvents(signal: AbortSignal): Promise<number> {
     const { client, updates } = this.#context;

@@ -10,8 +10,9 @@ export class PageCache {
   readonly #pages = new Map<string, { readonly page: Page; readonly anchor: string }>();
 
   /**
-   * Caches a page unless it is a stale read with a lower revision than the cached page. A linearizable read always
-   * wins, because recovery can lower a cluster's revision.
+   * Caches a page of keys, unless it comes from a stale read and is older than the cached page. A linearizable read
+   * replaces the cached page even if its revision is lower, because disaster recovery can roll back a cluster's
+   * revision.
    * @returns the page to show.
    */
   keepNewest(query: KeysQuery, page: Page): Page {

@@ -132,8 +132,8 @@ async function readInNameOrder(read: Read, { anchor, rows }: KeysQuery): Promise
     type === 'last' || type === 'before' ? undefined : read({ start: key }, { limit }),
   ]);
   const entries = [...(before?.entries.toReversed() ?? []), ...(after?.entries ?? [])];
-  // If the anchor key is inside a folder, the backward and forward reads each count part of that folder. Merge the two
-  // entries.
+  // The page is read backward and forward from an anchor key. If that key is inside a folder, both reads return the
+  // folder with a partial key count, so merge the two entries.
   const [left, right] = [before?.entries[0], after?.entries[0]];
   if (left?.type === 'group' && right?.type === 'group' && left.prefix === right.prefix)
     entries.splice(entries.indexOf(left), 2, { ...left, keys: left.keys + right.keys });
@@ -175,8 +175,8 @@ function findPosition(all: readonly KeyEntry[], name: string): number {
 }
 
 /**
- * Rereads the page's keys with their values. If the first or last key is not valid UTF-8, that end of the range is left
- * unbounded.
+ * Fetches the values for a page of keys with one range read. A key that is not valid UTF-8 cannot be sent as a range
+ * bound, so in that case the bound is omitted.
  */
 async function withValues(read: Read, page: Page): Promise<Page> {
   const keys = page.entries.filter(({ type }) => type === 'key').map(nameOf);

@@ -109,8 +109,8 @@ export async function waitForAclChange(
 
 /**
  * Returns how long to wait before repeating a request that began at `startedMs` (from `performance.now`). The wait is
- * nine times the request's duration, so that repeated large scans use about 10% of the server's time. It is capped,
- * because an outage may have slowed the request.
+ * nine times the request's duration, so that repeated large scans use about 10% of the server's time. The wait is
+ * capped, so that a request stalled by an outage does not delay the next one for too long.
  */
 export function cooldownMs(startedMs: number, minMs: number): number {
   return Math.max(minMs, Math.min(9 * (performance.now() - startedMs), retryLimits.maxMs));

@@ -109,7 +109,10 @@ export function movedIndex(
   return Math.min(Math.max(from + steps[to], 0), length - 1);
 }
 
-/** Near either end of the loaded page, requests the adjacent page, overlapping the current page by half. */
+/**
+ * Requests the next or previous page of keys when the selection nears either end of the loaded page. The two pages
+ * overlap by half.
+ */
 function withAnchorFor(
   state: DashboardState,
   { index, to, page }: { readonly index: number; readonly to: Movement; readonly page: number },

@@ -154,7 +154,10 @@ function nextLoadNode({ ui, load }: DashboardState): string | undefined {
   return ui.loadNodeId === undefined ? ids[0] : ids[ids.indexOf(ui.loadNodeId) + 1];
 }
 
-/** Opens a detail pane, clearing the previous node's or key's data. A value search result opens at its match. */
+/**
+ * Opens a detail pane, clearing the previous node's or key's data. If the key was found by a value search, the pane
+ * scrolls to the match.
+ */
 function openDetail(state: DashboardState, detail: Detail): DashboardState {
   const part = detail.type === 'node' ? 'nodeDetail' : 'keyDetail';
   return withSearch(

@@ -26,7 +26,7 @@ export const promptReducers = {
   },
 } satisfies Partial<Reducers>;
 
-/** Esc closes a prompt and restores the previous filter. */
+/** Closes a prompt and restores the previous filter. Called when the user presses Esc. */
 export function withoutPrompt(state: DashboardState, { purpose }: Prompt): DashboardState {
   const closed = withUi(state, { prompt: undefined });
   if (purpose.type === 'find') return withSearch(closed, purpose.before);

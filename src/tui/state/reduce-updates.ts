@@ -63,8 +63,8 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
 }
 
 /**
- * Wraps a loaded value with the time at which it was last up to date. For a cached value, pass the displayed copy's
- * timestamp as `sameAtMs`, since it may be more recent than the cache's.
+ * Wraps a loaded value with the time at which it was last known to be up to date. If a cached value is already on
+ * screen, pass the on-screen copy's timestamp as `sameAtMs`. The later of the two times is used.
  */
 function toResource<Value>(
   value: Value,
@@ -80,8 +80,8 @@ function toResource<Value>(
 }
 
 /**
- * Tracks the highest term, index and revision seen. Resets for a different cluster, or for a new leader with a quorum,
- * since the cluster may have been recovered from older data.
+ * Tracks the highest term, commit index and revision seen. Resets them when the cluster ID changes or a leader has a
+ * quorum in a different term, because disaster recovery may have rolled them back.
  */
 function updateNewest(
   known: DashboardState['newest'],
@@ -153,8 +153,8 @@ function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): 
 }
 
 /**
- * Whether navigating to a key opened a ":"-delimited folder that contains only that key. The parent folder lists the
- * key directly and has no row for this folder.
+ * Whether jumping to a key opened a folder that the key tree does not list. A ":" prefix counts as a folder only if
+ * several keys share it, so a lone key must be shown in the parent folder instead.
  */
 function isUnlistedFolder({ query: { anchor, prefix }, total }: KeysPage): boolean {
   return anchor.type === 'around' && total === 1 && prefix.endsWith(delimiters.softDelimiter);
@@ -198,7 +198,8 @@ function toStaleConnection(
   { connection, cluster, nowMs }: DashboardState,
   disconnection: Disconnection,
 ): DashboardState['connection'] {
-  // Use the last response time, because failed polls also update the cluster state's timestamp.
+  // Measure the disconnection from the last successful response. The cluster state's own timestamp cannot be used,
+  // because failed polls also update it.
   const respondedAtMs = cluster.latest?.value.heard.statusAtMs ?? nowMs;
   const sinceMs = connection.type === 'live' ? respondedAtMs : connection.sinceMs;
   return { ...disconnection, type: 'stale', sinceMs };

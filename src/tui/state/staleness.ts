@@ -16,7 +16,10 @@ export function outageOf({
   return isLeaderless ? 'leaderless' : undefined;
 }
 
-/** Uses stale reads during an outage: any surviving node can serve them, whereas linearizable reads would block. */
+/**
+ * Returns the read consistency to use. During an outage it is `stale`, because any surviving node can serve stale
+ * reads, whereas linearizable reads would block.
+ */
 export function consistencyOf(state: DashboardState): Consistency {
   return outageOf(state) === undefined ? 'linearizable' : 'stale';
 }

@@ -167,8 +167,9 @@ export interface Confirmation {
   /** The confirmation text, which must match the cluster name in production. */
   readonly typed: string;
   /**
-   * The selected button. If there is unsaved input, it starts as `none` so that Enter cannot discard the input.
-   * Pressing Enter then changes it to `required`, which asks the user to select a button.
+   * The selected dialog button. If the dialog is confirming unsaved input, no button is selected at first (`none`), so
+   * that a stray Enter cannot discard the input. Pressing Enter in that state sets `required`, which prompts the user
+   * to select a button.
    */
   readonly choice: 'none' | 'required' | 'cancel' | 'confirm';
 }
@@ -227,7 +228,7 @@ export interface Notice {
   readonly text: string;
   readonly severity: 'info' | 'warning';
   readonly untilMs: number;
-  /** Whether this is the quit warning, during which a second Ctrl-C quits. */
+  /** Whether this notice is the quit warning. While the warning is shown, a second Ctrl-C quits. */
   readonly armsQuit?: boolean;
 }
 

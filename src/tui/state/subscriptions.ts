@@ -38,8 +38,8 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
   const query = keysQuery(state);
   const hasPreview = view === 'keys' || view === 'nodes';
   const entry = hasPreview ? selectedEntry(state) : undefined;
-  // If the key list is stale, use a stale read for the folder preview too. For a user who cannot read the cluster
-  // status, a stale key list is the only sign of an outage.
+  // If the key list came from a stale read, assume an outage and use a stale read for the folder preview too.
+  // `consistencyOf` cannot detect the outage if the user lacks permission to read the cluster status.
   const consistency = state.keys.latest?.isStale ? 'stale' : consistencyOf(state);
   return {
     folder:

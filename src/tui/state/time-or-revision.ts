@@ -42,7 +42,8 @@ export function resolveStart(
     return { fromRevision: moment.revision + 1, since: `after revision ${moment.revision}` };
   }
   const points = revisionTimeline(state);
-  // Measure from the latest data point, because the node's clock may differ from the local clock.
+  // Count the duration back from the latest revision sample's timestamp rather than from the local time, because the
+  // node's clock may differ from the local clock.
   const atMs = (points.at(-1)?.atMs ?? state.nowMs) - moment.ms;
   const point = points.findLast((one) => one.atMs <= atMs);
   if (point === undefined) return { fromRevision: 1, since: 'all retained history' };

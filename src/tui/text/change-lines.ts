@@ -65,8 +65,8 @@ function clusterMessages(
 }
 
 /**
- * Returns the problems not in `known`. Ignores their text, which can change for the same problem, e.g. as seconds
- * elapse.
+ * Returns the health findings that are not in `known`. The comparison ignores message text, which can change for the
+ * same problem, for example if it includes an elapsed time.
  */
 function missingIn(known: readonly Finding[], findings: readonly Finding[]): Finding[] {
   const keyOf = ({ code, subjects, severity }: Finding): string =>
