@@ -1,4 +1,5 @@
-# Uses the same setting names as mökv. To validate: `mokv serve --check-config --config-file example/config.yaml`.
+# Uses the same setting names as mökv (the Go project). To validate this file, run
+# `mokv serve --check-config --config-file example/config.yaml`.
 # Create certificates with `mokv cert init` and `mokv cert peer node1`, or run example/start_nodes.sh, which creates
 # them and starts three nodes.
 data-dir: /tmp/mokv-data
