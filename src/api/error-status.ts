@@ -11,8 +11,8 @@ export interface CallStatus {
 }
 
 /**
- * Maps error codes to gRPC status codes. Any client may retry on UNAVAILABLE, so it is used only when nothing was
- * applied.
+ * Maps error codes to gRPC status codes. UNAVAILABLE is reserved for calls that had no effect, because gRPC clients may
+ * automatically retry on that status.
  */
 const statusByErrorCode: Record<ErrorCode, number> = {
   USAGE: status.INVALID_ARGUMENT,

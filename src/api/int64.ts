@@ -20,7 +20,8 @@ export function readInt64(reader: Reader): bigint {
 
 /** Splits a bigint into the 32-bit halves that the protobufjs writer expects. */
 export function toLong(number: bigint): { readonly low: number; readonly high: number } {
-  // Use a DataView, because shifting would allocate bigints. This is a hot path: every etcd response encodes two IDs.
+  // Use a DataView, because shifting would allocate bigints. This is a hot path: every etcd response header contains a
+  // 64-bit cluster ID and member ID.
   scratch.setBigUint64(0, number);
   return { low: scratch.getUint32(4), high: scratch.getUint32(0) };
 }

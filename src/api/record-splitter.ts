@@ -1,7 +1,7 @@
 const limits = {
   /**
-   * Size limit for a snapshot record. Leaves room for the largest kind, which holds all the write results stored for
-   * one client.
+   * Maximum size of a snapshot record. The largest records are client sessions, each of which holds all the write
+   * results stored to deduplicate one client's retries.
    */
   recordBytesMax: 16 * 1024 * 1024,
 } as const;

@@ -27,8 +27,8 @@ const limits = {
   headBytesMax: 64 * 1024,
   readBytes: 256 * 1024,
   /**
-   * Maximum bytes written between fsyncs. A backup may share a disk with the Raft log, and the log's fsyncs would have
-   * to wait for the backup's unsynced data.
+   * Maximum bytes written between fsyncs. If the backup shares a disk with the Raft log, a large amount of unsynced
+   * backup data would slow down the log's fsyncs.
    */
   unsyncedBytesMax: 1024 * 1024,
 } as const;
@@ -53,7 +53,8 @@ export interface SnapshotContents {
 export type SnapshotParts = AsyncIterable<mokv.v1.ISnapshotPart> | Iterable<mokv.v1.ISnapshotPart>;
 
 /**
- * Encodes the server's messages as a snapshot file. The callback receives the origin and the number of records so far.
+ * Encodes SaveSnapshot messages as a snapshot file. `onProgress` receives the snapshot's metadata and the number of
+ * records encoded so far.
  * @throws CORRUPT if the data does not match the server's digest.
  */
 export async function* encodeSnapshotFile(
@@ -198,7 +199,7 @@ export function checkMagic(head: Buffer, name: string): void {
 
 /** Yields the file's bytes from offset `start` (inclusive) to `end` (exclusive). */
 async function* readRange(path: string, start: number, end: number): AsyncGenerator<Uint8Array> {
-  // An explicit start of 0 would seek, which fails on a pipe.
+  // Omit `start` when it is 0, because an explicit offset requires a seekable file and would fail on a pipe.
   const range = { start: start || undefined, end: end - 1 };
   try {
     yield* createReadStream(path, { ...range, highWaterMark: limits.readBytes });
@@ -274,7 +275,10 @@ class RecordCounter {
     countItem(this.#size, key.length + value.length, stamp.length, expiresAtMs > 0);
   }
 
-  /** Counts a retained version at its in-memory size: the record, plus the key and revision that it is stored under. */
+  /**
+   * Adds a retention record to the size totals. If it holds a previous version of a key, the memory estimate also
+   * includes the key and revision used to index that version.
+   */
   #countRetained(record: Uint8Array): void {
     this.#keptBytes += record.length;
     const { version } = mokv.v1.Kept.decode(StrictReader.over(bufferOf(record)));

@@ -166,16 +166,28 @@ const setChecks: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
   leaseId: isWholeNumber,
 };
 
-/** Filter options. A call that silently ignored one would treat every key as a match. */
+/**
+ * Options that filter keys. Methods that do not support filtering must reject them, because ignoring a filter would
+ * select every key.
+ */
 const filterOptions = ['match', 'ignoreCase', 'valueContains'];
 
-/** Options that restrict a write. Silently ignoring one would change more data than intended. */
+/**
+ * Options that restrict what a write changes. Methods that do not support them must reject them, to avoid changing more
+ * data than intended.
+ */
 const guardOptions = [...filterOptions, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
 
-/** An increment also rejects TTLs and leases: ignoring them would leave a counter that never expires. */
+/**
+ * Options that `increment` rejects. Includes TTLs and leases, because ignoring them would create a counter that never
+ * expires.
+ */
 const rejectedByIncrement = [...guardOptions, 'ttlMs', 'leaseId'];
 
-/** Option names that other libraries use to narrow a range. Silently ignoring one would delete too many keys. */
+/**
+ * Option names that other libraries use to narrow a range. Range deletes reject them, because ignoring them would
+ * delete too many keys.
+ */
 const foreignRangeOptions = [
   'limit',
   'suffix',
@@ -404,14 +416,18 @@ const lists: Checks = { compares: isList, success: isList, failure: isList };
 
 export function checkTransaction(transaction: Partial<AnyTransaction<Bytes>>): void {
   const { compares, success, failure } = knownFields('the transaction', transaction, lists);
-  // If a list is missing, reject unknown fields: the list may be misnamed, e.g. `if` for `compares`.
+  // If `compares`, `success` or `failure` is missing, reject unknown fields, because the caller may have misnamed it
+  // (e.g. `if` for `compares`).
   if (!(compares && success && failure)) checkFields('the transaction', transaction, lists);
   rejectFields('the transaction', transaction, guardOptions);
   for (const one of compares ?? []) checkObject('a comparison', one, comparison);
   for (const operation of [...(success ?? []), ...(failure ?? [])]) checkOperation(operation);
 }
 
-/** Checks an object that must have all `required` fields, and may have the other `known` ones. */
+/**
+ * Validates an object's fields. The fields in `required` must be present, and the remaining fields in `known` are
+ * optional.
+ */
 function checkObject(what: string, value: unknown, required: Checks, known = required): void {
   if (!isPlainObject(value)) throw mustBe(what, 'an object', value);
   knownFields(what, value, known);

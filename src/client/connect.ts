@@ -45,7 +45,7 @@ export type TokenOptions = {
   readonly serverName?: string | undefined;
 } & (
   | { readonly token: string }
-  /** The file is reloaded when it changes. The new token must belong to the same user. */
+  /** The path to a token file, which is reloaded when it changes. A replacement token must belong to the same user. */
   | { readonly tokenFile: string }
 );
 
@@ -167,8 +167,8 @@ function toEndpoint(text: string): HostPort {
 
 function tokenFromOptions(options: Identity): Pick<Identity, 'token' | 'tokenFile'> {
   const other = options.tls === false ? 'tls: false' : (options.cert ?? options.key) && 'cert';
-  // With a certificate or `tls: false`, ignore a `token` that is not a mokv token. The application may be passing its
-  // whole config object, including another service's token.
+  // If the options specify a certificate or `tls: false`, ignore a `token` that is not a mokv token. The application
+  // may be passing its whole config object, including another service's token.
   if (other && !options.tokenFile && !String(options.token).startsWith('mokv_')) return {};
   const given = knownFields('the options', options, tokenChecks);
   const [first, second = other] = Object.keys(given);

@@ -274,8 +274,8 @@ export interface Compare<Value = Uint8Array> {
 export interface Transaction<Value = Uint8Array, Step = Operation<Value>> {
   readonly compares: readonly Compare<Value>[];
   /**
-   * `success` runs if all comparisons are true, and `failure` runs otherwise. Their operations cannot have conditions,
-   * request IDs or notes.
+   * `success` runs if all comparisons are true, and `failure` runs otherwise. Operations in these lists cannot have
+   * their own conditions, request IDs or notes.
    */
   readonly success: readonly Step[];
   readonly failure: readonly Step[];
@@ -345,7 +345,7 @@ export type WatchEvent =
       readonly author?: Author;
     };
 
-/** Options for `history`. Timeouts apply only to the calls made before the first message. */
+/** Options for `history`. Timeouts apply only until the first message is yielded. */
 export interface HistoryOptions extends CallOptions, ContactListeners, RestrictionListener {
   /** The revision to start from (inclusive). Defaults to 1. */
   readonly fromRevision?: number | undefined;
@@ -353,7 +353,10 @@ export interface HistoryOptions extends CallOptions, ContactListeners, Restricti
   readonly previous?: boolean | undefined;
 }
 
-/** The lifetimes of recently deleted leased keys, which have no retained versions. */
+/**
+ * The revision ranges during which recently deleted leased keys existed. Reported separately because versions of leased
+ * keys are not retained.
+ */
 export interface LeasedSpans {
   readonly spans: readonly {
     readonly key: string;
@@ -370,13 +373,16 @@ export type HistoryMessage =
       readonly type: 'start';
       /** The store revision at which the history ends. */
       readonly revision: number;
-      /** The history is complete from this revision on, except for `cutKeys` and older changes to leased keys. */
+      /**
+       * The revision from which the history is complete. Changes may still be missing for the keys in `cutKeys`, and
+       * for leased keys, whose older versions are not retained.
+       */
       readonly completeFrom: number;
       /** Keys whose history is truncated because they had more versions than their retention rule allows. */
       readonly cutKeys: readonly string[];
       /**
-       * The lifetimes of recently deleted leased keys. Only set if the history starts with retained versions. Requires
-       * cluster version 10 or later.
+       * The revision ranges during which recently deleted leased keys existed. Only set if the oldest changes were read
+       * from retained versions, which exclude leased keys. Requires cluster version 10 or later.
        */
       readonly leased?: LeasedSpans;
     }

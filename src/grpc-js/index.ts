@@ -24,7 +24,8 @@ export function createSsl(ca: Buffer, key: Buffer, cert: Buffer): ChannelCredent
   const options = {
     ...tlsPemsOf(pair),
     ca: buildCaBundle(trusted, Date.now()),
-    // Makes OpenSSL check the intermediate CA's validity period itself, because a channel never refreshes its context.
+    // If an intermediate CA is trusted without its root, have OpenSSL check its validity period during handshakes. A
+    // grpc-js channel never rebuilds its TLS context, so the CA cannot be removed from the bundle when it expires.
     allowPartialTrustChain: all.some((one) => lacksRoot(one, all)),
   };
   return credentials.createFromSecureContext(buildSecureContext(options, 'cert'));

@@ -66,8 +66,8 @@ const changeChecks: Record<keyof SubjectChange, Check> = {
 
 /**
  * Manages the cluster's users and each node's policy file. Per-node calls go to the node specified by the `at` option,
- * or by default to the first node that responds. If the response to a change is lost, the call rejects with
- * OUTCOME_UNKNOWN and is not retried.
+ * or by default to the first node that responds. Mutating calls are not retried if their response is lost, and reject
+ * with OUTCOME_UNKNOWN instead.
  */
 export class AccessClient {
   readonly #calls: NodeCalls;
@@ -122,7 +122,10 @@ export class AccessClient {
   setPolicy(
     change: {
       readonly policy: string;
-      /** Replaces the model file too. Older nodes ignore it, and `modelTaken` is then false. */
+      /**
+       * New contents for the access control model file. Older nodes ignore this field, in which case `modelTaken` is
+       * false in the response.
+       */
       readonly model?: string | undefined;
       readonly validateOnly?: boolean;
       readonly expectedDigest?: string;

@@ -46,15 +46,15 @@ interface RestoreOptions extends CallOptions {
 
 const limits = {
   /**
-   * Maximum time that adding or promoting a member waits for a leader. Applies even if the caller set a longer deadline
-   * to give the member time to catch up.
+   * How long a request to add or promote a member waits for the cluster to have a leader. Applies even if the caller
+   * set a longer deadline to give the member time to catch up.
    */
   leaderMs: 20_000,
   /** How long the leader tries to reach a new member before reporting it as absent. */
   absentMs: 1000,
   /**
-   * How long before the deadline the leader stops waiting for an unreachable new member. This leaves time for its last
-   * connection attempt and its response.
+   * Time reserved at the end of an AddMember call. The leader stops waiting for an unreachable member this long before
+   * the deadline, so that it can finish its last connection attempt and respond.
    */
   finalAttemptMs: 2500,
   restoreMs: 300_000,
@@ -63,8 +63,8 @@ const limits = {
 const { ServingStatus } = grpc.health.v1.HealthCheckResponse;
 
 /**
- * Inspects and manages a cluster. A change rejects with OUTCOME_UNKNOWN if the client cannot tell whether it was
- * applied.
+ * Inspects and manages a cluster. Mutating methods reject with OUTCOME_UNKNOWN if the client cannot determine whether
+ * the change was applied.
  */
 export class ClusterClient {
   readonly #calls: NodeCalls;

@@ -53,8 +53,8 @@ export async function fetchClusterView(
   const first = record(await cluster.status(call), startedMs);
   const { deadline = Number.POSITIVE_INFINITY, signal } = call;
   /**
-   * Returns call limits with a timeout of `ms` (scaled), capped at the fraction `share` of the remaining time. A share
-   * below 1 leaves time to retry through the leader.
+   * Returns the deadline and signal for one request. The timeout is `ms` scaled by the election timeout, and is capped
+   * at `share` (0 to 1) of the caller's remaining time. A share below 1 leaves time to retry through the leader.
    */
   const within = (ms: number, share = 1): CallLimits => ({
     deadline:
@@ -76,7 +76,8 @@ export async function fetchClusterView(
       return error;
     }
   };
-  // Wait longer if the first node has no leader: it may be partitioned while the others still have one.
+  // Use a longer timeout if the first node to respond has no leader. That node may be partitioned from an otherwise
+  // healthy cluster, which only the other nodes' responses would show.
   const nodeMs = first.leaderId === '' ? limits.essentialMs : limits.nodeMs;
   // If the first response came from a follower, query that node again at its own address. The response may have come
   // through a load balancer, so it does not prove that the node is directly reachable.

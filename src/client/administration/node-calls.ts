@@ -21,8 +21,8 @@ import { runWithRestarts } from '../run-with-restarts.ts';
 
 const limits = {
   /**
-   * An upload counts as started once the server has been accepting data for this long. Before that, the chunks may only
-   * have been buffered.
+   * How long an upload must run before the client assumes that the server has accepted it. Until then, the chunks sent
+   * may only have been buffered.
    */
   servedMs: 1000,
 } as const;
@@ -105,8 +105,8 @@ export class NodeCalls {
   }
 
   /**
-   * Makes a client-streaming RPC to the leader. The RPC must have no effect until its last message, identified by
-   * `isLast`. The upload restarts if leadership changes or the connection is lost before that message.
+   * Makes a client-streaming RPC to the leader, restarting the upload if leadership changes or the connection is lost
+   * before the last message (see `isLast`). Use only for RPCs that have no effect until their last message.
    */
   async upload<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
@@ -158,7 +158,8 @@ export class NodeCalls {
 }
 
 /**
- * Adds a hint for a node whose address was discovered from the cluster: it may be up but unreachable from this client.
+ * Adds a hint to an UNAVAILABLE error that the node may be running but unreachable from this client. Used for addresses
+ * that were discovered from the cluster rather than configured.
  */
 function withDirectConnectionHint(error: unknown): unknown {
   if (!(error instanceof MokvError) || error.code !== 'UNAVAILABLE') return error;

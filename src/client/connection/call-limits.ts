@@ -38,7 +38,8 @@ export interface AttemptControl {
 }
 
 /**
- * Returns the limits for an established stream. With `patienceMs`, the stream may run for as long as it makes progress.
+ * Applies the caller's idle timeout (`patienceMs`), if set, to an established stream. The stream can then run for as
+ * long as it makes progress, unless the caller also set a deadline or timeout.
  */
 export function withIdleTimeout(
   call: CallLimits,

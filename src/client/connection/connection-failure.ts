@@ -250,14 +250,15 @@ function rejectedCredentialsError(
   cause?: unknown,
 ): MokvError {
   if (credentials.token) {
-    // Without a TLS alert, the connection may have been closed by a proxy with no backend, so report UNAVAILABLE.
+    // If there was no TLS alert, report UNAVAILABLE rather than an authentication error, because a proxy with no
+    // backend may have closed the connection.
     if (cause === undefined)
       return unavailable(
         address,
         reason,
         "check that the node's client-auth setting allows tokens",
       );
-    // Another node may already accept tokens, so return an error that allows failover.
+    // This node does not accept tokens, but other nodes may, so return an error that allows failover.
     const hint = "set 'client-auth: [certificate, token]' on the node, or use a certificate";
     return incompatibleError(
       address,

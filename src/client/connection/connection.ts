@@ -22,7 +22,10 @@ const limits = {
    * attempt.
    */
   shortWaitMs: 300,
-  /** Delay before reconnecting when an attempt failed but the diagnosis found no problem. */
+  /**
+   * Delay before reconnecting after a transient failure, i.e. when connecting failed but a follow-up diagnostic
+   * connection succeeded.
+   */
   reconnectMs: 100,
   /** The grpc-timeout value is limited to eight digits (gRPC over HTTP/2, "Timeout"). */
   timeoutMax: 99_999_999,
@@ -221,15 +224,16 @@ export class Connection {
   ): OpenCall<RequestShape, Response> {
     const clusterId = this.#pin.id;
     const isLongLived = method.responseStream && !method.requestStream;
-    // Don't request forwarding for long-lived streams: they don't need the leader and may use a different session.
+    // Don't ask the server to forward long-lived streams to the leader. They don't need the leader, and may not use the
+    // HTTP/2 session for which forwarding was enabled.
     const forwards = !isLongLived && this.#subchannel.session?.forwards;
     const headers = callHeaders(this.#target, method.path, callLimits.deadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
     if (this.#isMonitoring) headers['mokv-monitoring'] = 'true';
     const token = this.#security === 'insecure' ? undefined : this.#security.token?.();
-    // Send the token in a custom header. nghttp2 never adds `authorization` to the HPACK table, and decoding it on
-    // every call would make a Get about a sixth more expensive for the server.
+    // Send the token in a custom header, because nghttp2 never adds `authorization` to the HPACK table. The server
+    // would have to decode that header on every call, adding about 17% to the cost of a Get.
     if (token !== undefined) headers.token = token;
     const kind = method.path === keysService.watch.path ? 'watch' : 'long-lived';
     const stream = isLongLived
@@ -249,7 +253,7 @@ export class Connection {
     });
     this.#calls.add(call);
     if (clusterId === undefined) {
-      // A concurrent call may have pinned the client to a different cluster in the meantime.
+      // Discard the response if a concurrent call has pinned the client to a different cluster in the meantime.
       stream.prependOnceListener('response', (received) => {
         if (!this.#pin.accepts(received)) call.abandon();
       });

@@ -41,7 +41,7 @@ export interface CredentialFiles {
 interface Trust {
   /** Reloads the files and returns the TLS context. Returns the same object until the files change. */
   secureContext(): SecureContext;
-  /** Explains why the CA file cannot verify any server: it contains no CA, or none that is currently valid. */
+  /** Returns the reason if the CA file is unusable, i.e. it contains no CA certificate that is currently valid. */
   caProblem(): string | undefined;
   /** The name to verify in the server's certificate, instead of the dialed host name. */
   readonly serverName: string | undefined;
@@ -149,7 +149,8 @@ export function createCredentials(
         identity = renewed;
       }
     } catch (error) {
-      // The files are not replaced atomically. Keep the previous identity until they are consistent again.
+      // The CA, certificate and key files are not replaced atomically. Keep the previous identity until they are
+      // consistent again.
       if (!(error instanceof MokvError)) throw error;
     }
     if (!buildCaBundle(identity.trusted, Date.now()).equals(identity.ca)) {

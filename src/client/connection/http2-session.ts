@@ -26,9 +26,10 @@ const limits = {
    */
   silence: { pingMs: 10_000, msMax: 15_000 },
   /**
-   * Shorter keepalive thresholds for a session with watches, which have no deadline. Frequent pings are safe, because
-   * only mokv serves watches and it does not rate-limit pings. Watch progress notifications could also detect a stalled
-   * server, but they add overhead per watch and are not received while the reader is paused.
+   * Shorter keepalive thresholds for a session with watches, which have no deadline to detect a stalled server.
+   * Frequent pings are safe, because a server that supports watches is mokv, which does not rate-limit pings. Pings are
+   * used instead of watch progress notifications, which add overhead per watch and are not received while the reader is
+   * paused.
    */
   watchSilence: { pingMs: 1000, msMax: 4000 },
 } as const;
@@ -60,9 +61,9 @@ export class Http2Session {
   /** The `performance.now()` time at which the connection attempt started. */
   readonly startedMs = performance.now();
   /**
-   * Whether calls ask the server to forward them to the leader. Nodes running 0.2.0 skip the cluster ID check for those
-   * calls, so this is set only after an earlier call has passed the check. Tracked per session, because the next
-   * session may reach a different server.
+   * Whether calls on this session ask the server to forward them to the leader. Nodes running 0.2.0 do not check the
+   * cluster ID of calls that request forwarding, so this is set only after the server has accepted the ID on an earlier
+   * call. Tracked per session, because the next session may reach a different server.
    */
   forwards = false;
   /** Whether the session was abandoned because the server stopped responding. */
@@ -80,14 +81,15 @@ export class Http2Session {
     const tls = security === 'insecure' ? undefined : tlsOptions(endpoint, security);
     this.secureContext = tls?.secureContext;
     this.#socket = tls ? connectTls(tls) : connectPlain({ ...endpoint, noDelay: true });
-    // After a "certificate required" alert, Node.js would otherwise wait forever for the socket to flush.
+    // Destroy the socket on error. After a "certificate required" TLS alert, Node.js would otherwise wait forever for
+    // the socket to flush.
     this.#socket.once('error', () => this.#socket.destroy());
     this.#socket.unref();
     this.#session = connectHttp2(tls ? 'https://mokv' : 'http://mokv', {
       createConnection: () => this.#socket,
       settings: { enablePush: false, initialWindowSize: limits.streamWindowBytes },
-      // By default, Node.js rejects new streams while many responses are unread. Flow control already bounds that
-      // memory.
+      // Disable the session memory limit, which makes Node.js reject new streams while many responses are unread. Flow
+      // control already bounds the memory used by unread responses.
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
     });
     this.#session.once('goaway', () => this.retire());
@@ -104,7 +106,8 @@ export class Http2Session {
    * Opens a stream, which is queued if the session is still connecting. Returns undefined if the session is retired.
    */
   open(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
-    // Node.js emits 'close' only after the socket closes, but Node.js 20 marks the session as closed earlier.
+    // Retire the session if it is already closed. Node.js 20 marks a session as closed before emitting 'close', which
+    // only fires once the socket has closed.
     if (this.#session.destroyed || this.#session.closed) this.retire();
     if (this.state === 'retired') return undefined;
     const stream = this.#session.request(headers);
@@ -193,7 +196,8 @@ export class Http2Session {
     const { pingMs, msMax } = hasWatches ? limits.watchSilence : limits.silence;
     if (this.#silentMs === pingMs) this.#session.ping(() => undefined);
     if (this.#silentMs < msMax) return;
-    // Node.js does not send pings after GOAWAY, so the server may still be healthy. Make the watches reconnect anyway.
+    // After GOAWAY, Node.js stops sending pings, so an idle session does not prove that the server is down. In that
+    // case, make the watches reconnect without marking the server unresponsive.
     if (this.#session.closed) this.#failWatches('is closing the connection');
     else if (hasWatches) {
       this.markUnresponsive();
@@ -211,7 +215,10 @@ export class Http2Session {
     for (const stream of this.#watches) stream.destroy(failure);
   }
 
-  /** Destroys the session and its socket. The session alone would wait for the socket to flush. */
+  /**
+   * Destroys the session and its socket. If only the session were destroyed, Node.js would wait for the socket to
+   * flush.
+   */
   #destroy(): void {
     this.#session.destroy();
     this.#socket.destroy();

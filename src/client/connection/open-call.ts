@@ -81,7 +81,8 @@ export class OpenCall<RequestShape, Response> {
       if (foreign !== undefined) this.#end(foreign);
       this.#status = parseStatusHeaders(headers);
     });
-    // Only record the status here, because trailers arrive before the buffered messages of a paused stream.
+    // Save the status but don't finish the call yet, because a paused stream emits its trailers before its buffered
+    // messages.
     stream.on('trailers', (headers: IncomingHttpHeaders) => {
       this.#status ??= parseStatusHeaders(headers);
     });
@@ -100,7 +101,8 @@ export class OpenCall<RequestShape, Response> {
     stream.on('close', () => {
       if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM)
         this.#status ??= refusedStreamError();
-      // A reset or a closed connection destroys a paused stream, but the data that it has buffered is still valid.
+      // Read any remaining buffered data, which is still valid even if a reset or a closed connection destroyed the
+      // stream while it was paused.
       for (let chunk = stream.read(); chunk !== null; chunk = stream.read()) this.#receive(chunk);
       this.#end(this.#outcome(this.#status ?? connectionLostError()));
     });
@@ -207,7 +209,8 @@ export class OpenCall<RequestShape, Response> {
     clearTimeout(this.#deadlineTimer);
     this.#progressTimer?.stop();
     this.#signal?.removeEventListener('abort', this.#onAbort);
-    // A complete response finishes the call, even if the client has more to send.
+    // Cancel the stream if it is still open. A call is over once its response is complete, even if the client has more
+    // to send.
     if (!this.#stream.closed) this.#stream.close(constants.NGHTTP2_CANCEL);
     // Drain the stream, because Node.js does not release it until all its data has been read.
     this.#stream.resume();

@@ -29,8 +29,8 @@ const limits = {
  *
  *     idle -> connecting -> ready -> idle      (any) -> closed
  *
- * Servers limit the streams per session. Long-lived streams such as watches may use half of them and then spill into
- * overflow sessions, so they never block other calls.
+ * Servers limit the number of concurrent streams per session. To avoid blocking other calls, long-lived streams such as
+ * watches may use only half of that limit. Additional ones are opened on overflow sessions.
  */
 export class Subchannel {
   readonly #endpoint: HostPort;
@@ -108,7 +108,7 @@ export class Subchannel {
     return session.open(headers, kind);
   }
 
-  /** Closes the subchannel to new calls. Open streams are left for their calls to close. */
+  /** Closes the subchannel to new calls. Does not close streams that are already open. */
   close(): void {
     this.#isClosed = true;
     this.retire();

@@ -8,8 +8,8 @@ import { sha256Of } from '../../shared/sha256.ts';
 import { accessPrefix } from '../../shared/text/secret-text.ts';
 
 /**
- * Everything a user needs to connect to a cluster, including either a token or a certificate and key. Access files come
- * from other people, so they cannot reference local paths or disable TLS.
+ * Everything a user needs to connect to a cluster, including either a token or a certificate and key. Access files are
+ * untrusted input, so the format does not allow referencing local paths or disabling TLS.
  */
 export interface Access {
   readonly user: string;

@@ -54,7 +54,8 @@ const isNonEmpty: Check = (value) => {
  */
 export const tokenSuffix = '.token';
 
-// Validated without zod, because every command reads this file and zod would add 10% to its run time.
+// Validators for a context's fields. They avoid zod, because every command reads the contexts file and using zod would
+// add 10% to a command's run time.
 const contextChecks: Record<keyof SavedContext, Check> = {
   endpoints: (value) =>
     Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === 'string')

@@ -106,8 +106,9 @@ export async function resolveConnection(
 }
 
 /**
- * Rejects an ambiguous identity: a --context without credentials implies the default certificate, but a token in the
- * environment may belong to a different user.
+ * Throws USAGE if --context selects a context without credentials while the environment provides a token or access
+ * file. The context would use the default certificate, which may belong to a different user, so the intended identity
+ * is ambiguous.
  */
 function rejectAmbiguousToken(
   named: readonly Layer[],
@@ -126,9 +127,9 @@ function setsIdentity(layer: Layer): boolean {
 }
 
 /**
- * Ensures that a context's token is only sent to that context's servers, because any server that receives a token could
- * reuse it (unlike a certificate). Settings that override the context may only choose among its endpoints, and
- * lower-precedence settings are ignored.
+ * Ensures that a context's token is only sent to that context's servers, because a server that receives a token could
+ * use it to impersonate the user. Flags and environment variables may select a subset of the context's endpoints, but
+ * cannot add endpoints or change the CA or server name. Settings with lower precedence than the context are ignored.
  */
 function restrictTokenScope(layers: readonly Layer[], context: Layer): readonly Layer[] {
   const { tokenFile, endpoints } = context.given;
@@ -246,9 +247,9 @@ function layerFromContext(
 export const devSource = 'mokv dev';
 
 /**
- * Returns the settings of a running `mokv dev` cluster, which is the default if the user has no current context,
- * connection environment variables or local node. Flags may select a subset of its nodes, and flags or a token may
- * select a different user.
+ * Returns the settings of a running `mokv dev` cluster. That cluster is the default if there is no current context, no
+ * connection environment variable and no local node. The user can still select a subset of its nodes with flags, or
+ * supply different credentials.
  */
 function layerFromDevCluster(
   environment: ConnectionEnvironment,

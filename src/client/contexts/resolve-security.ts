@@ -8,8 +8,8 @@ export interface Sourced<Value> {
   readonly value: Value;
   readonly source: string;
   /**
-   * Inline contents used instead of a file, in which case `value` is only a display name. A function, so that secrets
-   * never appear in JSON or logs.
+   * Returns inline contents to use instead of a file, in which case `value` is only a display name. This is a function
+   * so that secrets are never serialized to JSON or logs.
    */
   readonly content?: () => Buffer;
 }

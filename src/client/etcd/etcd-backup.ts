@@ -10,7 +10,10 @@ import type { EtcdReader } from './etcd-reader.ts';
 const limits = {
   chunkBytes: 64 * 1024,
   leaseConcurrency: 64,
-  /** Minimum remaining time for a copied lease (capped at its TTL), so that its holder has time to switch clusters. */
+  /**
+   * Leases copied from etcd get at least this much remaining time (up to their TTL), so that lease holders can switch
+   * to the new cluster before they expire.
+   */
   leaseLeftMsMin: 300_000,
 } as const;
 
@@ -75,8 +78,8 @@ export class EtcdBackup {
   }
 
   /**
-   * Maps an etcd lease ID to a mokv ID. An ID that is not a positive safe integer becomes an alias, so etcd clients can
-   * keep using it.
+   * Maps an etcd lease ID to a mokv lease ID. If the etcd ID is not a positive safe integer, generates a new ID and
+   * keeps the original as an alias for etcd clients.
    */
   #mapLeaseId(id: bigint): LeaseName {
     const known = this.#names.get(id);

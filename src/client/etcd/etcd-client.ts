@@ -28,7 +28,7 @@ const limits = {
 } as const;
 
 const channelOptions: ChannelOptions = {
-  // Unlimited, because etcd limits pages by key count rather than size.
+  // Allow responses of any size, because etcd limits Range responses by key count rather than bytes.
   'grpc.max_receive_message_length': -1,
   'grpc-node.flow_control_window': 4 * 1024 * 1024,
   // Disable proxies, or grpc-js would send the password and all keys through http_proxy, https_proxy or grpc_proxy.
@@ -129,7 +129,7 @@ export class EtcdClient implements Disposable {
       request,
       metadata,
     );
-    // Canceling emits an error, even after the loop below has exited.
+    // Ignore the 'error' event that canceling the call emits, which can arrive after the loop below has exited.
     call.on('error', () => undefined);
     const interrupt = (): void => void call.destroy(this.#failure('CANCELLED', 'interrupted'));
     signal.addEventListener('abort', interrupt);
@@ -256,7 +256,10 @@ const hints: Partial<Record<ErrorCode, string>> = {
   COMPACTED: 'stop all writes and compactions in etcd, then try again',
 };
 
-/** Prefers `reason`, because an OpenSSL error's `message` is mostly a source location. */
+/**
+ * Returns a short description of an error. Prefers `reason`, because an OpenSSL error's `message` consists mostly of a
+ * source location.
+ */
 function reasonOf(error: unknown): string {
   const { reason, message, code } = error as NodeJS.ErrnoException & { reason?: string };
   return reason ?? (message || `${code}`);

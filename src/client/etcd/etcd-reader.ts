@@ -7,14 +7,17 @@ import type { EtcdClient } from './etcd-client.ts';
 
 const limits = {
   /**
-   * Target size of a Range response. Small pages are slow, because etcd counts all remaining keys on every request.
-   * etcd can only limit a page by key count, so the key limit doubles while pages are small. `pageKeysMax` ensures that
-   * a page of maximum-size values still fits in a gRPC message.
+   * Page sizes for reading etcd's keys. Small pages are slow, because etcd counts all remaining keys on every request.
+   * etcd can only limit a page by key count, so the reader doubles that limit to approach `pageBytes`. `pageKeysMax`
+   * ensures that a page of maximum-size values still fits in a gRPC message.
    */
   pageBytes: 8 * 1024 * 1024,
   pageKeysFirst: 16,
   pageKeysMax: 1024,
-  /** Minimum time to monitor etcd for concurrent writes. Copying a small store finishes too quickly to detect them. */
+  /**
+   * Minimum time to monitor etcd for concurrent writes. Without it, a small store would be copied too quickly to detect
+   * active writers.
+   */
   quietMs: 2000,
 } as const;
 
@@ -42,7 +45,10 @@ export class EtcdReader {
   readonly #etcd: EtcdClient;
   readonly #writes: Writes;
   readonly #startedMs = performance.now();
-  /** The revision up to which the only changes seen were lease expirations. */
+  /**
+   * The last etcd revision that has been checked and found free of client writes. Lease expirations do not count as
+   * writes.
+   */
   #quietRevision: number;
 
   private constructor(etcd: EtcdClient, writes: Writes, { header, count }: pb.RangeResponse) {

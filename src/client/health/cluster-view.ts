@@ -4,7 +4,10 @@ import type { MokvError } from '../../shared/errors.ts';
 import type { Build } from '../../shared/version.ts';
 
 const limits = {
-  /** Contact within this window, which spans several heartbeats, counts as recent. Scales with the election timeout. */
+  /**
+   * Maximum time since the last Raft message for a peer to count as recently contacted. Spans several heartbeats and
+   * scales with the election timeout.
+   */
   recentContactMs: 300,
 } as const;
 
@@ -41,8 +44,8 @@ export interface ClockOffset {
 }
 
 /**
- * Picks the most informative status. Prefers the leader's, because only it includes replication progress, and the first
- * node to respond may be partitioned from the leader.
+ * Returns the leader's status if available, or else the first status received. Only the leader reports replication
+ * progress, and the first node to respond may be partitioned from the leader.
  */
 export function bestStatus(first: Status, others: readonly Status[]): Status {
   const isOurs = ({ nodeId, clusterId }: Status): boolean =>

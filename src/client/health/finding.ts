@@ -34,7 +34,10 @@ export interface Observations extends ClusterView {
   /** Whether each node accepts tokens, by node name. */
   readonly tokenAuth?: ReadonlyMap<string, boolean>;
   readonly tokens?: readonly mokv.v1.IToken[];
-  /** False for a client that trusts only a proxy's public CA, and so rejects every node's certificate. */
+  /**
+   * Whether this client trusts the cluster's CA. False if it trusts only a proxy's public CA, in which case direct
+   * connections to nodes are expected to fail certificate verification.
+   */
   readonly trustsClusterCa?: boolean;
   /** Warn if a certificate expires within this time. The default depends on the certificate's lifetime. */
   readonly certWarnMs?: number | undefined;

@@ -43,13 +43,19 @@ export interface MemberRecord {
   readonly drained: boolean | null;
   readonly operations_per_second: number | null;
   readonly rss_bytes: number | null;
-  /** The member's problem or a mismatch between Raft and gossip, or null if there is none. */
+  /**
+   * A short description of what is wrong with the member, such as a mismatch between Raft and gossip. Null if there is
+   * no problem.
+   */
   readonly problem: string | null;
 }
 
 /** A cluster member as returned by the client. */
 export interface ReportedMember extends MemberRecord {
-  /** Whether the member has yet to apply entries committed a few seconds ago. Null if not reported by a leader. */
+  /**
+   * Whether the member lags more than a few seconds behind in applying committed entries. Null unless the leader
+   * reported it.
+   */
   readonly behind: boolean | null;
   readonly commit: string | null;
   /** `unknown` for a node that is not in the Raft configuration. Later releases may add states. */
@@ -118,7 +124,8 @@ function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberSta
   const isLeader = status.role === 'leader' && id === status.leaderId;
   const own = { matchIndex: status.lastIndex, behind: status.behind, lastContactMs: null };
   const peer = isLeader ? own : status.peers.find((one) => one.id === id);
-  // A new leader assumes a match index of 0 until the member responds, so treat that as unknown.
+  // A new leader reports a match index of 0 until the member responds, so treat 0 as unknown for a member that it has
+  // not reached.
   const match = peer?.matchIndex || (peer && meetsLevel('inContact', state) ? 0 : null);
   return {
     match_index: match,

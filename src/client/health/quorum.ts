@@ -49,8 +49,8 @@ export function healthyVotersText({ voters, inContact, voting, healthy }: Quorum
 }
 
 /**
- * Returns `critical` if quorum is lost, or `warning` if one more failure would lose it. A fully healthy cluster of one
- * or two voters gets no warning.
+ * Returns `critical` if quorum is lost, or `warning` if one more failure would cause quorum loss. Does not warn about a
+ * cluster of one or two voters that are all healthy.
  */
 export function quorumSeverity({
   voters,

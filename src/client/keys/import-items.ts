@@ -63,7 +63,10 @@ export async function importItems(
     finished.signal,
   );
   const fields = { ifAbsent, dryRun, note: note ?? null, changeset: changeset ?? null };
-  /** A server that loses leadership responds early with counts for the items it finished, so resend the rest. */
+  /**
+   * Sends one batch of items. If the server loses leadership partway through, it reports how many items it processed,
+   * and this function resends the rest.
+   */
   const send = async (part: Part, onSent: () => unknown): Promise<void> => {
     const request = async function* () {
       yield { ...fields, items: part, resumable: true };
@@ -85,10 +88,11 @@ export async function importItems(
   try {
     for (let part = suppressUnhandled(parts.next()); ; ) {
       let next: typeof part | undefined;
-      // Prefetch the next part while the server works. Starting before the current part is sent would delay it.
+      // Prefetch the next batch while the server processes the current one. Prefetching starts only after the current
+      // batch is sent, to avoid delaying the send.
       const readNext = () => (next ??= suppressUnhandled(setImmediate().then(() => parts.next())));
-      // Read the whole part from the input before opening its call. A call left idle by slow input would delay a
-      // server's shutdown and then fail.
+      // Read the whole batch from the input before starting the RPC. Otherwise slow input could leave the RPC idle, in
+      // which case it would delay a server's shutdown and then fail.
       const { value, done } = await withinLimits(calls, call, part);
       await send(value, readNext);
       onProgress?.({ sent: result.written + result.skipped });
@@ -105,7 +109,7 @@ export async function importItems(
   }
 }
 
-/** Awaits `result`, but rejects like a call if the deadline passes, the signal aborts or the client closes first. */
+/** Awaits `result`, but rejects if the deadline passes, the signal aborts or the client closes first. */
 async function withinLimits<Result>(
   calls: RoutedCalls,
   call: CallOptions,
@@ -163,7 +167,10 @@ async function* splitIntoParts(
   return part;
 }
 
-/** Skips duplicate keys in a dry run, where the server cannot see which keys earlier parts would have set. */
+/**
+ * Filters out duplicate keys for a dry run. A dry run writes nothing, so the server cannot detect that a key already
+ * appeared in an earlier batch.
+ */
 async function* withoutRepeatedKeys(
   items: Items,
   counts: { skipped: number },

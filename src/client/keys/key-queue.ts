@@ -67,8 +67,8 @@ export class KeyQueue<Job extends QueuedJob> {
   }
 
   /**
-   * Dequeues up to `jobsMax` jobs, stopping after the one that reaches `bytesMax`. They count as in flight until `done`
-   * is called.
+   * Dequeues up to `jobsMax` jobs, stopping once their total size reaches `bytesMax`. The jobs count as in flight until
+   * `done` is called.
    */
   take(jobsMax: number, bytesMax: number): Job[] {
     const taken: Job[] = [];

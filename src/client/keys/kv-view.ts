@@ -160,7 +160,10 @@ export class KvView<Value> {
     return `${this.prefix}${key}`;
   }
 
-  /** @returns a CONDITION_FAILED error if the key has changed since `old` was read. */
+  /**
+   * Writes the new value with compare-and-swap.
+   * @returns a CONDITION_FAILED error if the key has changed since `old` was read.
+   */
   async #replace(
     key: string,
     old: Item | undefined,

@@ -14,8 +14,8 @@ const limits = {
   /** Timeout for revoking the lease on release. */
   releaseMs: 2000,
   /**
-   * Delay before a lock holder starts watching its key for deletion, with backoff on retries. The delay lets
-   * short-lived locks skip the watch, and the backoff avoids flooding a server that rejects it.
+   * Backoff for the watch that detects deletion of the lock's key. The initial delay lets short-lived locks skip the
+   * watch, and later delays avoid flooding a server that rejects it.
    */
   watch: { initialMs: 250, maxMs: 4000 },
 } as const;
@@ -150,7 +150,10 @@ export class LockKey {
     return revokeLease(this.#client, this.#lease);
   }
 
-  /** Detects deletion of the key, which hands the lock to the next waiter even though the lease is still valid. */
+  /**
+   * Watches the lock's key for deletion. If the key is deleted, the next waiter acquires the lock even though this
+   * holder's lease is still valid.
+   */
   async #watchOwnKey(): Promise<void> {
     const signal = AbortSignal.any([this.#lease.renewal.signal, this.lost]);
     for (let retries = 0; !signal.aborted; retries += 1) {
@@ -183,7 +186,8 @@ export class LockKey {
       contact.onInTouch();
       if (before === undefined) return;
       await this.#waitUntilDeleted(before, end, contact).catch((error: unknown) => {
-        // If the deletion event may have been compacted, read the queue again.
+        // On COMPACTED, the watch may have missed the predecessor's deletion, so loop and look up the predecessor
+        // again.
         if (!(error instanceof MokvError && error.code === 'COMPACTED')) throw error;
       });
     }

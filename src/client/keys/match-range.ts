@@ -47,7 +47,10 @@ function candidatesRequest(request: Request, pattern: string): Request {
   };
 }
 
-/** Filters candidate keys into the responses that a newer server would have sent. */
+/**
+ * Applies a Range request's filters on the client, producing the responses that a server with filter support would have
+ * sent.
+ */
 class ClientSideFilter {
   readonly #request: Request;
   readonly #matches: (item: api.IItem) => boolean;
@@ -66,7 +69,7 @@ class ClientSideFilter {
       matches(key ?? '') && (!contains || contains(Buffer.from(value ?? []).toString()));
   }
 
-  /** Converts one message of candidates to the next response message. */
+  /** Converts an unfiltered Range response to a filtered response. */
   filter({ items, revision, ageMs, last }: Response): Response {
     const response = new mokv.v1.RangeResponse({ revision, ageMs: ageMs ?? null });
     response.more = items.some((item) => this.#matches(item) && !this.#add(item, response));

@@ -93,8 +93,8 @@ export class PipelineStream {
 
   /** Sends queued jobs up to the in-flight limit. */
   send(): void {
-    // This stream goes through a follower, but the leader is now reachable. Close it so that the next stream connects
-    // to the leader directly.
+    // If this stream goes through a follower and the leader has become reachable, close the stream so that the next one
+    // connects to the leader directly.
     if (this.#forwarding?.forwards === false && this.#inFlight.size === 0) {
       this.#close(this.#rejection);
     }

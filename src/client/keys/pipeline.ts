@@ -20,7 +20,7 @@ import { JobSet, type KeyOperation, PipelinedJob } from './pipelined-job.ts';
 import type { SentWrite, Writes } from './writes.ts';
 
 const limits = {
-  /** Maximum combined key and value size that any server accepts in one operation. */
+  /** Maximum combined key and value size for one operation. No server accepts more than this. */
   operationBytesMax: 4 * 1024 * 1024,
   /** Maximum number of operations in flight as unary calls. */
   unaryMax: 1024,
@@ -72,7 +72,10 @@ export class Pipeline {
     return job.result;
   }
 
-  /** Runs one operation as a unary call. Pass `write` if the operation may already have been sent. */
+  /**
+   * Runs one operation as a unary call. If the operation may already have been sent, pass its state as `write` to reuse
+   * its request ID.
+   */
   async runUnary(
     { get, set, delete: deletion, touch, increment }: mokv.v1.IOperation,
     options: RequestOptions,
@@ -250,7 +253,8 @@ export class Pipeline {
   /** Creates the timeout error for a read, or for a write that was never sent. */
   #timeoutError({ options }: PipelinedJob, reason: string): MokvError {
     const failure = this.#stream?.hasResults ? undefined : this.#calls.lastFailure;
-    // Ignore NOT_LEADER if a stream was opened since: the leader was found and is merely slow.
+    // Ignore an earlier NOT_LEADER error if a stream is now open, because the leader has since been found and is merely
+    // slow.
     const isOutdated = failure?.code === 'NOT_LEADER' && this.#stream !== undefined;
     return failure !== undefined && canResume(failure) && !isOutdated
       ? idleTimeoutError(failure, options)

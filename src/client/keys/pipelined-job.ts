@@ -104,7 +104,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
     this.fail(this.unknown);
   }
 
-  /** Transfers the operation and its request ID to a unary call, and adopts that call's `result`. */
+  /** Settles the job with the `result` of a unary call that has taken over the operation and its request ID. */
   delegateTo(result: Promise<mokv.v1.IOperationResult>): void {
     if (this.#settle()) this.#resolve(result);
   }

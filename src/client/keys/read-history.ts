@@ -41,8 +41,8 @@ export async function* readHistory(
     try {
       const first = await recent.next().catch(oldestRevisionOf);
       if (typeof first === 'number') {
-        // The start revision has been compacted. Retry from beyond the oldest available revision, because a busy store
-        // compacts more history during each round trip.
+        // The start revision has been compacted, so retry from the oldest available revision. If that fails too, skip
+        // further ahead each time, because a busy store compacts more history during each round trip.
         oldestAtFirst ??= first;
         oldest = Math.min(first + 2 * (first - oldestAtFirst), revision + 1);
         continue;
@@ -129,8 +129,8 @@ function toLeasedSpans({ spans, completeFrom }: mokv.v1.ILeasedSpans): LeasedSpa
 }
 
 /**
- * Sets each event's `previous` to the key's preceding version. Leaves it unset if that version is missing, which
- * happens because versions with a lease are not retained.
+ * Sets each event's `previous` to the key's preceding version, if available. That version is missing if it had a lease,
+ * because leased versions are not retained.
  */
 function withPrevious(events: readonly WatchEvent[]): WatchEvent[] {
   const last = new Map<string, Item | undefined>();

@@ -145,8 +145,8 @@ class RangePosition {
 
   /** Whether to try another server after a failed request. `taken` is the entry count from before that request. */
   mayResumeAfter(taken: number): boolean {
-    // Limit the retries that yield no entries. A filtered read sends empty messages until it finds a match, and the
-    // next server has to repeat that scan.
+    // Limit the number of retries that yield no entries. A filtered read can scan for a long time without a match, and
+    // each retry has to repeat that scan.
     if (this.taken === taken) this.#restarts += 1;
     return this.taken > taken || (this.hasResponse && this.#restarts <= restartsMax);
   }

@@ -4,8 +4,8 @@ import type { RequestId } from '../kv-api.ts';
 
 const limits = {
   /**
-   * Maximum span of sequence numbers per client name, from the oldest unfinished write to the newest. The cluster
-   * stores twice this many write outcomes per client.
+   * Maximum distance between the sequence numbers of the oldest unfinished write and the newest write under one client
+   * name. The cluster stores up to twice this many write outcomes per client name for deduplication.
    */
   windowMax: 512,
   /**
@@ -27,9 +27,10 @@ interface SequenceWindow {
 }
 
 /**
- * Allocates request IDs, each a client name plus a sequence number. An ID is "open" until its caller has the write's
- * result, and the cluster discards the stored outcomes below the lowest open number. The cluster also caps the outcomes
- * stored per client name, so if an ID stays open for `windowMax` writes, later writes switch to a new name.
+ * Allocates request IDs, each consisting of a client name and a sequence number. An ID is "open" until its caller has
+ * the write's result. To deduplicate retries, the cluster stores write outcomes from the lowest open ID onward, up to a
+ * limit per client name. To stay within that limit, the allocator switches to a new client name if an ID stays open for
+ * `windowMax` writes.
  */
 export class RequestIds {
   #client: string | undefined;

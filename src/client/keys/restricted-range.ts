@@ -25,8 +25,9 @@ export function restrictionReporter(
 }
 
 /**
- * Infers from the caller's access rules whether a read may have omitted keys, which servers up to 0.3.0 do not report.
- * Without this check, a rename during an upgrade could lose keys.
+ * Infers from the caller's access rules whether a range read may have omitted keys that the caller cannot read. Servers
+ * up to 0.3.0 omit those keys silently. Without this check, a prefix rename against an older server could mistake a
+ * partial listing for a complete one and lose keys.
  */
 async function inferRestriction(
   calls: RoutedCalls,

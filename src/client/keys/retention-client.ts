@@ -25,7 +25,7 @@ export interface RetentionLimits {
 export interface RetentionRule extends RetentionLimits {
   readonly prefix: string;
   readonly deletedMs: number;
-  /** The revision and time since which the keys under this prefix have been tracked. */
+  /** The revision and time at which version retention started for this prefix. */
   readonly sinceRevision: number;
   readonly sinceMs: number;
   /** The space used by retained versions under this prefix. */
@@ -88,8 +88,8 @@ export class RetentionClient {
   }
 
   /**
-   * Discards all previous values in a range. This deletes the range's retained versions and compacts the history of all
-   * keys, up to the last change that replaced a value in the range.
+   * Discards all previous values in a range by deleting its retained versions. Also compacts the entire store's
+   * history, including other keys, up to the last change that replaced a value in the range.
    */
   purge(range: KeyRange, options: CallOptions = {}): Promise<ForgetResult> {
     return clientCall({ method: 'retention', key: range?.prefix }, options, async (call) => {

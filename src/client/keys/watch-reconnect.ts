@@ -44,8 +44,8 @@ export class WatchReconnector implements Disposable {
   }
 
   /**
-   * Called when part of the initial listing arrives, to delay reporting the watch as disconnected. The watch does not
-   * count as reconnected yet, because a lagging server can also send initial items.
+   * Restarts the grace period before the watch is reported as disconnected. Called when some of the watch's initial
+   * items arrive, which does not count as reconnecting because even a lagging server can send them.
    */
   onProgress(): void {
     if (this.#releaseState === undefined) this.#timer?.refresh();
@@ -57,8 +57,8 @@ export class WatchReconnector implements Disposable {
   }
 
   /**
-   * Stops reconnecting. If this watch was disconnected, also wakes the other waiting watches, because it got a response
-   * (even an error such as COMPACTED), so a server is reachable again.
+   * Stops reconnecting. If this watch was disconnected, also lets the other waiting watches retry: any response to this
+   * watch, even an error such as COMPACTED, shows that a server is reachable again.
    */
   [Symbol.dispose](): void {
     if (this.#failure !== undefined) this.#scheduler.releaseAll();

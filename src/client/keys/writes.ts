@@ -12,8 +12,8 @@ import { RequestIds } from './request-ids.ts';
 
 const limits = {
   /**
-   * How long to omit request IDs after the cluster rejects one because it has Go mökv members. IDs are then tried
-   * again, in case those members have left.
+   * How long to send writes without request IDs after the cluster rejects an ID. A cluster rejects IDs while it has
+   * members running Go mökv, so the client periodically tries them again in case those members have left.
    */
   withoutIdMs: 1000,
   /** How long a cluster that used to accept request IDs must keep rejecting them before the client omits them. */
@@ -33,7 +33,7 @@ export interface SentWrite {
   readonly needsId: boolean;
   /** Whether the last attempt included the ID, which makes the write safe to retry. */
   hasId: boolean;
-  /** Why the outcome of an earlier attempt is unknown. */
+  /** The error from an earlier attempt that may have been applied, if any. */
   unknown: MokvError | undefined;
 }
 
@@ -57,7 +57,10 @@ export class Writes {
     this.#ids = new RequestIds(clientId);
   }
 
-  /** Sends a write as a unary call. Pass `write` if it may already have been sent. */
+  /**
+   * Sends a write as a unary call. If the write may already have been sent, pass its state as `write` to reuse its
+   * request ID.
+   */
   async unary<RequestShape extends WithRequestId, Request, Shape, Response>(
     method: Method<RequestShape, Request, Shape, Response>,
     request: RequestShape,

@@ -69,7 +69,8 @@ export function unknownOutcome(reason: string, details?: ErrorDetails): MokvErro
 }
 
 /**
- * Like `toWriteError`, for a cluster change. Keeps a server-side timeout error, which reports how far the change got.
+ * Like `toWriteError`, for a cluster change. A timeout reported by the server is returned unchanged, because its
+ * message describes how far the change progressed.
  */
 export function toChangeError(error: FailedCall): MokvError {
   const isServerTimeout = error.code === status.DEADLINE_EXCEEDED && isFromMokvServer(error);
@@ -151,7 +152,8 @@ function toOutcomeError(
 
 /**
  * Whether this error code proves that a write was not applied. `source` is `'status'` for a plain gRPC status without
- * mokv error details. In that case, codes that the client itself generates when a connection breaks are not proof.
+ * mokv error details. Fewer codes qualify in that case, because the client generates some of them itself when a
+ * connection breaks.
  */
 function isDefinitelyUnapplied(code: ErrorCode, source: 'answer' | 'status'): boolean {
   switch (code) {

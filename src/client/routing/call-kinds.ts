@@ -23,9 +23,14 @@ export interface CallKind {
   readonly prefers: PreferredServer;
   /** When to retry a call with an unknown outcome: always, only if it has a request ID, or never. */
   readonly repeat: 'always' | 'by id' | 'never';
-  /** A watch tries each server only once. Further retries are scheduled across all watches (keys/watch-reconnect.ts). */
+  /**
+   * Set for watches, which try each server only once per call. Further retries are coordinated across all watches in
+   * keys/watch-reconnect.ts.
+   */
   readonly isWatch?: true;
-  /** The caller can resume this stream on another server, so it can be abandoned midway if its server hangs. */
+  /**
+   * Whether the caller can resume this stream on another server, which allows aborting the stream if its server hangs.
+   */
   readonly isResumable?: true;
   /** Converts the failure of a call that may have been sent. */
   errorOf(error: FailedCall): MokvError;

@@ -35,7 +35,7 @@ export class Route {
   readonly #options: RouteOptions;
   /** Recent failures, deduplicated by message because each pass over the servers tends to repeat them. */
   readonly #failures = new Map<string, MokvError>();
-  /** The last failure from the leader that a follower redirected to. */
+  /** The most recent error from a leader that was tried after a follower's redirect. */
   #leaderFailure: MokvError | undefined;
   /** The servers tried in this pass, in order. */
   #tried: string[] = [];
@@ -50,8 +50,8 @@ export class Route {
   }
 
   /**
-   * Returns the next step. `failure` is the previous attempt's error, which must have had no effect. Throws the call's
-   * final error if trying another server cannot help.
+   * Returns the call's next step: try a server or wait. `failure` is the error from the previous attempt, which must be
+   * safe to retry. Throws the call's final error if trying another server cannot help.
    */
   next(failure?: MokvError): Step {
     if (failure !== undefined) {
@@ -67,7 +67,8 @@ export class Route {
       return { type: 'try', address: next };
     }
     if (failure !== undefined && !this.#hasOwnServer) throw failure;
-    // Don't let a rejection from a lagging server mask a COMPACTED error.
+    // All servers have failed. If one of them returned COMPACTED, report that error rather than a less useful rejection
+    // from a lagging server.
     const compacted = [...this.#failures.values()].findLast(({ code }) => code === 'COMPACTED');
     if (compacted !== undefined) throw compacted;
     if (this.#shouldFailFast()) throw this.summary();

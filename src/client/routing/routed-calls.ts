@@ -31,11 +31,11 @@ import { ServerTable, serversInOrder } from './server-table.ts';
 import { MonitoredAttempt, StallMonitor } from './stall-monitor.ts';
 
 const limits = {
-  /** Minimum timeout for a read attempt, which otherwise gets half of the remaining time. */
+  /** Minimum timeout for one read attempt. Normally an attempt gets half of the call's remaining time. */
   attemptMs: 1000,
   /**
-   * Minimum time left before the deadline to retry the server list. A later retry would just time out, hiding the more
-   * informative earlier errors.
+   * Minimum time that must remain before the deadline to try all servers again. With less time, the retry would just
+   * time out and hide the more informative earlier errors.
    */
   passMs: 50,
   /**
@@ -132,7 +132,7 @@ export class RoutedCalls {
     setMaxListeners(0, this.#closing.signal);
   }
 
-  /** Runs a call, failing over to other servers as long as its attempts have no effect. */
+  /** Runs a call, failing over to other servers as long as it is safe to retry. */
   async run<Result>(
     { path }: NamedMethod,
     kind: CallKind,
@@ -358,14 +358,14 @@ export class RoutedCalls {
     this.#redials = 0;
     this.#table.recordSuccess(address);
     this.#discovery.start();
-    // Only calls that need a leader prove that the cluster is ready. This includes calls routed to followers, such as
-    // linearizable reads.
+    // Set the state to `ready` only if the call required the cluster to have a leader. Linearizable reads qualify even
+    // though they are routed to followers.
     if (prefers === 'leader' || prefers === 'follower') this.state.change('ready');
   }
 
   /**
-   * Reconnects if only one address is reachable. It may be a load balancer that routes a new connection to another
-   * server.
+   * Reconnects if the client has only one open connection. Its address may belong to a load balancer, which could route
+   * the new connection to a healthy server.
    */
   #redial(): void {
     const [only, ...others] = this.#connections.readyConnections;
@@ -408,12 +408,13 @@ export class RoutedCalls {
       this.#table.recordFailure(address);
     }
     if (canResume(failure) || isWrongCluster(failure)) this.#discovery.refreshSoon();
-    // Start discovery now instead of after the first successful call. A pipeline stream through a follower may never
-    // finish, and only discovery can detect that the leader is directly reachable.
+    // After a redirect, start server discovery without waiting for a call to succeed. Otherwise a long-lived pipeline
+    // stream could keep going through a follower, because only discovery detects that the leader is directly reachable.
     if (leader !== undefined) this.#discovery.start();
     if (!kind.isWatch || !(canResume(failure) || failure.code === 'RESOURCE_EXHAUSTED')) return;
     this.#table.avoid(address);
-    // Look for another server for the watch. Even a lagging server can provide the server list.
+    // Start discovery to find another server for the watch. A server that is too far behind to serve the watch can
+    // still list the other servers.
     if (this.#table.wasReached) this.#discovery.start();
     if (this.#connections.readyConnections[0]?.address === address) this.#redial();
   }
@@ -461,9 +462,10 @@ function isLessInformative(
 }
 
 /**
- * Whether RESOURCE_EXHAUSTED should fail the call. Reads retry because their limits are transient (e.g. concurrent
- * lists per user), unless they have no deadline and could wait forever. Write limits are so high that hitting one
- * should be reported.
+ * Whether a RESOURCE_EXHAUSTED error should fail the call instead of being retried. Reads with a deadline are retried,
+ * because the condition is usually temporary (e.g. too many concurrent lists for one user). Reads without a deadline
+ * fail, to avoid retrying forever. Writes also fail, because write limits are high enough that reaching one should be
+ * reported.
  */
 function isFinalLimit(
   { code }: MokvError,

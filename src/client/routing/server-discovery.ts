@@ -9,8 +9,8 @@ import type { ListedServer, ServerTable } from './server-table.ts';
 
 const limits = {
   /**
-   * Delay from the client's first response to the first discovery query, so that programs that make a single call skip
-   * discovery.
+   * Delay between receiving the first response and starting server discovery, so that programs that make a single call
+   * skip discovery.
    */
   firstMs: 250,
   everyMs: 30_000,
@@ -70,7 +70,7 @@ export class ServerDiscovery {
 
   /** @returns the delay until the next query, in milliseconds. */
   async #queryAll(): Promise<number> {
-    // A rejected query also counts as a response.
+    // Whether any server responded, even with an error.
     let hasResponse = false;
     let isFromLeader = false;
     let hasLeader = false;

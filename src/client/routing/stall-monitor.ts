@@ -120,8 +120,8 @@ export class StallMonitor {
   #check(attempt: MonitoredAttempt): void {
     const { address, session, idleMs, sentBytes } = attempt;
     const rttMs = this.#table.rttOf(address);
-    // A call on a replaced (retired) HTTP/2 session is judged by its idle time alone. A health probe would use the new
-    // session, which a load balancer may route to a different server.
+    // If the call's HTTP/2 session has been replaced, detect a stall from the call's idle time alone. A health probe
+    // would use the new session, which a load balancer may route to a different server.
     const isOrphaned =
       session?.state === 'retired' && isDead({ silentMs: idleMs, rttMs, sentBytes });
     if (isOrphaned && this.#canFailOver(attempt)) attempt.abandon?.(`${address} is not responding`);
@@ -207,11 +207,12 @@ export class StallMonitor {
     hasDeadline,
     mayHaveEffect,
   }: MonitoredAttempt): boolean {
-    // With no other server to try, keep waiting unless the call has no deadline.
+    // If there is no other server to try, let the call wait until its deadline. A call without a deadline can still be
+    // aborted, so that it does not hang forever.
     if (this.#table.size < 2 && hasDeadline) return false;
     if (!mayHaveEffect || repeat === 'always') return true;
-    // Retry a write only if the server deduplicates by request ID, which Go mökv does not. A cluster that has a cluster
-    // ID has no Go mökv members.
+    // Retry a write only if the server deduplicates by request ID, which Go mökv does not. A known cluster ID rules out
+    // Go mökv, because clusters with Go mökv members have no ID.
     const { pin } = this.#connections;
     const deduplicates = pin.id !== undefined || this.#connections.get(address)?.isMokv === true;
     return repeat === 'by id' && deduplicates;

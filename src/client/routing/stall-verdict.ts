@@ -78,9 +78,9 @@ export function leaderOf(list: ServerList): string | undefined {
 }
 
 /**
- * Whether the stalled server must be the leader in `list` for its calls to succeed. False if the server forwards calls
- * to the leader. Also false if its address is not listed, since the address may be an alias or a load balancer for the
- * leader.
+ * Whether the client relies on the stalled server being the leader, so that a different leader in `list` justifies a
+ * failover. False if the server forwards calls to the leader. Also false if its address is not in `list`, since the
+ * address may be an alias or a load balancer for the leader.
  */
 function isExpectedLeader({ address, forwards }: StallEvidence, list: ServerList): boolean {
   return !forwards && list.some((server) => server.address === address);

@@ -92,8 +92,8 @@ export function checkOptions(options: EmbeddedNodeOptions): void {
 }
 
 /**
- * Whether to reject an unknown field. Without `config`, all are rejected, because ignoring a misnamed `dataDir` would
- * lose the node's data.
+ * Whether to reject an unknown option. If `config` is not set, all unknown options are rejected: ignoring a misspelled
+ * `dataDir` would store the data in a temporary directory that is deleted on shutdown.
  */
 function isLikelyMistake(given: Readonly<Record<string, unknown>>, name: string): boolean {
   const { config } = given;

@@ -26,8 +26,8 @@ export interface EmbeddedNode extends AsyncDisposable {
   /** The address that clients connect to. */
   readonly address: HostPort;
   /**
-   * Paths to client certificate files with full permissions, which other processes can also use. Throws USAGE if
-   * `config` disables TLS or replaces the generated certificates with its own.
+   * Paths to the certificate files for a client with full permissions. Other processes can use them too. Reading this
+   * property throws USAGE if `config` disables TLS or specifies custom certificates.
    */
   readonly certificates: ClientCertificates;
   /** Creates a client with full permissions. The client is closed when the node stops. */

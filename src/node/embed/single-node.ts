@@ -16,7 +16,10 @@ const limits = {
   attempts: 8,
 } as const;
 
-/** The node name for a new data directory. Fixed, because the host name may change. Existing data keeps its name. */
+/**
+ * The node name for a new data directory. A constant is used because the host name may change between runs. An existing
+ * data directory keeps its saved node name.
+ */
 const defaultNodeName = 'embedded';
 
 /** Runs a single-node cluster on loopback, with all of its files in one directory. */
@@ -41,8 +44,8 @@ export async function runSingleNode(
       'log-level': isLogWanted ? 'info' : 'warn',
     };
     const node = await runNode(shutdown, { ...options, flags, home, isNew, isAlone: true });
-    // Save the port so that the next start reuses it. A node that restarts on a different port must first check that no
-    // other node is running on the old one.
+    // Save the port for the next start. Reusing it avoids the startup check, required after a port change, that no
+    // other node is running on the old port.
     if (!isNew) await writeFile(portFile, `${rpcPort}\n`);
     return node;
   });

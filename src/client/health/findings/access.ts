@@ -70,7 +70,8 @@ function* policyFindings(facts: HealthContext): Findings {
       check: 'access',
     };
   }
-  // A missing administrator is only a notice, because policies written for Go mökv define none and otherwise work.
+  // Report a policy without an administrator as a notice only. Policies written for Go mökv never define an
+  // administrator, but are otherwise usable.
   const subjects = idsOf(rules.filter(({ hasAdmin }) => !hasAdmin));
   if (subjects.length === 0) return;
   yield {

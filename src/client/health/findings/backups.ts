@@ -8,8 +8,8 @@ const limits = {
   latePeriods: 1.5,
   missingPeriods: 3,
   /**
-   * Grace period before a backup counts as late or missing, because nodes need a few seconds to agree on which of them
-   * takes it.
+   * Grace period before a backup counts as late or missing, because the nodes need a few seconds to agree on which node
+   * runs the backup.
    */
   slackMs: 10_000,
 } as const;

@@ -5,8 +5,8 @@ import type { Findings } from '../finding.ts';
 
 const limits = {
   /**
-   * Maximum tolerated clock skew between nodes. With more skew, the time difference after a leader change is treated as
-   * a clock jump (node/kv/time/timeline.ts).
+   * Maximum tolerated clock skew between nodes. If an old and a new leader's clocks differ by more than this, the store
+   * records the difference as a clock jump (node/kv/time/timeline.ts).
    */
   skewMsMax: 1000,
 } as const;
@@ -61,7 +61,7 @@ function* storeClockFindings({ status }: ClusterView): Findings {
 }
 
 function formatOffset({ minMs, maxMs }: ClockOffset): string {
-  // Rounded to 100 ms, so that latency does not turn 2h0m into 1h59m.
+  // Round the clock offset to 100 ms, so that request latency does not make an offset of 2h0m display as 1h59m.
   const ms = Math.round((minMs + maxMs) / 200) * 100;
   if (ms === 0 || (minMs <= 0 && maxMs >= 0)) return 'in sync';
   return `${formatShortDuration(Math.abs(ms))} ${ms > 0 ? 'ahead' : 'behind'}`;

@@ -37,8 +37,8 @@ function* versionFindings({ members }: HealthContext): Findings {
 }
 
 /**
- * Reports nodes configured with different election timeouts. Only a notice, because all nodes adopt the longest
- * timeout, except for those on older releases.
+ * Reports nodes configured with different election timeouts. This is only a notice, because nodes adopt the longest
+ * configured timeout (unless they run an older release).
  */
 function* timeoutFindings(facts: HealthContext): Findings {
   const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;

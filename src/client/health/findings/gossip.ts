@@ -119,8 +119,9 @@ function nonMember(facts: HealthContext, member: ReportedMember): Details | unde
   const { clusterId, servers = [] } = nodes.get(id) ?? {};
   const evidence = `${gossip} at ${gossip_addr}`;
   const sharesMembers = servers.some((one) => status.servers.some((ours) => ours.id === one.id));
-  // A node that lists our members under a different cluster ID is left over from before a recovery. Report it here only
-  // if it has no cluster ID, because `otherCluster` handles nodes that have one.
+  // If the node's Raft configuration shares members with this cluster but its cluster ID differs, its data predates a
+  // disaster recovery. Report the node here only if it has no cluster ID, because `otherCluster` reports the other
+  // cases.
   if (sharesMembers && clusterId !== status.clusterId) {
     if (clusterId !== '') return undefined;
     return {

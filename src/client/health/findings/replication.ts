@@ -208,7 +208,7 @@ function noLeaderFix(facts: HealthContext): string {
     if (cutOff.length === 0) return 'mokv wait --leader';
     return `check the network between the nodes: this client can reach ${idsOf(cutOff).join(', ')}, but ${facts.pool?.nodeId} cannot`;
   }
-  // Only voters that still have their data can elect a leader.
+  // Advise restarting the missing voters with their data, because a voter with an empty disk cannot vote.
   const missing = unhealthyVoters(facts);
   const down = idsOf(missing.filter(({ state }) => state === 'unreachable'));
   const start =
