@@ -5,8 +5,8 @@ import { orFailure } from '../errors.ts';
 
 /**
  * Returns call options that group a command's revisions into a changeset, so `mokv revert` can undo them together.
- * Returns `call` unchanged if the server is too old for changesets or denies permission. The write itself then reports
- * a more precise permission error.
+ * Returns `call` unchanged if the server is too old for changesets or denies permission. A denial is ignored here
+ * because the caller's write will fail with a more specific error.
  */
 export async function inChangeset(
   client: KvClient,

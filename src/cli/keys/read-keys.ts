@@ -4,7 +4,10 @@ import { singleKeyRange } from '../arguments/key-argument.ts';
 
 const limits = { concurrentReads: 32 } as const;
 
-/** Reads all keys at the revision of the first read. Missing keys are returned as undefined. */
+/**
+ * Reads the given keys at a single revision, which is determined by the first key's response. Missing keys are returned
+ * as undefined.
+ */
 export async function readKeys(
   client: KvClient,
   keys: readonly string[],
@@ -13,7 +16,8 @@ export async function readKeys(
   const [key = ''] = keys;
   const first = await client.find(key, read);
   if (keys.length === 1) return [first];
-  // A not-found response carries no revision, so get one from a count and reread the key at that revision.
+  // A not-found response carries no revision. In that case, get the revision from a count request and reread the key at
+  // that revision.
   const { revision } = first ?? (await client.count(singleKeyRange(key), read));
   if (first === undefined && revision === 0) return keys.map(() => undefined);
   const items: (ItemRead | undefined)[] = first ? [first] : [];

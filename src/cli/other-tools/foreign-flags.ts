@@ -50,7 +50,7 @@ const foreignFlags = new Map<string, ForeignFlag>([
   ],
 ]);
 
-/** `own` lists the command's own flags, which are not translated. */
+/** Translates other tools' flags to mokv flags. `own` lists the mokv command's own flags, which are left unchanged. */
 export function translateFlags(argv: readonly string[], own: readonly string[]): TranslatedFlags {
   const rest = [...argv];
   const words: string[] = [];
@@ -76,7 +76,10 @@ export function translateFlags(argv: readonly string[], own: readonly string[]):
   };
 }
 
-/** Single-letter flags after the command are ambiguous: `-n 5` could mean a limit, and `-p a/` a prefix. */
+/**
+ * Whether a flag is too ambiguous to translate as a redis-cli connection flag. This applies to single-letter flags
+ * after the command name, where `-n 5` could mean a limit and `-p a/` a prefix.
+ */
 function isAmbiguous(
   [flag = '', value = '']: readonly string[],
   before: readonly string[],

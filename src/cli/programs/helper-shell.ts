@@ -10,9 +10,9 @@ interface HelperOptions {
 }
 
 /**
- * A small script that runs alongside mokv until its stdin closes. Unlike a second Node process, a shell starts in about
- * a millisecond and uses about 1 MB. If /bin/sh is missing, the helper is treated as exited. A shell also survives
- * `pkill node`.
+ * A small shell script that runs alongside mokv until its stdin closes. A shell is used instead of a second Node
+ * process because it starts in about a millisecond, uses about 1 MB of memory and survives `pkill node`. If /bin/sh is
+ * missing, the helper is treated as having exited.
  */
 export class HelperShell {
   readonly exited: Promise<void>;

@@ -2,8 +2,8 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 
 const limits = {
   /**
-   * How long to keep intercepting Ctrl-C after the child exits. Signals can be delivered to any thread, so mokv may see
-   * the SIGINT after it has already terminated the child.
+   * How long to keep intercepting Ctrl-C after the child exits. Ctrl-C sends SIGINT to both processes, but mokv's
+   * signal may be delivered on another thread and handled only after the child's exit event.
    */
   lateSignalMs: 20,
 } as const;

@@ -14,8 +14,8 @@ import { Watchdog } from './watchdog.ts';
 /** Signals that mokv forwards without exiting, since programs use them for actions such as reloading. */
 const relayedSignals = ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'SIGWINCH'] as const;
 /**
- * Forwarded only when there is no terminal, since Gunicorn and Unicorn use these signals to scale workers. On a
- * terminal, they must suspend mokv as usual.
+ * Job control signals, which servers such as Gunicorn and Unicorn use to scale their workers. They are forwarded only
+ * when there is no terminal, because on a terminal they must suspend mokv as usual.
  */
 const jobControlSignals = ['SIGTTIN', 'SIGTTOU'] as const;
 
@@ -100,8 +100,8 @@ export class Launcher {
     const wasBroadcast = await this.#signalObserver.hasSeen(name);
     const info = program?.info;
     if (name === 'SIGHUP' && this.#isUnderNohup) {
-      // Under nohup, ignore a real hangup, which goes to the whole group. Forward a SIGHUP sent only to mokv as a
-      // reload, if the program handles it.
+      // Under nohup, ignore a SIGHUP sent to the whole process group, which indicates a terminal hangup. A SIGHUP sent
+      // only to mokv is a reload request, so forward it unless it would kill the program.
       if (wasBroadcast || dispositionOf(info, name) === 'default') return;
     } else if (wasBroadcast && this.#signalObserver.recipients()(info)) return;
     program?.signal(name);

@@ -68,8 +68,9 @@ export function startChild(options: ChildOptions, detached = false): Child {
 let writableNull: number | undefined;
 
 /**
- * Returns the child's stdin. If mokv's stdin is /dev/null, it is reopened read-write, because `isBackgroundJob` treats
- * a read-only /dev/null as the sign of a shell's background job.
+ * Returns the stdin for a child program. If mokv's stdin is /dev/null, the child gets /dev/null opened read-write.
+ * Shells give background jobs a read-only /dev/null, so this lets `isBackgroundJob` distinguish those jobs from
+ * processes that inherited their stdin.
  */
 function sharedStdin(): 'inherit' | number {
   if (!isStdinNull()) return 'inherit';

@@ -4,7 +4,10 @@ import { findProcess, type ProcessInfo } from '../../shared/processes/process-ta
 import { HelperShell } from './helper-shell.ts';
 
 const limits = {
-  /** Time to wait for a signal to reach other processes, since systemd and `timeout` signal mokv first. */
+  /**
+   * How long to wait before checking whether other processes received the same signal as mokv. The delay is needed
+   * because systemd and `timeout` signal mokv before its children.
+   */
   broadcastDelayMs: 30,
   /**
    * If the helper process received a signal more than this long before mokv did, the two signals are considered
@@ -66,8 +69,8 @@ export class SignalObserver {
     await this.sync();
     if (!this.#isRunning) return this.#isInOwnGroup && terminalSignals.includes(signal);
     const isSeen = this.lastSeenAt(signal) > receivedAt - limits.sameSignalMs;
-    // Keep the SIGINT record, because under npm a single Ctrl-C reaches mokv twice. Other signals are matched only
-    // once.
+    // Forget the signal so that it isn't matched again. SIGINT is the exception: under npm, a single Ctrl-C reaches
+    // mokv twice, and both deliveries must be recognized as broadcasts.
     if (signal !== 'SIGINT') this.#seenAt.delete(signal);
     return isSeen;
   }
@@ -76,7 +79,7 @@ export class SignalObserver {
     return this.#seenAt.get(signal) ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** Returns a predicate for the processes that receive the same broadcast signals as the witness. */
+  /** Returns a predicate that tests whether a process receives the same broadcast signals as the helper shell. */
   recipients(): (info: ProcessInfo | undefined) => boolean {
     if (!this.#isInOwnGroup) return () => true;
     // If the process table is unavailable, all process group IDs default to 0, so every process matches.

@@ -48,7 +48,10 @@ export class Watchdog {
   }
 }
 
-/** After an upgrade, an older watchdog may call this command, so its argument must stay compatible. */
+/**
+ * The `mokv __stop` command, which the watchdog runs if mokv dies. Its argument format must stay backward compatible,
+ * because a watchdog started before an upgrade will run the new binary.
+ */
 export const stopCommand = defineCommand({
   sentence: 'Stop programs left behind by a mokv process that died.',
   examples: ["mokv __stop '[]'"],

@@ -82,7 +82,8 @@ async function readEntries(path: string): Promise<string[]> {
 
 function toSingleLine(text: string): string {
   if (!text.includes('\n')) return text;
-  // Strip any `| program` suffix. Once the lines are joined, the commands after the pipe would be passed to /bin/sh.
+  // Drop the pipe (`|`), if there is one, and everything after it. Otherwise, joining the lines would make later REPL
+  // commands part of the pipe's /bin/sh command.
   const end = splitTyped(text).commands.flat().at(-1)?.end ?? 0;
   const start = text.startsWith(' ') ? ' ' : '';
   return `${start}${joinLines(text.slice(0, end))}`;

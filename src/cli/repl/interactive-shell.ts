@@ -101,7 +101,8 @@ export class InteractiveShell {
 
   async lend<Result>(work: () => Promise<Result>): Promise<Result> {
     const { output, session } = this.#options;
-    // Detach the resize listeners, or the line editor would redraw its prompt over the other program.
+    // Detach the resize listeners, or the line editor would redraw its prompt while a child program (e.g. the pager) is
+    // using the terminal.
     const redraws = output.listeners('resize') as (() => void)[];
     output.removeAllListeners('resize').write(bracketedPaste.off);
     this.#input.stopReading();
@@ -116,7 +117,10 @@ export class InteractiveShell {
     }
   }
 
-  /** Starts the pager only after the command finishes, because a slow reader could cause the command to time out. */
+  /**
+   * Runs a command and shows its output, in a pager if it is long. The pager starts only after the command finishes, so
+   * the command can't time out while the user is reading.
+   */
   async page(work: () => Promise<number>): Promise<number> {
     const { screen, output, session } = this.#options;
     screen.hold();

@@ -63,8 +63,8 @@ async function runNative(session: Session, words: readonly string[]): Promise<nu
       hint: `run 'mokv ${name}' from your shell`,
     });
   }
-  // Folder commands such as `cd` run immediately, even inside a transaction. Always pass them the current folder, so
-  // that a script's first `cd` can enable relative paths.
+  // Folder commands such as `cd` run immediately, even inside a transaction. Pass `folder` explicitly, because a
+  // script's command context doesn't include it until the first `cd` has run.
   if (isFolderCommand(entry))
     return runNamed(session, name, { ...context, folder: session.folder, argv: words });
   const isChange = session.transactions.commitsChanges(words) || mayMutate(context, words);

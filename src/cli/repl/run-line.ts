@@ -63,7 +63,10 @@ class ConsoleShell implements CommandShell {
   readonly #session: Session;
   readonly #stdout = new LineStream(() => this.#terminal, 'normal');
   readonly #stderr = new LineStream(() => this.#terminal, 'dim');
-  /** Completion uses separate clients, so that its RPC attempts are not attributed to a command. */
+  /**
+   * Clients for tab completion. They are separate from the session's clients, so that completion requests don't appear
+   * in a command's RPC trace.
+   */
   readonly #clients = new ClientPool();
   readonly #closing = new AbortController();
   readonly #stopConnecting: () => Promise<unknown>;

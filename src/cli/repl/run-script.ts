@@ -139,7 +139,10 @@ function toEntry({ commands, open }: SplitText, line: number): ScriptEntry {
 
 const lineEnd = /\r?\n$|\r$/;
 
-/** Parses only the newest line until the command is complete, so that long commands take linear time. */
+/**
+ * Splits a possibly multiline command into words once it is complete. While a quote or line continuation is open, only
+ * the newest line is parsed, because reparsing all lines each time would take quadratic time.
+ */
 function splitIfComplete(lines: readonly string[], before: SplitText['open']): SplitText {
   if (before === undefined) return splitLines(lines);
   const { open } = splitLines([before === '\\' ? '' : before, ...lines.slice(-1)]);

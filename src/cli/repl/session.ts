@@ -59,8 +59,8 @@ export class Session {
   /** Time spent in prompts, pagers and editors, which is excluded from command timings. */
   userWaitMs = 0;
   /**
-   * Whether the current command was generated with absolute key names, which must not be resolved against the current
-   * folder.
+   * True if the REPL generated the current command itself, using full key names. These names must not be resolved
+   * against the current folder.
    */
   hasFullKeys = false;
   readonly #clients: ClientPool;

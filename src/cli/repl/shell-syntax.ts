@@ -69,7 +69,8 @@ async function findSyntax(
   // Treat a lone `|` argument as a key, as in `delete |`. It cannot be a pipe, because the preceding command would be
   // incomplete.
   if (names.join() === '|') return undefined;
-  // Also check values, which can hide an operator, as in `delete a -m why&& get b`.
+  // If a variadic command has several arguments, also check free-text values for shell operators. Otherwise `delete a
+  // -m why&& get b` would delete the keys `a`, `get` and `b`.
   const checked = isVariadic && names.length > 1 ? [...names, ...values] : names;
   const redirection = names.find((name) => name === words.at(-1) && /^[^<]*\w>/.test(name));
   return checked.find(isSyntax) ?? joining ?? redirection;

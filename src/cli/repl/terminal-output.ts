@@ -32,8 +32,8 @@ export class TerminalOutput {
 
   /** Starts a new line unless the cursor is already on one. */
   ensureNewLine(): void {
-    // Output from `watch --exec` bypasses this class, so the cursor column is unknown. A full row of spaces wraps to a
-    // new line only if the cursor is past column 0.
+    // Output from `watch --exec` bypasses this class, so the cursor may be mid-line even if `#lastLine` is empty. Print
+    // a full row of spaces and a carriage return, which moves to a new line only if the cursor was past column 0.
     const spaces = `${' '.repeat(this.stdout.columns ?? 80)}\r`;
     this.stdout.write(this.#lastLine === '' ? spaces : '\n');
   }

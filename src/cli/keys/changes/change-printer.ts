@@ -45,7 +45,10 @@ export class ChangePrinter extends RecordPrinter {
     return this.add({ ...record, before: `  ${type}  `, after });
   }
 
-  /** Prints the heading when it changes. After a restore, keys in the same revision can have different authors. */
+  /**
+   * Prints the revision and author heading if it differs from the previous heading. One revision can need several
+   * headings, because keys restored from a snapshot can share a revision but have different authors.
+   */
   async #printAuthor({ revision, author }: KeyChange): Promise<void> {
     const line = [...plain(`rev ${revision}  `, 'strong'), ...authorLine(author)];
     if (textOf(line) === this.#heading) return;

@@ -34,7 +34,10 @@ interface HistoryQuery {
 /** The part of the history to print. */
 interface HistoryWindow {
   readonly from: number;
-  /** The last revision to print. Changes written after it would exceed --limit. */
+  /**
+   * The last revision to print. Later changes are excluded so that concurrent writes can't push the output past
+   * --limit.
+   */
   readonly until: number;
   readonly includes: (change: KeyChange) => boolean;
   /** Number of matching changes to skip at revision `from` to stay within the limit. */
@@ -76,8 +79,8 @@ export async function* readWindow(
 }
 
 /**
- * Resolves --since to a revision. If that time has been compacted, returns a nonzero `timeMs` so the caller can filter
- * changes by timestamp.
+ * Resolves --since to a starting revision. If the history for the requested time has been compacted, starts at revision
+ * 1 and returns the time as `timeMs`, so the caller can filter changes by timestamp instead.
  */
 async function resolveStart(
   client: KvClient,

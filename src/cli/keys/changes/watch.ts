@@ -63,7 +63,7 @@ If the command fails, watch exits with the same code.`,
 });
 
 const limits = {
-  /** Maximum size of an environment variable. Linux allows 128 KiB. */
+  /** Maximum size of a value passed to the --exec command in an environment variable. The Linux limit is 128 KiB. */
   variableBytesMax: 64 * 1024,
   /** Progress notification interval with --idle. The watch may exit late by up to this amount. */
   idleProgressMs: 250,
@@ -99,7 +99,8 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
 }
 
 /**
- * Warns if a prefix that matches no keys looks like a glob pattern, whether or not the pattern matches any keys yet.
+ * Checks whether a prefix that matches no keys was meant as a glob pattern. Throws if the prefix contains `*` and the
+ * command is run interactively. Otherwise, a pattern-like prefix only causes a warning.
  */
 async function checkPrefix(run: Run<typeof flags>, argument = ''): Promise<void> {
   if (argument.includes('*') && isInteractiveRun(run))

@@ -46,7 +46,10 @@ interface SplitStep extends Step {
 }
 
 interface ApplyPlanOptions extends Pick<Step, 'question' | 'retryHint'> {
-  /** Prints an explanation after the plan, so a long plan can't scroll it out of view before the prompt. */
+  /**
+   * Prints an explanation of the plan. Called after the plan is printed, so the explanation is still on screen at the
+   * confirmation prompt.
+   */
   readonly explain?: () => Promise<void>;
   /** Extra fields for the JSON output. */
   readonly details?: object;
@@ -125,7 +128,8 @@ async function executeSteps(
 
 /**
  * Returns the cluster's limit on keys per transaction. Older clusters have a lower limit, which is detected by sending
- * a compare-only transaction that just exceeds it. Unlike a status request, this needs only permissions on the keys.
+ * a compare-only transaction that just exceeds it. A status request is not used, because the user may have permissions
+ * only on the keys.
  */
 async function probeKeysMax(run: Run, changes: Changes): Promise<number> {
   if (changes.length <= limits.shortTxnListMax) return limits.txnListMax;

@@ -90,7 +90,7 @@ export function toTargetKey(target: Tree, source: Tree, key: string): string {
 export async function compareTrees(source: Tree, target: Tree): Promise<Plan> {
   const items = await withoutLeased(source.run, [...(await readTree(source)).values()]);
   const present = await readTree(target);
-  // Don't report two misspelled prefixes as identical trees.
+  // Fail if neither prefix has keys. Otherwise two misspelled prefixes would be reported as identical.
   if (items.length === 0 && present.size === 0) {
     throw new MokvError('NOT_FOUND', `no keys found under ${source.name} or ${target.name}`);
   }

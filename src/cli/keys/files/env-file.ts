@@ -90,8 +90,8 @@ interface Variable {
 const composeAssignment = /^[ \t]*(?:export[ \t]+)?([\p{L}\w.[\]-]+)[ \t]*(?:[=:]|(?=\n|$))/u;
 
 /**
- * Parses a .env file strictly. `dotenv` and Node's `parseEnv` skip invalid lines, which would make --prune delete their
- * keys.
+ * A strict .env parser that rejects invalid lines. `dotenv` and Node's `parseEnv` silently skip such lines, so `apply
+ * --prune` would treat the keys on those lines as removed and delete them.
  */
 class EnvReader {
   readonly #text: string;

@@ -114,8 +114,8 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
 }
 
 /**
- * Creates the error for a prefix without a trailing `/`. Appending the slash automatically would be misleading, because
- * `apply --prefix` doesn't append one.
+ * Creates the error for a YAML or .env export whose prefix has no trailing `/`. The slash is not added automatically:
+ * `apply --prefix` doesn't add it, so applying the export with the same prefix would write different keys.
  */
 function missingSlashError(place: FolderContext, prefix: string): MokvError {
   const path = relativeKeyPath(place, prefix);
@@ -125,7 +125,8 @@ function missingSlashError(place: FolderContext, prefix: string): MokvError {
 }
 
 /**
- * Builds the whole document before printing, because `apply --prune` on partial output would delete the missing keys.
+ * Formats the whole YAML or .env document in memory, so that an error can't leave partial output. Running `apply
+ * --prune` on a partial export would delete the keys missing from it.
  */
 async function formatTreeDocument(
   run: Run<typeof flags>,

@@ -101,8 +101,9 @@ export class FileContent {
     }
     if (name !== '') checkKey(name);
     this.checkCount(this.#leaves.add(name).size);
-    // Warn if a name contains slashes that an export would turn into extra nesting. Top-level paths such as `db/host`
-    // are exempt because nesting is intended, but domain-style names such as `example.com/tier` are not.
+    // Warn if a field name contains slashes, because `export -o yaml` would split it into nested maps. Skip the warning
+    // for a top-level name such as `db/host`, which is meant as a path, unless it starts with a domain, as in
+    // `example.com/tier`.
     const topLevels = /^[^/.]*\./.test(name) ? 1 : String(path[0]).split('/').length;
     if (toYamlPath(name).length > topLevels + path.length - 1) this.noteLoss(name, 'nested');
     return name;

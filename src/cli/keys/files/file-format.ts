@@ -77,8 +77,9 @@ export function isConfigFileName(path: string): boolean {
 }
 
 /**
- * Detects YAML in a .toml or .properties file, which releases up to 0.3.0 parsed as YAML. A flat `a: b` is also a valid
- * property, so only nesting identifies YAML in .properties files.
+ * Detects YAML content in a file named *.toml or *.properties. This is for backward compatibility: mokv 0.3.0 and
+ * earlier parsed these files as YAML. A flat `a: b` line is also valid .properties syntax, so it does not identify a
+ * .properties file as YAML.
  */
 function looksLikeYaml(format: 'toml' | 'properties', head: string): boolean {
   const lines = head

@@ -123,8 +123,9 @@ async function planFile(
 }
 
 /**
- * Plans the deletions. Keys that the file mentions but skips (e.g. null values) are kept, along with their subtrees.
- * Inside a list they are deleted, because the stored value may belong to a different list item.
+ * Plans the deletions for --prune or --replace-lists. A key that appears in the file but is skipped (e.g. because its
+ * value is null) is kept, along with its subtree. The exception is a skipped key inside a list, which is deleted
+ * because its stored value may belong to the item previously at that index.
  */
 async function planDeletions(
   run: Run,

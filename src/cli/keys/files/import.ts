@@ -89,8 +89,8 @@ function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): un
 }
 
 /**
- * Adds a partial-write warning to a parse error. Imports are streamed, so earlier records have already been sent when a
- * bad record is found.
+ * Adds a note to a parse error that some keys may already have been written. Imports are streamed, so the records
+ * before the invalid one have already been sent.
  */
 function withPartialWrite(error: unknown, sent: number): unknown {
   if (!hasCode(error, 'USAGE')) return error;

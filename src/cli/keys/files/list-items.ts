@@ -19,8 +19,8 @@ export function enclosingLists(key: string, lists: ReadonlySet<string>): string[
 }
 
 /**
- * Finds folders under the prefix whose children are named 0, 1, 2 and so on. The store doesn't record which folders
- * were lists.
+ * Infers which folders under the prefix are lists, by looking for children named 0, 1, 2 and so on. The store itself
+ * has no list type.
  */
 export function inferLists(keys: Iterable<string>, prefix: string): Set<string> {
   const folders = new Map<string, Set<string>>();
@@ -36,9 +36,9 @@ export function inferLists(keys: Iterable<string>, prefix: string): Set<string> 
 }
 
 /**
- * Returns the stored keys that a list item would wrongly inherit from the item previously at its index, if `desired`
- * were written without deleting anything. Ignores stored items past the end of the new list, and extra fields of items
- * that keep their index.
+ * Finds stale fields that would end up in the wrong list item if `desired` were written without deleting anything. For
+ * example, if a host with no port replaces `hosts/0`, it inherits the old `hosts/0/port`. Ignores stored items past the
+ * end of the new list, and extra fields of items that keep their index.
  */
 export function findInheritedKeys(
   lists: ReadonlySet<string>,
@@ -58,7 +58,7 @@ function inheritedInList(stored: Items, desired: Items): string[] {
   const isSameItem = (before: Fields, after: Fields): boolean => {
     const changed = [...after].filter(([name, value]) => !isEqual(before.get(name), value));
     if (changed.length === 0) return true;
-    // The item moved here from another index.
+    // The new content matches a stored item at another index, so the list was reordered and this is a different item.
     if (contents.has(serializeFields(after))) return false;
     const identity = identityOf(before);
     if (identity !== '' && identity === identityOf(after) && identities.get(identity)?.length === 1)

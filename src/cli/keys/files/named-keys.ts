@@ -40,8 +40,8 @@ export async function readKeyNames(context: InputContext, path: string): Promise
 }
 
 /**
- * Reads all named keys and yields the selected ones. Throws CONDITION_FAILED at the end if the values don't match the
- * server's listing.
+ * Reads the keys in `names` from a Go mökv server and yields those that pass `isSelected`. Then lists all values on the
+ * server, and throws CONDITION_FAILED if their count or checksum shows that keys were missed or modified.
  */
 export async function* readNamedKeys(
   client: KvClient,
@@ -85,9 +85,9 @@ class Tally {
 const dataField = Buffer.from('\xa4Data', 'latin1');
 
 /**
- * Scans the raw bytes of a BoltDB file for log entries. Unlike walking the tree, this needs no lock and also finds
- * deleted entries whose pages haven't been reused. False positives are harmless, because the server won't have those
- * keys.
+ * Extracts key names from Go mökv's Raft log by scanning the raw bytes of its BoltDB file. Unlike walking the B+ tree,
+ * this needs no file lock and also finds deleted entries whose pages haven't been reused. False positives are harmless,
+ * because the export skips keys that don't exist on the server.
  */
 function* scanLogKeys(log: Buffer): Generator<string> {
   for (let at = log.indexOf(dataField); at >= 0; at = log.indexOf(dataField, at + 1)) {

@@ -15,8 +15,8 @@ const limits = {
   sampleKeys: 1000,
   sampleChars: 32 * 1024 * 1024,
   /**
-   * An export is treated as already Base64-decoded if it has more than this many plain strings per Base64-looking
-   * string.
+   * Threshold for detecting that a script has already Base64-decoded an export: the ratio of plain strings to
+   * Base64-looking strings must exceed this value.
    */
   plainPerEncoded: 4,
   fieldNamesMax: 10,
@@ -38,7 +38,10 @@ export class ExportReader {
   readonly #undecoded = new KeyTally();
   /** Keys whose value was decoded to binary but looks like hand-edited plain text. */
   readonly #words = new KeyTally();
-  /** True if any decoded lines could have been user-written NDJSON rather than a Consul export. */
+  /**
+   * True if records were Base64-decoded on the assumption that they came from Consul, although they could also be
+   * user-written NDJSON.
+   */
   #isGuess = false;
   readonly #format: ExportFormat | undefined;
 
@@ -117,7 +120,7 @@ export class ExportReader {
 
   #noteField(name: string, fields: Readonly<Record<string, unknown>>): void {
     if (/^\s*(ttl|expires_at_ms$)/i.test(name) && 'ttl_ms' in fields) return;
-    // Ignoring a misspelled TTL field would make the key permanent.
+    // Reject an unknown field that looks like a misspelled `ttl_ms`. Ignoring it would import the key without its TTL.
     if (/^\s*ttl/i.test(name)) {
       throw new MokvError('USAGE', `unknown field ${quoted(name)}: use ttl_ms to set a TTL`);
     }
@@ -302,8 +305,9 @@ function fieldNames(fields: object): string[] {
 }
 
 /**
- * Buffers the first records of a Consul or etcd export. One record isn't enough to detect whether a script already
- * decoded the export (`8080` is valid Base64) or whether it was created with --keys-only.
+ * Buffers the first records of a Consul or etcd export to detect whether it has already been Base64-decoded, or has no
+ * values because it was created with --keys-only. A single record is not enough: for example, the plain value `8080` is
+ * also valid Base64.
  */
 class Sample {
   isDecoded = false;
@@ -360,7 +364,8 @@ function isOwnFormat(entries: readonly Entry[], texts: readonly string[]): boole
   const encoded = texts.filter(looksEncoded).length;
   const isReshaped = entries.some((entry) => entry.isReshaped);
   if (!texts.every(isBase64)) return isReshaped || 2 * encoded <= texts.length;
-  // Consul keys rarely have nonzero flags, so frequent flags suggest an application-defined field.
+  // Consul keys rarely have nonzero `flags`. If at least half of the records do, the field is probably
+  // application-defined and the file is not from Consul.
   const flagged = entries.filter(({ hasFlags }) => hasFlags).length;
   return encoded === 0 || (isReshaped && 2 * flagged >= entries.length);
 }

@@ -19,8 +19,8 @@ const limits = {
 type Properties = Map<string, string>;
 
 /**
- * Reads a Java .properties file. Dots in names are not converted to folders, because `log.level` and `log.level.web`
- * often both have a value.
+ * Reads a Java .properties file. Dots in names are not converted to slashes: files often set both `log.level` and
+ * `log.level.web`, which would make `log/level` both a key and a folder.
  */
 export async function readProperties(
   context: InputContext,

@@ -68,7 +68,10 @@ function addScalar(content: FileContent, name: string, { value, style }: YamlSca
   else content.setScalar(name, value, style === 'plain' && isTyped(value));
 }
 
-/** Include YAML 1.1 types because Helm and Spring use that version, where `no` and `2026-01-01` are not strings. */
+/**
+ * Patterns for unquoted scalars that YAML parses as something other than a string. They include YAML 1.1, used by Helm
+ * and Spring, in which `no` is a boolean and `2026-01-01` is a date.
+ */
 const typePatterns = ['core', 'yaml-1.1'].flatMap((schema) =>
   new Schema({ schema }).tags.flatMap((tag) => ('test' in tag && tag.test ? [tag.test] : [])),
 );

@@ -25,8 +25,8 @@ interface PlanScope {
   /** Keys or folders that the user clearly means to affect, such as the keys in the applied file. */
   readonly intended: readonly string[];
   /**
-   * True if none of the `intended` keys exist yet. In that case, nothing shows that the user omitted the prefix's
-   * trailing separator on purpose.
+   * True if none of the `intended` keys exist yet. The prefix may then be mistyped, so the check is stricter: for the
+   * prefix `shop`, a key such as `shopping` is also treated as unrelated.
    */
   readonly isFirstUse?: boolean;
 }
@@ -34,12 +34,13 @@ interface PlanScope {
 /** Returns the affected keys that belong to a sibling tree, e.g. `shop-eu/pool` for the prefix `shop`. */
 export function siblingKeys({ prefix, affected, intended, isFirstUse }: PlanScope): string[] {
   if (!endsMidSegment(prefix)) return [];
-  // If `intended` is empty, only `/` and `:` count as separators, so the prefix `flag` covers `flag_a` and `flag-b`
-  // without treating them as siblings.
+  // Matches the part of a key's folder name that follows the prefix, e.g. `-eu/` in `shop-eu/pool` for the prefix
+  // `shop`. If `intended` is empty, only `/` and `:` end a folder name, so `shop_a` and `shop-b` count as ordinary keys
+  // under the prefix.
   const folder = intended.length > 0 ? /^(.*?[/:]|[._-])/s : /^.*?[/:]/s;
   const folderOf = (key: string): string | undefined => folder.exec(key.slice(prefix.length))?.[0];
-  // Folders that contain intended keys aren't siblings. For example, applying a file with the prefix `shop`
-  // deliberately writes keys such as `shopdb/host`.
+  // A folder that contains an `intended` key is never reported as a sibling. For example, applying a file that defines
+  // `db/host` with `--prefix shop` is expected to affect `shopdb/`.
   const ownFolders = new Set(intended.map(folderOf));
   const tree = candidateTrees(prefix).find((one) => intended.some((key) => key.startsWith(one)));
   if (tree === undefined) ownFolders.add(undefined);

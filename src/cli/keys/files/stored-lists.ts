@@ -89,8 +89,8 @@ function listedItems(stored: ReadonlyMap<string, Item>): Item[] {
 }
 
 /**
- * Checks a plan that has no deletions. Returns an error if fields of different list items would be mixed, and otherwise
- * warns about leftover keys.
+ * Checks for stale list keys when applying without --prune or --replace-lists. Returns an error if a list item would
+ * inherit fields from the item it replaces. Other stale keys only cause a warning.
  */
 export async function checkLeftovers(
   run: Run,

@@ -13,15 +13,16 @@ const limits = {
 type Folder = Map<string, Folder | Leaf>;
 
 /**
- * Formats keys as nested YAML. The `yaml` package leaves terminal control characters unescaped, so this writes anything
- * that isn't clearly safe as a JSON string.
+ * Formats keys as nested YAML, using JSON string syntax for text that may need escaping. The `yaml` package is not used
+ * because it leaves terminal control characters unescaped.
  */
 export function formatYaml(items: readonly Leaf[], prefix: string): string {
   const root: Folder = new Map();
   const folders = new Set(items.flatMap(({ key }) => foldersOf(key)));
   const isPlaceholder = (item: Leaf): boolean =>
     isFolderKey(item, prefix) || (item.value.length === 0 && folders.has(`${item.key}/`));
-  // Sort so that `a` is inserted before `a/b`, which lets `insert` detect the conflict.
+  // Sort so that `a` is inserted before `a/b`. `insert` relies on this order to detect a name that is both a key and a
+  // folder, which YAML can't represent.
   const sorted = items
     .filter((item) => !isPlaceholder(item))
     .sort((a, b) => (a.key < b.key ? -1 : 1));

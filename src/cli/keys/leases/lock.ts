@@ -95,7 +95,8 @@ async function acquire(
     return await lock(client, name, { ttlMs: options.ttl, signal, ...connectionListeners(run) });
   } catch (error) {
     if (!timer.signal.aborted || run.signal.aborted) throw error;
-    // The wait also times out if the cluster is unreachable. In that case, this read throws the real error.
+    // --wait has expired, either because the lock is held or because the cluster is unreachable. Read the current
+    // holder to distinguish the two: the read throws if the cluster is unreachable.
     const again = { deadline: Date.now() + options.timeout, signal: run.signal };
     throw alreadyHeldError(run, name, (await firstInQueue(client, name, again)) ?? first);
   } finally {
@@ -112,7 +113,10 @@ function alreadyHeldError(place: FolderContext, name: string, holder: Item | und
   });
 }
 
-/** Any key under the lock's prefix counts as a waiter, including an unleased key that will never be released. */
+/**
+ * Returns the hint for an unleased key under the lock's prefix. Every key under that prefix counts as a waiter, so an
+ * unleased key can block the lock indefinitely.
+ */
 function strayKeyHint({ key }: Item): string {
   return `${quoted(key)} is blocking the lock and has no lease; delete the key or use a different lock name`;
 }

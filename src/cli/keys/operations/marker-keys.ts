@@ -19,8 +19,9 @@ import { orFailure } from '../../errors.ts';
 type Marker = Extract<AnyOperation, { readonly type: 'set' }> & { readonly ifEmpty: true };
 
 /**
- * Errors that trigger the fallback without `ifEmpty`. Older clusters reject the option, and ALREADY_EXISTS means that
- * the request ID may have been used by an earlier attempt without it.
+ * Error codes that cause a write to be retried without the `ifEmpty` option. The first two come from older clusters
+ * that don't support the option. ALREADY_EXISTS can mean that an earlier attempt sent the same request ID without
+ * `ifEmpty`.
  */
 const unsupportedCodes = ['INVALID_ARGUMENT', 'UNIMPLEMENTED', 'ALREADY_EXISTS'] as const;
 
@@ -28,7 +29,10 @@ export function isMarker(operation: AnyOperation): operation is Marker {
   return operation.type === 'set' && operation.ifEmpty === true;
 }
 
-/** `isIdUsed` means the cluster has recorded this failure for the request ID, so a retry needs a new ID. */
+/**
+ * Creates the error for a `set` that omits the value of a non-empty key. `isIdUsed` means the cluster has recorded this
+ * failure under the request ID, so a retry needs a new ID.
+ */
 export function missingValueError(key: string | undefined, isIdUsed = false): MokvError {
   const which = key === undefined ? 'a key' : `the key ${quoted(key)}`;
   return new MokvError('USAGE', `missing value for ${which}: its current value would be erased`, {
@@ -64,7 +68,10 @@ export async function setMarker(
   );
 }
 
-/** Emulates `ifEmpty` atomically on older clusters. It takes up to two writes, so it can't use a request ID. */
+/**
+ * Emulates `ifEmpty` on older clusters with up to two conditional writes: first "if the key is absent", then "if its
+ * value is empty". Can't be used with a request ID, which identifies a single write.
+ */
 async function setWithOlderConditions(
   client: KvClient,
   key: string,
@@ -100,7 +107,8 @@ export function txnWithMarkers(
 }
 
 /**
- * Sends the write with `ifEmpty`. Before cluster version 10, falls back to a non-atomic check followed by the write.
+ * Sends the write with the `ifEmpty` condition, which prevents it from overwriting non-empty values. Cluster versions
+ * before 10 don't support the condition, so the fallback reads the keys first and then writes, which is not atomic.
  */
 async function writeMarkers<Result>(
   client: KvClient,
@@ -113,8 +121,8 @@ async function writeMarkers<Result>(
   // An error with a `reason` comes from a failed increment in the transaction, not from the `ifEmpty` condition.
   if (result.metadata.reason !== undefined) throw result;
   const hasFailed = result.code === 'CONDITION_FAILED';
-  // If the server already has a result for this request ID, this is a retry. Skip the check and resend: the server
-  // returns the original result without writing again.
+  // If the server already has a result for this request ID, this is a retry. Resend without checking the current
+  // values: the server returns the original result without writing again.
   if (!hasFailed && requestId && (await client.outcome(requestId, call)).known) return send(false);
   // Look up which key would lose its value, since the server's error doesn't identify it.
   const key = await findErasedKey(client, transaction, call);
@@ -123,7 +131,10 @@ async function writeMarkers<Result>(
   return send(false);
 }
 
-/** Returns the first key that a `set` without a value would erase if the transaction ran now. */
+/**
+ * A `set` operation that omits its value writes an empty one. Returns the first key whose existing value would be lost
+ * that way if the transaction ran now.
+ */
 async function findErasedKey(
   client: KvClient,
   { compares, success, failure }: AnyTransaction,
@@ -147,8 +158,9 @@ async function mayHaveValue(client: KvClient, key: string, call: CallOptions): P
 }
 
 /**
- * Returns the keys that the branch sets without a value. Omits keys deleted earlier in the branch, which have no value
- * left to erase.
+ * Returns the keys to check for accidental data loss in a transaction branch. A `set` operation that omits its value
+ * would overwrite the key's current value with an empty one. Keys that the branch explicitly deletes before the `set`
+ * need no check.
  */
 function markerKeys(branch: readonly AnyOperation[]): string[] {
   return branch.flatMap((one, index) =>

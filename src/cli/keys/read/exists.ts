@@ -49,7 +49,8 @@ async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promis
   if (isJson(run.options.output)) await printJson(run, records);
   if (absent.length === 0) return;
   const { message, hint } = keysNotFound(run, 'exists', absent, folderSuggestion);
-  // The exit code alone doesn't show which key is missing, or that a pattern was treated literally.
+  // Print a note when the exit code isn't enough: to show which of several keys is missing, or to give a hint, e.g.
+  // that a pattern was treated literally.
   if (keys.length > 1 || hint !== undefined) await printNote(run, message, hint);
   throw new ReportedExit(3);
 }

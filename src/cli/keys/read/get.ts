@@ -113,8 +113,8 @@ async function readKeysAsOf(
 ): Promise<(ItemRead | undefined)[]> {
   const sharedRead = await orFailure(readAsOf(client, {}, rev ?? at, read), ['COMPACTED']);
   if (!(sharedRead instanceof MokvError)) return readKeys(client, keys, sharedRead);
-  // The requested time predates the store-wide history, so resolve it to a revision separately for each key, using that
-  // key's retained versions.
+  // The store's history for the --at time has been compacted, but retention rules may have kept versions of individual
+  // keys. Resolve the time to a revision separately for each key.
   const items: (ItemRead | undefined)[] = [];
   for (const key of keys) {
     items.push(await client.find(key, await readAsOf(client, singleKeyRange(key), at, read)));

@@ -42,8 +42,8 @@ export async function accountForLeases(
 /** Returns the keys created before the target and changed or deleted after it. */
 async function keysExistingAt(log: RevisionLog, target: Target): Promise<Set<string>> {
   const created: { readonly key: string; readonly createRevision: number }[] = [];
-  // No timestamps are retained for leased keys. If the target is a time, assume that a key existed then if it was
-  // created before the first known change after the target.
+  // When reverting to a time, a leased key's creation time is unknown, because only its revisions are retained. Assume
+  // that the key existed at the target time if its create revision precedes the first known change after that time.
   let createdBy = target.isTime ? Number.POSITIVE_INFINITY : target.revision;
   for await (const { revision, changes } of log) {
     createdBy = Math.min(createdBy, revision - 1);

@@ -139,7 +139,8 @@ async function readChanges(
     }
     isComplete = log.completeFrom <= from && !log.isRestricted;
   } catch (error) {
-    // On a busy store, compaction can overtake this read. Return the changes read so far as incomplete.
+    // On a busy store, revisions can be compacted while they are being read. Return the changes read so far, marked as
+    // incomplete.
     if (!hasCode(error, 'COMPACTED')) throw error;
   }
   return { changes: selected.flatMap(({ changes }) => changes), isComplete };
@@ -165,8 +166,10 @@ async function filterEffective(
 }
 
 /**
- * Returns the deletions in `rest` that were the source of a rename to a key in `removed`. `action` holds all changes
- * made by one command, which counts as a rename if it wrote exactly the values it deleted.
+ * Finds the original keys of a rename that is being only partly reverted. `action` holds all changes made by one
+ * command, which counts as a rename if it wrote exactly the values it deleted. `removed` holds the keys that the revert
+ * will delete, and `rest` the changes that it won't undo. Returns the deletions in `rest` whose value was moved to a
+ * key in `removed`.
  */
 function findRenameSources(
   action: readonly KeyChange[],
@@ -184,8 +187,9 @@ function findRenameSources(
 }
 
 /**
- * Whether a suspected rename moved a whole folder, i.e. a deleted key and a new key share their last path segment.
- * Equal values alone can be a coincidence, e.g. when one feature flag replaces another.
+ * Whether a suspected rename moved keys between folders, i.e. a deleted key and a new key share their last path
+ * segment. This is stronger evidence of a rename than equal values, which also occur when one feature flag replaces
+ * another.
  */
 function isTreeMove(lost: readonly KeyChange[], newKeys: ReadonlySet<string>): boolean {
   const lastNameOf = (key: string): string => key.replace(/^.*[/:]/s, '');
@@ -198,7 +202,8 @@ function deletedKeys({ changes }: Plan): Set<string> {
 }
 
 /**
- * Returns the narrowest scope that contains the changed keys, since the user may not be able to revert a wider prefix.
+ * Returns the narrowest key or prefix that covers the changes, for use in a suggested revert command. The user may not
+ * be able to revert a wider prefix.
  */
 function narrowestScope(changes: readonly KeyChange[]): Scope {
   const keys = changes.map(({ key }) => key).sort();

@@ -65,7 +65,8 @@ export class RevisionLog implements AsyncIterable<Revision> {
 }
 
 /**
- * Returns an ID for the command that made a change. It includes the user, so one user can't add to another's changeset.
+ * Returns an ID for the command that made a change. The ID includes the user name, so a write that reuses another
+ * user's changeset ID is not treated as part of that user's command.
  */
 export function actionIdOf({ revision, author }: Pick<KeyChange, 'revision' | 'author'>): string {
   return author?.changeset ? `${author.changeset} ${author.user}` : `${revision}`;

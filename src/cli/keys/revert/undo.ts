@@ -32,8 +32,8 @@ export const undoFlags = [
 ];
 
 /**
- * A revision written by the command to undo. It is the starting point for finding any other revisions that the command
- * wrote.
+ * One of the revisions written by the command being undone. It is the starting point for finding the command's other
+ * revisions.
  */
 interface Anchor {
   readonly anchor: Revision | undefined;
@@ -55,7 +55,8 @@ export async function undo(
   const [first] = undone;
   if (first === undefined) throw await noChangeError(cluster, scope, options.undo);
   const last = undone.at(-1) ?? first;
-  // A key restored from a snapshot looks newly created, so verify that its earlier state is available.
+  // A change with no previous value is undone by deleting the key. But a key restored from a snapshot has no previous
+  // value either, so first verify that the history before the change is available.
   if (!(scope.key && first.changes[0]?.previous))
     await checkHistoryAvailable(cluster, scope, first.revision, last.revision);
   const isSingleRevision = first === last;
@@ -82,8 +83,8 @@ async function findAnchor(
   }
   const own = await new RevisionLog(cluster, scope.range, revision).first();
   if (own?.revision === revision) return { anchor: own, warnings: [] };
-  // The revision changed none of the selected keys, but another revision written by the same command may have. With
-  // --whole, look it up across all keys to find its changeset.
+  // The --undo revision changed none of the selected keys, but other revisions written by the same command may have
+  // changed them. With --whole, read the --undo revision without a key filter to get the command's changeset ID.
   const other = whole ? await new RevisionLog(cluster, {}, revision).first() : undefined;
   const isPart = other?.revision === revision && other.author?.changeset !== undefined;
   return { anchor: isPart ? other : undefined, warnings: [] };
@@ -140,8 +141,8 @@ function seriesWarning(scope: Scope, start: number, last: number): Warning {
 }
 
 /**
- * Warns if the command being undone looks like the rerun of an interrupted rename, since the first run is not undone. A
- * rerun is recognizable because it rewrites the keys that the first run created.
+ * Warns if the command being undone appears to have resumed an interrupted rename, because the revert won't undo the
+ * interrupted run. A resumed rename is recognizable because it rewrites newly created keys with the same values.
  */
 function resumedRenameWarning(scope: Scope, undone: readonly Revision[]): Warning[] {
   const changes = undone.flatMap((one) => one.changes);
@@ -278,8 +279,9 @@ async function buildSteps(
 }
 
 /**
- * Reads previous values from retained versions. A retained change has no `previous` if its transaction wrote the key
- * twice, e.g. a delete followed by a set.
+ * Reads the selected keys at a compacted revision from the versions kept by retention rules. Returns undefined if the
+ * revision has not been compacted. This recovers the `previous` value that a retained change lacks if its transaction
+ * wrote the key twice, e.g. a delete followed by a set.
  */
 async function retainedItems(
   cluster: Cluster,

@@ -134,8 +134,8 @@ export class Registration {
       await this.#client.set(this.#key, value, { leaseId: lease.id, ...call });
       lease.hasKey = true;
     }
-    // Don't take the key from another instance: the two would keep overwriting it and triggering reloads in every
-    // watcher.
+    // If another instance holds the key, only report the conflict. Otherwise the two instances would keep overwriting
+    // each other, triggering a reload in every watcher each time.
     if (holder === 0 || holder === lease.id)
       this.#notes.report(`${quoted(this.#key)} is registered`);
     else

@@ -156,8 +156,9 @@ export class Rollout {
       const recorded = await recording.catch(() => undefined);
       const isAborted = recorded === undefined || (signal.aborted && !trial.hasDelivered);
       if (!isAborted) throw await this.#fail(recorded, { trial, good, error }, signal);
-      // The attempt was interrupted, or writing its 'trying' status failed. That write may still have been applied, so
-      // record 'ok' to avoid halting the rollout for values that were never tried.
+      // The new values were never tried: either mokv was interrupted, or writing the 'trying' status failed. A failed
+      // write may still have been applied, and other instances treat a leftover 'trying' status as a crash and halt the
+      // rollout. Record 'ok' to prevent that.
       const reason = 'the attempt was canceled before it changed anything';
       await this.#recordResult({ ...attempt, state: 'ok', reason }, signal);
       throw error;
@@ -190,7 +191,8 @@ export class Rollout {
       instance: this.#instance,
       revision: keys.revision,
       good_revision: good.revision,
-      // If no prefix changed, the attempt was triggered by a manually edited output file.
+      // An attempt can also be triggered by a manually edited output file, with no change to the keys. In that case,
+      // list all prefixes.
       changed: changed.length > 0 ? changed : prefixes,
       digests,
     };

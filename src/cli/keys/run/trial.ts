@@ -87,13 +87,15 @@ export class Trial {
     await (isRestart ? service.restart() : service.reload(this.#signal));
     await service.whileRunning(this.#signal, async (signal) => {
       const uptime = pause(minUptime, signal);
-      // Wait first: right after a reload, the health check may still hit the old configuration.
+      // Unless the program was restarted and has a --check command, wait for --min-uptime first. Right after a reload,
+      // a health check could pass against the old configuration.
       if (check === undefined || !isRestart) await uptime;
       await service.waitUntilHealthy(signal);
       if (signal.aborted) return;
       const registered = service.register().then(() => true);
-      // Check again, since a program may crash or hang only under traffic. Keep checking while waiting, because an
-      // unhealthy program never registers.
+      // Repeat the health check after --min-uptime, since a program may crash or hang only under traffic. Keep checking
+      // until registration completes: an unhealthy program is never registered, so waiting for registration alone could
+      // block forever.
       await uptime;
       do await service.waitUntilHealthy(signal);
       while (!signal.aborted && !(await within(limits.registeredMs, registered)));

@@ -148,7 +148,7 @@ export class WatchedKeys {
     const read = { revision, signal, patienceMs: this.#run.options.timeout, onRestricted };
     const entries: Entry[] = [];
     const hash = createHash('sha256');
-    // The store is empty at revision 0, and passing 0 would read the current state instead.
+    // Skip the read for revision 0, at which the store was empty. The server would interpret 0 as the current revision.
     for await (const item of revision === 0 ? [] : this.#client.rangeAll({ prefix }, read)) {
       if (item.type !== 'item') continue;
       const { key, rawKey, value } = item;

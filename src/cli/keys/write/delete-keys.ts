@@ -80,8 +80,8 @@ export function printDeleted(run: Run<typeof deleteKeysFlags>, deleted: number, 
 }
 
 /**
- * Throws USAGE before deleting anything if a key appears to be a pattern. Skipped if a flag already defines how to
- * handle missing keys.
+ * Throws USAGE before deleting anything if a key appears to be a glob pattern. The check is skipped with --if-exists,
+ * --must-exist, --if-rev or --request-id.
  */
 async function rejectPatterns(
   run: Run<typeof deleteKeysFlags>,

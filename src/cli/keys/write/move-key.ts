@@ -63,8 +63,9 @@ export async function moveKey(
 }
 
 /**
- * Reads the remaining TTL in a transaction so it comes from the leader; a plain get could be served by a node with a
- * skewed clock. If the key changed in the meantime, the move's comparison fails.
+ * Reads the source key's remaining TTL. It uses a transaction so that the leader computes the TTL; a plain get could be
+ * served by a node with a skewed clock. Concurrent changes to the key are caught later, by the revision check in the
+ * copy or rename transaction.
  */
 async function readRemainingTtl(
   client: Pick<KvClient, 'txn'>,
@@ -85,7 +86,10 @@ export function expiredKeyError(key: string): MokvError {
   });
 }
 
-/** Builds the transaction. Its first result is the set on success, or the existing destination key on failure. */
+/**
+ * Builds the copy or rename transaction. If the comparisons succeed, its first operation writes the destination key. If
+ * they fail and `overwrite` is false, it reads that key so the caller can report whether it already exists.
+ */
 function buildTransaction(
   source: ItemRead,
   { from, to, keepsSource, overwrite, keepsTtl }: Move,

@@ -166,7 +166,8 @@ async function planTarget(
 
 /**
  * Plans the deletions for --prune or --replace-lists. Without those flags, warns if a list item would inherit fields
- * from the item it overwrites. `apply` treats that as an error, but here lists are only inferred from numbered keys.
+ * from the item it overwrites. This is a warning rather than an error (as in `apply`), because a folder with numbered
+ * keys may not really be a list.
  */
 async function planDeletions(
   { run, prefix }: Side,
@@ -193,7 +194,10 @@ function hasEffect(change: PlannedChange): boolean {
   return change.localExpiresAtMs !== undefined;
 }
 
-/** An identical destination key doesn't count as a replacement, so an interrupted command can be rerun. */
+/**
+ * Whether the change overwrites an existing key and therefore requires --overwrite. A destination key that already
+ * matches the source doesn't count, so an interrupted copy or rename can be rerun.
+ */
 function replaces(change: PlannedChange): boolean {
   if (change.action !== 'update') return false;
   const { before, after, localExpiresAtMs } = change;

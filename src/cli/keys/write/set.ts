@@ -86,8 +86,8 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
     isBase64: options.base64 ?? false,
   });
   const isEmptyInput = typed === undefined && value.length === 0;
-  // Reject empty stdin if the user probably forgot the value. This includes the REPL, where an earlier command may
-  // already have consumed stdin.
+  // Reject empty stdin if the user probably forgot the value: the key looks like `name=value`, stdin is a device such
+  // as /dev/null, or this is the REPL, where an earlier command may have consumed stdin.
   const isUnintended = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
   if (isEmptyInput && isUnintended) throw noValueError(run, key);
   const setOptions = {

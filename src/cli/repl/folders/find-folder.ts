@@ -38,8 +38,9 @@ export function resolveTarget(
 }
 
 /**
- * Returns the target's prefix, or undefined if it has no keys. In interactive mode, `/` falls back to the root if no
- * key starts with it. Scripts have no fallback, because their meaning must not depend on the data.
+ * Returns the target folder's key prefix, or undefined if the folder has no keys. In interactive mode, the path `/`
+ * means the root if no key starts with a slash. Scripts don't get this fallback, so that a path always refers to the
+ * same folder regardless of which keys exist.
  */
 export async function findFolder(
   run: LocalRun,

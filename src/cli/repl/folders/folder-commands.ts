@@ -25,7 +25,8 @@ const folderCommands: readonly CommandEntry[] = [
 export const folderCommandNames: readonly string[] = folderCommands.map(({ name }) => name);
 
 /**
- * Prepends the folder commands, so that `ls` takes precedence over the `ls` alias of `list`. Scripts keep the alias.
+ * Adds the folder commands (`cd`, `ls`, etc.) to the command list. In interactive mode, the single-level `ls` takes
+ * precedence over the `ls` alias of `list`. In scripts, `ls` remains an alias of `list`.
  */
 export function withFolderCommands(
   commands: readonly CommandEntry[],

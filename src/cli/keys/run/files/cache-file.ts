@@ -9,7 +9,10 @@ import type { RunOptions } from '../run-options.ts';
 import type { Keys } from '../watched-keys.ts';
 import { readOutput, replaceFiles } from './output-files.ts';
 
-/** Identifies a cache file, so a mistyped path never overwrites an unrelated file. */
+/**
+ * Every cache file starts with this text. It is checked before writing, so that a mistyped --cache path can't overwrite
+ * an unrelated file.
+ */
 const fileHeader = '{"mokv_run_cache":';
 
 interface Content {

@@ -6,8 +6,9 @@ import type { FileHandle } from 'node:fs/promises';
 const limits = { timeoutMs: 10_000 } as const;
 
 /**
- * The path that cp and ls use for the temporary copy, which they inherit as file descriptor 3. Its real path is unsafe,
- * because anyone with write access to the directory could replace it with a symlink.
+ * The path through which the cp and ls subprocesses access the staged copy of an output file. They inherit the copy as
+ * file descriptor 3. Passing its real path would be unsafe, because anyone with write access to the directory could
+ * replace the file with a symlink.
  */
 const copyPath = '/proc/self/fd/3';
 
@@ -36,9 +37,9 @@ export async function copyAttributes(
     await runTool('cp', ['--attributes-only', '--preserve=mode,xattr', path, copyPath], copy);
     return ignoresAcl || (await hasAcl(path, copy)) === (await hasAcl(copyPath, copy));
   } catch {
-    // The ACL could not be read or copied, e.g. on Alpine. Still allow an atomic replacement if the group bits, which
-    // cap what an ACL can grant, don't exceed the "other" bits, as in mode 644. Any ACL entries that deny access are
-    // lost.
+    // The ACL could not be read or copied, e.g. on Alpine. An ACL can't grant more than the mode's group bits, so if
+    // those don't exceed the "other" bits (as in mode 644), dropping the ACL locks nobody out. Allow the replacement in
+    // that case, although ACL entries that deny access are lost.
     return ((mode >> 3) & ~mode & 0o007) === 0;
   }
 }

@@ -41,8 +41,8 @@ async function openForWriting(path: string): Promise<FileHandle> {
   } catch (error) {
     if (errnoCodeOf(error) !== 'EACCES') throw error;
   }
-  // Temporarily add write permission. An owner can replace a read-only file by renaming, so in-place writes must work
-  // too.
+  // The file is read-only, so make it writable just long enough to open it. This matches the usual rename-based update,
+  // which can also replace a read-only file.
   const reader = await open(path, flags | constants.O_RDONLY);
   try {
     const { mode } = await reader.stat();

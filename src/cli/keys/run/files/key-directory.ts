@@ -46,8 +46,8 @@ export class KeyDirectory {
   }
 
   /**
-   * Publishes the entries unless `accept` throws. `accept` receives a directory with the new files and whether they
-   * changed.
+   * Writes the entries as files and makes them visible to readers. `accept` is called first, with the directory that
+   * holds the new files and whether they changed, and can throw to cancel the update.
    */
   async update(
     entries: readonly Entry[],
@@ -148,8 +148,9 @@ export class KeyDirectory {
   }
 
   /**
-   * Switches `..data` to the new version. Dangling symlinks look like missing files, so additions and deletions are
-   * atomic too.
+   * Atomically points the `..data` symlink at the new version directory. Top-level symlinks for added keys are created
+   * before the switch, and those for deleted keys are removed after it. Readers see a dangling symlink as a missing
+   * file, so all changes appear at the same moment.
    */
   async #publish(
     version: string,

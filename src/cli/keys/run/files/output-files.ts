@@ -90,8 +90,7 @@ async function moveInto(file: OutputFile, stagedPath: string): Promise<void> {
   try {
     await rename(stagedPath, file.path);
   } catch (error) {
-    // EBUSY means that the file is a mount point, so write it in place. Mount points can't be detected in advance if
-    // /proc is unavailable.
+    // EBUSY: the file is a mount point (undetectable in advance without /proc), so write it in place.
     if (errnoCodeOf(error) === 'EBUSY' && file.old) return writeInPlace([file]);
     throw toWriteError(error, file.path);
   }

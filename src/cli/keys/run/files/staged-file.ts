@@ -38,9 +38,9 @@ export interface StagedFile {
 }
 
 /**
- * Writes the new content to a hidden file whose name ends with the output's name, and closes it. Returns undefined if
- * the output must be written in place and no copy is needed for validation. Hard links don't force an in-place write,
- * because links created by backup and deduplication tools must keep the old content.
+ * Writes an output file's new content to a hidden temporary file whose name ends with the output's name. Returns
+ * undefined if the output must be written in place and no copy is needed for --validate. An output with other hard
+ * links is still replaced by a rename, so that links created by backup and deduplication tools keep the old content.
  */
 export async function stageFile(
   file: OutputFile,

@@ -7,8 +7,8 @@ import { wrapFilters, wrapOperators } from './hooks.ts';
 
 const limits = {
   /**
-   * Maximum steps (tags, loop iterations, lookups) per render. A step took 400 to 1,000 ns on a small cloud VM, so this
-   * allows about five seconds of rendering even on a machine three times as fast.
+   * Maximum steps (tags, loop iterations, lookups) per render. At the 400 to 1,000 ns per step measured on a small
+   * cloud VM, this is 16 to 40 s of rendering, and still at least 5 s on a machine three times as fast.
    */
   stepsMax: 40_000_000,
   searchedCharsPerStep: 5000,

@@ -16,8 +16,8 @@ const mapSizes = new WeakMap<object, number>();
 export function createData(entries: readonly Entry[], depth: number, budget: Budget): object {
   const leaves = entries.map((entry) => {
     const path = toYamlPath(entry.name);
-    // A Kubernetes label such as `app.kubernetes.io/name` is normally one path segment. Split it when building the data
-    // for `folder["app.kubernetes.io"]`.
+    // `toYamlPath` keeps a Kubernetes label such as `app.kubernetes.io/name` as one segment. Split the label at its
+    // slash if the template accesses the domain as a folder, as in `folder["app.kubernetes.io"].data`.
     return { entry, path: path.length > depth ? path : entry.name.split('/') };
   });
   return createCollection(leaves, depth, budget);
@@ -72,8 +72,8 @@ export abstract class WrappedValue extends Drop {
 }
 
 /**
- * A false value that survives Liquid's `default` filter. With a plain false, `data.tls | default: true` would yield
- * true.
+ * Represents a key whose value is `false`. Liquid's `default` filter treats a plain false as missing, so without this
+ * wrapper `data.tls | default: true` would override the stored value.
  */
 const storedFalse = new (class extends WrappedValue {
   override valueOf(): boolean {

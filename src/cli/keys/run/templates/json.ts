@@ -32,8 +32,8 @@ export function registerJsonFilters(liquid: Liquid): void {
 }
 
 /**
- * Makes `{% case %}` compare an `ExactNumber` numerically. The tag unwraps its value once, which would yield the
- * number's text, so this adds a second wrapper.
+ * Makes `{% case %}` compare an `ExactNumber` numerically. The tag calls `valueOf` on its operand, which would turn the
+ * number into a string. Boxing the number makes that call return the `ExactNumber` itself.
  */
 export function keepExactNumbersInCase(node: Node): void {
   if (!(node instanceof CaseTag)) return;
@@ -129,7 +129,8 @@ class ExactNumber extends WrappedValue {
   #compare(other: unknown): number {
     const value: unknown = toValue(other);
     if (value === this.#text) return 0;
-    // Compare exactly only with integer strings. Liquid has already rounded numeric literals to doubles.
+    // Use exact BigInt arithmetic if both operands are integer strings. Otherwise compare as doubles, since Liquid has
+    // already rounded the template's numeric literals to doubles.
     if (typeof value === 'string' && integer.test(value) && integer.test(this.#text))
       return Number(BigInt(this.#text) - BigInt(value));
     return Number(this.#text) - Number(value);

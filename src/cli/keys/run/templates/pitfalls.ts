@@ -6,7 +6,8 @@ import { unwrapFalse } from './data.ts';
  */
 export interface Pitfall {
   /**
-   * The offending value, used to find its variable. It may be a secret, so only words such as "false" are ever printed.
+   * The value that triggered the warning, used to identify the template variable that holds it. The value may be a
+   * secret, so warnings include it only if it is a known word such as "false".
    */
   readonly value: unknown;
   readonly message: string;
@@ -40,7 +41,10 @@ export function findTruthinessPitfall(values: Iterable<unknown>): Pitfall | unde
   return undefined;
 }
 
-/** Finds a candidate that differs from `wanted` only in type, unless another candidate matches exactly. */
+/**
+ * Detects a comparison that fails only because the types differ, such as "5" and 5. Returns undefined if one of the
+ * candidates equals `wanted` exactly.
+ */
 export function findEqualityPitfall(
   wanted: unknown,
   candidates: Iterable<unknown>,

@@ -8,7 +8,10 @@ import { absolutePath, followLinks } from '../files/follow-links.ts';
 import type { TemplateFile } from '../files/output-files.ts';
 import type { RunOptions } from '../run-options.ts';
 
-/** Paths that refer to stdout. Replacing their target would destroy a log file that stdout is redirected to. */
+/**
+ * Matches output paths that refer to stdout. They must not be replaced like regular files: if stdout is redirected to a
+ * log file, that would destroy the log.
+ */
 const standardOutput = /^\/(dev\/stdout|(dev|proc\/self)\/fd\/1)$/;
 
 /** Reads and parses the template file (IN) of each `--template IN:OUT` flag. */

@@ -41,7 +41,8 @@ export function parseTemplate(
   return async (entries) => {
     budget.reset();
     const view = createView(entries, budget, (below, depth) => createData(below, depth, budget));
-    // Hide the built-in `data`: a template that defines its own expects nil before the first assignment.
+    // If the template assigns its own `data` variable, hide the built-in one so that `data` is nil until the first
+    // assignment.
     if (hasOwnData) Reflect.deleteProperty(view, 'data');
     const context = new MeteredContext(Object.assign(view, { env }), liquid, budget);
     const steps = liquid.renderer.renderTemplates(parsed, context) as Generator;

@@ -86,7 +86,10 @@ class Folder {
     return new Map(Array.from(groups, ([name, below]) => [name, this.#createChild(name, below)]));
   });
 
-  /** Unknown names return an empty folder, so a service with no instances renders as an empty list. */
+  /**
+   * Returns the named subfolder, or an empty folder if it doesn't exist. This lets a template loop over a service's
+   * instances even when none are registered.
+   */
   child(name: string): Folder {
     return this.#children().get(name) ?? this.#createChild(name, []);
   }
@@ -107,7 +110,7 @@ class Folder {
 function createFolderView(name: string, folder: Folder): object {
   const view = { name };
   const define = (part: string, get: () => object, enumerable = true): void => {
-    // A setter is needed because `{% increment key %}` overwrites the variable.
+    // Templates can overwrite these built-in variables, e.g. with `{% increment key %}`, so each one needs a setter.
     const set = (value: unknown): object =>
       Object.defineProperty(view, part, { value, writable: true });
     Object.defineProperty(view, part, { get, set, enumerable, configurable: true });

@@ -122,7 +122,8 @@ const filterChecks: Readonly<Record<string, Check>> = {
       .map((item): unknown =>
         property ? toValueSync(context._getFromScope(item, `${property}`, false)) : item,
       );
-    // Warn only if all values are numeric strings, since a list of names may contain a few that look like numbers.
+    // Warn that numbers are being sorted as strings only if every value is numeric. A list of names may contain a few
+    // that happen to look like numbers.
     if (values.some((value) => typeof value !== 'string' || Number.isNaN(Number(value))))
       return undefined;
     return values
@@ -139,7 +140,8 @@ function findTagPitfall(node: Node, result: unknown, context: Context): Pitfall 
   return undefined;
 }
 
-// These generators are lazy so that checks never read a value that Liquid skips, which would throw if it is binary.
+// These generators are lazy so that the warning checks read only the values that Liquid itself reads. Reading an extra
+// value could fail the render, because non-UTF-8 values throw on access.
 
 function* readWhenValues({ branches }: CaseTag, context: Context): Generator<unknown, void, void> {
   for (const { values } of branches) for (const token of values) yield evaluate(token, context);
