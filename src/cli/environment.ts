@@ -59,7 +59,10 @@ export function takeVariable(name: string): string | undefined {
   return value;
 }
 
-/** Returns the working directory, or undefined if it has been deleted, which only matters for relative paths. */
+/**
+ * Returns the working directory, or undefined if it has been deleted. Does not throw, because the directory is needed
+ * only to resolve relative paths.
+ */
 export function workingDirectory(): string | undefined {
   try {
     return process.cwd();

@@ -94,7 +94,7 @@ function rejectRepeatedFlags(command: Command): void {
   for (const subcommand of command.commands) rejectRepeatedFlags(subcommand);
 }
 
-/** Free-text flags on write commands. Another flag's name is never a plausible value for them. */
+/** Flags that take free text. If the value is the name of another flag, the user most likely omitted the real value. */
 const textFlags: readonly string[] = [
   '-m',
   '--note',

@@ -34,8 +34,8 @@ export async function reportError(
 }
 
 /**
- * Replaces the generic NO_LEADER hint with one for `mokv dev`. Keeps a command-specific hint, which may tell the user
- * where to find unsaved edits.
+ * Replaces the generic NO_LEADER hint with one for `mokv dev`. A hint that the command has customized is kept, because
+ * it may contain essential details, such as the location of unsaved edits.
  */
 function withDevHint(error: unknown): unknown {
   const noLeader = errorChain(error).findLast(({ code }) => code === 'NO_LEADER');

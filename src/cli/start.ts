@@ -73,8 +73,8 @@ function handleOutputErrors(context: CommandContext, interruption: AbortControll
 }
 
 /**
- * Handles a closed stdout pipe, as in `mokv list | head`. Exits with 0, unless the command may still have operations to
- * run.
+ * Handles a closed stdout pipe, as in `mokv list | head`. Most commands exit with 0. `mokv batch` fails instead,
+ * because some of its operations may not have run.
  */
 function exitOnClosedPipe({ argv }: CommandContext): void {
   const { name } = splitCommandLine(argv);

@@ -54,7 +54,10 @@ export async function findCertificateForKey(
   }
 }
 
-/** Loads the non-issuing CA during a rotation, if its key exists. That CA still signs its own CRL. */
+/**
+ * During a CA rotation, loads whichever of the two CAs is not issuing certificates, if its key exists. That CA is still
+ * needed to sign its own CRL.
+ */
 export async function readOtherAuthority(directory: string): Promise<LoadedAuthority | undefined> {
   const rotation = await readRotation(directory);
   if (rotation === undefined) return undefined;

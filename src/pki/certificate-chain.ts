@@ -9,7 +9,10 @@ export function issuerOf(
   return lastToExpire(authorities.filter((one) => hasSigned(one, certificate)));
 }
 
-/** Caches signature checks: each costs a tenth of a handshake, and many clients often share one certificate. */
+/**
+ * Caches signature verification results. Each verification takes a tenth as long as a TLS handshake, and many clients
+ * often share one certificate.
+ */
 const signatureCache = new WeakMap<X509Certificate, WeakMap<X509Certificate, boolean>>();
 
 function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {

@@ -28,8 +28,9 @@ export function certificatePaths({ directory, base }: CertificateLocation): {
 }
 
 /**
- * Writes a certificate and its owner-only key, and resolves with their paths. Replaced files are kept as `.old`, in
- * case other nodes don't trust the new certificate's CA.
+ * Writes a certificate and its private key (readable only by the owner), and resolves with their paths. Replaced files
+ * are backed up with an `.old` suffix, so that they can be restored if other nodes don't trust the new certificate's
+ * CA.
  */
 export async function writeCertificateAndKey(
   location: CertificateLocation,

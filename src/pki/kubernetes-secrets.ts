@@ -87,8 +87,8 @@ function identitiesOf(name: string, { pods, hosts, users }: CertificateSet): [st
 }
 
 /**
- * Loads or creates the CA. Fails if certificates from a lost CA remain, because a new CA would lock out all clients and
- * temporarily partition the nodes.
+ * Loads the CA from its Secret, or creates a new CA. Fails if the CA Secret is missing but certificates issued by that
+ * CA still exist, because switching to a new CA would lock out all clients and temporarily partition the nodes.
  */
 async function loadOrCreateCa(
   secrets: Secrets,
@@ -119,12 +119,16 @@ function isOutdated(present: Data, { certificatePem }: CertificateWithKey, now: 
   const next = new X509Certificate(certificatePem);
   if (old === undefined || isDue(old, now) || old.subjectAltName !== next.subjectAltName)
     return true;
-  // Compare signatures, because two CAs can share a name.
+  // Check that the same CA key signed both certificates. Comparing issuer names is not enough, because two CAs can have
+  // the same name.
   const keys = certificatesOf(present, 'ca.crt').map(({ publicKey }) => publicKey);
   return !keys.some((key) => old.verify(key) && next.verify(key));
 }
 
-/** Returns no certificates if the PEM is corrupt, which causes them to be reissued. */
+/**
+ * Parses the certificates in a Secret field. Returns an empty list if the PEM is corrupt, so that the caller reissues
+ * the certificate.
+ */
 function certificatesOf(data: Data, name: string): X509Certificate[] {
   try {
     return parseCertificates({ name, content: data[name] ?? '' }).map((one) => one.certificate);
@@ -155,7 +159,10 @@ class Secrets {
     return found && transcode(found.data ?? {}, 'base64', 'utf8');
   }
 
-  /** Uses a unique field manager, so that it fails with a conflict if a concurrent run created the Secret first. */
+  /**
+   * Creates a Secret. Uses a unique server-side apply field manager, so that the write fails with a conflict if a
+   * concurrent run created the Secret first.
+   */
   create(name: string, data: Data): Promise<void> {
     return this.#write(name, data, { fieldManager: `mokv-${randomUUID()}`, force: false });
   }

@@ -137,7 +137,10 @@ async function populateDirectory(
   }
 }
 
-/** Adds the node name as a host, because third-party clients verify the host they dial, which is often that name. */
+/**
+ * Returns the identities for a node's certificates. The server certificate includes the node name as a hostname,
+ * because third-party clients often connect by that name and verify it against the certificate.
+ */
 function identitiesOf(nodeId: string, hosts: readonly string[]): Identity[] {
   return [
     { type: 'server', hosts: isHostName(nodeId) ? [nodeId, ...hosts] : hosts },

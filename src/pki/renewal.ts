@@ -56,8 +56,8 @@ export interface Renewal {
 }
 
 /**
- * Replaces the certificates that are due, along with their keys. Reads all files before writing any. An interruption
- * can leave a new key with an old certificate, which the next run treats as due.
+ * Replaces the certificates that are due for renewal, along with their keys. Reads all files before writing anything.
+ * If an interrupted run leaves a new key next to an old certificate, the next run renews that certificate.
  */
 export async function renewCertificates(request: RenewalRequest): Promise<Renewal[]> {
   const authority = await readAuthority(request.directory);
@@ -87,7 +87,10 @@ async function renew(
   return notAfterOf(renewed);
 }
 
-/** Returns the originally requested lifetime, or the default if it was capped by the CA's expiry. */
+/**
+ * Returns the lifetime that was requested when the certificate was issued. If the certificate's expiry was capped at
+ * the CA's, the requested lifetime is unknown, so returns the default.
+ */
 function lifetimeOf(certificate: X509Certificate, issuer: X509Certificate | undefined): number {
   if (certificate.validTo === issuer?.validTo) return builtInProfiles.server.validityMs;
   const spanMs = notAfterOf(certificate).getTime() - notBeforeOf(certificate).getTime();

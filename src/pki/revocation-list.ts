@@ -5,7 +5,7 @@ import { decodePemBlock, isDer, type PemBlock, parsePem } from '../shared/format
 import { contentOf, type DerValue, decodeOid, decodeTime, derTags, derValues } from './der.ts';
 
 const limits = {
-  /** A CRL with 100,000 entries is 6 MiB. */
+  /** Maximum CRL file size. For comparison, a CRL with 100,000 entries is 6 MiB. */
   bytesMax: 16 * 1024 * 1024,
 } as const;
 
@@ -69,8 +69,8 @@ export interface Revocation {
 }
 
 /**
- * Parses one DER CRL. Avoids @peculiar/x509, which rejects 10,000 entries and takes a third of a second for 1,000,
- * blocking a leader long enough to lose leadership.
+ * Parses one DER-encoded CRL. Does not use @peculiar/x509, which fails on a CRL with 10,000 entries and takes a third
+ * of a second to parse 1,000. Blocking the event loop that long could make a leader lose leadership.
  * @throws CONFIG. The caller prefixes the message with the file name.
  */
 function readRevocationList(der: Buffer, authorities: readonly X509Certificate[]): RevocationList {

@@ -130,7 +130,10 @@ async function copyKey(from: string, path: string): Promise<void> {
   });
 }
 
-/** Deletes the keys first, then the certificate that marks a rotation as in progress. */
+/**
+ * Deletes the CA rotation files. The private keys are deleted before the certificate that marks the rotation as in
+ * progress, so that a finished rotation never leaves a key behind.
+ */
 async function removeRotation(directory: string): Promise<void> {
   const [old, next] = [rotationPaths(directory, 'old'), rotationPaths(directory, 'new')];
   for (const path of [old.key, next.key, next.certificate, old.certificate])

@@ -17,7 +17,10 @@ export type CertificateRole =
 
 export type KeyPurpose = 'serverAuth' | 'clientAuth';
 
-/** The signing CA. Its name is copied from the CA certificate byte by byte, because Go compares the bytes. */
+/**
+ * The signing CA. `name` is an exact copy of the CA certificate's subject, because Go's X.509 verifier compares issuer
+ * and subject names byte for byte.
+ */
 export interface Signer {
   readonly name: x509.Name;
   /** Subject key identifier in hex. */

@@ -1,15 +1,16 @@
 const limits = {
   /**
-   * Minimum number of insertions before the underlying Map is copied to a fresh one. The Map's size at the last copy is
-   * added, to amortize the cost.
+   * Minimum number of insertions between copies of the underlying Map. The actual interval is this number plus the
+   * Map's size at the last copy, which amortizes the cost of copying.
    */
   insertsMin: 1024,
 } as const;
 
 /**
- * An insertion-ordered Map for high-churn entries. When V8 rehashes a Map, it links the old table to the new one. Once
- * any table reaches the old generation, entries in all later tables survive until the next full GC, which dominates the
- * cost of small objects. Periodically copying the entries to a fresh Map breaks that chain.
+ * An insertion-ordered Map that reduces GC cost when entries are added and deleted frequently. When V8 rehashes a Map,
+ * the old hash table keeps a reference to the new one. Once one table is promoted to the old generation, this chain of
+ * references keeps all later tables and their entries alive until the next full GC. For small entries, that GC work is
+ * the dominant cost. Periodically copying the entries to a fresh Map breaks the chain.
  */
 export class ChurningMap<Key, Value> {
   #map = new Map<Key, Value>();

@@ -39,7 +39,8 @@ export function parseSince(text: string): number {
 function parseTime(text: string, what: string): PastTime {
   const time = parseExactTime(text, what);
   if ('agoMs' in time || /\d[.,]\d/.test(text)) return time;
-  // `mokv history` prints whole seconds. Round up so that a time copied from it includes the change on that line.
+  // Round up to the end of the second. `mokv history` prints timestamps without milliseconds, so a timestamp copied
+  // from its output would otherwise fall just before the change that it refers to.
   return { timeMs: Math.min(time.timeMs + 999, Date.now()) };
 }
 

@@ -99,8 +99,9 @@ async function withOpenClient<Result>(
       // only the first would be logged.
       pipeline: clients?.trace === undefined,
       monitoring,
-      // Let --timeout extend the client's default timeout, which applies to the calls that a lock makes internally.
-      // Skipped in the REPL, where later commands reuse the client.
+      // If --timeout is longer than the client's default timeout, raise the default too, so that it also covers
+      // internal calls such as those that maintain a lock. Don't do this in the REPL, where later commands reuse the
+      // client.
       timeoutMs: !clients && options.timeout > callTimeoutMs ? options.timeout : undefined,
     });
   let client: KvClient | undefined;
@@ -127,7 +128,8 @@ async function withConnectionHint(
   if (!isOtherCluster && error.code !== 'CONFIG' && error.code !== 'UNAVAILABLE') return error;
   const connection = await resolveConnection(environment, options);
   const { context, clusterId } = connection;
-  // The REPL converts its flags to environment variables, so the hint would mention variables the user never set.
+  // Skip the hint in the REPL. The REPL passes its connection flags to commands as environment variables, so the hint
+  // would mention variables that the user never set.
   if (!isOtherCluster && clients !== undefined && environment.endpoints !== undefined) return error;
   const { noClusterHint } = await import('./connection-hints.ts');
   const hint =

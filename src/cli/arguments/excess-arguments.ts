@@ -28,7 +28,8 @@ function hintFor(name: string, rest: readonly string[]): string | undefined {
 
 function valueHint([key = '', ...words]: readonly string[]): string | undefined {
   if (words.length < 2) return undefined;
-  // The shell has already stripped the double quotes from a JSON value, so show an example instead.
+  // If the value looks like JSON, use a fixed example in the hint. The user's own text is no longer valid JSON, because
+  // the shell has stripped its double quotes.
   const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
   return `put the value in quotes, as in: mokv set ${shellWord(key)} ${shellWord(value)}`;
 }

@@ -43,8 +43,8 @@ interface OpenRecord {
 }
 
 /**
- * Splits JSON text into records. For an etcd response, yields each element of `kvs`, followed by the response itself
- * with `kvs` empty.
+ * Splits JSON text into records. If the text is an etcd range response, yields each element of its `kvs` array as a
+ * record, and then the rest of the response with an empty `kvs`.
  */
 class RecordSplitter {
   #number = 1;

@@ -31,7 +31,7 @@ export interface YamlContent {
   readonly notes: readonly string[];
 }
 
-/** A scalar together with how it was written. */
+/** A YAML scalar's value and the style in which it was written. */
 export class YamlScalar {
   readonly value: string | Uint8Array;
   /**
@@ -190,7 +190,10 @@ class NodeReader {
     return /^(~|null|Null|NULL)$/.test(text) ? 'null' : 'plain';
   }
 
-  /** Returns the comment on the same line, which may really be an unquoted value that starts with #. */
+  /**
+   * Returns the comment that follows a scalar on the same line. The user may have meant it as a value that starts with
+   * #.
+   */
   #commentAfter({ range }: Scalar.Parsed): string {
     return /^[ \t]*(#.*)/.exec(this.#text.slice(range[1]))?.[1] ?? '';
   }
@@ -268,7 +271,10 @@ class NodeReader {
   }
 }
 
-/** Whether the node is an unquoted, untagged scalar. Only these can be misinterpreted. */
+/**
+ * Whether the node is an unquoted, untagged scalar, the only kind that YAML may parse differently than the user
+ * intended.
+ */
 function isBare(node: Node): node is Scalar.Parsed {
   return isScalar(node) && node.type === 'PLAIN' && node.tag === undefined;
 }
@@ -286,7 +292,10 @@ function findTagError({ tag }: Scalar): string | undefined {
 
 const commentSyntaxMessage = 'YAML comments start with #; put the text in quotes if it is a string';
 
-/** Matches a .env, INI, TOML or Java properties line, which parses as YAML if its value contains ": ". */
+/**
+ * Matches a NAME=value line from a .env, INI, TOML or Java properties file. If the value contains ": ", YAML would
+ * silently parse the line as a map entry.
+ */
 const assignment = /^(export\s+)?[\w.-]+\s*=/;
 
 /** Matches legitimate keys that contain =, such as `env=prod/replicas`, `cn=admin,dc=org` or Base64. */

@@ -249,7 +249,10 @@ function decodeBase64(bytes: Buffer): Buffer {
   });
 }
 
-/** Decodes the bytes as text. On failure, returns U+FFFD so that Base64 validation fails. */
+/**
+ * Decodes Base64 input bytes to a string. If they are not valid text, returns U+FFFD, which the caller then rejects as
+ * invalid Base64.
+ */
 function decodeOrReplace(bytes: Buffer): string {
   try {
     return decodeText(bytes, 'the value');

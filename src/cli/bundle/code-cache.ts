@@ -31,9 +31,9 @@ interface Compiled {
 }
 
 /**
- * On-disk cache of V8 bytecode. Node's built-in compile cache captures a script before it runs, so it misses every
- * lazily compiled function; this cache captures scripts afterwards. Any miss causes all loaded scripts to be saved
- * again, so the first run of each command adds the functions it uses.
+ * On-disk cache of V8 bytecode. Node's built-in compile cache saves a script's bytecode before the script runs, which
+ * omits all lazily compiled functions. This cache saves the bytecode afterwards, to include them. A cache miss saves
+ * all loaded scripts again, so the first run of each command adds the functions that the command uses.
  */
 export class CodeCache {
   readonly #engine = engineId();
@@ -64,7 +64,8 @@ export class CodeCache {
   save(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    // If V8's flags have changed since startup, the next process would reject the bytecode.
+    // Don't save if V8's flags have changed since startup, because the next process would reject bytecode that was
+    // compiled with different flags.
     if (!this.#hasMissed || engineId() !== this.#engine) return;
     const tempFile = join(this.#directory, `${process.pid}.tmp`);
     try {

@@ -15,7 +15,7 @@ export function start(): Promise<never> {
   // code in argv[0] (src/cli/nodes/serve/abandon-threads.ts).
   const [, exitCode] = /^mokv-exit-(\d+)$/.exec(process.argv0) ?? [];
   if (exitCode !== undefined) process.exit(Number(exitCode));
-  // classic-level.cjs calls this in place of searching node_modules.
+  // Expose the addon loader to classic-level.cjs, which calls it instead of searching node_modules for the addon.
   Object.assign(globalThis, { loadLevelDbAddon });
   return startChunks({
     // Use the executable's path as a virtual directory, so that chunk paths can't collide with real files.
@@ -25,7 +25,8 @@ export function start(): Promise<never> {
 }
 
 /**
- * Native addons can only be loaded from files. Uses the installed copy if it matches, or else extracts a temporary one.
+ * Loads the LevelDB native addon, which must be a file on disk. Uses the installed file if it is identical to the
+ * embedded copy. Otherwise, extracts the embedded copy to a temporary file.
  */
 function loadLevelDbAddon(): unknown {
   const bytes = Buffer.from(getAsset(addon));

@@ -1,7 +1,8 @@
 import { channel } from 'node:diagnostics_channel';
 
 /**
- * Fires just before the process changes V8's flags, which is the last chance to save the code cache. Uses a named
- * channel because the loader and the chunks are bundled separately.
+ * Fires just before the process changes V8's flags, so that the loader can save the code cache while it is still valid
+ * for the startup flags. This is a named diagnostics channel because the loader and the CLI code are bundled separately
+ * and cannot share a variable.
  */
 export const flagChange = channel('mokv:v8-flags');

@@ -62,7 +62,7 @@ function nameProcess(): void {
   try {
     writeFileSync('/proc/self/comm', 'mokv');
   } catch {
-    // Without /proc, the name isn't visible anyway.
+    // Setting the process name is best-effort: /proc may not exist.
   }
 }
 

@@ -104,7 +104,8 @@ function measureLag({ status, members, maxLag = Number.POSITIVE_INFINITY }: Inpu
     .map((member) => ({ ...member, lag: member.lag ?? 0 }))
     .toSorted((a, b) => b.lag - a.lag);
   const value = byLag[0]?.lag ?? 0;
-  // Skip unreachable members with no lag: they are always marked as behind, and the contact check reports them.
+  // Unreachable members are always marked as behind, even if they have every log entry. Ignore that case here, because
+  // the `contact` check already reports unreachable members.
   const worst = byLag.find(
     ({ lag, behind, state }) =>
       lag > maxLag || (behind && (lag > 0 || meetsLevel('inContact', state))),
@@ -127,7 +128,7 @@ function measureContact({ status: { role, peers }, maxContact }: Input): Measure
   return { text: `last contact ${formatShortDuration(value)} ago`, value };
 }
 
-/** Reports the earliest certificate that is due for renewal, or else the next one to expire. */
+/** Reports the certificate that expires first, giving priority to certificates that are due for renewal. */
 function measureCertificates(input: Input): Measurement {
   const all = memberCertificates(input).toSorted((a, b) => a.expiryMs - b.expiryMs);
   const first = all.find(({ isExpiring }) => isExpiring) ?? all[0];

@@ -67,8 +67,8 @@ async function inspect(
     callEach(withData, ({ at }) => cluster.hash({ index: status.appliedIndex }, { ...call(), at })),
     callEach(targets, ({ at }) => access.whoAmI({ ...call(), at })).then(successesOf),
   ]);
-  // Check for the admin permission first. Otherwise, every run by a user with only `observe` would record a denied call
-  // in the log and the audit log.
+  // List users and roles only if the caller has the admin permission. Otherwise, every run by a user with only
+  // `observe` would record a denied call in the node's log and audit log.
   const mayList = identities.some(
     ({ answer }) =>
       answer.takesTokens && answer.rules.some((rule) => /, admin(, allow)?$/.test(rule)),

@@ -173,7 +173,7 @@ function toNodeHealth(
   }
   const { nodeId, ready, drained, role } = status;
   const reason = ready ? null : ownState(status);
-  // Scripts may match the released text for a node without a leader.
+  // Keep the no-leader wording from earlier releases, because scripts may match on it.
   const problem =
     reason === 'no-leader' ? 'it knows no leader' : reason && describeState('it', reason);
   return { id: nodeId, addr, live: true, ready, drained, role, problem, reason };

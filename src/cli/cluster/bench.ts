@@ -102,7 +102,7 @@ async function bench(run: Run<typeof flags>): Promise<void> {
   }
   const load = buildLoad(options);
   const result = await withClient(run, async (client) => {
-    // Try one write outside the try block: if it is rejected, there is nothing to clean up.
+    // Send the first write before the try block, so that cleanup is skipped if the cluster rejects the write.
     await orFailure(client.set(keyOf(load, 0), '', { signal: run.signal }), ['OUTCOME_UNKNOWN']);
     try {
       return await measure(run, client, load);

@@ -19,7 +19,10 @@ export const command = defineCommand({
   action: leave,
 });
 
-/** Removes the member through the leader first, which rejects the request if the cluster would lose quorum. */
+/**
+ * Removes the node from the Raft configuration and then from the gossip pool. The Raft removal comes first, so that the
+ * leader can reject it if the cluster would lose quorum.
+ */
 async function leave(run: Run<ConfirmOptions>): Promise<void> {
   requireConfirmable(run, 'leaving the cluster');
   const status = await withClient(run, ({ cluster }, call) => cluster.statusOfOnly(call));

@@ -121,7 +121,8 @@ function ruleSchema({ z, unixMs }: SchemaParts) {
 
 async function set(run: Run<typeof setFlags>, prefix: string): Promise<void> {
   const { versions, deletedFor: deletedMs } = run.options;
-  // A rule for "config/*" would silently retain nothing, which the user would only discover when it is too late.
+  // Reject a trailing *. Prefixes are literal, so a rule for "config/*" would retain nothing, and the user would not
+  // notice until they needed an old version.
   if (prefix.endsWith('*')) {
     throw new MokvError(
       'USAGE',

@@ -121,8 +121,9 @@ function isMissing(path: string): boolean {
 }
 
 /**
- * Appends the reason why each node is not ready. The health service doesn't report one, and Status requires a
- * permission, so Status is called only once, after the wait has failed.
+ * Appends each node's not-ready reason to the error. The health service used for polling reports no reasons, so they
+ * come from the Status RPC. Status requires a permission that the user may not have, so it is called only after the
+ * wait has failed.
  */
 async function withNotReadyReasons({ cluster }: KvClient, error: MokvError): Promise<MokvError> {
   const statuses = cluster.endpoints.map((at) =>
@@ -168,8 +169,9 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
 async function checkNodes(client: KvClient, wanted: number, call: CallLimits): Promise<void> {
   const assessment = assess(await fetchClusterView(client, call));
   const { status, members, problems } = assessment;
-  // Don't trust an attempt that reached its deadline: a member that did not respond may still be replaying its log, so
-  // the caller must retry with a longer timeout. The 2 ms margin allows for timers that fire 1 ms early.
+  // If the deadline was reached, some members may not have reported their state, and one that looks healthy may still
+  // be replaying its log. Fail this attempt so that the caller retries with a longer timeout. The 2 ms margin allows
+  // for timers that fire 1 ms early.
   const hasTimedOut = Date.now() + 2 >= call.deadline;
   const alive = members.filter(
     (one) => isVoter(one) && meetsLevel('healthy', one.state) && one.gossip === 'alive',

@@ -57,7 +57,8 @@ export async function importContext(
       hint: 'choose another name with --name, or overwrite it with --force',
     });
   }
-  // If the user already has a cluster, importing a file must not silently redirect their commands to another one.
+  // Switch to the imported context automatically only if the user has no cluster configured yet. Otherwise, the import
+  // would silently redirect their commands to a different cluster.
   const isFirst = saved.current === undefined && !hasDefaultCluster(environment);
   const current = options.use || isFirst || saved.current === name;
   const production = access.production || saved.contexts[name]?.production || undefined;

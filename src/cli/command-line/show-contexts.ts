@@ -124,7 +124,7 @@ export async function testContext(given: Run, name?: string): Promise<void> {
   });
 }
 
-/** Fallback for users without the observe permission, who can't see the version or the cluster ID. */
+/** Builds a partial status for users without the observe permission. The version and cluster ID are left empty. */
 async function unprivilegedStatus(client: KvClient, call: CallOptions) {
   const leaderId = (await client.getServers(call)).find(({ isLeader }) => isLeader)?.id ?? '';
   const { nodeId } = await client.access.whoAmI(call);

@@ -12,8 +12,8 @@ const limits = {
   /** Timeout for fetching completions from the cluster. */
   clusterMs: 300,
   /**
-   * The fetch timeout in the REPL. It can be longer because the REPL limits how long the user waits, and reuses the
-   * connection for the next completion.
+   * Timeout for fetching completions in the REPL. It can be longer because a slow fetch continues in the background
+   * without blocking the prompt, and the next completion reuses its connection.
    */
   clusterInReplMs: 2000,
   keysMax: 50,
@@ -131,7 +131,8 @@ async function queryCluster(
 ): Promise<string[]> {
   const timeout = context.clients === undefined ? limits.clusterMs : limits.clusterInReplMs;
   try {
-    // Start the deadline after loading the client, which alone can exceed the timeout on a busy machine.
+    // Compute the deadline only after the client library has loaded, because loading it can take longer than the
+    // timeout on a busy machine.
     return await withClient(withOptions(context, { ...given, timeout }), (client, { signal }) =>
       query(client, { deadline: Date.now() + timeout, signal }),
     );

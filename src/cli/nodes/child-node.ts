@@ -28,8 +28,8 @@ interface NodeExit {
  * Runs a node in a detached child process, so that a blocked terminal write, Ctrl-C in a pager or Ctrl-Z cannot stall
  * it. The node shuts down gracefully whenever this process exits.
  *
- * Node.js writes to terminals synchronously, so sharing an event loop could stall heartbeats. A worker thread would
- * still be suspended by Ctrl-Z.
+ * Running the node in this process could delay Raft heartbeats, because Node.js writes to terminals synchronously. A
+ * worker thread would avoid that, but would still be suspended by Ctrl-Z.
  */
 export class ChildNode {
   /** Resolves when the node listens, or with undefined if it exits first. */

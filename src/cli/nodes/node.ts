@@ -103,8 +103,9 @@ async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
   );
   for (const { what } of causesOf(assessment)) await printNote(run, what);
   if (atLeader instanceof MokvError) throw atLeader;
-  // Use the more pessimistic of the leader's result and this client's own assessment. The call to the leader is retried
-  // if an election is in progress, but the leader cannot see a member's local state, such as a log replay.
+  // Use the more pessimistic of two results: the leader's and this client's own assessment. The leader's result is
+  // reliable during an election, because the call is retried until there is a leader. The client's assessment includes
+  // state that the leader cannot see, such as a member that is still replaying its log.
   const assessed = okToStop(assessment.members.filter(isVoter), ids);
   const isWorse =
     assessment.status.role === 'leader' && atLeader.ok && assessed.healthy < atLeader.healthy;

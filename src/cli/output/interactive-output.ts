@@ -8,7 +8,10 @@ import { decodedText, previewText, type ValuePreview } from '../../terminal/valu
 import type { OutputStream } from '../command-context.ts';
 
 const limits = {
-  /** Rows to buffer before rendering. Rendering while still reading would count against the request's timeout. */
+  /**
+   * Maximum number of rows to buffer before rendering. Rows are buffered so that rendering time does not count against
+   * the timeout of the request that fetches them.
+   */
   bufferedRowsMax: 500_000,
   /** Rows rendered per batch. Keyboard input is handled between batches. */
   rowsPerBatch: 500,

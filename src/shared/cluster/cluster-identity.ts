@@ -57,9 +57,9 @@ export function newClusterId(random: () => number): string {
 }
 
 /**
- * Returns the cluster identity after applying an identity log entry. The cluster ID never changes once set, and the
- * version never decreases. The exception is a version 1 identity, which is replaced because it came from the
- * bootstrapping node rather than the log.
+ * Returns the cluster identity after applying a log entry that proposes a new one. Once a log entry has set the cluster
+ * ID, the ID never changes and the version never decreases. An identity with version 1 is provisional (set by the
+ * bootstrapping node, not by a log entry), so the proposal replaces it entirely.
  */
 export function identityAfter(
   current: ClusterIdentity | undefined,

@@ -1,6 +1,7 @@
 /**
- * Bounds for `election-timeout`. The default is also the minimum, because GC and large scans can block the event loop
- * for hundreds of milliseconds. Releases without the setting always use the default.
+ * Bounds for `election-timeout`. The default is also the minimum: GC and large scans can block the event loop for
+ * hundreds of milliseconds, so a shorter timeout would cause spurious elections. Releases that predate the setting
+ * always use the default.
  */
 export const electionTimeouts = { defaultMs: 1000, msMax: 10_000 } as const;
 

@@ -16,7 +16,10 @@ export function overloadError(message: string, hint: string): MokvError {
   return new MokvError('RESOURCE_EXHAUSTED', message, { hint, metadata: { reason: overload } });
 }
 
-/** Creates the error for a leader-only call on another node. `leader` is undefined if there is no known leader. */
+/**
+ * Creates the error that a non-leader returns for a leader-only call. `leader` is undefined if there is no known
+ * leader.
+ */
 export function notLeaderError(
   leader: { readonly id: string; readonly address: string } | undefined,
 ): MokvError {
@@ -53,8 +56,8 @@ export function isNotLeaderError(error: unknown): boolean {
 }
 
 /**
- * Whether the state machine returned this error. If so, an earlier attempt with the same request ID was not applied and
- * never will be.
+ * Whether this error code is a write's final result from the state machine. The state machine deduplicates writes by
+ * request ID, so these codes also prove that no earlier attempt of the same write has taken or will take effect.
  */
 export function isDefinitiveFailure(code: string | null | undefined): boolean {
   return code === 'CONDITION_FAILED' || code === 'NOT_FOUND' || code === 'ALREADY_EXISTS';

@@ -60,8 +60,8 @@ export function peerState(peer: PeerProgress): MemberState {
   if (!peer.acceptsHeartbeats) return 'not-voting';
   if (peer.state === 'snapshot') return 'loading-snapshot';
   if (!peer.isCurrent) return 'behind';
-  // A stopped member still looks up to date for a few seconds. Its replication state changes to `probe` as soon as it
-  // disconnects, so check that too.
+  // After a member stops, it still passes the checks above for a few seconds. Detect this case by its Raft replication
+  // state, which changes to `probe` as soon as the connection closes.
   return peer.state === 'probe' ? 'reconnecting' : 'healthy';
 }
 

@@ -110,7 +110,10 @@ export interface AdminAction {
   /** The RPC path, `node/...` for a node's automatic action, or `data/...` for an offline command. */
   readonly method: string;
   readonly outcome: string;
-  /** A user, a node or a system user, depending on the method. */
+  /**
+   * Who performed the action: a mokv user for an RPC, a node for an automatic action, or an OS user for an offline
+   * command.
+   */
   readonly actor: string;
   /** The actor's address or host. Undefined for a node. */
   readonly origin?: string | undefined;

@@ -50,8 +50,8 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
   const durable = files.filter(({ isTemporary }) => !isTemporary);
   for (const directory of new Set(durable.map(({ path }) => dirname(path)))) {
     await syncPath(directory).catch((error: unknown) => {
-      // Ignore EINVAL, which means that the file system cannot fsync directories. A data directory on such a file
-      // system is rejected when it is opened.
+      // Ignore EINVAL, which means that the file system cannot fsync directories. This does not put a node's data at
+      // risk, because a node refuses to open a data directory on such a file system.
       if (errnoCodeOf(error) !== 'EINVAL') throw toFileError(error, 'write', directory);
     });
   }

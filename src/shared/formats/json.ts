@@ -72,9 +72,9 @@ export function withoutJsonComments(text: string): string {
 }
 
 /**
- * Like JSON.parse, but passes the source text of numbers that may lose precision to `convert`, and uses the result
- * unless it is undefined. Identical literals share one result. A reviver won't work, because it gets no source text on
- * Node 20.
+ * Like JSON.parse, but lets the caller preserve numbers that may lose precision as doubles. `convert` receives the
+ * source text of each such number and returns a replacement value, or undefined to keep the double. Identical literals
+ * share one replacement. A JSON.parse reviver cannot do this, because it receives no source text on Node 20.
  */
 export function parseExactJson(text: string, convert: (source: string) => unknown): unknown {
   const parsed: unknown = JSON.parse(text);
@@ -84,7 +84,7 @@ export function parseExactJson(text: string, convert: (source: string) => unknow
   for (const scanner = new JsonScanner(text, /["\d-]/g); scanner.next(); ) {
     if (!scanner.extend(/[\d.eE+-]+/y)) continue;
     const { token } = scanner;
-    // A double represents up to 15 digits exactly.
+    // Convert only literals with an exponent or at least 16 characters, because a double preserves up to 15 digits.
     const exact = /.{16}|e/i.test(token) ? convert(token) : undefined;
     if (exact === undefined) continue;
     numbers.set(token, exact);

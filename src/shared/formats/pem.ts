@@ -25,7 +25,8 @@ export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
   const text = splitLines(content)
     .map((line) => (/^\s*#/.test(line) ? '' : line))
     .join('\n');
-  // Concatenating files without a trailing newline puts END and BEGIN on the same line.
+  // Split on the markers instead of on lines, because concatenating files without a trailing newline puts END and BEGIN
+  // on the same line.
   const parts = text.split(/-----(BEGIN|END) ([A-Z0-9 ]+)-----/);
   const blocks: PemBlock[] = [];
   let line = 1;
@@ -37,7 +38,8 @@ export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
     if (begin !== 'BEGIN') throw syntaxError(`the ${label} block has no BEGIN line`);
     if (end !== 'END' || endLabel !== label)
       throw syntaxError(`the ${label} block has no END line`);
-    // Text before BEGIN may be an attempt to comment out the block, e.g. with //.
+    // Reject text before BEGIN on the same line, because the user may have tried to comment out the block, e.g. with
+    // //.
     if (linesBefore.at(-1)?.replace(escapedLineEnds, '').trim()) {
       throw syntaxError(`unexpected text before BEGIN ${label}`);
     }
@@ -49,7 +51,10 @@ export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
 
 const escapedLineEnds = /\\[rn]/g;
 
-/** PEM is ASCII, so stripping NUL bytes decodes UTF-16, even in a file with mixed encodings. */
+/**
+ * Splits PEM content into lines. PEM contains only ASCII characters, so stripping NUL bytes is enough to decode UTF-16,
+ * even in a file with mixed encodings.
+ */
 function splitLines(content: string | Buffer): string[] {
   const text = typeof content === 'string' ? content : content.toString('latin1');
   return text
@@ -198,7 +203,10 @@ function notPem(what: string, name: string): [message: string, hint: string] {
   ];
 }
 
-/** Describes what the file contains instead, without quoting it, since it may be a secret. */
+/**
+ * Creates the error for a file without the expected PEM block. Describes the kind of content found, but never quotes
+ * it, since it may be a secret.
+ */
 function missingBlockError(
   what: 'certificate' | 'private key',
   { name, content }: PemSource,

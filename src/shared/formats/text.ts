@@ -2,7 +2,7 @@ import { TextDecoder } from 'node:util';
 import { type ErrorCode, MokvError } from '../errors.ts';
 
 const limits = {
-  /** Generous, because a whole JSON document may be on one line. */
+  /** Maximum line length. The limit is high because a whole JSON document may be on one line. */
   lineCharsMax: 32 * 1024 * 1024,
   pieceChars: 1024 * 1024,
 } as const;
@@ -25,7 +25,10 @@ export function decodeText(bytes: Uint8Array, name: string): string {
   return withLineFeeds([...new LineDecoder({ name, code: 'CONFIG' }).lines(bytes, true)].join(''));
 }
 
-/** Converts bare CRs to LF. Parsers only recognize LF and CRLF, so a # comment would swallow the rest of the file. */
+/**
+ * Converts bare CRs to LF. The parsers recognize only LF and CRLF, so in a file with CR line endings, a # comment would
+ * extend to the end of the file.
+ */
 export function withLineFeeds(text: string): string {
   return text.replace(/\r(?!\n)/g, '\n');
 }
@@ -56,12 +59,15 @@ function* batchLines(lines: Iterable<string>): Generator<readonly string[], void
   yield taken;
 }
 
-/** Excludes a trailing CR, because its LF may be in the next chunk. */
+/**
+ * Matches complete lines. A CR at the very end of the text does not count as a line ending yet, because it may be the
+ * first half of a CRLF that is split across chunks.
+ */
 const wholeLines = /[^\r\n]*(?:\r?\n|\r(?!$))/gy;
 
 class LineDecoder {
   readonly #source: TextSource;
-  /** Buffers the first byte, since detecting the encoding takes two. */
+  /** Holds the first input byte until the second arrives, because encoding detection needs two bytes. */
   #head: Uint8Array = new Uint8Array(0);
   /** `lenient` produces the text, with U+FFFD for invalid bytes. `strict` only detects whether there were any. */
   #decoders: Readonly<Record<'lenient' | 'strict', TextDecoder>> | undefined;
@@ -127,7 +133,7 @@ class LineDecoder {
     if (isInvalid && (this.#source.isVerbatim || !/^\s*#/.test(line))) {
       throw this.#lineError(`the line is not valid ${encoding}`, encodingHint);
     }
-    // Windows PowerShell's >> appends UTF-16 regardless of the file's encoding.
+    // Detect a UTF-16 line in a UTF-8 file. Windows PowerShell's >> appends UTF-16 regardless of the file's encoding.
     if (/^[^\0]?\0[^\0]?\0/.test(line)) {
       throw this.#lineError(
         `the line contains NUL bytes and is not ${encoding} text`,

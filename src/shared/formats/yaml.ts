@@ -19,7 +19,7 @@ import { describeUnpairedSurrogate, positionAt, type TextPosition } from './text
 const limits = {
   /** Limits memory use: the syntax tree takes a few hundred bytes per token. */
   tokensMax: 20 * sizes.fileKeysMax,
-  /** Enough for the largest value with every byte escaped. */
+  /** Maximum length of a YAML token. It fits a value of the maximum size even if every byte is escaped. */
   tokenCharsMax: 7 * sizes.valueBytesMax,
   /** Maximum nesting depth, because the YAML library parses recursively. */
   depthMax: 500,

@@ -37,7 +37,10 @@ export function compilePattern(
   };
 }
 
-/** Compiles a substring test. Folds to uppercase, because lowercasing can depend on a letter's position in the word. */
+/**
+ * Returns a function that tests whether a value contains `text`. With `ignoreCase`, compares in uppercase, because a
+ * letter's lowercase form can depend on its position in the word (e.g. Greek sigma).
+ */
 export function compileContains(
   text: string,
   { ignoreCase }: PatternOptions,
@@ -48,7 +51,8 @@ export function compileContains(
 
 /** Returns the literal prefix that every matching key starts with, byte for byte. */
 export function literalPrefix(pattern: string, { ignoreCase }: PatternOptions = {}): string {
-  // U+FFFD also matches any invalid UTF-8 in a key, so it ends the literal prefix.
+  // The literal prefix ends at the first character that can match different byte sequences. This includes U+FFFD, which
+  // also matches invalid UTF-8 in a key.
   const ambiguous = ignoreCase ? /[a-z\P{ASCII}]/iu : /\ufffd/;
   let prefix = '';
   for (const { 0: token, groups } of pattern.matchAll(tokens)) {

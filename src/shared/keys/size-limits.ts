@@ -5,8 +5,8 @@ export const limits = {
   /** Maximum comparisons in a transaction, and maximum operations in each branch. */
   txnListMax: 4096,
   /**
-   * Replaces `txnListMax` in the etcd API and on 0.2.0 servers. In larger transactions, it also limits the number of
-   * operations that can be expensive despite a small request: gets, touches, range deletes, and writes that return the
+   * The lower limit that the etcd API and 0.2.0 servers enforce instead of `txnListMax`. It also caps the number of
+   * potentially expensive operations in a larger transaction: gets, touches, range deletes, and writes that return the
    * previous item.
    */
   shortTxnListMax: 128,

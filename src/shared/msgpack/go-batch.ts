@@ -3,9 +3,11 @@ const writesMax = 1000;
 
 /**
  * Extracts the keys from a log entry in the batch format that Go mökv used from February to November 2025. Returns
- * undefined for other entries. The format is a count, then a type byte, key and value per write, with 32-bit
- * little-endian counts and lengths. A regular entry cannot be mistaken for a batch, because a batch's second byte would
- * be the tag of protobuf field 0, which is invalid.
+ * undefined for other entries. A batch is a write count followed by a type byte, key and value for each write. The
+ * count and lengths are 32-bit little-endian.
+ *
+ * A regular entry cannot be mistaken for a batch: its second byte is a protobuf tag, which is at least 8, whereas the
+ * second byte of a valid write count is at most 3.
  */
 export function parseGoBatchKeys(data: Uint8Array): Buffer[] | undefined {
   const entry = Buffer.from(data.buffer, data.byteOffset, data.byteLength);

@@ -9,9 +9,10 @@ const purposes = [
 ] as const;
 
 /**
- * Builds the TLS `ca` option. OpenSSL only trusts chains that end in a root or a TRUSTED CERTIFICATE, so an
- * intermediate CA without its root is marked as trusted. OpenSSL then skips that CA's date and key usage checks, so it
- * is marked only for its own usages and only while valid. The result therefore depends on `nowMs`.
+ * Builds the TLS `ca` option. OpenSSL trusts only chains that end in a root CA or a TRUSTED CERTIFICATE block, so an
+ * intermediate CA whose root is missing is converted to such a block. OpenSSL skips the date and key usage checks for
+ * these blocks. To compensate, the CA is converted only if it is valid at `nowMs`, and is trusted only for the key
+ * usages that it declares.
  */
 export function buildCaBundle(authorities: readonly PemCertificate[], nowMs: number): Buffer {
   const all = authorities.map(({ certificate }) => certificate);

@@ -5,8 +5,8 @@ import { quoted } from '../text/quoted.ts';
 const limits = {
   warningMsMax: 14 * 86_400_000,
   /**
-   * Warn when this fraction of a certificate's lifetime remains. cert-manager, step-ca and `mokv cert renew` renew at
-   * one third, so the warning appears only if renewal has failed.
+   * Warn when this fraction of a certificate's lifetime remains. cert-manager, step-ca and `mokv cert renew` renew
+   * earlier, when one third remains, so the warning appears only if renewal has failed.
    */
   warningShare: 1 / 5,
 } as const;

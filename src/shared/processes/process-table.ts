@@ -57,7 +57,10 @@ export function isBackgroundJob(child: ProcessInfo, shell: ProcessInfo): boolean
   return [ignoresInterrupt, hasNullStdin].some((hasMark) => hasMark(child) && !hasMark(shell));
 }
 
-/** Whether stdin is /dev/null, opened read-only. The permissions of the link show how a descriptor was opened. */
+/**
+ * Whether the process's stdin is /dev/null, opened read-only. The permission bits of the /proc/PID/fd/0 symlink reflect
+ * the descriptor's access mode.
+ */
 function hasNullStdin({ pid }: ProcessInfo): boolean {
   const stdin = `/proc/${pid}/fd/0`;
   const isNull = attempt(() => readlinkSync(stdin)) === '/dev/null';
@@ -69,7 +72,10 @@ export function environmentOf({ pid }: ProcessInfo): string {
   return attempt(() => readFileSync(`/proc/${pid}/environ`, 'latin1')) ?? '';
 }
 
-/** After `unshare --pid`, /proc may still belong to the outer namespace, whose PIDs don't match ours. */
+/**
+ * Whether /proc belongs to this process's PID namespace. After `unshare --pid`, it may still show the outer namespace,
+ * which has different PIDs.
+ */
 function hasOwnProc(): boolean {
   return attempt(() => readlinkSync('/proc/self')) === `${process.pid}`;
 }
@@ -77,7 +83,8 @@ function hasOwnProc(): boolean {
 function readStat(pid: number): ProcessInfo | undefined {
   const text = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
   if (!text) return undefined;
-  // Numbered as in proc(5). Field 2 is the name, which may contain spaces and parentheses.
+  // Fields are numbered as in proc(5). Split after the last parenthesis, because field 2 (the process name) may itself
+  // contain spaces and parentheses.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   const field = (number: number): number => Number(fields[number - 3]);
   // Treat a zombie with several threads as running: only its main thread has exited, and the others still hold its

@@ -26,8 +26,8 @@ const markerVariable = 'MOKV_PROCESS_TREE';
 export interface TreeMark {
   readonly marker: string;
   /**
-   * Earliest possible start time of a descendant. Older processes are skipped when searching environments for the
-   * marker.
+   * Earliest possible start time of a descendant. The search for descendants does not read the environment of older
+   * processes.
    */
   readonly startTimeMin: number;
 }
@@ -44,8 +44,9 @@ interface Termination {
   /** Grace period before SIGKILL is sent. */
   readonly graceMs: number;
   /**
-   * Kills children first so that their parents reap them, which avoids zombies under a PID 1 that doesn't reap. A
-   * script may keep running in the meantime, so use this only for commands without side effects.
+   * Kills children before their parents, so that the parents reap them. This avoids zombies when PID 1 does not reap
+   * orphans. A shell script may continue with its next command when a child is killed, so use this only for programs
+   * without side effects.
    */
   readonly leavesFirst?: boolean | undefined;
   /** Called when the grace period is over, with the processes that get SIGKILL. */
@@ -72,11 +73,11 @@ export function markEnvironment(env: NodeJS.ProcessEnv): {
 }
 
 /**
- * A program with every process that can be traced to it: by parent, by process group, or by the marker.
+ * A program and its descendants, found by parent PID, by process group, or by a marker in their environment.
  *
- * It is stopped from the top down. A process is trusted to stop its own children, as a pre-forking server does, and
- * whatever it leaves behind gets SIGTERM in turn. The exception is the foreground command of a shell, which is signaled
- * along with it, because the shell runs its trap only after that command has finished.
+ * The tree is terminated from the top down. Each process is expected to stop its own children, as a pre-forking server
+ * does. Children that outlive their parent then receive SIGTERM. The exception is a shell's foreground command, which
+ * is signaled together with the shell, because the shell runs its trap only after that command has finished.
  *
  * Signaling the whole group, as dumb-init does, would break servers that drain their own workers, and deliver the
  * signal twice through launchers that forward it. Signaling only the program, as tini does, would miss a script's
@@ -107,7 +108,8 @@ export class ProcessTree {
     const missed = withForegroundCommands(program, members).filter((one) => !hasReceived(one));
     for (const one of missed) send(one, signal);
     for (const one of [...missed, ...members.filter(hasReceived)]) {
-      // The background jobs of a script ignore SIGINT, so they still need SIGTERM.
+      // Don't mark a process as signaled if it ignores the signal, so that it still receives SIGTERM later. For
+      // example, a shell script's background jobs ignore SIGINT.
       if (dispositionOf(one, signal) !== 'ignored') this.#signaled.add(one.pid);
     }
   }

@@ -13,8 +13,8 @@ const otherUnit = /^(in)?(s|secs?|seconds|ms|millis|milliseconds|mins?|minutes)?
 export function isOtherSpelling(written: string, name: string): boolean {
   if (!haveSameInitial(written, name)) return false;
   const letters = normalizeName(written);
-  // Also match `lease` to `leaseId`. Other ID fields get no such alias, because properties named `client`, `cluster` or
-  // `request` usually mean something else.
+  // As a special case, treat `lease` as a misspelling of `leaseId`. Don't do this for other ID options, because a
+  // property named `client`, `cluster` or `request` is usually not meant as an ID.
   if (letters === normalizeName(name) || (letters === 'lease' && name === 'leaseId')) return true;
   const stem = name.endsWith('Ms') ? normalizeName(name.slice(0, -2)) : undefined;
   return (

@@ -15,7 +15,10 @@ export function hasSecret(text: string): boolean {
   return redactSecrets(text) !== text;
 }
 
-/** Throws USAGE if a name, which would be displayed or saved, contains a secret. `where` is its source, e.g. a flag. */
+/**
+ * Throws USAGE if `text` contains a token or access file contents. Use it on input that will be displayed or saved,
+ * such as names and paths. `where` identifies the input in the error, e.g. by its flag.
+ */
 export function rejectSecret(text: string, where: string): void {
   if (!hasSecret(text)) return;
   throw new MokvError('USAGE', `${where} expects a name, but the value looks like a secret`, {

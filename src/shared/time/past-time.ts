@@ -90,7 +90,10 @@ function timeOfDayOf({
   return ms < dayMs || (year && ms === dayMs) ? ms : Number.NaN;
 }
 
-/** Finds the most recent occurrence of a time of day. In any zone, it is within two days of the current UTC date. */
+/**
+ * Finds the most recent occurrence of a time of day. Tries each date from tomorrow back to two days ago (in UTC), which
+ * covers all time zones.
+ */
 function lastOccurrence(fields: Fields, nowMs: number): number {
   const todayMs = nowMs - (nowMs % dayMs) + timeOfDayOf(fields);
   const hasPassed = (wallClockMs: number): boolean => {
@@ -121,8 +124,8 @@ function inLocalZone(
 ): PastTime | AmbiguousTime {
   const offsets = localOffsetsOf(wallClockMs);
   const [beforeMs = 0, afterMs] = offsets;
-  // A local time that a DST change repeats is not ambiguous if only a date was given, or if its second occurrence is
-  // still in the future.
+  // A DST change can make a local time occur twice. Use the first occurrence if the user gave only a date, or if the
+  // second occurrence is still in the future.
   if (afterMs === undefined || hour === undefined || wallClockMs - afterMs > nowMs) {
     return { timeMs: wallClockMs - beforeMs };
   }

@@ -35,7 +35,8 @@ const abbreviations: readonly (readonly [hours: number, names: string])[] = [
 ];
 
 /**
- * Returns the possible UTC offsets in milliseconds for an uppercase zone. If it is ambiguous, prefers the local zone.
+ * Returns the possible UTC offsets, in milliseconds, for a numeric offset or an uppercase time zone abbreviation. If
+ * the local time zone uses an ambiguous abbreviation, that abbreviation resolves to the local offset.
  */
 export function offsetsOfZone(zone: string, wallClockMs: number): number[] {
   const [, sign, hours, minutes = 0] =
@@ -77,7 +78,8 @@ function localOffsetAt(unixMs: number): number {
 
 /**
  * Derives the local time zone's abbreviation from the initials of its long name, because Intl lacks most abbreviations.
- * This works for the ambiguous abbreviations, except that Taiwan needs a special case (CST).
+ * The result is used only to resolve abbreviations that several zones share. The initials are correct for all of those
+ * zones except Taiwan (CST), which is handled separately.
  */
 function localAbbreviation(unixMs: number): string {
   const parts = new Intl.DateTimeFormat('en-US', { timeZoneName: 'long' }).formatToParts(unixMs);

@@ -121,7 +121,8 @@ async function printWhoAmI(run: Run): Promise<void> {
 }
 
 /**
- * Throws CONDITION_FAILED if the user is denied. PERMISSION_DENIED is reserved for a caller who can't run the check.
+ * Implements `mokv acl test`. Throws CONDITION_FAILED if `user` is not allowed to perform the action. PERMISSION_DENIED
+ * means that the caller is not allowed to run the check itself.
  */
 async function testAccess(run: Run, user: string, action: string, object = ''): Promise<void> {
   const query = { user, action, object };

@@ -69,8 +69,9 @@ export async function writeSequentially<Change extends PolicyChange>(
 }
 
 /**
- * Writes a node's policy, failing if it has changed since it was read. If another node has just written the same policy
- * to a shared file, writes it again so that this node reloads it immediately.
+ * Writes a node's policy, and fails if the policy file has changed since it was read. The exception is a file that
+ * already contains the new policy, which happens when nodes share the file. In that case the write is retried, so that
+ * this node reloads the file immediately.
  */
 export async function setNodePolicy(
   access: AccessClient,

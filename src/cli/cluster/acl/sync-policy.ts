@@ -152,7 +152,7 @@ function normalizePolicy({ policy, model }: NodePolicy['has']): string {
 /** Normalizes a file's rules: sorts them and removes comments, whitespace and duplicates. */
 function normalizeRules(text: string): string {
   const lines = text.split('\n').map((line) => line.replace(/^\s*[#;].*/, '').trim());
-  // Leave lines with quotes alone, because a space after a comma may be part of a key.
+  // Strip whitespace around commas, except in lines with quotes, where it may be part of a quoted key.
   const bare = lines.map((line) => (line.includes('"') ? line : line.replace(/\s*,\s*/g, ',')));
   return [...new Set(bare)].filter(Boolean).sort().join('\n');
 }

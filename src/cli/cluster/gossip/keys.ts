@@ -169,8 +169,8 @@ const consequences = {
 
 async function warnOfSkipped(run: Run, { operation, responses, skipped }: Outcome): Promise<void> {
   if (skipped === null) return;
-  // Suggest a node to copy the key file from only if a majority responded. A minority may have missed a rotation, and
-  // copying its key file would restore a retired key.
+  // Pick a node for the hint to recommend as the source of the key file, but only if a majority of members responded. A
+  // minority may have missed a key rotation, so copying from one of them could restore a retired key.
   const trusted = responses.length > skipped.length ? responses.find(({ ok }) => ok) : undefined;
   for (const { name, status } of skipped) {
     const why = status === 'absent' ? 'not in the gossip pool' : `gossip status: ${status}`;

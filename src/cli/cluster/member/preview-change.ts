@@ -19,7 +19,7 @@ export async function previewAddition(
   const status = await withClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
   const { id, addr, voter } = record;
   const { servers } = status;
-  // Without an address (promote), the server must already be a member.
+  // A promotion has no address and requires the server to be a member already.
   const known =
     addr === undefined ? requireMember(id, servers) : servers.find((one) => one.id === id);
   const voters = countVoters(servers) + (voter && !known?.voter ? 1 : 0);

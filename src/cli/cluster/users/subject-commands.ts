@@ -129,8 +129,8 @@ async function revokePermissions(
 ): Promise<void> {
   const { grant, grantRoles } = buildGrant(requirePermissionFlag(run.options));
   const [subject] = await readSubjects(run, kind, name);
-  // The CLI expands `a/` to `a/*`, but the API can create a rule for the literal key `a/`. Fall back to that rule if
-  // there is none for `a/*`.
+  // Find the stored rule for each permission to revoke. The CLI expands the argument `a/` to `a/*`, but a rule created
+  // through the API may be for the literal key `a/`. Revoke that rule if there is none for `a/*`.
   const revoke = grant.map((rule) => {
     const find = (object: string) =>
       subject?.rules.find((one) => one.action === rule.action && one.object === object);
@@ -188,7 +188,10 @@ async function showSubject(run: Run, kind: Kind, name: string): Promise<void> {
   }
 }
 
-/** Prompts only on a terminal, so that a script that revokes access doesn't fail for a missing -y. */
+/**
+ * Removes a user or role. Asks for confirmation only on a terminal, so that a script that omits -y still revokes
+ * access.
+ */
 async function removeSubject(run: Run<ConfirmOptions>, kind: Kind, name: string): Promise<void> {
   if (run.stdin.isTTY && !run.options.yes) {
     requireConfirmable(run, `removing a ${kind}`);

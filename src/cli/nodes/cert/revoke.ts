@@ -44,7 +44,10 @@ export const revokeCommand = defineCommand({
   action: revokeCertificates,
 });
 
-/** Writes a new CRL with the existing entries plus these certificates. During a CA rotation, both CAs sign one. */
+/**
+ * Writes a new CRL with the existing entries plus the given certificates. During a CA rotation, the old and new CAs
+ * each sign their own CRL.
+ */
 async function revokeCertificates(
   run: LocalRun<typeof flags>,
   words: readonly string[],
@@ -98,7 +101,10 @@ async function revokeCertificates(
   });
 }
 
-/** Returns the `.old` certificate left by a renewal if it is still valid, because its owner may still be using it. */
+/**
+ * Finds the `.old` backup that was saved when the certificate was renewed. If the backup is still valid, it must be
+ * revoked too, because its owner may still be using it.
+ */
 async function findPredecessor(
   word: string,
   authorities: readonly LoadedAuthority[],

@@ -75,7 +75,8 @@ async function runStep(run: Run<typeof flags>, step: Step): Promise<void> {
   if (rotation === undefined && !run.options.force) await requireCaKey(directory);
   const now = new Date();
   if (step === 'drop' && rotation) await rejectOldCertificates(directory, rotation, now);
-  // Don't check the nodes when repeating a step to finish an interrupted run, because steps are idempotent.
+  // Check that the nodes have applied the previous rotation step. Skip the check when rerunning the current step, e.g.
+  // after an interruption, because steps are idempotent.
   const mustCheck = rotation !== undefined && rotation.step !== step && !run.options.force;
   const nodes = mustCheck ? await checkNodes(run, rotation).catch(rethrowUnreachable) : [];
   requireAllApplied(nodes, directory, '; --force continues anyway, but locks those nodes out');
@@ -207,8 +208,8 @@ async function readGoal(
 }
 
 /**
- * Defaults to root's credentials in the CA directory, which each step updates. Flags, variables and contexts take
- * precedence.
+ * Returns the default credentials for connecting to the cluster: the root user's files in the CA directory, which each
+ * rotation step keeps up to date. Flags, environment variables and contexts take precedence.
  */
 async function defaultIdentity(run: Run<typeof flags>, directory: string) {
   const { environment, options } = run;

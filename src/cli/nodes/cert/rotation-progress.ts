@@ -28,7 +28,10 @@ export interface NodeProgress {
   readonly old_connections: readonly string[];
 }
 
-/** Polls all members until they reach the goal or the deadline nears. Nodes take a few seconds to reload new files. */
+/**
+ * Polls all members until they have applied the CA rotation step or the deadline is near. Polling is needed because
+ * nodes take a few seconds to reload changed certificate files.
+ */
 export async function awaitProgress(
   cluster: ClusterClient,
   goal: RotationTarget,

@@ -95,8 +95,8 @@ async function formatSteps(loaded: LoadedConfig, environment: Environment): Prom
 }
 
 /**
- * Returns the settings that a command without flags would use, or none if a saved context may point it at another
- * cluster.
+ * Returns the connection settings that a mokv command would use by default. Returns no settings if a saved context is
+ * active, because the context may refer to another cluster.
  */
 async function settingsInUse(
   environment: Environment,

@@ -125,8 +125,8 @@ async function runUntilStopped(
     const interrupted = whenAborted(signal);
     node = await Promise.race([start, failure.promise, interrupted]);
     if (node === undefined) {
-      // Do not wait for startup, which may be stuck on DNS or load data for minutes. Storage is crash-safe, so exiting
-      // now is safe.
+      // The node was stopped during startup. Do not wait for startup to finish, because it may be stuck on DNS or need
+      // minutes to load data. Exiting now is safe, because storage is crash-safe.
       log.info({ reason: signal.reason }, 'stopped before it had started');
       return;
     }

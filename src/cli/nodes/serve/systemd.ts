@@ -65,8 +65,9 @@ export class SystemdNotifier {
   }
 
   /**
-   * Sends READY=1 once the node is listening, even without a quorum. Otherwise, starting the first founding member
-   * would block until the others start. The status line shows actual readiness.
+   * Sends READY=1 as soon as the node is listening, even without a quorum. Otherwise, `systemctl start` on the first
+   * node of a new cluster would block until the other nodes start. `systemctl status` shows whether the node is
+   * actually ready.
    */
   started(status: () => string): void {
     this.#setStatus(status());
