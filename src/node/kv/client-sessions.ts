@@ -22,8 +22,8 @@ const limits = {
    */
   bytesPerClient: 2048,
   /**
-   * Maximum ratio of tombstones to the limit on clients with cached responses. A tombstone is a session whose responses
-   * were evicted; it keeps the client name and `firstOpen` to detect retries.
+   * The number of tombstones is limited to this many times the maximum number of clients with cached responses. A
+   * tombstone is a session whose responses were evicted; it keeps the client name and `firstOpen` to detect retries.
    */
   namesPerClient: 2,
   /** Maximum cached responses per client. Higher than the number of requests a client ever has in flight. */
@@ -58,7 +58,9 @@ export interface CompletedRequest {
   readonly sequence: number;
   readonly commandHash: number;
   readonly outcome: CommandOutcome;
-  /** The value of `ClientSessions.restores` when the request was applied. */
+  /**
+   * How many times the store had been restored from a backup when the request was applied (`ClientSessions.restores`).
+   */
   readonly restores: number;
 }
 
@@ -89,7 +91,10 @@ export interface RequestContext {
 export class ClientSessions {
   /** Size limit for all cached responses. Change it with `resize`, which evicts the excess. */
   bytesMax = defaultStateLimits.sessionsBytes;
-  /** Number of restores since cluster version 11. Incrementing it invalidates all cached responses in O(1). */
+  /**
+   * Number of times the store has been restored from a backup, counted from cluster version 11. Each cached response
+   * records this count, so incrementing it invalidates them all in O(1).
+   */
   restores = 0;
   readonly #clients: OrderedMap<ByteString, StoredSession> = orderedMap(byteOrder);
   readonly #users = new SessionsByUser();
@@ -147,7 +152,7 @@ export class ClientSessions {
     const { restores } = this;
     const request = { sequence, commandHash, outcome: withCopiedValues(outcome), restores };
     const position = positionOf(session, sequence);
-    // Requests almost always arrive in order, and `splice` would allocate an empty array.
+    // Fast path for in-order requests, the common case. Unlike `push`, `splice` allocates an array for its result.
     if (position === session.requests.length) session.requests.push(request);
     else session.requests.splice(position, 0, request);
     this.#count(session, requestBytes(request));
@@ -191,9 +196,9 @@ export class ClientSessions {
   }
 
   /**
-   * Chooses the session that caches this request's response. After evicting a response, a session rejects all lower
-   * sequence numbers, but a client that sends no acknowledgments (`firstOpen`) may still use them. Out-of-order
-   * requests from those clients therefore each get a separate session.
+   * Chooses the session that caches this request's response. Once a session evicts a response, it rejects all lower
+   * sequence numbers as too old. A client that does not acknowledge responses (`firstOpen` is 0) may still use those
+   * numbers for new requests, so each of its out-of-order requests gets a separate session.
    */
   #sessionNameFor(request: LoggedRequest, { clusterVersion }: RequestContext): ByteString {
     const { client, sequence, firstOpen } = request;
@@ -383,8 +388,8 @@ function positionOf({ requests }: StoredSession, sequence: number): number {
 }
 
 /**
- * Copies the values. A value shares memory with its key, which may be much longer and is not counted in the response
- * size.
+ * Returns the result with its values copied. An uncopied value shares memory with its key, so caching it would also
+ * retain the key, which may be much longer and is not counted in the response size.
  */
 function withCopiedValues<Result extends CommandOutcome | TransactionResult>(
   result: Result,

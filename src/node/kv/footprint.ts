@@ -4,8 +4,8 @@ import { pageWasteMax } from './tree/leaf-items.ts';
 import type { ItemShape } from './tree/packed-item.ts';
 
 /**
- * An upper bound on memory usage. It depends only on the stored data, not on how full a node's buffers are, so it holds
- * for every member, even after overwrites.
+ * An upper bound on the memory needed for some stored data. It is computed from the data alone, not from a node's
+ * actual buffer usage, so the bound is valid on every member, even after keys are overwritten.
  */
 export interface Footprint {
   readonly bytes: number;

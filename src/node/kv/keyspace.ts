@@ -320,7 +320,10 @@ export class Keyspace {
     this.#addEvent({ item: undefined, previous: packed, expired });
   }
 
-  /** Stores a single deleted key as a plain event, since a tree would use more memory than the key itself. */
+  /**
+   * Records the deletion of the items in `removed`. A single item is stored as a plain event, since keeping its B-tree
+   * would use more memory than the item itself.
+   */
   #addRemoval(removed: Items, expired: boolean): void {
     const [previous] = removed.size === 1 ? removed.allPacked() : [];
     this.#addEvent(previous ? { item: undefined, previous, expired } : { removed, expired });

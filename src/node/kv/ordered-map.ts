@@ -10,8 +10,8 @@ const keysPerNodeMax = 64;
 export function orderedMap<Key, Value>(
   compare: (one: Key, other: Key) => number,
 ): OrderedMap<Key, Value> {
-  // Uses a subclass that is a named export. The base class is a CommonJS default export, which Node, bundlers and test
-  // runners unwrap differently.
+  // `BTree` is a subclass that the library provides as a named export. Avoid its base class, a CommonJS default export
+  // that Node, bundlers and test runners each unwrap differently.
   return new BTree<Key, Value>(undefined, compare, keysPerNodeMax);
 }
 

@@ -19,7 +19,10 @@ export const dropStaged: Command = { type: 'stageRestore', restoreId: noRestore,
 export class StagedRestore {
   /** Empty when nothing is staged. */
   readonly restoreId: ByteString;
-  /** Uses the bulk loader as long as keys arrive as sorted records, as they do from a backup. */
+  /**
+   * The staged keys. They are bulk-loaded with an `ItemsReader` as long as they arrive as sorted records, as they do
+   * from a backup.
+   */
   #keys: Items | ItemsReader;
   /** Keyed by lease ID. */
   readonly leases: OrderedMap<number, StagedLease>;

@@ -30,7 +30,10 @@ export const defaultStateLimits: StateLimits = {
   sessionsBytes: 128 * mebibyte,
 };
 
-/** The history and the sessions must each be able to hold the result of the largest transaction. */
+/**
+ * Lower bound for `historyBytes` and `sessionsBytes`. Each must be large enough to hold the result of the largest
+ * transaction.
+ */
 export const stateBytesMin = 8 * mebibyte;
 
 export function withoutCeiling({ historyBytes, sessionsBytes }: StateLimits): StateLimits {

@@ -452,7 +452,7 @@ export class Store {
     return { type: 'done', revision: this.revision };
   }
 
-  /** Succeeds even if the history limits have already evicted the revision. */
+  /** Discards the history before `revision`. Succeeds even if that part of the history has already been evicted. */
   #compact(revision: number): CommandOutcome {
     const { compaction } = this.#history;
     if (revision > this.revision) return { type: 'noRevision', why: 'future' };

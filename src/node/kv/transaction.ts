@@ -19,9 +19,9 @@ import type { ItemsView } from './tree/items.ts';
 
 const limits = {
   /**
-   * Maximum number of keys and events a transaction may visit, which bounds its synchronous work. Counts the keys in
-   * compared ranges and, for each past revision it reads except the first, the events since that revision. This limit
-   * affects replicated state.
+   * Maximum number of keys and events a transaction may visit, which bounds its synchronous work. Every key in a
+   * compared range counts. A read at a past revision counts the events since that revision, but the first past revision
+   * is free. This limit affects replicated state.
    */
   visitsMax: 250_000,
 } as const;
@@ -164,8 +164,8 @@ const workLimitExceeded: FailedOutcome = {
 };
 
 /**
- * Dry-runs each increment and condition against the value left by earlier steps. These operations are never nested or
- * combined with etcd options.
+ * Dry-runs the transaction and returns the failure of the first increment or conditional set that would fail. Nested
+ * transactions and etcd-only options need no handling, because they cannot be combined with these operations.
  */
 function findFailure(keys: Keyspace, { steps }: Plan): FailedOutcome | undefined {
   const fallible = steps.filter(canFail);

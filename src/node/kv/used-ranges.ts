@@ -40,8 +40,8 @@ function rangesOf(part: Part): KeyRange[] {
 }
 
 /**
- * Returns the ranges that cover a lease's keys. Leased keys need an expiry check too, because they can have their own
- * TTL.
+ * Returns the ranges that cover a lease's keys. Callers check these ranges for expired keys, because a leased key can
+ * also have its own TTL.
  */
 function rangesOfLease(lease: Lease | undefined): KeyRange[] {
   const keys = lease?.keys;

@@ -20,7 +20,10 @@ interface Limit {
 
 /** The memory available to the process. `source` identifies the limit that determines it. */
 export interface DetectedMemory extends Memory, Limit {
-  /** The heap size appropriate for the real limit. Set only if V8 sized its heap from a cgroup v1 soft limit. */
+  /**
+   * The recommended V8 heap limit. Set only if V8 chose too small a heap because it used a cgroup v1 soft limit instead
+   * of the enforced memory limit.
+   */
   readonly suitableHeapBytes?: number;
 }
 

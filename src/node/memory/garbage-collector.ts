@@ -26,11 +26,15 @@ type Collection = 'young' | 'full';
 /** Tracks memory growth since the last garbage collection, and triggers collections on demand. */
 export class GarbageCollector {
   readonly #gc: (options: { type: 'minor' }) => void;
-  /** Minimum usage since the last collection. A background thread may free dead buffers shortly after a collection. */
+  /**
+   * The lowest usage seen since the last collection, used as the baseline for growth. Usage can keep falling after a
+   * collection, because a background thread frees dead buffers.
+   */
   #leastBytes = 0;
   #leastBufferBytes = 0;
   /**
-   * Time of the last full collection. GC events arrive late, and those caused by `collect` must not be counted twice.
+   * Time of the last full collection. Used to ignore the delayed GC events for collections that `collect` has already
+   * recorded.
    */
   #fullAtMs = 0;
 

@@ -32,8 +32,8 @@ const limits = {
    */
   newBufferShare: 0.4,
   /**
-   * When V8 does not count buffers toward its heap limit, allocating 64 MB of buffers triggers a full GC. This
-   * threshold stays safely below 64 MB.
+   * Cap on the memory growth at which a full GC is assumed to have started. Applies when V8 does not count buffers
+   * toward its heap limit, because V8 then starts a full GC after every 64 MB of buffer allocations.
    */
   uncountedBytesMax: 48 * mebibyte,
   /**
@@ -60,15 +60,16 @@ const hasAccountingFlag = v8Version === 13.6;
 
 /**
  * Keeps garbage within the node's budget (docs/internals/decisions.md, "Heap sizing"). By default, V8 sizes the heap
- * from the machine's memory and lets it grow to four times the live data. This affects the whole process, so embedded
- * nodes do not use it.
+ * from the machine's memory and lets it grow to four times the live data. This function sets process-wide V8 flags, so
+ * embedded nodes do not call it.
  *
- * On Node.js 24, these flags lowered peak RSS by 11-31% and CPU time by 6-10% for sets and imports. Adapting the share
- * to the allocation rate saved at most 5% more CPU, but used a third more memory for sets.
+ * On Node.js 24, the flags lowered peak RSS by 11-31% and CPU time by 6-10% for sets and imports. Adapting
+ * `garbageShare` to the allocation rate saved at most 5% more CPU, but used a third more memory for sets.
  */
 export function limitHeapGrowth(budget: MemoryBudget): void {
-  // On a shared core, a parallel scavenge waits for helper threads that are not scheduled. V8 rereads this flag for
-  // each scavenge; the flags for other parallel phases must not change after startup.
+  // Disable parallel scavenges (minor GCs), which stall on a shared core while their helper threads wait to be
+  // scheduled. Unlike the flags for other parallel GC phases, this flag is safe to change after startup, because V8
+  // rereads it for each scavenge.
   setFlagsFromString('--no-parallel-scavenge');
   const collector = new GarbageCollector();
   const pollBytes = Math.min(limits.pollShare * budget.garbageBytes, limits.pollBytesMax);

@@ -48,7 +48,8 @@ function readCgroupLimits(root: string): LinuxLimit[] {
     const [own, ...parents] = directories;
     const hasFiles = directories.some((path) => files.some((file) => existsSync(join(path, file))));
     if (own === undefined || !hasFiles) continue;
-    // This value includes parents that are not visible inside a container, and excludes those without `use_hierarchy`.
+    // `hierarchical_memory_limit` accounts for parent cgroups, even those not visible inside a container. It ignores
+    // parents that have `use_hierarchy` disabled.
     const inherited = /^hierarchical_memory_limit (\d+)$/m.exec(read(own, 'memory.stat'))?.[1];
     return [
       { source: 'container', bytes: lowestIn([own]) },

@@ -9,14 +9,15 @@ const limits = {
    */
   steps: 64,
   /**
-   * If the existing store is small, a restore may exceed the store budget by this factor. In-flight writes can push a
-   * full store over budget, and its backups must still be restorable.
+   * A restore may exceed the store's memory budget by this factor, provided that the store it replaces is small. The
+   * margin is needed because in-flight writes can push a full store over budget, and a backup of that store must still
+   * be restorable.
    */
   restoreOvershoot: 1.3,
   /**
-   * mokv 0.3.0 limited the store plus a staged restore to this factor times the memory not reserved for clients (0.5
-   * for the store, 0.625 for the restore). The current limit is never lower, although this exceeds the memory pool on
-   * nodes with more than about 20 GiB of memory.
+   * The combined limit for the store and a staged restore in mokv 0.3.0, as a multiple of the memory not reserved for
+   * clients (0.5 for the store plus 0.625 for the restore). It serves as a lower bound on the current limit, even
+   * though it exceeds the memory pool on nodes with more than about 20 GiB of memory.
    */
   legacyStoresShare: 2.25 / 2,
 } as const;

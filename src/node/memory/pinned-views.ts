@@ -27,13 +27,13 @@ const limits = {
    */
   readersShare: 3 / 4,
   /**
-   * While the store is well below its memory budget, reads may always pin up to this many times the store size. This is
-   * enough for one slow list request and a few fast ones.
+   * While the store is well below its memory budget, read calls are guaranteed this many times the store size for the
+   * old data they keep in memory. This is enough for one slow list request and a few fast ones.
    */
   readerStoresMin: 1.25,
   /**
-   * Writes are throttled once non-cancelable tasks, such as snapshots, use this fraction of the pinned memory allowance
-   * left over by reads.
+   * Writes are throttled once tasks that cannot be canceled, such as snapshots, reach this fraction of their pinned
+   * memory allowance. The allowance is the part of the limit that read calls are not using.
    */
   throttleShare: 3 / 4,
   /** While writes are throttled, the replica pauses this long between time slices of applying log entries. */
@@ -88,7 +88,9 @@ export class PinnedViews {
   pausedMs = 0;
   readonly #options: PinnedViewsOptions;
   readonly #meter: ViewMeter;
-  /** Upper bound on the memory pinned by all writes so far. */
+  /**
+   * Running worst-case estimate of how much old data the writes so far could have left pinned in store views, in bytes.
+   */
   #changedBytes = 0;
   /** Pinned memory is measured again when `#changedBytes` reaches this value, or at time `#dueMs`. */
   #dueBytes = 0;
@@ -227,8 +229,9 @@ export class PinnedViews {
     const { readers, draining, history } = usage;
     const leftBytes = (takenBytes: number): number =>
       Math.max(limit - takenBytes, (1 - limits.readersShare) * limit);
-    // Pause writes only for memory that is released incrementally (`draining`). A snapshot releases pinned history only
-    // when it completes, so waiting for that memory would cause one long pause.
+    // Pause writes only when tasks such as snapshots pin too much tree memory (`draining`), which they release as they
+    // progress. Pinned history alone does not pause writes: a snapshot releases it only on completion, so the pause
+    // would be long.
     const drainingMax = leftBytes(readers + history);
     if (draining > drainingMax) this.#writes = 'blocked';
     else this.#writes = draining > limits.throttleShare * drainingMax ? 'throttled' : 'free';
@@ -266,8 +269,8 @@ export class PinnedViews {
   }
 
   /**
-   * The memory that read calls may always pin, taken from the store's unused budget. Without it, a burst of other calls
-   * could shrink the limit and get a slow list request canceled.
+   * Returns the minimum memory that read calls may pin, which is borrowed from the store's unused budget. Without this
+   * minimum, a burst of other calls could shrink the pinned memory limit and cause a slow list request to be canceled.
    */
   #guaranteedBytes(readers: readonly TrackedView[]): number {
     const { storeMax, used } = this.#options.pool;

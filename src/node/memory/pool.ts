@@ -10,8 +10,8 @@ import {
 
 const limits = {
   /**
-   * The client memory limit leaves room for the store to grow by this factor, so that connections and watches alone
-   * cannot trigger the alarm for a store that is 80% full.
+   * The client memory limit leaves room for the store to grow by this factor. Otherwise connections and watches could
+   * take so much of the store's memory that they trigger the alarm that fires when the store is 80% full.
    */
   storeGrowth: 4 / 3,
   /** Fraction of the store's budget that connections and watches may never use, even when the store is empty. */
@@ -95,8 +95,9 @@ export class MemoryPool {
 
   constructor(budget: MemoryBudget, stateLimits: StateLimits) {
     const fittingBytes = longLivedBytesOf(budget, stateLimits);
-    // If the configured limits do not fit in memory, honor them anyway (the node warns at startup). Count the minimum
-    // store size twice to allow for a restore or one slow reader.
+    // Always leave room for clients and a minimal store, even if the configured history and session limits then
+    // overcommit memory (the node warns at startup). The minimum store size is doubled to allow for a second copy held
+    // by a restore or a slow reader.
     const neededBytes = budget.clientBytes + 2 * storeBytesMin;
     this.longLivedBytes = Math.max(fittingBytes, neededBytes);
     this.bytes = budget.poolBytes + this.longLivedBytes - fittingBytes;
@@ -137,8 +138,8 @@ export class MemoryPool {
   get promisedBytes(): number {
     const { used, floors } = this;
     if (used.store > this.storeMax.bytes) return 0;
-    // Count the guaranteed minimum for calls in full: a single response may be using all of it, leaving none for other
-    // calls.
+    // Do not subtract current usage from the memory guaranteed to calls. A single response may be using that entire
+    // amount, and other calls still need memory.
     return (
       floors.calls + Math.max(floors.log - used.log, 0) + Math.max(floors.pinned - used.pinned, 0)
     );

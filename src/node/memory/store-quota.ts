@@ -199,7 +199,10 @@ function fittingBytes({ bytes, footprint }: StoreSize, budget: MemberBudget): nu
   return Math.max(Math.floor(bytes + growth * (bytes + limits.priorBytes)), 1);
 }
 
-/** Whether a restore fits in an empty store. Members running 0.3.0 are checked by that version's rule. */
+/**
+ * Whether a restore would fit in the member's memory if the store were empty. For a member running mokv 0.3.0, applies
+ * the size check from that version.
+ */
 function fitsAlone(staged: StoreSize, budget: MemberBudget): boolean {
   if (budget.isLegacy) return staged.bytes < limits.overshoot * fittingBytes(staged, budget);
   const { bytes, heapBytes } = staged.footprint;

@@ -7,13 +7,13 @@ const limits = {
   /** Maximum number of samples used to estimate the memory that one store view pins. */
   samplesMax: 256,
   /**
-   * The memory guaranteed to store views is divided by this number to get the minimum sampling stride in bytes, so
-   * small views need fewer samples.
+   * Sets the minimum distance between samples when estimating a store view's pinned memory, so that small views need
+   * fewer samples. The distance in bytes is `floors.pinned` divided by this number.
    */
   floorSteps: 64,
   /**
-   * Measurement granularity, as a fraction of the memory guaranteed to store views. Two views count as similar if the
-   * writes between them can have pinned less than this.
+   * Measurement granularity, as a fraction of the memory guaranteed to store views. Two views are treated as similar if
+   * so little was written between their creation that their pinned memory must differ by less than this amount.
    */
   stepShare: 1 / 8,
   /**
@@ -31,12 +31,14 @@ export interface Reader {
 
 export interface ViewHolder {
   readonly trees: readonly Tree[];
-  /** Whether the trees are immutable, so that a measurement stays valid. Requires a `reader`. */
+  /**
+   * Whether `trees` never change, which allows their measured memory usage to be cached. If true, `reader` must be set.
+   */
   readonly isFrozen?: boolean;
   /**
-   * The call to cancel when memory runs low. If omitted, the holder cannot be canceled, and writes may be paused until
-   * it releases memory. It must then free its trees as it reads them, and must not wait on the log, a client, or any
-   * disk other than the data directory's.
+   * The call to cancel when memory runs low. If omitted, the view's holder cannot be canceled, so writes may be paused
+   * until it releases memory. To keep those pauses short, the holder must free its trees as it reads them, and must not
+   * wait on the Raft log, a client, or any disk other than the data directory's.
    */
   readonly reader?: Reader | undefined;
   /**
@@ -50,7 +52,10 @@ export interface ViewHolder {
 export interface TrackedView {
   readonly id: number;
   readonly holder: ViewHolder;
-  /** Upper bound on the memory pinned by all writes made before this view. */
+  /**
+   * The running worst-case estimate of memory pinned by writes, as of this view's creation. Comparing it between two
+   * views bounds how much their contents differ.
+   */
   readonly changedBytes: number;
   isMeasured: boolean;
   isCancelled: boolean;
@@ -109,8 +114,8 @@ export class ViewMeter {
   }
 
   /**
-   * Removes a canceled view. Its measurement may have stood in for similar views that were skipped, so the next
-   * immutable view is measured in its place.
+   * Removes a canceled view. Views created shortly after it may have been left unmeasured because they pin nearly the
+   * same memory, so the next immutable view is measured in its place.
    */
   cancel(held: TrackedView): void {
     this.remove(held);

@@ -19,7 +19,10 @@ export const pacing = {
 } as const;
 
 const limits = {
-  /** Foreground traffic counts as active for this long after a small call. */
+  /**
+   * How long after a small call the node is still considered to have foreground traffic, which long-running tasks yield
+   * to.
+   */
   activeMs: 200,
   /** Load contributed by each small call in the last `activeMs`, where 1 is full load (5,000 calls per second). */
   demandPerCall: 1 / 1000,
@@ -62,7 +65,8 @@ export class Pacer {
 
   /**
    * Records `count` calls or pipelined operations of `bytes` each as foreground traffic, which long-running tasks yield
-   * to. Large calls are ignored. Do not record list requests, or they would slow themselves down.
+   * to. Large calls are ignored. Do not record list requests: they run as long-running tasks, so they would throttle
+   * themselves.
    */
   noteCall(bytes: number, count = 1): void {
     if (bytes > pacing.smallBytesMax) return;

@@ -81,7 +81,8 @@ function matches({ log, commitIndex }: RaftState, request: AppendEntries): boole
   const { prevLogIndex, prevLogTerm } = request;
   if (prevLogIndex > log.lastIndex) return false;
   const term = log.termAt(prevLogIndex);
-  // Compacted entries were committed, and every leader holds all committed entries (invariant I4 in simulator.md).
+  // An undefined term means that the entry was compacted. It must match, because only committed entries are compacted
+  // and every leader has all committed entries (invariant I4 in simulator.md).
   if (term === undefined || term === prevLogTerm) return true;
   invariant(prevLogIndex > commitIndex, `the leader is missing committed entry ${prevLogIndex}`);
   return false;

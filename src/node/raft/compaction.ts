@@ -4,8 +4,8 @@ import type { RaftState } from './state.ts';
 
 const limits = {
   /**
-   * Thresholds as fractions of the log's memory limit. Above the first, a snapshot is urgent; above the second, only
-   * small commands are accepted.
+   * Log size thresholds, as fractions of the log's memory limit. Above `shortShare`, a snapshot is urgent. Above
+   * `reserveShare`, only small commands are accepted.
    */
   shortShare: 5 / 8,
   reserveShare: 7 / 8,
@@ -56,8 +56,8 @@ export function compactLog(state: RaftState): void {
 
 /**
  * When the log is nearly full, deletes the entries that were retained for lagging peers. The peers first get a limited
- * time to catch up, during which large commands are blocked. No space is freed during that time: new writes would
- * refill it, and a peer that is no faster than the others would never catch up.
+ * time to catch up, during which large commands are blocked. No entries are deleted during that time, because new
+ * writes would refill the freed space and a peer that is no faster than the others would never catch up.
  */
 export function reclaimLogSpace(state: RaftState): void {
   if (!isLogNearlyFull(state)) return;

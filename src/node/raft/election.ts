@@ -33,8 +33,8 @@ const limits = {
   /** A leader that stepped down for lack of progress does not campaign for this many election timeouts. */
   abstainTimeouts: 5,
   /**
-   * Once other nodes start an election, a leader that stepped down delays its own campaign by a further N times the
-   * disk write latency. This gives the other nodes time to retry after a split vote.
+   * Once other nodes start an election, a leader that stepped down for lack of progress extends its campaign delay by
+   * this many times the disk write latency. This gives the other nodes time to retry after a split vote.
    */
   abstainWrites: 8,
   /**
@@ -121,8 +121,8 @@ function mayLead({ id, membership, commitIndex }: RaftState): boolean {
 
 function campaign(state: RaftState, cause: string): void {
   const { configuration } = state.membership;
-  // Check that the sole voter is this node: it may be another node if this node's demotion is not yet known to be
-  // committed.
+  // Skip the pre-vote if this node is the only voter. Counting the voters is not enough, because a demoted node still
+  // campaigns until its demotion is known to be committed.
   const isAlone = isOnlyVoter(configuration, state.id);
   if (state.settings.preVote && !isAlone) preVote(state, cause);
   else requestVotes(state, cause, { leadershipTransfer: false });
@@ -164,9 +164,10 @@ export function requestVotes(
 
 /**
  * Sends vote requests without waiting for the candidate's own vote to be durable, so that all disks write in parallel.
- * Otherwise, with slow disks, every voter would become a candidate in the meantime. The requests do wait until the log
- * they advertise is durable, because a voter repeats its vote without rechecking the log, even after the candidate has
- * crashed.
+ * Otherwise, with slow disks, every voter would become a candidate in the meantime.
+ *
+ * The requests do wait until the candidate's log is durable. Otherwise the candidate could lose entries in a crash and
+ * still be elected, because a voter repeats an earlier vote without rechecking the log.
  */
 function sendVoteRequests(state: RaftState, votes: VoteTally, leadershipTransfer: boolean): void {
   const candidacy = { ...candidateFields(state), type: 'requestVote', leadershipTransfer } as const;

@@ -7,8 +7,8 @@ const limits = {
   /** How far an up-to-date node may lag in a cluster with fast disks, in election timeouts. */
   lagTimeouts: 3,
   /**
-   * Additional lag allowed for slow disks, as a multiple of the quorum's disk write latency. An entry may have to wait
-   * for a write that has just started, and a single write can take three fsyncs.
+   * Additional lag allowed for slow disks, as a multiple of the quorum's disk write latency. It allows for an entry
+   * waiting behind a write that has just started, and for writes that take three fsyncs.
    */
   lagWrites: 3,
   /** Upper bound on the estimate of the quorum's disk write latency (`paceMs`), in election timeouts. */

@@ -29,8 +29,8 @@ export function initialState(options: RaftOptions): RaftState {
   const { id, address, settings, random, clusterVersion, durable, now } = options;
   const { persistence, membership } = recover(durable);
   const snapshotIndex = durable.snapshot?.index ?? 0;
-  // Clamp to the log's end: a log that does not continue from the snapshot was discarded, including its committed
-  // entries.
+  // The persisted commit index can be past the end of the log if recovery discarded a log that did not continue from
+  // the snapshot, so clamp it.
   const commitIndex = Math.min(durable.commitIndex ?? 0, persistence.log.lastIndex);
   const follower: Follower = {
     type: 'follower',
@@ -98,10 +98,12 @@ function recover({ hardState, snapshot, entries }: DurableState) {
     'the term on disk is older than the log',
   );
   if (snapshot !== undefined && snapshot.term > hardState.term) {
-    // The snapshot file became durable before the sending leader's term was persisted.
+    // The node stopped after saving a leader's snapshot but before persisting the leader's term. Adopt the snapshot's
+    // term.
     persistence.setHardState(inTerm(hardState, snapshot.term));
   }
-  // The snapshot can become durable before the hard state records its cluster identity.
+  // Recover the cluster identity from the snapshot, in case the node stopped before saving the identity in the hard
+  // state.
   if (snapshot?.cluster !== undefined) persistence.setCluster(snapshot.cluster);
   if (snapshot !== undefined && log.termAt(snapshot.index) !== snapshot.term) {
     persistence.resetTo(snapshot);

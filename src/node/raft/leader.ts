@@ -55,8 +55,8 @@ function hasLostVote({ id, membership, commitIndex }: RaftState): boolean {
 
 /**
  * Whether a majority of voters have responded within an election timeout. If not, the leader may have been replaced and
- * steps down (Raft thesis §6.2). With a shorter timeout, a pause on the only remaining follower would trigger an
- * election that no other node could win.
+ * steps down (Raft thesis §6.2). A shorter timeout would cause needless elections: when the quorum depends on one
+ * follower, a brief pause on that follower would depose the leader even though no other node could win.
  */
 function hasQuorumContact(state: RaftState, leadership: Leadership): boolean {
   const silenceMs = state.now - quorumContactAt(state, leadership);

@@ -79,7 +79,7 @@ export type RaftEvent =
       readonly clusterId: string | undefined;
       readonly ownClusterId: string;
       /**
-       * The other cluster has a leader and lists this node as a member, while this node is the only member of its own
+       * Whether the other cluster's leader treats this node as a member, even though this node runs its own single-node
        * cluster.
        */
       readonly isClaimed: boolean;

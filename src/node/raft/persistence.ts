@@ -19,7 +19,7 @@ export type WriteSequence = number;
  *
  * Watermarks in the in-memory log, from oldest to newest:
  *
- *     ... durableIndex | ... in-flight index | ... handedOverIndex (last in any write) | ... lastIndex
+ *     ... durableIndex | ... in-flight index | ... submittedIndex (last in any write) | ... lastIndex
  *
  * A watermark covers entries as they currently exist in memory. Truncation lowers all watermarks, because an in-flight
  * write of an older entry at the same index proves nothing about the new entry (the ABA race of asynchronous appends).
@@ -114,7 +114,7 @@ export class Persistence {
 
   /**
    * Clears the `blank` flag, which marks a node that started with an empty disk, so that the node can vote and
-   * acknowledge entries. Those responses are not sent until this change is durable.
+   * acknowledge entries. Votes and acknowledgments are held until this change is durable.
    */
   clearBlank(): void {
     const { blank: _, ...hardState } = this.#hardState;

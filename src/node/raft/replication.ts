@@ -22,8 +22,8 @@ const limits = {
   /** How long the leader tries to notify a peer of its removal, in election timeouts. */
   removedPeerTimeouts: 1,
   /**
-   * Maximum no-op entries that the leader appends to make its log longer than a stuck peer's (see
-   * `awaitNewerSnapshot`). If more are needed, the peer waits until client writes have extended the log.
+   * Maximum no-op entries that the leader appends so that its next snapshot is newer than a stuck peer's entire log
+   * (see `awaitNewerSnapshot`). If more are needed, the peer waits until client writes have extended the leader's log.
    */
   noopsMax: 10_000,
 } as const;
@@ -157,7 +157,8 @@ function onAppendRejected(
   if (!noRetryBackoff) {
     backOff(state, peer);
   } else if (!hasLostEntries && request.prevLogIndex <= request.matchIndex) {
-    // The peer reports a mismatch at an entry it already acknowledged, so it would reject every later entry forever.
+    // The peer reports a mismatch at an entry it already acknowledged. It will keep rejecting entries until it installs
+    // a newer snapshot.
     awaitNewerSnapshot(state, peer, lastLogIndex);
   }
 }
@@ -240,8 +241,8 @@ export function syncPeers(state: RaftState, leadership: Leadership): void {
   current.delete(state.id);
   for (const { id, address } of current.values()) {
     const known = leadership.peers.get(id);
-    // Reset the progress of a re-added peer, which may have lost its disk, and of a peer at a new address, which may be
-    // a clone.
+    // Start with fresh replication state if the peer was re-added (it may have lost its disk) or has a new address (it
+    // may be running from a copy of the original's disk).
     if (known === undefined || known.removedBy !== undefined || known.address !== address) {
       const progress = newProgress(id, address, state.log.lastIndex, state.now);
       // Keep the last contact time, or the leader would appear to lose its quorum when many peers move together.

@@ -56,8 +56,9 @@ export interface RaftState {
    */
   restore: { readonly snapshot: SnapshotMeta; readonly after: WriteSequence } | undefined;
   /**
-   * Tracks catch-up on a node that started with an empty disk: in `term`, this node had the leader's entire log, which
-   * ended at `index`. `isFresh` is set once `index` is known not to predate this process's start (membership/blank.ts).
+   * Set when a node that started with an empty disk has caught up with the leader of `term`, whose log ended at
+   * `index`. `isFresh` is false until a second request confirms the index, because the leader may have built the first
+   * request before this process started (membership/blank.ts).
    */
   caughtUp:
     | { readonly term: number; readonly index: number; readonly isFresh: boolean }
@@ -174,8 +175,9 @@ export interface Leadership {
   /** The cluster identity according to the log, committed or not. */
   cluster: ClusterIdentity | undefined;
   /**
-   * Whether the log contains any commands. A single-node cluster delays version upgrades until it does. From then on,
-   * hashicorp/raft nodes cannot join anyway, because they cannot decode those commands.
+   * Whether the log contains any commands. A single-node cluster delays version upgrades until its first command, so
+   * that hashicorp/raft nodes can still join. After that they cannot join anyway, because they cannot decode the
+   * command.
    */
   hasCommands: boolean;
   transfer: Transfer | undefined;

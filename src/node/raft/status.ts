@@ -82,8 +82,8 @@ function buildPeerStatus(state: RaftState, peer: Progress, now: number): PeerSta
 }
 
 /**
- * Whether this node appears to have been removed. False while it has a leader, because a joining node is contacted by
- * the leader before it receives the entry that adds it.
+ * Whether this node appears to have been removed from the cluster. Always false while the node has a leader. Otherwise
+ * a joining node would appear removed until it received the entry that adds it.
  */
 function isRemovedMember(state: RaftState): boolean {
   const { id, membership, commitIndex, isReportedRemoved } = state;

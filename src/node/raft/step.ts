@@ -169,8 +169,8 @@ function withPeer(
 }
 
 /**
- * Returns why a message is invalid, or undefined. Valid entries can be stored and forwarded. A
- * malformed one crashes Go peers and could take down the whole cluster (raft-wire §8.16).
+ * Returns why a message is invalid, or undefined if it is valid. Entries are validated before they are stored or
+ * forwarded, because a malformed entry crashes Go peers and could take down the whole cluster (raft-wire §8.16).
  */
 function findMessageError(state: RaftState, message: RaftMessage): string | undefined {
   if (message.from === state.id) return "the sender has this node's ID";

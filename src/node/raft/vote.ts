@@ -42,8 +42,8 @@ export function onRequestVote(state: RaftState, request: RequestVote): void {
 
 /**
  * Handles PreVote. Granting a pre-vote is non-binding: it persists nothing, adopts no term and resets no timer
- * (raft-wire §8.8), and an earlier vote does not prevent it. The exception is a vote still being written to a slow
- * disk: that election is unfinished, and a new one would only disrupt it.
+ * (raft-wire §8.8). A node that has already voted can still grant a pre-vote, unless its vote is still being written to
+ * disk. In that case the election is unfinished, and a new one would only disrupt it.
  */
 export function onPreVote(state: RaftState, request: PreVote): void {
   const { outbox, persistence } = state;
@@ -84,8 +84,9 @@ export function recentCandidates(state: RaftState): readonly ServerId[] | undefi
 }
 
 /**
- * Returns the leader or, if there is none, the member this node would vote for. This corrects a candidate that still
- * considers that member removed (membership/removed-members.ts).
+ * Returns the member to report in a pre-vote response: the leader or, if there is none, the member this node would vote
+ * for. If that member was removed and later re-added, the report lets a lagging candidate stop rejecting it
+ * (membership/removed-members.ts).
  */
 function leaderToReport(state: RaftState): PreVoteResponse['leader'] {
   const { configuration, configurationIndex } = state.membership.latest;
@@ -118,9 +119,10 @@ function grantVote(state: RaftState, request: RequestVote): boolean {
 }
 
 /**
- * Rule 1: the candidate is not in our configuration. Peers older than hashicorp/raft 1.3.7 send no ID. Unlike in
- * hashicorp/raft, this rule and rule 5 apply only if our log is at least as up to date as the candidate's. A newer log
- * may contain the entry that made the candidate a voter, and that candidate may be the only one able to win.
+ * Whether to reject the candidate because it is not in our configuration (raft-wire §5, rule 1). Candidates that send
+ * no ID (before hashicorp/raft 1.3.7) are exempt. Unlike in hashicorp/raft, candidates with a newer log than ours are
+ * exempt too, here and in `isElectable`: the newer log may contain the entry that made the candidate a voter, and no
+ * other node may be able to win.
  */
 function isNonMember(state: RaftState, request: RequestVote | PreVote): boolean {
   const { from } = request;
@@ -129,7 +131,10 @@ function isNonMember(state: RaftState, request: RequestVote | PreVote): boolean 
   return serverOf(configuration, from) === undefined && compareLogs(state, request) <= 0;
 }
 
-/** Rule 5: reject a candidate that is a non-voter in our configuration. */
+/**
+ * Returns false if the candidate is a non-voter in our configuration, unless its log is newer than ours (raft-wire §5,
+ * rule 5).
+ */
 function isElectable(state: RaftState, request: RequestVote | PreVote): boolean {
   const { from } = request;
   const { configuration } = state.membership;
@@ -138,8 +143,8 @@ function isElectable(state: RaftState, request: RequestVote | PreVote): boolean 
 }
 
 /**
- * Rule 2: this node has heard from another leader within the election timeout (Raft thesis §4.2.3).
- * Leaders are compared by address (raft-wire §8.8).
+ * Whether this node has had contact with a leader other than the candidate within the election timeout (Raft thesis
+ * §4.2.3; raft-wire §5, rule 2). Leaders are compared by address (raft-wire §8.8).
  */
 function hasOtherLeader(state: RaftState, { fromAddress }: RequestVote | PreVote): boolean {
   const leader = knownLeader(state);

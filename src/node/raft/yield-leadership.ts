@@ -56,8 +56,8 @@ function recordYield(state: RaftState, { peers }: Leadership): void {
 
 /** Whether a peer that responds to heartbeats is missing entries that it should be receiving. */
 function awaitsEntries(state: RaftState, peer: Progress): boolean {
-  // Sending a large snapshot can take arbitrarily long, so it counts as stalled replication only if the link to the
-  // peer has already failed.
+  // Sending a large snapshot can take arbitrarily long, so a transfer in progress counts as stalled replication only if
+  // an earlier transfer failed or replication was already stalled.
   const hasLinkFailed = peer.hasLostSnapshot || isReplicationStalled(state, peer);
   const getsSnapshot = peer.state === 'snapshot' && !hasLinkFailed;
   const isExcused = isSilent(state, peer) || getsSnapshot || peer.snapshotFrom !== undefined;

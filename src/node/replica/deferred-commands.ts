@@ -32,7 +32,10 @@ export class DeferredCommands {
     );
   }
 
-  /** Two range deletes commute, so they never conflict. */
+  /**
+   * Whether the step writes a key that a deferred command also writes. Two range deletes never conflict, because their
+   * order does not matter.
+   */
   #conflictsWith(step: Step): boolean {
     if (step.type === 'deleteRange') return [...this.#keys].some((key) => contains(step, key));
     if (!writesKey(step)) return false;

@@ -17,8 +17,8 @@ const limits = {
    */
   inRangesMax: 1000,
   /**
-   * How often elapsed time is checkpointed to the log while leases exist. A leader change extends leases by the time
-   * since the last checkpoint.
+   * While leases exist, the leader writes the elapsed time to the log at this interval. Time that has not been logged
+   * is lost in a leader change, which extends every lease by that amount.
    */
   checkpointMs: 2000,
 } as const;
@@ -34,7 +34,7 @@ interface LeaderTime {
 export class Expiry {
   /**
    * The term in which the in-flight expiry command was proposed. A command from an earlier term does not block a new
-   * one, because it may remain unresolved until the log grows back to its index.
+   * one: if its entry was truncated, its outcome may stay unknown until the log reaches that index again.
    */
   #proposedIn: number | undefined;
   /**
@@ -77,9 +77,11 @@ export class Expiry {
 
 /**
  * Returns a predicate for whether a command must wait until `Expiry` has deleted the expired keys in its ranges, or
- * undefined if no command must wait. Call it on the commands of one disk write, in order. If `isCurrent` is false, the
- * store has yet to apply entries from earlier leaders or an in-flight restore, which may add any number of expired
- * keys. Expired leases need no wait, because both reads and writes see a lease until its expiry is logged.
+ * undefined if no command must wait. Call the predicate on the commands of one disk write, in order.
+ *
+ * `isCurrent` is false if the store has yet to apply entries from earlier leaders or an in-flight restore, either of
+ * which may add any number of expired keys. Commands never wait for expired leases, because a lease stays valid for
+ * both reads and writes until its expiry is logged.
  */
 export function waitsForExpiry(
   store: Store,

@@ -88,8 +88,8 @@ export class Reads {
 }
 
 /**
- * A follower cannot serve a read that its leader did not confirm. NOT_LEADER would be the wrong error, since it
- * redirects the client to another server.
+ * Returns the error for a read that the leader did not confirm. If a leader is known, the code is UNAVAILABLE rather
+ * than NOT_LEADER, which would redirect the client to another server.
  */
 function readFailure(outcome: ReadOutcome & { type: 'failed' }): MokvError {
   if (outcome.leader === undefined) return notLeaderError(undefined);

@@ -84,8 +84,8 @@ export class Replica {
     );
     this.views = new PinnedViews({
       pool: memory,
-      // If the store was dropped to load a snapshot, compare against an empty store, so that all data still held by
-      // readers is counted as pinned memory.
+      // Pinned memory is the data that readers hold but the current store does not. If the store was dropped to load a
+      // snapshot, substitute an empty store so that all of the readers' data counts as pinned.
       store: () => (this.hasStore ? this.store : new Store()),
       ports,
       wake: () => this.#wake(),
@@ -374,7 +374,7 @@ export class Replica {
    */
   #propose(now: number): void {
     if (this.#raft.isLeader && (this.#raft.logCapacity === 'none' || this.#applier.isRestoring)) {
-      // Leases cannot be renewed right now, so do not count this time against them.
+      // Proposals are blocked, including lease renewals, so do not count this time against lease TTLs.
       this.#elapsed.onLogged(this.elapsedMs);
       return;
     }

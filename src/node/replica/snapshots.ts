@@ -39,15 +39,18 @@ export const catchUpWaitMs = { min: 3000, max: 15_000 } as const;
 
 const costs = {
   /**
-   * Multiplier N for the catch-up limits. For a lagging peer, the leader lets the log grow to N times the snapshot
-   * threshold, and blocks large writes for up to N times the duration of a snapshot save.
+   * Scales the limits for a lagging peer to catch up. The leader lets the log grow to this many times the snapshot
+   * threshold, and blocks large writes for up to this many times the duration of a snapshot save.
    */
   snapshotsPerCatchUp: 4,
   /**
    * Snapshot threshold for a small store, as a ratio of log size to store size. Keeps snapshot overhead at about 1%.
    */
   logPerStore: 16,
-  /** Caps the log size allowed by `logPerStore`, unless the store itself is larger. */
+  /**
+   * Upper bound on the snapshot threshold computed from `logPerStore`. A store larger than this uses its own size as
+   * the threshold.
+   */
   smallLogBytesMax: 64 * 1024 * 1024,
   /**
    * A snapshot is also due after this many revisions, because at startup replaying a write is several times slower than

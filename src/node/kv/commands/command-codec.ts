@@ -117,8 +117,8 @@ export function encodeSingle(command: Command): Uint8Array {
 }
 
 /**
- * Decodes a log entry without throwing. An undecodable entry or an invalid command is returned as a rejection, although
- * no mokv version writes either.
+ * Decodes a log entry without throwing. An undecodable entry or an invalid command is returned as a rejection. This is
+ * defensive: no mokv version writes invalid entries.
  */
 export function decodeCommands(data: Uint8Array): LoggedBatch {
   const entry = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
@@ -139,7 +139,10 @@ function partBytes(part: PlainSet | Uint8Array): number {
   return part instanceof Uint8Array ? part.length : plainSetBytes(part);
 }
 
-/** The leader adds the hash of the command, so that no other node has to compute it. */
+/**
+ * Builds the log message, including the request ID and author. The leader hashes the command here so that other nodes
+ * do not have to.
+ */
 function toFullMessage(command: Command): mokv.v1.ICommand {
   const message = toCommandMessage(command);
   const { request, user, note, changeset } = command;

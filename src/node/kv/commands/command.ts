@@ -36,7 +36,8 @@ export interface RequestKey {
 export interface LoggedRequest extends RequestKey {
   /**
    * Hash of the encoded command (running-hash.ts), used to detect a request ID that is reused for a different command.
-   * It excludes the request ID. It also excludes the user, so that a leader running another release recognizes a retry.
+   * The request ID and user are not hashed, so a retry has the same hash even if the leader now runs a different
+   * release.
    */
   readonly commandHash: number;
 }
@@ -171,7 +172,7 @@ export interface StagedKey<Value = Uint8Array> extends LeaseRef {
 }
 
 export interface StagedLease extends Pick<Lease, 'id' | 'alias' | 'ttlMs'> {
-  /** The lease's remaining TTL, counted from the restore. */
+  /** The lease's remaining TTL. The countdown starts when the restore finishes. */
   readonly leftMs: number;
 }
 

@@ -70,7 +70,7 @@ export function writePlainSet(buffer: Buffer, start: number, command: PlainSet):
     at += value.length;
   }
   if (request !== undefined) {
-    // The leader adds the hash of the command, so that no other node has to compute it.
+    // Store the command's hash in the log entry, so that only the leader has to compute it.
     const hash = extendHash(emptyHash, 0, buffer.subarray(start, at));
     at = writeRequest(buffer, at, request, hash);
   }

@@ -27,7 +27,10 @@ const expired = -2;
 export class HistoryBlock {
   readonly #first: number;
   #page: Page;
-  /** Two slots per event: the new and previous item, or a bulk removal and `absent`. */
+  /**
+   * Two slots per event: the new item and the previous item. A bulk deletion stores its `Removal` in the first slot and
+   * `absent` in the second.
+   */
   readonly #slots: (Slot | Removal)[] = [];
   /** For each revision, the index in `#slots` at which its events end. */
   readonly #ends: number[] = [];

@@ -29,7 +29,10 @@ export interface HistoryState extends Omit<History, 'since'> {
   readonly revision: number;
   /** Total number of events across all revisions. */
   readonly events: number;
-  /** Memory pinned only by this view once the store has evicted changes up to `revision`. */
+  /**
+   * Returns the size of the changes up to `revision`. Once the store evicts those changes, only this view keeps them in
+   * memory.
+   */
   bytesUpTo?(revision: number): number;
 }
 
@@ -92,7 +95,10 @@ export class RecentChanges implements History {
     return Math.max(this.#bytes - revisions * limits.eventBytes, 0) / 2;
   }
 
-  /** Every node has the changes above this revision. To stay deterministic, commands must not depend on older ones. */
+  /**
+   * The revision after which every node is known to have the full history. To stay deterministic, commands must not
+   * depend on earlier changes.
+   */
   get sharedRevision(): number {
     return Math.max(this.#compactedRevision, this.#unsharedRevision);
   }
@@ -115,7 +121,8 @@ export class RecentChanges implements History {
 
   /** Appends the next revision. */
   add({ revision, events }: RevisionChange): void {
-    // Each item appears in the history twice: once when written and once when replaced.
+    // Count the author metadata twice, because each item appears in the history once when it is written and again when
+    // it is replaced.
     const stampBytes = 2 * (events.stamp?.length ?? 0);
     const bytes = events.length * (limits.eventBytes + stampBytes) + events.bytes;
     this.#revision = revision;
@@ -156,7 +163,10 @@ export class RecentChanges implements History {
     return 0;
   }
 
-  /** Marks all changes so far as possibly missing on other nodes, whose snapshots did not include history. */
+  /**
+   * Marks all changes so far as possibly missing on other nodes. Before cluster version 4, snapshots omit the history,
+   * so a node that loaded a snapshot does not have the earlier changes.
+   */
   markUnshared(): void {
     this.#unsharedRevision = this.#revision;
   }
@@ -231,7 +241,7 @@ export function revisionAt(
   let found = first > 0 && first >= compactedRevision ? first : undefined;
   for (let low = Math.max(first, compactedRevision) + 1, high = last; low <= high; ) {
     const middle = low + Math.floor((high - low) / 2);
-    // A revision without events has no timestamp.
+    // Skip back over revisions without events, because they have no timestamp to compare.
     let revision = middle;
     while (revision > low && history.eventsAt(revision).length === 0) revision -= 1;
     const { stamp } = history.eventsAt(revision);

@@ -12,7 +12,7 @@ const limits = {
 
 interface PastView {
   readonly revision: number;
-  /** Matches the state at `revision` once `toUndo` is exhausted. */
+  /** A clone of the store's items. It matches the state at `revision` once every event in `toUndo` has been undone. */
   readonly items: Items;
   readonly toUndo: Iterator<Undo>;
   isComplete: boolean;
@@ -57,8 +57,8 @@ export class PastViews {
   }
 
   /**
-   * Synchronous variant for transactions. Unless `at` has already built the view, changes are undone lazily: only for
-   * the ranges that are read, and so only on the node that responds to the client.
+   * Synchronous variant of `at`, for transactions. Uses a cached view if there is one. Otherwise, later changes are
+   * undone lazily when a range is read, so only the node that responds to the client does that work.
    */
   rangesAt(revision: number, present: Items, history: RecentChanges): ReturnType<PastReader['at']> {
     if (revision < Math.max(history.sharedRevision, history.compaction))

@@ -11,10 +11,10 @@ interface BoundedStore {
 }
 
 /**
- * Runs a command. If the store then exceeds its memory ceiling, drops retained versions of deleted keys. It drops only
- * enough to offset this command's growth, so a ceiling that is too low, e.g. from a misconfigured member, erases
- * nothing by itself. This runs in the state machine because a purge proposed by the leader would lag behind pipelined
- * deletes.
+ * Runs a command. If the store then exceeds its memory ceiling, drops retained versions of deleted keys. Only enough
+ * are dropped to offset this command's growth, so setting the ceiling too low (e.g. on a misconfigured member) does not
+ * by itself erase any data. This runs in the state machine because purge commands proposed by the leader could not keep
+ * up with pipelined deletes.
  */
 export function enforceCeiling<Outcome>(store: BoundedStore, command: () => Outcome): Outcome {
   const { retention } = store;

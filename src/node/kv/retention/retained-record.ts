@@ -53,7 +53,10 @@ export interface RetainedVersion {
    * because the next version records the author.
    */
   readonly endStamp: Stamp | undefined;
-  /** When this version and all earlier ones expire, or 0 if the key has a later version. */
+  /**
+   * When this version and the key's earlier versions expire. 0 (no expiry) unless this is the last version of a deleted
+   * key.
+   */
   readonly dropAtMs: number;
 }
 

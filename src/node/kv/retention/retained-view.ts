@@ -74,8 +74,8 @@ export function* retainedRevisionAt(
   if (first === 0 && timeMs < present.retention.restoredMs) return undefined;
   const since = present.retention.sinceOf(range);
   if (since === undefined && !isOneKey(range)) return undefined;
-  // Whether retention already covered the range at `timeMs`. The revision check is strict because coverage that starts
-  // at revision `last` may have been timestamped after the clock was set back.
+  // Whether the range's versions were already being retained at `timeMs`. Uses `<` rather than `<=` because the clock
+  // was set back at revision `last`, so a `sinceMs` recorded at that revision may not be comparable with `timeMs`.
   const hasStarted = since !== undefined && since.sinceRevision < last && since.sinceMs <= timeMs;
   let found = Math.max(first, hasStarted ? since.sinceRevision : 0);
   for (const [revision, stamp] of changesOf(present, range)) {

@@ -29,8 +29,9 @@ const limits = {
 export class Retention {
   readonly kept: RetainedVersions;
   /**
-   * Time of the last restore. Earlier times cannot be resolved from retained versions: restored keys keep their
-   * original timestamps, but this cluster may have held other values then.
+   * When the store was last restored from a backup. Retained versions cannot be used for reads at earlier times,
+   * because restored keys keep their original timestamps even though this cluster may have held other values at those
+   * times.
    */
   readonly restoredMs: number;
   /** Sorted by prefix, so a rule precedes the rules nested in it. Clones share the array. */
@@ -125,8 +126,8 @@ export class Retention {
   }
 
   /**
-   * Drops the retained versions in the range. A single key's versions are replaced with a placeholder, so past reads of
-   * its prefix still work for times outside the purged period.
+   * Drops the retained versions in the range. If the range is a single key, a placeholder records which revisions were
+   * purged, so that historical reads of an enclosing prefix still work at other revisions.
    */
   purge(range: KeyRange, now: Since): void {
     if (isOneKey(range)) this.kept.trim(range.start, 0);

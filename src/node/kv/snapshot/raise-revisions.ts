@@ -7,9 +7,9 @@ import { Items } from '../tree/items.ts';
 import { pack } from '../tree/packed-item.ts';
 
 /**
- * Parameters for deriving a revision from the current time. The result grows faster than any cluster's average write
- * rate. It starts in 2025 and stays below 10^14 until 2056, because some clients, e.g. in Lua, format numbers with only
- * 14 digits.
+ * Parameters for deriving a revision from the current time. The derived revision grows faster than any cluster's
+ * average write rate. It counts from 2025 and stays below 10^14 until 2056. That bound matters because some clients,
+ * e.g. in Lua, format numbers with only 14 digits.
  */
 const clock = { startMs: 1_735_689_600_000, startRevision: 1e12, revisionsPerMs: 100 } as const;
 

@@ -48,8 +48,8 @@ export class UndoReader {
   }
 
   /**
-   * Caches a current item whose revision is in the history. Large items are skipped, so they are shared instead of
-   * copied.
+   * Caches one of the store's items so that the event that wrote it can find it quickly. Large items are not cached,
+   * because caching would copy them.
    */
   expect(record: KeyRecord): void {
     if (record.end - record.start > stringBytesMax) return;
@@ -132,8 +132,8 @@ interface EventContext {
 }
 
 /**
- * Whether an event agrees with the key's state after it. Items last modified before the history starts are treated as
- * absent, because `UndoChecker` does not track them.
+ * Whether an event is consistent with the key's state after the event. Items last modified before the history starts
+ * are treated as absent, because `UndoChecker` does not track them.
  */
 function isConsistent(
   { item: before, eventRevision: revision }: ItemRecord,

@@ -369,7 +369,8 @@ function decodeHeader(fields: mokv.v1.ISnapshotHeader): Header {
       limits,
       subjects: subjectsAt(header.subjects?.version ?? 0, readSubjects(header.subjects ?? {})),
       lastLeaseId: header.lastLeaseId,
-      // A backup has a cluster ID but no cluster version. A store loaded from a backup belongs to no cluster.
+      // A backup's header has a cluster ID but no cluster version. Requiring both ensures that a store loaded from a
+      // backup has no cluster identity.
       cluster: id && version ? { id, version } : undefined,
     },
     history: { compactedRevision: revision - historyRevisions, compaction: header.compaction },

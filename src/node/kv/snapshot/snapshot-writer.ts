@@ -164,7 +164,10 @@ function* itemChunks(
   }
 }
 
-/** Replaces a key's lease with an equivalent expiry time. Otherwise a lock would be held forever after a restore. */
+/**
+ * Replaces a key's lease with an equivalent expiry time. Backups omit leases, so a leased key, such as a lock, would
+ * otherwise never expire after a restore.
+ */
 function replaceLease(record: KeyRecord, view: StoreView): void {
   const endMs = view.leaseExpiresAtMs(record.leaseId) ?? record.expiresAtMs;
   record.expiresAtMs = Math.min(endMs, record.expiresAtMs || endMs);

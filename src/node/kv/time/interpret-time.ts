@@ -2,14 +2,14 @@ import { allRevisions, type RevisionSpan } from '../history/history.ts';
 import { type Epoch, type Timeline, timelineLimits } from './timeline.ts';
 
 // Maps a time to the revisions it may refer to (docs/internals/decisions.md, "Three clocks"). Only reads use these
-// rules, so they can change without a new cluster version. Only the leader resolves times, because its clock may have
-// jumped since the last batch.
+// rules, so they can change without a new cluster version. Times are resolved on the leader, because other nodes cannot
+// detect a jump in the leader's clock since its last log entry.
 //
 // An epoch is a period with no clock jump, and its offset is the sum of all jumps before it. If the offset decreases
 // between two epochs, the clock was wrong in one of them. To decide which, both are compared with a reference: the next
-// epoch that lasted a day, or else the current one. An epoch whose clock was ahead of the reference is distrusted.
-// Otherwise both are distrusted, unless one is much closer to the reference. A forward jump alone does not invalidate
-// earlier timestamps, or every restart or suspend would make all past times ambiguous.
+// epoch that lasted a day, or else the current one. An epoch whose clock was ahead of the reference is distrusted. If
+// neither was ahead, both are distrusted, unless one is much closer to the reference. A forward jump alone does not
+// invalidate earlier timestamps, or every restart or suspend would make all past times ambiguous.
 
 const limits = {
   /** A time up to this far ahead of the leader's clock is treated as now. */
@@ -35,7 +35,10 @@ const limits = {
 export interface Interpretation {
   readonly span: RevisionSpan;
   readonly timeMs: number;
-  /** If set, the interpretation applies only if the span has a change between this time and `timeMs`. */
+  /**
+   * If set, this interpretation is valid only if a revision in `span` was written between `ifChangedSinceMs` and
+   * `timeMs`.
+   */
   readonly ifChangedSinceMs?: number | undefined;
 }
 
@@ -43,8 +46,8 @@ interface Period extends Epoch {
   readonly index: number;
   readonly endMs: number;
   /**
-   * The sum of all clock jumps up to this period. With correct clocks, the only jumps are due to cluster downtime, so
-   * the sum never decreases.
+   * The sum of all clock jumps up to this period. If every clock is correct, the sum never decreases, because the only
+   * jumps are the forward gaps left by cluster downtime.
    */
   readonly offsetMs: number;
 }
@@ -113,8 +116,8 @@ function setbackBetween(one: Period, other: Period): number {
 }
 
 /**
- * Returns a lower or upper bound on how far the clock was ahead during a period. The period's true offset lies between
- * the offsets of the nearest trusted periods before and after it.
+ * Returns a lower or upper bound on how far the clock was ahead during a period, in milliseconds. The bounds come from
+ * comparing the period's clock offset with those of the nearest later and earlier periods whose clocks are trusted.
  */
 function errorOf(
   periods: readonly RatedPeriod[],
@@ -129,7 +132,10 @@ function errorOf(
   return neighbor ? Math.max(-errorMs, Math.min(offsetMs - neighbor.offsetMs, errorMs)) : errorMs;
 }
 
-/** Takes the time at face value even if the clock was wrong, since the user may have copied it from the history. */
+/**
+ * Interprets `timeMs` as a reading of this period's clock, without correcting for clock error. The user may have copied
+ * the timestamp from history output.
+ */
 function interpretAsShown(
   periods: readonly Period[],
   period: RatedPeriod,
@@ -139,9 +145,9 @@ function interpretAsShown(
   // A time copied from history output has second precision and is treated as the end of that second, so it can be up to
   // 999 ms past the end of the period.
   if (timeMs < startMs || timeMs > endMs + (errorMs > 0 ? 999 : 0)) return undefined;
-  // Clock jumps were not recorded before cluster version 10, so a clock that was ahead in the first period may have
-  // skipped `timeMs` unnoticed. Require a write between `correctedMs` and `timeMs` as evidence that the clock covered
-  // that range.
+  // If the clock was ahead in the first period, it may have jumped over `timeMs` without a record, because jumps were
+  // not recorded before cluster version 10. As evidence that it did not, require a write with a timestamp between
+  // `correctedMs` (the time the clock was later reset to) and `timeMs`.
   const correctedMs = index === 0 && isAhead ? periods[1]?.startMs : undefined;
   const ifChangedSinceMs = correctedMs && correctedMs <= timeMs ? correctedMs : undefined;
   return { span: spanOf(periods, period), timeMs, ifChangedSinceMs };
@@ -157,8 +163,8 @@ function interpretAsSkipped(periods: readonly RatedPeriod[], timeMs: number): In
   return periods.slice(Math.max(first, 0), after.index).flatMap((period) => {
     const shownMs = timeMs + period.offsetMs - after.offsetMs;
     if (shownMs < period.startMs || shownMs > period.endMs) return [];
-    // The first period has no real start time, so accept this interpretation only if the store had a write by
-    // `shownMs`.
+    // The start time of the timeline's first period is unknown, so `shownMs` could predate the store. Rule that out by
+    // requiring a write at or before `shownMs`.
     const ifChangedSinceMs = period.index === 0 ? 0 : undefined;
     return { span: spanOf(periods, period), timeMs: shownMs, ifChangedSinceMs };
   });

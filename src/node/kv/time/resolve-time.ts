@@ -25,7 +25,8 @@ export function* resolveTime(
   interpretations: readonly (Interpretation | undefined)[],
 ): Generator<void, Resolution> {
   const candidates = new Set<number | undefined>();
-  // Deduplicate first: with correct clocks all interpretations are equal, and each can cost a range scan.
+  // Skip duplicate interpretations of the timestamp, because resolving each one can cost a range scan. If the clock
+  // never jumped, they are all identical.
   for (const one of new Map(interpretations.map((each) => [JSON.stringify(each), each])).values()) {
     const revision = one && (yield* findRevision(source, one.span, one.timeMs));
     const isSkipped =

@@ -15,13 +15,17 @@ export interface Epoch {
   readonly startMs: number;
   /** The size of the clock jump that started this epoch. Negative if the clock was set back. */
   readonly jumpMs: number;
-  /** Whether a single leader observed the jump. If not, `jumpMs` includes the downtime between two leaders. */
+  /**
+   * Whether the jump happened under a single leader. If it spans a leader change, `jumpMs` also includes the time
+   * without a leader.
+   */
   readonly isObserved: boolean;
 }
 
 /**
- * The wall clock used for author timestamps, and a record of its jumps (docs/internals/decisions.md, "Three clocks").
- * The jumps cannot be derived from the history, because retained versions still need them after it is compacted.
+ * The wall clock used to timestamp writes, and a record of its jumps (docs/internals/decisions.md, "Three clocks"). The
+ * jumps are stored separately from the history because they are needed to interpret the timestamps of retained
+ * versions, which outlive the history.
  */
 export interface Timeline {
   /** The timestamp of the last batch, Unix milliseconds. It never decreases within an epoch. */
@@ -67,8 +71,9 @@ export function advanceTimeline(
   const wallMs = timeMs - aheadMs;
   // Entries in Go mökv's format have no timestamp.
   if (wallMs <= 0 || !Number.isSafeInteger(wallMs + elapsedMs)) return timeline;
-  // The real time since the last batch. `elapsedMs` omits time spent in a failover. While the store clock is ahead of
-  // the wall clock, it advances by monotonic time, including failovers, so its advance is used if larger.
+  // Estimate the real time since the last batch. `elapsedMs` can be too low, because it omits time spent in a failover.
+  // If the store clock is ahead of the wall clock, the store clock advances by monotonic time, including failovers, and
+  // gives a second estimate. Use the larger of the two.
   const passedMs = Math.max(elapsedMs, aheadMs > 0 ? timeMs - Math.max(store.timeMs, lastMs) : 0);
   const jumpMs = wallMs - lastMs - passedMs;
   if (lastMs === 0 || Math.abs(jumpMs) <= timelineLimits.jumpMsMin) {

@@ -14,7 +14,10 @@ import {
 
 export type ItemEntry = readonly [ByteString, Item];
 
-/** An immutable tree, and the revision to report for restored items, which are stored without one. */
+/**
+ * An immutable tree. Items restored from a backup are stored without a mod revision, and are reported as having
+ * `restoredRevision`.
+ */
 interface Tree {
   readonly root: TreeNode;
   readonly restoredRevision: number;
@@ -157,7 +160,8 @@ function completeRevisions(
   revision: number,
 ): void {
   item.modRevision = revision;
-  // Reset an inconsistent create revision and version, which would make the next snapshot unreadable.
+  // If the create revision and version are inconsistent with the new mod revision, treat the key as newly created.
+  // Otherwise the next snapshot would fail validation when loaded.
   if (item.createRevision > 0 && item.version <= revision - item.createRevision + 1) return;
   item.createRevision = revision;
   item.version = 1;

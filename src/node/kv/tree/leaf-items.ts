@@ -109,7 +109,7 @@ export function createLeafItems(owner: Owner, items: readonly PackedItem[]): Lea
   return { owner, page, slots: items.map((packed) => page.add(packed)), fingerprints };
 }
 
-/** Removes the items at indexes [from, to) and returns them in a new page. */
+/** Removes the items at indexes [from, to) and returns them, copied into a new buffer. */
 export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems {
   const { owner, page, slots, fingerprints } = leaf;
   const taken = {

@@ -179,8 +179,8 @@ export function subtract(node: TreeNode, part: Summary): void {
   for (const child of node.children) firstMs = Math.min(firstMs, child.firstExpiryMs);
   for (const slot of node.slots) {
     firstMs = Math.min(firstMs, node.page.expiryAt(slot) || never);
-    // Stop on reaching the previous earliest expiry time, since nothing can expire sooner. This is common, because keys
-    // written in one batch often expire together.
+    // Stop early if a remaining item has the node's previous earliest expiry time, since no item can expire sooner.
+    // Ties are common, because keys written in one batch often expire together.
     if (firstMs === part.firstExpiryMs) break;
   }
   node.firstExpiryMs = firstMs;

@@ -53,7 +53,7 @@ export function estimateUnsharedBytes(
     }
     if (!isLeaf(node)) return;
     for (const leafBytes = bytesOfLeaf(node); offset < start + node.memoryBytes; ) {
-      // The footprint is an upper bound, so scale the sample to the leaf's actual size.
+      // `memoryBytes` overestimates the leaf's memory usage, so scale the sample down to the leaf's actual size.
       const scale = leafBytes / node.memoryBytes;
       if (!isShared(node, (offset - start) * scale, roots)) bytes += stride * scale;
       sample += 1;

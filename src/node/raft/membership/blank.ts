@@ -62,10 +62,10 @@ export function clearBlankIfSafe(state: RaftState, request: AppendEntries): void
 }
 
 /**
- * Returns the active committed configuration, if this request proves which one it is. Of the configurations in the log,
- * only the one at the leader's actual commit index counts, and only if the entry at that index is from the leader's
- * term: until then, the leader's commit index may be out of date (Raft paper §8). A delayed request proves only an
- * older configuration, which a snapshot may have replaced.
+ * Returns the cluster's current committed configuration, or undefined if it cannot be determined from this request. The
+ * request must carry the leader's actual commit index, and the entry at that index must be from the leader's term,
+ * since a new leader's commit index may be out of date (Raft paper §8). A delayed request is not usable, because it
+ * identifies an older configuration that a snapshot may have replaced.
  */
 function committedConfiguration(
   { log, membership, commitIndex }: RaftState,

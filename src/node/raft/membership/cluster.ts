@@ -19,7 +19,8 @@ import { knownCluster, type Leadership, type RaftState } from '../state.ts';
 
 const limits = {
   /**
-   * How many reported foreign clusters are remembered. On overflow the set is cleared, so each may be reported again.
+   * Maximum size of the set that suppresses duplicate reports about nodes from other clusters. The set is cleared when
+   * full, so a node may be reported again.
    */
   reportedMax: 64,
 } as const;
@@ -36,14 +37,18 @@ export function isForeign(state: RaftState, message: RaftMessage): boolean {
   return message.clusterId !== undefined || isRequest(message);
 }
 
-/** Reports each foreign cluster once, and again if that cluster turns out to list this node as a member. */
+/**
+ * Reports a message from a node in another cluster. Each sender is reported once, and once more if its cluster turns
+ * out to list this node as a member.
+ */
 export function reportForeign(state: RaftState, message: RaftMessage): void {
   const cluster = knownCluster(state);
   const { from, fromAddress, clusterId } = message;
   const { servers } = state.membership.configuration;
   const isClaimed = isFromLeader(message) && servers.every(({ id }) => id === state.id);
   const reportKey = `${from} ${fromAddress} ${clusterId} ${isClaimed}`;
-  // A sender without an ID may be a member that was offline when the cluster ID was assigned.
+  // Do not report a non-leader that has no cluster ID. It may be one of our own members that was offline when the ID
+  // was assigned.
   if (clusterId === undefined && !isFromLeader(message)) return;
   if (cluster === undefined || state.reportedClusters.has(reportKey)) return;
   if (state.reportedClusters.size >= limits.reportedMax) state.reportedClusters.clear();
@@ -58,8 +63,8 @@ export function reportForeign(state: RaftState, message: RaftMessage): void {
 }
 
 /**
- * Returns the cluster identity according to the log, committed or not. A new leader's log contains every committed
- * entry.
+ * Returns the cluster identity according to the log, committed or not. On a new leader the result is up to date,
+ * because its log contains every committed entry.
  */
 export function clusterInLog({ persistence, log }: RaftState): ClusterIdentity | undefined {
   let { cluster } = persistence.hardState;
@@ -118,8 +123,9 @@ export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leader
 }
 
 /**
- * Whether the peer's software is too old for the cluster version in the leader's log. Peers that reject heartbeats are
- * skipped, because they may be running at a new address and then underreport their version (`responses.ts`).
+ * Whether the peer's software is too old for the cluster version in the leader's log. Returns false for a peer that
+ * rejects heartbeats. That peer may have changed address, in which case it deliberately reports a lower version than it
+ * supports (`responses.ts`).
  */
 export function isOutdated({ cluster }: Leadership, peer: Progress): boolean {
   const { acceptsHeartbeats, clusterVersion = clusterVersions.first } = peer;

@@ -3,8 +3,8 @@ import { type Configuration, isOnlyVoter, serverOf } from './configuration.ts';
 
 const limits = {
   /**
-   * How long a node whose address has changed waits before voting again, in election timeouts. It resumes only if, for
-   * that long, it had no contact with a leader and no clone responded at its old address.
+   * How long a node whose address has changed waits before voting again, in election timeouts. During that time, it
+   * must have had no contact with a leader and no response from a node with the same name at its old address.
    */
   unansweredTimeouts: 2,
   /**
@@ -43,8 +43,8 @@ export function relocatedFrom({
 }
 
 /**
- * Returns an address where another node with this name may be running, because the local configuration or a candidate's
- * lists this node there.
+ * Returns an address to check for another node running under this node's name. This is an address that is not this
+ * node's own, but is listed for it in the local configuration or in a candidate's vote request.
  */
 export function addressToProbe(state: RaftState): string | undefined {
   const { ownAddresses, addressInRequest } = state;

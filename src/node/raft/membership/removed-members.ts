@@ -8,7 +8,8 @@ const limits = {
   /** How many removed members are remembered; the oldest are forgotten first. */
   rememberedMax: 1000,
   /**
-   * Requests from removed members are accepted again after this many election timeouts without contact from any member.
+   * After this many election timeouts without contact from any member, this node accepts requests from removed members
+   * again, in case it missed the entries that re-added them.
    */
   silentTimeouts: 5,
 } as const;
@@ -88,9 +89,10 @@ export function noteMemberContact(state: RaftState, { from }: RaftMessage): void
  * Whether a request comes from a removed member and must be rejected. A removed node's certificate stays valid, so it
  * could otherwise act as leader or win votes.
  *
- * Only committed removals count, because an unknown server may have been added by an entry that this node is missing. A
- * removed member may have been re-added the same way. In that case, either a voter reports it as the leader or a
- * potential leader (`onReportedLeader`), or no other member that could lead remains.
+ * Only servers with a committed removal are rejected. An unknown server is accepted, because this node may be missing
+ * the entry that added it. This node may also be missing an entry that re-added a removed member. That member is
+ * therefore accepted again once a voter reports it as the leader or preferred candidate (`onReportedLeader`), or once
+ * all other members have been silent for `silentTimeouts`.
  */
 export function isFromRemovedMember(state: RaftState, { from }: RaftMessage): boolean {
   const { removedMembers, membership, now, settings } = state;
@@ -115,8 +117,8 @@ export function onRemovalNotice(state: RaftState, { from }: RaftMessage): void {
 }
 
 /**
- * Handles the leader or preferred candidate reported in a pre-vote response. If the voter's configuration is newer than
- * that node's removal, the node has been re-added.
+ * Handles the leader or preferred candidate reported in a pre-vote response. If that node is recorded as removed but
+ * the responder's configuration is newer than the removal, the node must have been re-added, so the record is deleted.
  */
 export function onReportedLeader({ removedMembers }: RaftState, { leader }: PreVoteResponse): void {
   if (leader === undefined) return;

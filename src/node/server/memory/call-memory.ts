@@ -95,8 +95,8 @@ interface User {
   readonly name: string;
   connections: number;
   /**
-   * Memory used by this user's short-lived calls. It has its own per-user allowance, so that the user's buffered data
-   * cannot cause those calls to be rejected.
+   * Memory used by this user's short-lived calls. It is limited separately from the user's buffered data, so that
+   * buffered data cannot cause those calls to be rejected.
    */
   readonly calls: Reservation;
   growing?: Share;
@@ -147,7 +147,8 @@ export class CallMemory {
   }
 
   /**
-   * Creates an empty reservation in the `backlog` queue, with its own allowance as if it belonged to a separate user.
+   * Creates an empty reservation for tracking memory that is already allocated (the `backlog` queue). The reservation
+   * has its own limit, as if it belonged to a separate user.
    */
   openBacklog(): Reservation {
     return this.queues.backlog.share({}).take(0);
@@ -225,8 +226,9 @@ export class ConnectionMemory {
   }
 
   /**
-   * Reserves memory for a response. It must be sent in the current event loop tick, or in the tick in which the
-   * returned promise resolves. Rejects with RESOURCE_EXHAUSTED.
+   * Reserves memory for a response. Returns undefined if the memory is available now, and otherwise a promise. The
+   * caller must send the response in the event loop tick in which the memory is granted. The promise rejects with
+   * RESOURCE_EXHAUSTED if there is no room for `heldBytes`.
    * @param heldBytes memory the call holds while waiting
    */
   reserveForResponse(bytes: number, heldBytes = 0): Promise<void> | undefined {
@@ -239,7 +241,7 @@ export class ConnectionMemory {
 
   /**
    * Waits for the reservation to be granted. Meanwhile, the memory that the call already holds (`heldBytes`) is charged
-   * to the `backlog` queue. Rejects with RESOURCE_EXHAUSTED.
+   * to the `backlog` queue. Rejects with RESOURCE_EXHAUSTED if that queue is full.
    */
   #waitForGrant(reservation: Reservation, heldBytes: number): Promise<void> | undefined {
     try {

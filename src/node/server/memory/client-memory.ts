@@ -42,8 +42,8 @@ export class ClientMemory {
   readonly #pool: MemoryPool;
   readonly #watchSlots: UserSemaphore;
   /**
-   * Client memory usage when the last watch was admitted, capped at the limit at that time. Lowered whenever usage
-   * falls below it. See `#limitFor`.
+   * Client memory usage when the last watch was admitted, capped at the limit then in effect and lowered as usage
+   * falls. `#limitFor` uses it to keep admitting connections and keep-alives after the limit shrinks.
    */
   #admittedBytes = 0;
 

@@ -152,9 +152,9 @@ export abstract class MemoryQueue {
   }
 
   /**
-   * Whether a responsive client is waiting for the memory that this connection holds. Other users' clients count only
-   * if the queue or the allowance for stalled clients is full. Unresponsive clients are ignored: they often belong to
-   * the same paused process, which would gain nothing from a cancellation.
+   * Whether a responsive client is waiting for the memory that this stalled connection holds. Other users' clients
+   * count only if the queue is full or stalled clients exceed `stalledShareMax`. Unresponsive waiters are ignored: they
+   * often belong to the same paused process as the stalled connection, so freeing memory would not help them.
    */
   #isAwaited(share: Share): boolean {
     const isFull = this.heldBytes >= this.capacity || this.#exceedsStalledShare(share);
@@ -188,7 +188,10 @@ export class Share {
     return this.queue.hasCapacity(this, bytes);
   }
 
-  /** Requests memory. A call that holds a reservation must not wait for another one in the same queue. */
+  /**
+   * Requests memory. To avoid deadlock, a call that holds a reservation must not wait for another one in the same
+   * queue.
+   */
   reserve(bytes: number): Reservation {
     return new Reservation(
       this,

@@ -7,9 +7,9 @@ interface Recipient {
 }
 
 /**
- * A revision too large to batch up front, which each watch reads at its own pace. If it did not fit in the history,
- * only those watches keep its deleted keys (possibly the whole store) in memory. That memory is counted once against
- * the pinned memory limit.
+ * A revision that is too large to split into event batches in advance. Instead, each watch reads it at its own pace. If
+ * the revision did not fit in the history, the keys it deleted (possibly the whole store) stay in memory only for those
+ * watches. That memory is counted against the pinned memory limit once, not per watch.
  */
 export class LargeRevision {
   readonly change: RevisionChange;

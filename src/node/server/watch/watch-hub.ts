@@ -106,8 +106,7 @@ export class WatchHub {
   }
 
   /**
-   * Waits for a read barrier, but rejects with the error from `behind` if the node is stale, since the wait could be
-   * long.
+   * Waits for a read barrier. Rejects if the node is or becomes stale, because the barrier could then take a long time.
    */
   async waitUnlessStale(barrier: () => Promise<void>): Promise<void> {
     let passed: Promise<true> | undefined;

@@ -158,9 +158,9 @@ export class Watch implements Disposable {
   }
 
   /**
-   * Periodic check. Terminates the watch if its client has stalled and its pending events have been compacted, so that
-   * it does not keep them in memory. A stale node (`behind`) is not reported during a replay, because past events are
-   * the same on every node.
+   * Called periodically. If the client has stalled and its pending events have been compacted, terminates the watch to
+   * free those events. The stale-node error (`behind`) is withheld while the watch is replaying past events, because
+   * those are the same on every node.
    */
   poll(behind: MokvError | undefined): void {
     const { node } = this.#host;
