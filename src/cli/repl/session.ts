@@ -59,7 +59,7 @@ export class Session {
   /** Time spent in prompts, pagers and editors, which is excluded from command timings. */
   userWaitMs = 0;
   /**
-   * True if the REPL generated the current command itself, using full key names. These names must not be resolved
+   * True if the dashboard generated the current command, using full key names. These names must not be resolved
    * against the current folder.
    */
   hasFullKeys = false;
