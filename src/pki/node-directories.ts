@@ -24,10 +24,12 @@ export interface NodeSet {
   /** The CA directory. The CA is created there if it is missing. */
   readonly directory: string;
   readonly nodeIds: readonly string[];
-  /** Host names and addresses for every node, added to the profiles' hosts. */
+  /**
+   * Host names and addresses to include in every node's certificates, in addition to those in the certificate profiles.
+   */
   readonly hosts: readonly string[];
   readonly profiles: Profiles;
-  /** Overrides the profiles' validity period for node certificates. */
+  /** Validity period for node certificates. Defaults to the period in each certificate profile. */
   readonly validityMs: number | undefined;
   readonly now: Date;
 }

@@ -187,7 +187,8 @@ async function ensureMokvServer(connection: Connection, call: CallLimits): Promi
     await connection.unary(keysService.outcome, {}, call);
   } catch (error) {
     const failure = toCallError(error, toReadError);
-    // A mokv error response also confirms that the server is mokv.
+    // The call only serves to identify the server. An error response from a mokv server also sets `isMokv`, in which
+    // case the error is ignored.
     if (!connection.isMokv) throw failure;
   }
 }

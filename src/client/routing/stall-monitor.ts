@@ -221,7 +221,8 @@ export class StallMonitor {
 
 function isDecided({ own, isUnresponsive }: Probe, attempts: readonly MonitoredAttempt[]): boolean {
   if (own === undefined) return attempts.length === 0 && !isUnresponsive;
-  // An empty list means that the query was rejected, not that there is no leader.
+  // `own` is the server list returned by the stalled server. An empty list means that the server rejected the request,
+  // not that it has no leader.
   const isLeaderless = own.length > 0 && leaderOf(own) === undefined;
   return !(isLeaderless && attempts.some(needsLeader));
 }

@@ -69,8 +69,8 @@ export async function openAudit(
   for (const record of records) audit.add(record);
   audit.recordLifecycle('Start', { version });
   if (records.length > 0) {
-    // Delete the file of offline records once they are in the audit log. If that fails, the next startup logs them
-    // again.
+    // Commands run on the data directory while the node was stopped leave their audit records in a separate file.
+    // Delete that file once the records are in the audit log. If the deletion fails, the next startup logs them again.
     void writer
       .whenWritten()
       .then((isWritten) => (isWritten ? offline.remove().catch(() => undefined) : undefined));

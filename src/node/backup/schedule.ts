@@ -44,7 +44,7 @@ export interface Clock {
 /** A node's current view of the cluster: the input to each scheduling step. */
 export interface ScheduleInput extends Clock {
   readonly self: string;
-  /** Undefined while this node has no leader or has not caught up since startup. */
+  /** The Raft leader. Undefined while this node has no leader or has not caught up since startup. */
   readonly leader: string | undefined;
   /** Reports from this node and all other live members. */
   readonly reports: readonly Report[];
@@ -56,7 +56,7 @@ export interface Schedule {
   readonly newest: Success | undefined;
   /** This node's zero-based queue position and when it was assigned. Undefined while the node is not queued. */
   readonly queue: { readonly position: number; readonly sinceMs: number } | undefined;
-  /** The earliest monotonic time at which this node may join the queue. */
+  /** The earliest monotonic time at which this node may join the queue of nodes waiting to save a backup. */
   readonly notBeforeMs: number;
 }
 

@@ -115,8 +115,8 @@ export class Keyspace {
   }
 
   /**
-   * Advances the state machine clock and the lease clock monotonically. Without `elapsedMs`, the two clocks are equal,
-   * as they were before cluster version 4.
+   * Advances the state machine clock to `timeMs` (never backward), and the lease expiry clock by `elapsedMs`. If
+   * `elapsedMs` is undefined, as it is before cluster version 4, the lease clock is set to the state machine clock.
    */
   advance(timeMs: number, elapsedMs: number | undefined): void {
     if (timeMs > this.#timeMs) this.#timeMs = timeMs;

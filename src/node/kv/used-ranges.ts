@@ -6,8 +6,8 @@ import { operationsOf } from './transaction.ts';
 
 const limits = {
   /**
-   * Above this many keys, a lease's keys are approximated by a single range that spans them. This limit affects
-   * replicated state.
+   * If a lease has more keys than this, they are approximated by a single range that spans them all. The limit must be
+   * the same on every node, because the ranges determine which expired keys are deleted when a command is applied.
    */
   leaseKeysMax: 1000,
 } as const;

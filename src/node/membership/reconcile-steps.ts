@@ -20,7 +20,10 @@ export const gossipTags = {
   founding: 'founding',
   /** The node's cluster ID. A leader ignores members of other clusters. */
   cluster: 'cluster',
-  /** Comma-separated join tokens of the nodes that this node added as leader. Signals them to drop their `join` tag. */
+  /**
+   * Set by a leader to acknowledge the nodes that it has added: a comma-separated list of the tokens from their `join`
+   * tags. A node removes its `join` tag when it sees its token here.
+   */
   joined: 'joined',
   /** Set by nodes with backup-dir: last success, last failure, and whether a backup is running (backup/schedule.ts). */
   backup: 'backup',

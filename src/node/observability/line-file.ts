@@ -15,7 +15,8 @@ const statDescriptor = promisify(fstat);
 const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
 
 /**
- * Accessing `process.stdout` or `process.stderr` makes a pipe or socket non-blocking, so writes don't tie up a thread.
+ * Getters for the stdout and stderr file descriptors. They access `process.stdout` and `process.stderr` for the side
+ * effect: Node switches a pipe or socket to non-blocking mode, so that writes don't tie up a thread.
  */
 const streams: Readonly<Record<number, () => number>> = {
   1: () => process.stdout.fd,

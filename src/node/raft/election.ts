@@ -38,8 +38,8 @@ const limits = {
    */
   abstainWrites: 8,
   /**
-   * Cap on the disk write latency used for `abstainWrites`: three fsyncs on the slowest tested disk. A longer write
-   * indicates a hang and is not representative.
+   * Upper bound on the disk write latency that `abstainWrites` multiplies to compute the campaign delay. It equals
+   * three fsyncs on the slowest tested disk. A longer write indicates a hung disk rather than normal latency.
    */
   abstainWriteMsMax: 15_000,
   /** Interval between a candidate's repeated vote requests, in election timeouts. */
@@ -222,8 +222,8 @@ function recordVote(
 }
 
 /**
- * Called when a disk write completes. If it persisted this node's vote, the election deadline is extended by the
- * write's duration, so that other voters have as long to persist theirs.
+ * Called when a disk write completes. If the write persisted this node's vote, restarts the election timer and extends
+ * it by the write's duration, because the other voters may need just as long to persist their votes.
  */
 export function onWritten(state: RaftState, sequence: WriteSequence): void {
   const { role, persistence } = state;

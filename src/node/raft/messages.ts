@@ -39,7 +39,7 @@ export interface AppendEntries extends Envelope {
   readonly prevLogIndex: number;
   readonly prevLogTerm: number;
   readonly entries: readonly Entry[];
-  /** Never above prevLogIndex + entries.length (raft-wire §7). */
+  /** The leader's commit index, capped at prevLogIndex + entries.length (raft-wire §7). */
   readonly leaderCommit: number;
   /** Heartbeats use a dedicated connection, so they never queue behind entries. */
   readonly heartbeat: boolean;
@@ -48,13 +48,17 @@ export interface AppendEntries extends Envelope {
    * never to commit entries (freshness.ts).
    */
   readonly commitBound?: number | undefined;
-  /** The disk write latency of the fastest majority of voters. Set only in heartbeats from mokv leaders. */
+  /**
+   * The disk write latency of the fastest majority of voters. Followers use it as a baseline to decide whether they are
+   * lagging. Set only in heartbeats from mokv leaders.
+   */
   readonly paceMs?: number | undefined;
   /** mokv heartbeats only: the longest election timeout of any member, or undefined for the default (timeouts.ts). */
   readonly electionTimeoutMs?: number | undefined;
   /**
-   * The sender's maximum entries per request, if it is known to fill requests up to that count regardless of their
-   * size. Set locally by the receiving transport and never sent on the wire.
+   * The leader's maximum entries per request, if the leader runs hashicorp/raft. That library always sends full batches
+   * when it can, so a request with fewer entries marks the end of its log. Set by the receiving transport and never
+   * sent on the wire.
    */
   readonly entriesMax?: number;
 }
@@ -104,8 +108,8 @@ export interface PreVoteResponse extends Response {
   readonly type: 'preVoteResponse';
   readonly granted: boolean;
   /**
-   * The member that the sender follows or would vote for, and the index of the sender's
-   * configuration.
+   * The sender's current leader or, if it has none, the candidate that it granted a pre-vote to. `configurationIndex`
+   * is the log index of the sender's latest membership configuration, which includes that node.
    */
   readonly leader?: { readonly id: ServerId; readonly configurationIndex: number } | undefined;
   /** The sender's gossip host:port. Added by the transport and ignored by the core. */
@@ -142,7 +146,7 @@ export interface ReadIndex extends Envelope {
 
 export interface ReadIndexResponse extends Response {
   readonly type: 'readIndexResponse';
-  /** 0 if the responder is not the leader or could not confirm its leadership. */
+  /** The read index, or 0 if the responder is not the leader or could not confirm its leadership. */
   readonly index: number;
   /** The leader's clock, used for key expiry. Added by the replica and ignored by the core. */
   readonly timeMs?: number | undefined;

@@ -7,7 +7,7 @@ import type { Leadership, RaftState } from './state.ts';
 // A cluster uses the longest election timeout configured on any member. Each response carries its sender's timeout, and
 // each heartbeat carries the longest (docs/internals/decisions.md, "Shared election timeout").
 
-/** Returns the timeout to put in a message. The default is omitted. */
+/** Returns the election timeout to send to peers, or undefined if it does not exceed the default. */
 export function advertisedTimeout(electionTimeoutMs: number): number | undefined {
   return electionTimeoutMs > electionTimeouts.defaultMs ? electionTimeoutMs : undefined;
 }

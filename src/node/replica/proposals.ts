@@ -28,11 +28,14 @@ const limits = {
   /** Maximum commands per entry. An entry is applied in one step, which takes a few milliseconds at this size. */
   entryCommandsMax: 1024,
   /**
-   * Bytes encoded per loop iteration and disk write; the last command may exceed the limit. The rest waits for the next
-   * write.
+   * Maximum bytes of commands proposed per replica loop iteration, i.e. per disk write. The last command may exceed the
+   * limit. Remaining commands wait for the next write.
    */
   iterationBytesMax: 2 * 1024 * 1024,
-  /** Maximum bytes of small commands per disk write that may skip ahead of deferred commands. */
+  /**
+   * When queued commands don't all fit in one disk write, small commands may skip the queue and join that write, up to
+   * this many bytes in total.
+   */
   overtakingBytesMax: 64 * 1024,
   /** Maximum commands waiting to be proposed. Additional commands are rejected. */
   waitingMax: 65_536,
@@ -69,8 +72,8 @@ export class Proposals {
   #appliedTerm = 0;
 
   /**
-   * `waitingBytesMax` bounds the queue. Per-request memory reservations are not enough, because on a hung disk commands
-   * stay queued after their requests have finished.
+   * `waitingBytesMax` limits the total size of queued commands. The server's per-request memory accounting cannot bound
+   * the queue: if the disk hangs, commands stay queued after their requests have ended and released their memory.
    */
   constructor(waitingBytesMax = Number.POSITIVE_INFINITY) {
     this.#waitingBytesMax = waitingBytesMax;
@@ -139,9 +142,9 @@ export class Proposals {
   }
 
   /**
-   * Dequeues the commands for one disk write, as one batch per entry. In the `single` format, commands that Go mökv
-   * nodes cannot read are rejected. Commands that match `mustWait` stay queued, along with any that may not overtake
-   * them.
+   * Dequeues the commands for the next disk write, grouped by log entry. In the `single` format (used with Go mökv
+   * members), rejects commands that Go mökv cannot read. Commands that match `mustWait` stay queued, as do later
+   * commands that must be applied after them.
    */
   takeBatches(
     format: CommandFormat,
@@ -195,7 +198,10 @@ export class Proposals {
     rejectAll([...waiting, ...this.#takeAll()], toRejectionError(refusal));
   }
 
-  /** Settles the proposals at this index. The applied entry is either ours or another leader's replacement. */
+  /**
+   * Settles the proposals made at an applied log index. A proposal succeeds if its term matches the applied entry's.
+   * Otherwise its entry was overwritten after a leader change, and the proposal is rejected.
+   */
   onApplied(index: number, term: number, outcomes: readonly CommandOutcome[]): void {
     if (term > this.#appliedTerm) this.#rejectBefore(term);
     const all = this.#pending.get(index);

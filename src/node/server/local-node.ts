@@ -58,7 +58,7 @@ export interface LocalNode extends StoreClock {
   propose(command: Command): Promise<CommandOutcome>;
   /**
    * Callback version of `propose`. `done` runs inside the replica's loop, so it must be fast and must not throw.
-   * Submission order is guaranteed only among commands with the same `sequence`.
+   * Commands submitted with the same `sequence` object are applied in submission order. Others may be reordered.
    */
   submit(
     command: Command,
@@ -139,7 +139,10 @@ export interface Spool {
 export interface ChangeListener {
   /** Called right after changes are applied and added to `history`, in order and without gaps. */
   changed(changes: readonly RevisionChange[]): void;
-  /** Called when a snapshot has replaced the store. The new history may contain the skipped changes. */
+  /**
+   * Called when a snapshot has replaced the store. `changed` is not called for the revisions that the snapshot covers,
+   * but they may be available in the new `history`.
+   */
   restored(): void;
 }
 

@@ -60,7 +60,7 @@ export async function checkAppending(path: string): Promise<void> {
     () => false,
   );
   if (isDirectory) throw Object.assign(new Error(`${path} is a directory`), { code: 'EISDIR' });
-  // A dangling symlink is accepted.
+  // Ignore a not-found error: it means that the path is a dangling symlink, whose target is created on open.
   await access(path, W_OK).catch((error: unknown) => {
     if (!isMissing(error)) throw error;
   });

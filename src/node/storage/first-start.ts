@@ -30,7 +30,8 @@ export async function createLog(path: string, nodeId: string): Promise<void> {
 }
 
 /**
- * Creates the high-water mark and node.json once the log exists. Throws CORRUPT if the directory has been used before.
+ * Finishes initializing a new data directory once its log exists, by creating the high-water mark file and node.json.
+ * Throws CORRUPT if the directory has been used before.
  */
 export async function finishFirstStart(
   paths: OpenFiles['paths'],
@@ -40,7 +41,8 @@ export async function finishFirstStart(
   if (head.generation !== firstGeneration || snapshots > 0) {
     throw corrupt(paths.node, 'file is missing, but the directory contains node state');
   }
-  // A killed process may not have synced the directory entry.
+  // If the file already exists, an earlier startup was killed after creating it, possibly before fsyncing the
+  // directory.
   if (await exists(paths.highWater)) await syncPath(paths.dir);
   else await HighWaterMark.create(paths.highWater, markOf(head));
   await writeNodeFile(paths.node, head.nodeId);

@@ -1,5 +1,5 @@
-// This file is loaded lazily, because the bundler cannot resolve the names of a lazily imported
-// CommonJS package.
+// Wraps the `level` package so that it can be loaded lazily. Callers import this module dynamically instead of `level`
+// itself, because the bundler cannot resolve the named exports of a dynamically imported CommonJS package.
 import { Level } from 'level';
 import { invariant } from '../../shared/invariant.ts';
 

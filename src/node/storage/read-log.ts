@@ -69,8 +69,8 @@ export class LogReader {
   }
 
   /**
-   * Adds the entries from the segment files. Call after the last LevelDB row. The log ends at `head.last`, unless
-   * frames were appended after `head` was written.
+   * Adds the log entries from the segment files. Call after reading the last LevelDB row. Reads up to the last index in
+   * the log's metadata (`head.last`), followed by any entries appended since that metadata was saved.
    */
   addSegments({ records, appended }: LoadedSegments): void {
     const { head, log } = this.found;

@@ -143,7 +143,10 @@ export class Storage {
     return this.#failure.raise(isBug ? error : diskError(this.#files.log.path, error));
   }
 
-  /** Resolves with the time until the next check. */
+  /**
+   * Checks that the data files are still in place, and marks the storage as failed if not. Resolves with the delay in
+   * milliseconds until the next check.
+   */
   async #checkFiles(): Promise<number> {
     const error = await this.#fileCheck.run();
     if (error !== undefined && !this.#closed) this.#failure.raise(error);
@@ -177,7 +180,8 @@ export class Storage {
 function requiredVersion({ hardState, resetTo, entries }: Omit<Write, 'sequence'>): number {
   let version: number = clusterVersions.first;
   for (const cluster of [hardState?.cluster, resetTo?.cluster]) {
-    // A founding member has a cluster ID before it appears in the log, and an older version would discard it.
+    // Require at least the cluster version that introduced cluster IDs. A founding member stores its cluster ID before
+    // any log entry contains it, and an older release would discard the stored ID.
     if (cluster !== undefined) version = Math.max(version, cluster.version, clusterVersions.withId);
   }
   for (const { type, data } of entries) {

@@ -85,7 +85,7 @@ export class ConsistencyCheck {
    */
   #appliedPeriod = 0;
   #hashedPeriod = 0;
-  /** The state waiting to be hashed. */
+  /** A point-in-time copy of the store that is waiting to be hashed. */
   #due: { readonly state: Contents; readonly held: Disposable } | undefined;
   #isHashing = false;
   #own: ContentsReport | undefined;
@@ -123,7 +123,8 @@ export class ConsistencyCheck {
   }
 
   /**
-   * Call after each entry. Hashes the store at the first entry of each period, which is the same entry on every node.
+   * Call after applying each log entry. Hashes the store at the first entry of each check period. Periods are based on
+   * the replicated store clock, so every node hashes at the same entry and the hashes are comparable.
    */
   applied(store: Store): void {
     const period = Math.floor(store.timeMs / this.#options.everyMs);

@@ -92,7 +92,7 @@ export const isText: Check = (value) => (typeof value === 'string' ? undefined :
 export const isFunction: Check = (value) =>
   typeof value === 'function' ? undefined : 'a function';
 
-/** Accepts fractions of a millisecond, which have no effect. */
+/** Validates a non-negative duration in milliseconds. A fractional part is allowed but has no effect. */
 export const isMilliseconds: Check = (value) =>
   typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER
     ? undefined

@@ -80,7 +80,7 @@ export class KeysPane {
     this.#matches = createMatcher(query);
   }
 
-  /** Requests another page with the same prefix. */
+  /** Changes which page of keys is shown, or the search filter, and reloads. The prefix must stay the same. */
   setQuery(query: KeysQuery): void {
     if (JSON.stringify(query) === JSON.stringify(this.#query)) return;
     if (query.search !== this.#query.search) {
@@ -165,8 +165,9 @@ export class KeysPane {
   }
 
   /**
-   * Processes watch messages. During a burst of writes, returns the position reached, so that the caller can pause the
-   * watch and resume it later. Never pauses before reaching revision `missedUntil`.
+   * Processes watch messages. During a burst of writes, returns the last change processed, so that the caller can pause
+   * the watch and resume from there. A resumed watch is not paused again until it has caught up to revision
+   * `missedUntil`.
    */
   async #consumeChanges(
     messages: AsyncIterable<WatchMessage>,

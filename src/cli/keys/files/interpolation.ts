@@ -35,7 +35,10 @@ export class Interpolator {
     this.#overrides = new Map(options.var?.map(parseVariable));
   }
 
-  /** `--var` overrides the file, as the environment does in Compose. */
+  /**
+   * Returns a variable's value. `--var` takes precedence over definitions in the .env file, as environment variables do
+   * in Docker Compose.
+   */
   lookUp(name: string): string | undefined {
     return this.#overrides.get(name) ?? this.#values.get(name);
   }

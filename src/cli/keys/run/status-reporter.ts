@@ -20,7 +20,8 @@ export class StatusReporter {
   reportError(consequence: string, error: unknown): void {
     const message = `${consequence}: ${messageOf(error)}`;
     if (!(error instanceof MokvError)) this.report(message);
-    // Connection errors vary between attempts, so deduplicate them by `consequence` alone.
+    // The text of a connection error varies between attempts. To avoid printing every attempt, detect repeats by the
+    // message prefix alone (`consequence`, e.g. "change not applied").
     else
       this.report(
         message,

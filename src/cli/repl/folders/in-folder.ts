@@ -110,8 +110,9 @@ interface Input {
 }
 
 /**
- * Returns each argument's placeholder name. With --recursive, every argument names a subtree of keys, even the `diff`
- * argument that is normally a file.
+ * Returns each argument's placeholder name, such as `key`, which determines how the argument is resolved against the
+ * current folder. With --recursive, every argument is a subtree of keys, including the argument of `mokv diff` that is
+ * otherwise a file.
  */
 function placeholdersOf(command: Declaration, { recursive }: Options): string[] {
   return (command.arguments ?? []).map((one) => (recursive ? 'tree' : one.name()));

@@ -230,7 +230,7 @@ export class Gossip {
 
   #persistClocks(): void {
     for (const name of clockNames) {
-      // Persist the latest Lamport time used by any node, as Serf agents do.
+      // The clock holds the next Lamport time, so subtract 1 to persist the last time used, as Serf agents do.
       const ltime = this.#state.clocks[name].time - 1;
       if (ltime === this.#persisted[name]) continue;
       this.#persisted[name] = ltime;

@@ -176,14 +176,17 @@ export interface OwnQuery {
   readonly until: number;
   readonly ackedBy: Set<string>;
   readonly respondedBy: Set<string>;
-  /** For a name conflict query, the number of members that voted for this node. */
+  /** For a query that resolves a name conflict, the number of members that voted for this node to keep its name. */
   votes: number;
 }
 
 export interface NameConflict {
-  /** The conflicting address. */
+  /** The other address that claims this node's name. */
   readonly endpoint: Endpoint;
-  /** The ping sent to the conflicting address after this node lost the vote. */
+  /**
+   * Set when the members vote to give this node's name to the other address. This node then pings that address, and
+   * gives up the name only if it receives an ack.
+   */
   ping: { readonly seqNo: number; readonly votes: number; readonly answers: number } | undefined;
   /** When this node next re-announces itself under the contested name. Infinity once it has lost the conflict. */
   claimAgainAt: number;

@@ -28,7 +28,7 @@ const limits = {
   requestsPerRecord: 64,
 } as const;
 
-/** The tags of SnapshotRecord.staged and StagedKey.expires_at_ms. */
+/** The encoded protobuf field tags for SnapshotRecord.staged and StagedKey.expires_at_ms. */
 const tags = { staged: 0x11a, stagedExpiry: 0x18 } as const;
 
 /**
@@ -209,7 +209,10 @@ class ChunkBuilder {
     this.#end(record.write(this.#chunk, this.#used + lengthBytes));
   }
 
-  /** Copies a staged key verbatim. Its revisions are assigned only when the restore finishes. */
+  /**
+   * Adds a key that is staged for an in-progress backup restore, copying its encoded bytes verbatim. The key's
+   * revisions are assigned only when the restore finishes.
+   */
   addStaged({ bytes: page, start, end, expiresAtMs }: KeyRecord): void {
     const bytes = end - start + 1 + varintBytes(expiresAtMs);
     this.#reserve(varintBytes(tags.staged) + varintBytes(bytes) + bytes);

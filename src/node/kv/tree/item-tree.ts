@@ -38,7 +38,10 @@ export function leafFor(root: TreeNode, key: ByteString): TreeNode {
   return node;
 }
 
-/** Updates the size totals after a value changes length. The caller must own every node on the path to the key. */
+/**
+ * Updates the size totals on the path to a key after its value changes length. The nodes are modified in place, so they
+ * must not be shared with another copy of the tree.
+ */
 export function resize(node: TreeNode, key: ByteString, from: Summary, to: Summary): void {
   node.bytes += to.bytes - from.bytes;
   node.memoryBytes += to.memoryBytes - from.memoryBytes;
@@ -212,7 +215,7 @@ function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefi
 
 /**
  * Removes the keys, modifying each leaf once, and appends their items to `taken`. The keys must exist and be sorted.
- * Returns their totals. Like `cut`, may leave single-child branches at the root.
+ * Returns the size totals of the removed items. May leave single-child branches at the root: see `collapseRoot`.
  */
 export function pick(node: TreeNode, keys: readonly ByteString[], taken: PackedItem[]): Summary {
   const picked = isLeaf(node) ? pickFromLeaf(node, keys, taken) : pickFromBranch(node, keys, taken);

@@ -71,7 +71,8 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
     }),
     bidiStream({
       method: leaseMethods.keepAlive,
-      // jetcd and Node's etcd3 reopen the stream only after an error. If it ends with OK, they lose their leases.
+      // Mark the stream as long-lived, so that it ends with an error on shutdown. The jetcd and etcd3 (Node.js) clients
+      // reopen the stream only after an error. If it ended with OK, their leases would expire.
       endlessAs: 'keepAlive',
       requires: { type: 'anyGrant' },
       handle: (requests, stream, call) => keepAlive(context, call, requests, stream),
@@ -150,7 +151,7 @@ async function timeToLive(
   const lease = await leases.find(call, toLeaseIdOrAlias(ID));
   const header = member.header();
   if (lease === undefined) return { header, ID, TTL: -1 };
-  // Subtract 1 because the current millisecond has partly elapsed.
+  // Subtract 1 ms from the remaining TTL, because the current millisecond has partly elapsed.
   const leftMs = leases.remainingMs(lease) - 1;
   const attached = keys ? await leases.keysOf(call, lease) : [];
   return {
@@ -193,8 +194,9 @@ const responseBytes = 64;
 /** Renews a lease and returns its TTL in seconds, or 0 if it does not exist. Safe to retry. */
 async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promise<number> {
   const name = toLeaseIdOrAlias(id);
-  // While the local store is unavailable (loading a snapshot), skip the lookup for a numeric ID, which the leader
-  // validates anyway. An alias must still be resolved locally.
+  // While the local store is unavailable (loading a snapshot), skip the lease lookup, since the leader validates the ID
+  // anyway. The exception is an etcd lease ID that is negative or too large for a JavaScript number: it is stored as a
+  // string alias and must be resolved locally.
   const skipsLookup = typeof name === 'number' && !context.node.hasStore;
   const leaseId = skipsLookup ? name : (await find(context, call, id))?.id;
   if (!leaseId) return 0;

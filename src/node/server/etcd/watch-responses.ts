@@ -52,7 +52,10 @@ export class UnfinishedResponse implements Disposable {
     this.#bytes += 2 * piece.length;
   }
 
-  /** Returns a promise if the given watch must wait before sending its next batch. */
+  /**
+   * Returns a promise if the given watch must wait before sending more events. The watch that owns this buffered
+   * response waits for memory. Other watches on the stream wait until the response is complete.
+   */
   waitForCapacity(watchId: bigint): Promise<void> | undefined {
     return watchId === this.watchId ? this.#memory.expect(this.#bytes) : this.#done.promise;
   }

@@ -25,7 +25,7 @@ export class RequestBody implements StreamReader, Transfer {
   #unreadBytes = 0;
   /** Memory reserved for the request object being received. */
   #reservation: Reservation | undefined;
-  /** Accounts for the bytes that arrived before `#reservation` was granted. */
+  /** Tracks the memory used by body bytes that were received while `#reservation` was still pending. */
   #backlog: Reservation | undefined;
   #bytesMax: number = objectBytesMax;
   #awaitsContinue: boolean;

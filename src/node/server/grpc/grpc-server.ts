@@ -72,8 +72,9 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     ...tlsOptions(options.credentials),
     requestCert: true,
     rejectUnauthorized: !options.interceptor.users?.acceptsTokens,
-    // This is the only hook where Node exposes the socket before the handshake completes. Afterwards, a rejected socket
-    // no longer has its certificate or remote address, and an accepted one has lost its CA chain.
+    // Capture the client's address and certificate chain from ALPNCallback, the only hook where Node exposes the socket
+    // before the handshake completes. Afterwards, a rejected socket no longer has its certificate or remote address,
+    // and an accepted socket no longer has its CA chain.
     ALPNCallback(this: TLSSocket, { protocols }) {
       this.prependOnceListener('secure', () =>
         callers.set(this, { peer: this.remoteAddress, presented: certificates.of(this) }),

@@ -20,8 +20,9 @@ const limits = {
   /** Maximum bytes buffered from a client that is queued for its handshake. */
   helloBytesMax: 16 * 1024,
   /**
-   * Delay before serving a client that evicted another. Evicted clients reconnect and evict in turn, so without the
-   * delay one excess client would cause a handshake loop.
+   * Delay before serving a connection that was admitted at the connection limit by evicting an unauthenticated
+   * connection. The evicted client reconnects and evicts another, so without the delay a single excess client would
+   * cause a tight loop of handshakes.
    */
   afterEvictionMs: 250,
   /** A large accept backlog keeps a flood from crowding out legitimate connections. */

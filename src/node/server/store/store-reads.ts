@@ -162,8 +162,9 @@ export class StoreReads {
   }
 
   /**
-   * Polls until expired keys have been deleted through the log (see docs/internals/decisions.md). Repeating the barrier
-   * detects a lost leader, or a new leader whose clock is behind.
+   * Polls until the leader's deletions of the expired keys in `ranges` have been applied (see
+   * docs/internals/decisions.md). Each poll runs a new read barrier, so that the wait also ends if the leader is lost,
+   * or if the keys have not expired yet on a new leader's clock.
    */
   async #awaitExpiry(ranges: readonly KeyRange[]): Promise<void> {
     let timeMs = this.#node.barrierTimeMs;
@@ -258,8 +259,8 @@ export class StoreReads {
 
   /**
    * Returns the data's staleness: the time since the last leader contact or the replication lag, whichever is greater.
-   * After a restart this is valid only once the node has caught up. Until then, a node without a leader reports the age
-   * of its last batch.
+   * If the node has not caught up since it started, returns the age of the last applied write batch when there is no
+   * leader, and otherwise throws UNAVAILABLE.
    */
   #ageMs(): number {
     checkNotDiverged(this.#node);
@@ -270,7 +271,8 @@ export class StoreReads {
     }
     const lastBatchMs = this.#node.view().timeline.wallMs;
     if (leader === undefined && lastBatchMs > 0) {
-      // Guard against clock skew: the data is at least as old as this node's uptime.
+      // The last write's timestamp may come from another node's clock. To guard against clock skew, use this node's
+      // uptime as the minimum age, since the node has not caught up since it started.
       return Math.max(Date.now() - lastBatchMs, performance.now() - this.#startedAt);
     }
     throw new MokvError(
@@ -312,8 +314,8 @@ export function isLinearizable({ revision, isStale }: Consistency): boolean {
 }
 
 /**
- * Returns the key if the query is equivalent to a single get. These queries reserve response memory the same way as a
- * get.
+ * If a read-only transaction just reads one key at the current revision, returns that key, so that the caller can
+ * reserve memory for the response as it does for a Get request.
  */
 export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
   const [only] = success;

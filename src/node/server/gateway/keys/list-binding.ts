@@ -9,8 +9,9 @@ import type { Target } from './target.ts';
 const limits = { pageKeysDefault: 1000 } as const;
 
 /**
- * The pagination cursor of a list. `start` must be valid UTF-8, so it cannot point at a binary key. `skipped` is the
- * number of binary keys after `start` that earlier pages already returned.
+ * The pagination cursor for listing keys. The next page is read from the key `start`, which must be valid UTF-8. To
+ * resume at a key that is not valid UTF-8, the cursor uses an earlier `start`, and `skipped` counts the keys after it
+ * that were already returned.
  */
 interface PageCursor {
   readonly revision: number;
