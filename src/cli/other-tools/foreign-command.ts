@@ -48,7 +48,10 @@ export function renamed(name: string, usage = '', flags: readonly string[] = [])
   return { usage, translate: (operands) => command(name, operands, flags) };
 }
 
-/** Like `renamed`, for a command that behaves differently or is destructive. */
+/**
+ * Defines a command whose mokv equivalent takes the same operands but behaves differently or is destructive, as
+ * explained by `caveat`.
+ */
 export function withCaveat(
   name: string,
   usage: string,

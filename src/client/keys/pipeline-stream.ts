@@ -51,7 +51,10 @@ export class PipelineStream {
   hasResults = false;
   readonly #call: OpenCall<mokv.v1.IPipelineRequest, mokv.v1.PipelineResponse>;
   readonly #options: StreamOptions;
-  /** The stream's session, if a follower is forwarding its operations to the leader. */
+  /**
+   * The HTTP/2 session that carries this stream. Set only if the server is a follower that forwards the operations to
+   * the leader.
+   */
   readonly #forwarding: Connection['session'];
   readonly #inFlight = new ChurningMap<number, PipelinedJob>();
   readonly #resolve: () => void;

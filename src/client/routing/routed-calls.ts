@@ -143,7 +143,8 @@ export class RoutedCalls {
       return await this.#tryEach({ path, kind, attempt }, options);
     } catch (error) {
       const isClusterFailure = error instanceof MokvError && !isDefinitiveResponse(error);
-      // A watch that fails over quickly should not change the client state.
+      // Report the failure in the client's connection state. Ignore a failed watch unless the client is still `idle`,
+      // because the watch may quickly resume on another server.
       if (isClusterFailure && !(kind.isWatch && this.state.current !== 'idle'))
         this.state.failed(error);
       throw error;
@@ -444,7 +445,10 @@ export class RoutedCalls {
   }
 }
 
-/** Creates the error for a call that timed out. Mentions the idle timeout only if no earlier deadline applied. */
+/**
+ * Creates the error for a call that timed out. Reports an idle timeout unless the call's deadline expired before the
+ * idle timeout could have.
+ */
 function timeoutError({ call, options, route, startedMs }: FailoverState): MokvError {
   const isEarly = call.deadline + limits.passMs < startedMs + (options.patienceMs ?? 0);
   return isEarly ? route.summary() : idleTimeoutError(route.summary(), options);

@@ -44,8 +44,8 @@ export async function runSingleNode(
       'log-level': isLogWanted ? 'info' : 'warn',
     };
     const node = await runNode(shutdown, { ...options, flags, home, isNew, isAlone: true });
-    // Save the port for the next start. Reusing it avoids the startup check, required after a port change, that no
-    // other node is running on the old port.
+    // Save the port so that the next start can reuse it. A node whose port has changed must first check that no other
+    // node is running on its old port, which delays startup.
     if (!isNew) await writeFile(portFile, `${rpcPort}\n`);
     return node;
   });

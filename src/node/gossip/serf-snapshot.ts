@@ -126,7 +126,10 @@ export class SerfSnapshot {
   }
 }
 
-/** Serf agents treat lines with this key as comments. */
+/**
+ * Prefix of the line that stores this node's incarnation number. It starts with `#` so that Serf agents skip the line
+ * as a comment.
+ */
 const incarnationKey = '# incarnation';
 const clockTypes = ['clock', 'eventClock', 'queryClock'] as const;
 const clockKeys = { clock: 'clock', eventClock: 'event-clock', queryClock: 'query-clock' } as const;
@@ -228,7 +231,7 @@ function parseRecord(line: string): SnapshotRecord | undefined {
   return type && { type, ltime: number };
 }
 
-/** Splits at the last space, because the name may contain spaces. */
+/** Parses `<name> <ip>:<port>`. Splits at the last space, because the member name may contain spaces. */
 function parseAliveRecord(value: string): SnapshotRecord | undefined {
   const space = value.lastIndexOf(' ');
   const hostPort = parseHostPort(value.slice(space + 1));

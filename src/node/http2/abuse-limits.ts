@@ -15,7 +15,10 @@ const limits = {
    * client may cancel all its watches days after opening them.
    */
   idleFramesPerRequest: 4,
-  /** Burst and sustained rate limits for window changes via SETTINGS, counted once per open stream. */
+  /**
+   * Burst and sustained rate limits for flow-control window changes. A SETTINGS frame that changes the initial window
+   * size affects every open stream, so it counts as one change per stream.
+   */
   changedWindowsMax: 4_000_000,
   changedWindowsPerSecond: 1_000_000,
 } as const;

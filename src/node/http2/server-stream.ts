@@ -90,7 +90,9 @@ export class ServerStream implements SendingStream {
     this.#host.sendingEnded(this);
   }
 
-  /** Signals that the reader can accept `bytes` more bytes, whether or not they have arrived. */
+  /**
+   * Grants flow-control credit for `bytes` more bytes of request data. May be called before those bytes have arrived.
+   */
   read(bytes: number): void {
     if (!this.isClosed) this.#host.read(this, bytes);
   }

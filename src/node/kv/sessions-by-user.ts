@@ -36,8 +36,9 @@ export class SessionsByUser {
   }
 
   /**
-   * Returns the user with the largest share of `total`. To avoid scanning all users, returns `writer` (the current
-   * request's user) if its share is at least average.
+   * Selects the user whose sessions to evict. `share` returns one user's usage, and `total` is the sum over all users.
+   * Returns `writer` (the current request's user) if its usage is at least average, which avoids a scan. Otherwise
+   * returns the user with the highest usage.
    */
   largestUser(
     writer: UserSessions | undefined,

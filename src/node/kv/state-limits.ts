@@ -19,8 +19,8 @@ export interface StateLimits {
  */
 export interface StoreCeiling extends Footprint {
   /**
-   * The size allowed by `store-bytes-max`. A store whose keys and values total less is never considered above the
-   * ceiling.
+   * The `store-bytes-max` quota. While keys and values total less than this, retained versions are not dropped to
+   * enforce the memory ceiling.
    */
   readonly storeBytes: number;
 }

@@ -329,9 +329,10 @@ export class Store {
   }
 
   /**
-   * Builds a view at `revision`, or returns undefined if it is compacted or in the future. Only the view's keys and
-   * revision are historical. Yields after undoing each event, and the store may change between steps. The result is
-   * cached for `query`. `track` is called with the tree being built.
+   * Reconstructs the keys at a past revision by undoing later events. Returns undefined if `revision` is compacted or
+   * in the future. State other than the keys and revision is not rolled back. The generator yields after each event,
+   * and the store may change between steps. The result is cached for `query`. `track` receives the B-tree being built,
+   * for memory accounting.
    */
   *stepsToViewAt(
     revision: number,
@@ -348,7 +349,10 @@ export class Store {
     return this.clusterVersion >= clusterVersions[version];
   }
 
-  /** Older versions ignore the changeset, so it is recorded only once all members support it. */
+  /**
+   * Returns the author metadata to record for a command. Omits the changeset ID until all members support it, because
+   * older releases ignore that field and their state would diverge.
+   */
   #authorFields(command: AuthorFields): AuthorFields {
     const isSkipped = command.changeset && !this.#supports('wallClock');
     return isSkipped ? { user: command.user, note: command.note } : command;

@@ -7,8 +7,9 @@ const limits = {
   /** Maximum number of samples used to estimate the memory that one store view pins. */
   samplesMax: 256,
   /**
-   * Sets the minimum distance between samples when estimating a store view's pinned memory, so that small views need
-   * fewer samples. The distance in bytes is `floors.pinned` divided by this number.
+   * The memory that a store view pins is estimated by sampling its B-trees. Samples are at least `floorBytes /
+   * floorSteps` bytes apart, so that small trees need fewer samples. `floorBytes` is the memory guaranteed to store
+   * views.
    */
   floorSteps: 64,
   /**
@@ -17,8 +18,8 @@ const limits = {
    */
   stepShare: 1 / 8,
   /**
-   * Views that are similar to an already measured view (see `stepShare`) are measured gradually, at most this many per
-   * pass.
+   * Maximum number of near-duplicate store views added to each memory measurement pass. A view is a near-duplicate if
+   * little was written between the previous measured view and its creation (see `stepShare`).
    */
   similarViewsAtOnce: 4,
 } as const;
@@ -53,14 +54,19 @@ export interface TrackedView {
   readonly id: number;
   readonly holder: ViewHolder;
   /**
-   * The running worst-case estimate of memory pinned by writes, as of this view's creation. Comparing it between two
-   * views bounds how much their contents differ.
+   * The value of a running counter when this view was created. Each write increases the counter by the most memory that
+   * it could leave pinned, so the difference between two views' values is an upper bound on the memory that they do not
+   * share.
    */
   readonly changedBytes: number;
   isMeasured: boolean;
   isCancelled: boolean;
   bytes: number;
-  /** Cache key for `bytes`. Identifies the trees that this view was compared with. */
+  /**
+   * Cache key for `bytes`, the estimated memory that this view does not share with the live store or with neighboring
+   * views. The key consists of those views' IDs, the measurement pass number, or both. `bytes` is recomputed when the
+   * key changes.
+   */
   basis: string;
 }
 
@@ -74,7 +80,10 @@ export interface Usage {
   history: number;
 }
 
-/** Totals the memory pinned by views, counting shared pages once. */
+/**
+ * Estimates the memory pinned by point-in-time views of the store. B-tree pages that several views share are counted
+ * once.
+ */
 export class ViewMeter {
   /** Oldest first. */
   readonly held = new Set<TrackedView>();
@@ -152,8 +161,9 @@ export class ViewMeter {
     const usage: Usage = { cached: 0, readers: 0, draining: 0, history: 0 };
     const live = store.trees;
     const frozen = this.#distinctFrozen();
-    // Count shared memory once, against the newest view that references it. Comparing with the next view is enough: a
-    // page is in the store for one continuous period, so only consecutive views can share it.
+    // Charge each B-tree page once, to the newest view that references it, by excluding the pages that a view shares
+    // with the live store or the next newer view. Later views need no check, because a page that has left the store
+    // never returns to it.
     for (const [index, held] of frozen.entries()) {
       const newer = frozen[index + 1];
       const basis = newer ? `${newer.id}` : `round ${this.#round}`;
@@ -180,8 +190,8 @@ export class ViewMeter {
   }
 
   /**
-   * Returns one measured, immutable view per tree root. Reads of the same revision share a tree, even if other views
-   * were created between them.
+   * Returns the immutable views selected for measurement, deduplicated by B-tree root so that a shared tree is counted
+   * once. Reads of the same revision share a tree, even if other views were created between them.
    */
   #distinctFrozen(): TrackedView[] {
     const byRoot = new Map<unknown, TrackedView>();
@@ -221,8 +231,9 @@ function treesOfAll(views: readonly (TrackedView | undefined)[]): Tree[] {
 }
 
 /**
- * Size of the history that the store has evicted but the view still pins. If the store's revision is below the view's,
- * the store was discarded to load a snapshot, so the view's whole history counts.
+ * Returns the bytes of change history that the store has evicted but a view still keeps in memory. A store revision
+ * lower than the view's means that the store was reset to load a snapshot; in that case, all of the view's history is
+ * counted.
  */
 function pinnedHistoryBytes(held: HistoryState | undefined, store: Store): number {
   if (held?.bytesUpTo === undefined) return 0;

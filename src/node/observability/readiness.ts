@@ -144,7 +144,7 @@ export function logCatchUp(
       return;
     }
     const { appliedIndex, raft } = status();
-    // No progress usually means no leader, which is logged elsewhere.
+    // Log nothing if no entries were applied. The usual cause is a missing leader, which is logged elsewhere.
     if (appliedIndex === loggedIndex) return;
     loggedIndex = appliedIndex;
     log.info({ applied: appliedIndex, committed: raft.commitIndex }, 'applying the log');

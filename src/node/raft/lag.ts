@@ -16,8 +16,8 @@ export class Lag {
   /** Records that nothing beyond `index` was committed as of time `at`. */
   recordCommit(index: number, at: number): void {
     const commits = this.#commits;
-    // Drop the records that this one supersedes. `index` is only an upper bound on the commit index, so it can decrease
-    // after a leader change.
+    // Drop earlier records with the same or a higher index, which this newer record supersedes. A higher index is
+    // possible after a leader change, because `index` is only an upper bound on the commit index.
     while ((commits.at(-1)?.index ?? -1) >= index) commits.pop();
     if (commits.length >= limits.commitsMax) commits.pop();
     commits.push({ index, at });

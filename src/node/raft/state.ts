@@ -24,8 +24,8 @@ export interface RaftState {
    */
   readonly ownAddresses: Set<string>;
   /**
-   * The address that a candidate with a newer log has for this node, if it is not in `ownAddresses`. Another node with
-   * the same name may be running there (membership/relocation.ts).
+   * Set when a candidate with a newer log addresses a vote request to this node at an address that is not in
+   * `ownAddresses`. Another node with the same name may be running at that address (membership/relocation.ts).
    */
   addressInRequest: string | undefined;
   /** When this node started checking whether another node with the same name is running at its old address. */
@@ -75,8 +75,9 @@ export interface RaftState {
   slowWritesMs: number;
   catchUp: CatchUp;
   /**
-   * When this node yielded leadership for lack of progress, and the slowest peer's write latency at that time. Cleared
-   * when another node becomes leader.
+   * Records when this node last gave up leadership because replication had stalled, and the slowest peer's write
+   * latency at that time. Determines how long this node abstains from elections. Cleared when another node becomes
+   * leader.
    */
   lastYield:
     | { readonly at: number; readonly term: number; readonly peerWriteMs: number }
@@ -122,7 +123,7 @@ export type Role = Follower | Candidate | Leadership;
 export interface Follower {
   readonly type: 'follower';
   leader: Leader | undefined;
-  /** When the leader last sent a request that succeeded. */
+  /** When the election timer was last reset, by a successful request from the leader or by granting a vote. */
   contactAt: number;
   electionAt: number;
   readonly reads: ForwardedReads;
@@ -142,7 +143,8 @@ export interface Candidate {
   /** The votes for the current term, if this node is campaigning in it. */
   readonly votes: VoteTally | undefined;
   /**
-   * The pre-votes for the next term. While they are collected, current-term votes delayed by slow disks still count.
+   * The pre-vote tally for the next term. It is separate from `votes`, so that late votes (e.g. from nodes with slow
+   * disks) can still win the current term's election.
    */
   readonly preVotes: VoteTally | undefined;
   electionAt: number;
@@ -165,8 +167,8 @@ export interface Leadership {
   readonly peers: Map<ServerId, Progress>;
   readonly reads: LeaderReads;
   /**
-   * The commit index to send to peers immediately. A higher commit index waits briefly to be piggybacked on entries
-   * (`Raft.sendCommit`).
+   * The highest commit index that is sent to peers even if there are no entries to send. Later commits wait briefly, so
+   * that they can be piggybacked on the next entries (`Raft.sendCommit`).
    */
   commitToSend: number;
   uncommittedBytes: number;
@@ -175,9 +177,9 @@ export interface Leadership {
   /** The cluster identity according to the log, committed or not. */
   cluster: ClusterIdentity | undefined;
   /**
-   * Whether the log contains any commands. A single-node cluster delays version upgrades until its first command, so
-   * that hashicorp/raft nodes can still join. After that they cannot join anyway, because they cannot decode the
-   * command.
+   * Whether the log contains any state machine commands. Until it does, a single-node cluster delays upgrading its
+   * cluster version, because an upgrade would prevent hashicorp/raft nodes from joining. Those nodes cannot decode
+   * mokv's commands, so the first command removes the reason to wait.
    */
   hasCommands: boolean;
   transfer: Transfer | undefined;
@@ -196,13 +198,16 @@ export type Read =
 export interface ReadRound {
   /** The read index: the commit index at the start of the round. */
   readonly index: number;
-  /** Responses to requests with higher IDs prove that this node was still leader after the round started. */
+  /**
+   * The last request ID issued before this round of leadership confirmation started. Only responses to later requests
+   * prove that this node was still leader when the reads arrived.
+   */
   readonly afterRpcId: number;
   readonly startedAt: number;
   readonly reads: readonly Read[];
   /**
-   * The voters that have not been asked to confirm these reads. They are contacted only if the others are slow
-   * (`Raft.hedgeRead`).
+   * The voters that have not yet been asked to confirm leadership for this batch of linearizable reads. They are
+   * contacted only if the other voters are slow to respond (`Raft.hedgeRead`).
    */
   spares: readonly Progress[];
 }
@@ -213,7 +218,8 @@ export interface Transfer {
   /** The highest quorum write latency seen since the transfer began. */
   paceMs: number;
   /**
-   * If set, the leader steps down with this cause when the target fails to take over. If undefined, it remains leader.
+   * The reason to report for stepping down if the leadership transfer fails. If undefined, this node remains leader
+   * after a failed transfer.
    */
   cause: string | undefined;
   /** The ID of the in-flight TimeoutNow. Undefined while the target is catching up. */

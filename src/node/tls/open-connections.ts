@@ -129,7 +129,8 @@ function reasonToClose(
   if (authorities === before) return undefined;
   const isStillTrusted = (old: X509Certificate) =>
     authorities.some((one) => isSameAuthority(one, old));
-  // If the issuer is unknown, any removed CA may be in the chain, so force a new handshake.
+  // Keep the connection if its issuing CA is still trusted. If the issuer is unknown, it could be any of the previously
+  // trusted CAs, so all of them must still be trusted.
   if ((issuer === undefined ? before : [issuer]).every(isStillTrusted)) return undefined;
   return `the CA for ${quoted(name)} ${issuer === undefined ? 'may no longer be' : 'is no longer'} trusted`;
 }

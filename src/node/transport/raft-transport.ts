@@ -68,7 +68,10 @@ export class RaftTransport {
   readonly #selfProbe: SelfProbe;
   #lastRpcId = 0;
   #incomingSnapshots = 0;
-  /** Whether part of a request has arrived since the last heartbeat response. */
+  /**
+   * Whether part of a request has arrived since the last heartbeat response. Reported in the next heartbeat response,
+   * to show the leader that a slow transfer is making progress.
+   */
   #isReceiving = false;
   #isClosed = false;
 

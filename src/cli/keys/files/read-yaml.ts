@@ -77,6 +77,7 @@ const typePatterns = ['core', 'yaml-1.1'].flatMap((schema) =>
 );
 
 function isTyped(text: string): boolean {
-  // Despite the specification, most parsers treat `y`, `n` and `.` as strings.
+  // Treat a single non-digit character as a string. YAML 1.1 defines `y` and `n` as booleans and `.` as a number, but
+  // most parsers read them as strings.
   return !/^\D$/.test(text) && typePatterns.some((pattern) => pattern.test(text));
 }

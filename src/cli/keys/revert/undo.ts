@@ -55,8 +55,9 @@ export async function undo(
   const [first] = undone;
   if (first === undefined) throw await noChangeError(cluster, scope, options.undo);
   const last = undone.at(-1) ?? first;
-  // A change with no previous value is undone by deleting the key. But a key restored from a snapshot has no previous
-  // value either, so first verify that the history before the change is available.
+  // A change with no previous value normally created the key, so undoing it deletes the key. However, a key restored
+  // from a snapshot has no previous value either. To avoid deleting such a key, verify that the state before the change
+  // can still be read.
   if (!(scope.key && first.changes[0]?.previous))
     await checkHistoryAvailable(cluster, scope, first.revision, last.revision);
   const isSingleRevision = first === last;
@@ -226,7 +227,8 @@ async function checkHistoryAvailable(
   last: number,
 ): Promise<void> {
   try {
-    // If `first` is 1, this passes revision 0, which just reads the current state.
+    // The counts are unused: these reads only check for a COMPACTED error. If `first - 1` is 0, the read is of the
+    // current revision, which is harmless.
     for (const revision of new Set([last, first - 1]))
       await client.count(scope.range, { ...call, revision, kept: true });
   } catch (error) {

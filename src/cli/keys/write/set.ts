@@ -137,7 +137,10 @@ function isAssignment(text: string): boolean {
   return /^[^=?\s]+=[^=]/.test(text);
 }
 
-/** Detects the /dev/null stdin provided by cron, CI and `ssh -n`. A pipe or file is intentional, even if empty. */
+/**
+ * Whether stdin is a character device, such as the /dev/null provided by cron, CI and `ssh -n`. Empty input from a
+ * device suggests a forgotten value, whereas an empty pipe or file is assumed to be intentional.
+ */
 function isDevice(stdin: CommandContext['stdin']): boolean {
   return 'fd' in stdin && typeof stdin.fd === 'number' && fstatSync(stdin.fd).isCharacterDevice();
 }

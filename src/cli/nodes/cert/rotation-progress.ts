@@ -82,7 +82,8 @@ export function pendingReason(
   if (!tlsFiles?.length) return 'does not tell which CAs it trusts: it runs an older mokv';
   const refusal = rejectedTlsFiles(status)[0]?.reason ?? revocations?.refusal;
   if (refusal) return `refuses its files: ${refusal}`;
-  // Ignore client or peer TLS files that use a separate CA, which this directory does not manage.
+  // Check only the TLS files that trust a CA from the certificate directory being rotated. A node may use an unrelated
+  // CA for its client or peer connections.
   const own = goal.step === 'none' ? goal.trusted : [goal.old, goal.new];
   const managed = tlsFiles.filter(({ authorities }) =>
     authorities?.some((one) => own.includes(one)),

@@ -21,7 +21,10 @@ const tags = {
   set: 0x0a,
   key: 0x0a,
   value: 0x12,
-  /** First bytes of the two-byte tags. The second byte is always `end`. */
+  /**
+   * `request`, `user` and `changeset` have two-byte protobuf tags. These values are their first bytes; `end` is the
+   * second byte of all three.
+   */
   request: 0x82,
   user: 0x8a,
   changeset: 0xaa,
@@ -151,14 +154,17 @@ export class PlainSetReader {
     return request ? { type: 'set', key, value, user, request } : { type: 'set', key, value, user };
   }
 
-  /** Returns whether the command ends after an optional user and an optional changeset. */
+  /** Reads the optional user and changeset fields. Returns false if any bytes of the command remain after them. */
   #readAuthor(end: number): boolean {
     this.#user = this.#readAuthorField(tags.user, this.#user, end);
     this.#changeset = this.#readAuthorField(tags.changeset, this.#changeset, end);
     return this.#fields.at === end;
   }
 
-  /** Consumes nothing if the field is absent, empty or malformed. */
+  /**
+   * Reads the command's user or changeset field. If the field is absent, empty or malformed, returns undefined without
+   * advancing the read position.
+   */
   #readAuthorField(
     tag: number,
     earlier: ByteString | undefined,

@@ -2,8 +2,8 @@ import { mokv } from '../../../api/gen/messages.js';
 import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 
 /**
- * Size limit for `LeasedSpans`, which would otherwise grow with every released lock. These values affect replicated
- * state.
+ * Size limit for the record of deleted leased keys (`LeasedSpans`), which would otherwise grow with every released
+ * lock. The record is replicated state, so all nodes must use the same values.
  */
 const limits = { bytesMax: 64 * 1024, spanBytes: 32 } as const;
 

@@ -9,14 +9,17 @@ import { isGap, type RetainedVersion } from './retained-record.ts';
 
 // Reconstructs past state from retained versions. The generators yield after each key so that other requests can run.
 
-/** A range that cannot be reconstructed at a revision: either one key's value or the set of keys is unknown. */
+/**
+ * The result when the retained versions are not enough to reconstruct a past revision. `forgotten` is either a single
+ * key whose value is unknown, or a range whose set of keys is unknown.
+ */
 interface NotRetained {
   readonly forgotten: KeyRange;
 }
 
 interface RetainedViewOptions {
   readonly isRelevant?: (key: ByteString) => boolean;
-  /** Called with the trees that the generator keeps in memory. */
+  /** Called with the B-trees held during the reconstruction, so that the caller can account for their memory. */
   readonly track?: (...trees: Tree[]) => void;
 }
 
@@ -56,7 +59,8 @@ function wasCurrentAt({ item, endRevision }: RetainedVersion, revision: number):
 }
 
 /**
- * Whether the key's current item already existed at `revision`. Used for leased keys, which have no retained versions.
+ * Whether the key already existed at `revision`, according to its create revision. Leased keys have no retained
+ * versions, so a missing version alone does not prove that the key was absent.
  */
 function hasExisted(item: Item | undefined, revision: number): boolean {
   return item !== undefined && item.createRevision <= revision;
@@ -74,8 +78,9 @@ export function* retainedRevisionAt(
   if (first === 0 && timeMs < present.retention.restoredMs) return undefined;
   const since = present.retention.sinceOf(range);
   if (since === undefined && !isOneKey(range)) return undefined;
-  // Whether the range's versions were already being retained at `timeMs`. Uses `<` rather than `<=` because the clock
-  // was set back at revision `last`, so a `sinceMs` recorded at that revision may not be comparable with `timeMs`.
+  // Whether retention for this range had already started at `timeMs`. The search is limited to a span of revisions that
+  // ends where the wall clock was set back (`last`). If retention started exactly at `last`, its start time may come
+  // from after the clock change, so the revision comparison is strict.
   const hasStarted = since !== undefined && since.sinceRevision < last && since.sinceMs <= timeMs;
   let found = Math.max(first, hasStarted ? since.sinceRevision : 0);
   for (const [revision, stamp] of changesOf(present, range)) {

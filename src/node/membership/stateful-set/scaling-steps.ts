@@ -66,8 +66,9 @@ function stepFor(member: Member, status: RaftStatus, scale: Scale): ScalingStep 
 }
 
 /**
- * Returns the pods that the first pod must wait for before bootstrapping, or undefined if it must not bootstrap. A
- * majority is not enough: after scaling from 1 to 3, two pods are empty and the only one with data may be down.
+ * Returns the pods that the first pod must wait for before bootstrapping a new cluster, or undefined if it must not
+ * bootstrap. It waits for all pods, because a majority cannot rule out an existing cluster: after scaling from 1 to 3
+ * replicas, two pods have no data and the third may be down.
  */
 export function missingFounders(
   { self, members }: Pick<View, 'self' | 'members'>,

@@ -143,7 +143,8 @@ async function setPolicy(
   if (Buffer.byteLength(text) + Buffer.byteLength(model ?? '') > limits.policyBytesMax) {
     throw invalid(`the policy exceeds the limit of ${limits.policyBytesMax} bytes`);
   }
-  // A dry run with an expected digest is followed by a real update, so it also checks that the files are writable.
+  // Check that the policy files are writable, except in a standalone dry run. A dry run that sets `expectedDigest` is
+  // the preflight check for a real update.
   const rules = { policy: text, model, checkWritable: !validateOnly || expectedDigest !== '' };
   const compiled = await authorization.compile(rules).catch((error: unknown) => {
     if (!(error instanceof MokvError)) throw error;

@@ -26,7 +26,8 @@ export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreSte
   const { leaderCalls, identity, clientRetries } = call;
   return async (command) => {
     if (leaderCalls === undefined || isLeader(node)) return apply(node, command);
-    // Omit the call's deadline: staged keys must still be dropped after it expires.
+    // Don't forward the call's deadline. If the restore times out, the cleanup command that discards the partially
+    // restored keys must still reach the leader.
     const options = { identity, clientRetries };
     const step = callLeader(leaderCalls, stepMethod, toCommandMessage(command), options);
     const { revision } = await step.catch((error: unknown) => {

@@ -7,7 +7,10 @@ import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 
 const path = '/etcdserverpb.Auth';
-/** Defines a stub method. Its request is not decoded, because AuthRequest has only Authenticate's fields. */
+/**
+ * Defines an etcd Auth method that ignores its request. The request is not decoded, because the only available message
+ * type, `AuthRequest`, matches only the Authenticate method.
+ */
 const stubMethod = (name: string) => ({
   ...etcdMethod(`${path}/${name}`, pb.AuthRequest, pb.AuthResponse),
   requestDeserialize: () => new pb.AuthRequest(),

@@ -171,7 +171,8 @@ async function streamRange(
     const next = partAt(entries, sent, request);
     await stream.waitForCapacity(next.bytes);
     sent += next.part.length;
-    // Send the summary with the last keys, because Kubernetes stops reading once it reaches its limit.
+    // Send the header, `more` and `count` in the same message as the last keys. Kubernetes stops reading once it has
+    // the requested number of keys, so it would miss a separate final message.
     stream.write(
       encodeStreamPart(next, request, sent === entries.length ? summary : {}),
       next.bytes,
@@ -206,7 +207,10 @@ async function execute(
   return operation.type === 'range' && first?.type === 'range' ? first : outcome;
 }
 
-/** Detects the common case of reading one key at the current revision. A transaction would cost 50% more than a get. */
+/**
+ * Whether the request is a plain read of one key at the current revision. This common case has a fast path, because
+ * running it as a transaction would cost 50% more.
+ */
 function isGet(request: pb.RangeRequest): boolean {
   const { rangeEnd, revision, serializable, keysOnly, countOnly } = request;
   return !(

@@ -69,7 +69,7 @@ export class ObjectSplitter {
     if (this.#depth > 0) throw malformed('unexpected end of JSON input');
   }
 
-  /** Returns whether the object ends in the next chunk. */
+  /** Scans the next chunk of buffered bytes. Returns true if it reaches the end of the current JSON object. */
   #scanChunk(): boolean {
     const end = Math.min(this.#scanned + limits.chunkBytes, this.#end);
     const text = this.#openString + this.#bytes.toString('latin1', this.#scanned, end);
@@ -97,8 +97,8 @@ export class ObjectSplitter {
     if (this.#parts > limits.partsMax)
       throw malformed(`more than ${limits.partsMax} fields and elements`);
     if (mark === '"') this.#strings += 1;
-    // Limit strings too, because scanning millions without separators would block the event loop. Valid JSON has at
-    // most two per field (name and value).
+    // Limit the number of strings, because malformed input with millions of strings and no commas would bypass
+    // `partsMax` and block the event loop. Valid JSON has at most two strings per field (name and value).
     if (this.#strings > 2 * (limits.partsMax + 1)) throw malformed('invalid JSON');
     if (this.#depth > limits.depthMax)
       throw malformed(`nested more than ${limits.depthMax} levels deep`);

@@ -109,7 +109,8 @@ function describeFile(name: string, file: ProtoFile): object {
 }
 
 function describeMessage({ name, fieldsArray, oneofsArray, nestedArray }: protobuf.Type): object {
-  // Each `optional` field has a synthetic oneof, and these must come last.
+  // Protobuf represents each proto3 `optional` field as a synthetic oneof. A descriptor must list synthetic oneofs
+  // after the real ones.
   const rank = (oneof: protobuf.OneOf): number => (oneof.isProto3Optional ? 1 : 0);
   const oneofs = oneofsArray.toSorted((a, b) => rank(a) - rank(b));
   return {

@@ -161,8 +161,8 @@ export function isLeaderLost(error: unknown): boolean {
 }
 
 /**
- * Whether a resent write's result also determines the outcome of the earlier attempt. False if the resend failed before
- * reaching the Raft log.
+ * Whether the result of a retried write is definitive. If the retry failed before reaching the Raft log, it is still
+ * unknown whether the original attempt was applied.
  */
 export function isConclusive(result: Awaited<ReturnType<LeaderCalls['execute']>>): boolean {
   if (result.type !== 'failure') return result.type === 'response';

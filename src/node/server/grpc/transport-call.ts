@@ -38,8 +38,8 @@ export interface AccessChecks {
 export interface Connection {
   readonly peer: string;
   /**
-   * Without a certificate, memory is charged to a shared unauthenticated user until the first valid token, and then to
-   * that token's user.
+   * Memory accounting for this connection. Without a client certificate, usage is charged to a budget shared by
+   * unauthenticated clients until a valid token arrives, and then to that token's user.
    */
   memory: ConnectionMemory;
   /** The credentials from the TLS handshake. */
@@ -210,7 +210,7 @@ export class TransportCall implements Transfer {
   }
 
   /**
-   * Reclassifies the call as long-lived.
+   * Counts the call as a long-lived stream instead of a short request, and releases its request memory.
    * @throws RESOURCE_EXHAUSTED
    */
   markLongLived(kind: LongLivedKind): void {

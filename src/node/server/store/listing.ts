@@ -102,7 +102,7 @@ export async function walk(
   return { count: groups.finish(), more: false };
 }
 
-/** Whether the list could omit keys that its user may not read. */
+/** Whether the results may be incomplete because the user lacks read permission for part of the searched range. */
 export function isRestricted({ permission }: Listing, { match, ignoreCase }: ListOptions): boolean {
   if (permission.allowsAll) return false;
   const prefix = literalPrefix(match ?? '*', { ignoreCase: ignoreCase ?? false });
@@ -119,8 +119,8 @@ interface Search {
   readonly entries: ItemRange;
   readonly isWanted: ItemTest;
   /**
-   * Returns how many keys the scan can count in one step: all keys under the prefix if none can be filtered out,
-   * otherwise 1.
+   * Returns how many keys the scan can count without visiting each one. If no filter or permission can exclude a key,
+   * this is the number of keys under `prefix`. Otherwise it is 1, the current key.
    */
   readonly countOf: (prefix: ByteString | undefined) => number;
 }
@@ -176,7 +176,10 @@ class Groups {
   readonly #delimiter: ByteString;
   readonly #softDelimiter: ByteString;
   readonly #prefixLength: number;
-  /** The group that is being counted, with the position of its first key. */
+  /**
+   * The current group of keys with a common prefix: the prefix, the position of its first key, and the key count so
+   * far.
+   */
   #open: { readonly prefix: ByteString; readonly first: number; keys: number } | undefined;
   /** How many more items and groups the limit allows. */
   #left: number;
@@ -214,7 +217,10 @@ class Groups {
     return true;
   }
 
-  /** The prefix under which this key is counted rather than listed; undefined if it is listed individually. */
+  /**
+   * Returns the prefix of the group whose key count includes this item, or undefined if the item is listed
+   * individually. A count-only request without a limit treats all keys as one group with an empty prefix.
+   */
   countedPrefixOf(item: ItemCursor): ByteString | undefined {
     const isOneCount = this.#options.countOnly && !this.#options.limit;
     return isOneCount ? ('' as ByteString) : this.#groupOf(item);

@@ -25,7 +25,10 @@ export interface WatchEncoder {
   isStalled(): boolean;
   /** Called with events in order and without gaps. A batch may be empty. */
   send(batch: EventBatch): void;
-  /** Called twice a second. If `behind` is set, the watch may be missing changes that other nodes have. */
+  /**
+   * Called twice a second. `behind` is an error if this node is stale, meaning that the watch may be missing changes
+   * that other nodes have.
+   */
   poll(behind: MokvError | undefined): void;
   /**
    * Called when the watch cannot continue on this node. COMPACTED means the next events are no longer in the history.
@@ -112,7 +115,10 @@ export class Watch implements Disposable {
     if (batch.isContinuation || this.#admitOrPause(batch.revision)) this.#push(batch);
   }
 
-  /** Called when a revision that is too large for shared batches has events in the range. */
+  /**
+   * Queues the events of a revision that is too large for the batches shared between watches. This watch replays the
+   * revision separately instead.
+   */
   offerLarge(large: LargeRevision): void {
     const { change } = large;
     if (this.#admitOrPause(change.revision))
@@ -127,7 +133,10 @@ export class Watch implements Disposable {
     this.#push(Replay.fromHistory(node, this.range, first, node.revision));
   }
 
-  /** Sends queued batches while the encoder has capacity. Returns the amount of work done, in pacer steps. */
+  /**
+   * Sends queued batches until the encoder applies backpressure or the watch must yield. Returns the work done, in the
+   * units of `sendStepsMax`.
+   */
   sendQueued(): number {
     let steps = 1;
     try {
@@ -158,9 +167,9 @@ export class Watch implements Disposable {
   }
 
   /**
-   * Called periodically. If the client has stalled and its pending events have been compacted, terminates the watch to
-   * free those events. The stale-node error (`behind`) is withheld while the watch is replaying past events, because
-   * those are the same on every node.
+   * Periodic health check. Terminates the watch if its client has stalled and its queued events have been compacted,
+   * which frees those events. Otherwise passes `behind`, the error for a stale node, to the encoder. That error is
+   * suppressed during a replay of past events, which even a stale node serves correctly.
    */
   poll(behind: MokvError | undefined): void {
     const { node } = this.#host;
@@ -229,8 +238,8 @@ export class Watch implements Disposable {
   }
 
   /**
-   * Returns the next batch to send without yielding, if any. A batch that is still collecting events waits until the
-   * watch is next scheduled, so all watches on the range get fewer, larger batches.
+   * Returns the next queued batch if it should be sent before yielding to other watches. A batch that is still
+   * collecting events is deferred so that it can grow, which results in fewer, larger messages.
    */
   #nextReadyBatch(steps: number): EventBatch | undefined {
     const next = this.#first?.changes;

@@ -145,7 +145,10 @@ function isReserved(name: string): boolean {
   return name.startsWith(internalPrefix) && name !== pingQuery;
 }
 
-/** Picks an unused random u32 ID, because other nodes may use the same Lamport time. */
+/**
+ * Picks an unused query ID. The ID is random so that it distinguishes this query from other nodes' queries with the
+ * same Lamport time.
+ */
 function pickQueryId({ random, ownQueries }: GossipState): number {
   let id = Math.floor(random() * 2 ** 31);
   while (ownQueries.has(id)) id = (id + 1) % 2 ** 31;
@@ -175,7 +178,10 @@ function serveInternalQuery(state: GossipState, query: Query): void {
   state.outbox.report({ type: 'keyQuery', queryId, operation, key, sourceNode });
 }
 
-/** Responds with the local record for a contested name. The node with that name does not vote (serf-wire §6.7). */
+/**
+ * Handles a name conflict query, which asks members to vote on which of two nodes owns a name. Votes by responding with
+ * the locally known member of that name. Abstains if the name is this node's own (serf-wire §6.7).
+ */
 function serveConflictQuery(state: GossipState, query: Query): void {
   const name = Buffer.from(query.payload).toString('utf8');
   if (name === state.name) return;
