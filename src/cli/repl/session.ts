@@ -113,8 +113,8 @@ export class Session {
   }
 
   /**
-   * Records commands that failed or were skipped. If they include a `cd`, marks the current folder as unknown. This is
-   * unnecessary on a terminal, where the prompt shows the folder.
+   * Marks the current folder as unknown if these failed or skipped commands include a `cd`, so that a script does not
+   * continue in the wrong folder. Does nothing on a terminal, where the prompt shows the current folder.
    */
   recordSkipped(commands: readonly (readonly string[])[]): void {
     if (this.options.terminal !== undefined || !commands.some(isCd)) return;

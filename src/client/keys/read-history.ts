@@ -18,7 +18,7 @@ import { RetentionClient, type RetentionRule } from './retention-client.ts';
 import type { Watches } from './watch-range.ts';
 
 const limits = {
-  /** The shortest progress interval that servers accept. */
+  /** Interval between a watch's progress notifications. This is the shortest interval that servers accept. */
   progressMs: 100,
 } as const;
 

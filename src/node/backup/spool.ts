@@ -12,7 +12,7 @@ const limits = {
    * they are being filled.
    */
   spoolsMax: 4,
-  /** Free disk space is checked in increments of this size. */
+  /** Number of bytes written to a spool file between checks for free disk space. */
   checkedBytes: 4 * 1024 * 1024,
 } as const;
 

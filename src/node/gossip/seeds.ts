@@ -18,7 +18,7 @@ export interface SeedOptions {
   /** Rejects if the name does not resolve. */
   resolve(seed: HostPort): Promise<readonly Endpoint[]>;
   isAlone(): boolean;
-  /** The gossip core remembers the endpoints and retries them automatically. */
+  /** Joins the gossip pool through these endpoints. The caller need not retry, because the gossip layer does. */
   join(endpoints: readonly Endpoint[]): void;
 }
 

@@ -24,7 +24,7 @@ const limits = {
    * slow client needs several ticks of its own event loop to resume a stalled transfer.
    */
   probeRoundTrips: 3,
-  /** How long a client counts as responsive after it has acknowledged those PINGs. */
+  /** How long the result of a successful PING liveness check (`probe`) stays valid. */
   probeValidMs: 2000,
 } as const;
 

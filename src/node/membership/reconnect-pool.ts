@@ -11,7 +11,10 @@ import type { Peer } from '../transport/dial-peer.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 
 const limits = {
-  /** Longer than the reconciler's poll interval, so that this node's tags are up to date before others see them. */
+  /**
+   * Interval between checks for servers to reconnect to. Longer than the poll interval in reconciler.ts, so that the
+   * reconciler updates this node's gossip tags before a reconnect exposes them to other nodes.
+   */
   pollMs: 500,
   /** Back off, because a firewall may block a server's gossip port indefinitely. */
   retry: { initialMs: 2000, maxMs: 30_000 },
@@ -86,7 +89,8 @@ function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contac
   const suffrage = serverOf(configuration, self)?.suffrage;
   const mayEnter = suffrage === 'voter' || (suffrage !== undefined && !isBlank);
   if (leader === undefined) return [];
-  // Gossip only broadcasts changes, so a node may have discovered the leader but not the other servers.
+  // Also reconnect to the leader if any Raft server is missing from this node's gossip member list. Gossip only
+  // broadcasts changes, so this node may have discovered the leader without learning of the other servers.
   const lacksServer = mayEnter && configuration.servers.some(({ id }) => !statuses.has(id));
   return lacksServer || statuses.get(leader.id) === 'failed'
     ? [{ ...leader, silentMs: leaderContactMs }]

@@ -18,7 +18,8 @@ const limits = {
    */
   trimShare: 13 / 16,
   /**
-   * The allocator is trimmed again only after unused resident memory has grown by this fraction of the memory limit.
+   * After a trim (returning the allocator's free memory to the OS), resident but unused memory must grow by this
+   * fraction of the memory limit before the next trim.
    */
   slackShare: 1 / 32,
 } as const;

@@ -10,8 +10,8 @@ import {
 
 const limits = {
   /**
-   * The client memory limit leaves room for the store to grow by this factor. Otherwise connections and watches could
-   * take so much of the store's memory that they trigger the alarm that fires when the store is 80% full.
+   * Memory reserved for the store, as a multiple of its current size. Without this margin, connections and watches
+   * could shrink the store's memory limit enough to trigger the alarm for a store that is 80% full.
    */
   storeGrowth: 4 / 3,
   /** Fraction of the store's budget that connections and watches may never use, even when the store is empty. */
@@ -132,14 +132,14 @@ export class MemoryPool {
   }
 
   /**
-   * Memory that is guaranteed to the log, calls and views but not yet in use. 0 if `store-bytes-max` has let the store
-   * exceed its budget, because the guarantees then no longer hold.
+   * Memory that must stay available to honor the guaranteed minimums of the Raft log, in-flight calls and store views.
+   * 0 if `store-bytes-max` has let the store exceed its budget, because the guarantees then no longer hold.
    */
   get promisedBytes(): number {
     const { used, floors } = this;
     if (used.store > this.storeMax.bytes) return 0;
-    // Do not subtract current usage from the memory guaranteed to calls. A single response may be using that entire
-    // amount, and other calls still need memory.
+    // Count the full minimum for in-flight calls (`floors.calls`), not just its unused part: a single large response
+    // may be using all of it, and other calls still need memory.
     return (
       floors.calls + Math.max(floors.log - used.log, 0) + Math.max(floors.pinned - used.pinned, 0)
     );

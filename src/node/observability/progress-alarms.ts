@@ -8,8 +8,8 @@ const limits = {
    */
   hangMs: 20_000,
   /**
-   * How long a disk write may be pending before it is reported as slow. A commit blocked by undelivered entries is
-   * reported after twice this time.
+   * How long a disk write may be pending before it is reported as slow. A leader that cannot commit because its entries
+   * are not reaching followers raises an alarm after twice this time.
    */
   waitMs: 3000,
 } as const;

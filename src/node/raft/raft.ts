@@ -107,7 +107,10 @@ export class Raft {
     return bootstrap(this.#state, configuration);
   }
 
-  /** Reports the result of checking for another node with this name at `RaftStatus.addressToProbe`. */
+  /**
+   * Reports the result of a duplicate-node check: whether another process is running under this node's name at
+   * `address` (see `RaftStatus.addressToProbe`).
+   */
   addressProbed(address: string, answer: ProbeResult, now: number): void {
     advanceClock(this.#state, now);
     onAddressProbed(this.#state, address, answer);

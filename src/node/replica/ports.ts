@@ -27,7 +27,7 @@ export interface ReplicaPorts {
   readonly pacer: Pacer;
   readonly disk: ReplicaDisk;
   send(message: RaftMessage): void;
-  /** Whether this peer is known to read batches (command format 2). */
+  /** Whether the peer is known to support log entries that contain a batch of commands (command format 2). */
   readsBatches(peer: ServerId): boolean;
   readonly observer: ReplicaObserver;
   /** Stops the node, because its disk failed or an invariant is broken. Called once. */
@@ -69,6 +69,6 @@ export interface ReplicaObserver {
   applied?(store: Store): void;
   /** Called with state machine changes, in order, after they have been added to the history. */
   changed(changes: readonly RevisionChange[]): void;
-  /** The store was replaced. The changes between the old and new stores are unknown. */
+  /** Called when the whole store has been replaced. No per-key changes are reported for the replacement. */
   storeReplaced(): void;
 }

@@ -25,7 +25,10 @@ export interface StartNodeOptions {
   /** Each setting's value, without secrets, for display to operators. */
   readonly configuration: Readonly<Record<string, string>>;
   readonly logger: NodeLogger;
-  /** Disk space reserved for the data directory. Must be the same instance that the logger uses. */
+  /**
+   * Stops backups and log files from using the disk space needed for the Raft log and snapshots. Must be the same
+   * instance that the logger uses.
+   */
   readonly reserve: DiskReserve;
   /** True if the node is not embedded, so all process memory belongs to it. */
   readonly ownsProcess?: boolean;

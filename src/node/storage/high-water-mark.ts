@@ -3,7 +3,10 @@ import { crc32 } from 'node:zlib';
 import { readFully, writeDataFile, writeFully } from './directory.ts';
 import { corrupt, diskError, type FailureLatch, isMissing } from './disk-error.ts';
 
-/** The latest write known to be durable, and the end of the log after that write. */
+/**
+ * A high-water mark: identifies the latest log write known to be durable (`generation`), along with the log's last
+ * index and running checksum (`chain`) after that write.
+ */
 export interface Mark {
   readonly generation: number;
   readonly lastIndex: number;
@@ -153,7 +156,10 @@ async function findMark(path: string): Promise<FoundMark> {
   }
 }
 
-/** Returns the newer intact copy of the two marks in the file. Throws CORRUPT if both are corrupt. */
+/**
+ * The file stores two copies of the high-water mark. Returns the newest valid copy, or throws CORRUPT if neither is
+ * valid.
+ */
 export function newestMark(path: string, file: Buffer): Omit<FoundMark, 'handle'> {
   const first = decodeMark(file.subarray(0, slotBytes));
   const second = decodeMark(file.subarray(slotBytes));

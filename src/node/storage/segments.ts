@@ -7,14 +7,19 @@ import { diskError, type FailureLatch } from './disk-error.ts';
 import { encodeFrameHeader, type Frame } from './frames.ts';
 
 const limits = {
-  /** Segments are rotated at this size. Deleting one takes a few milliseconds. */
+  /**
+   * Size at which a new log segment file is started. Small enough that deleting a file takes only a few milliseconds.
+   */
   segmentBytes: 8 * 1024 * 1024,
   /**
    * Zero padding preallocated whenever a frame extends the file. Overwriting it is twice as fast as appending, because
    * the file system does not have to allocate blocks or update the file size.
    */
   zerosBytes: 256 * 1024,
-  /** For frames this large, preallocating zeros costs more than it saves. */
+  /**
+   * Writes of at least this size do not preallocate file space, because writing the zeros would cost more than it
+   * saves.
+   */
   largeFrameBytes: 64 * 1024,
 } as const;
 
@@ -123,8 +128,8 @@ export class Segments {
 }
 
 /**
- * With O_DSYNC, a write returns once it is durable, which saves a second trip through the thread pool. Outside Linux,
- * the flag is missing or does not flush the disk cache.
+ * With O_DSYNC, a write returns once it is durable, which avoids a separate fsync call on the thread pool. Used only on
+ * Linux, because elsewhere the flag is missing or does not flush the disk cache.
  */
 const syncFlag = process.platform === 'linux' ? constants.O_DSYNC : 0;
 

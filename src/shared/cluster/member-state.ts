@@ -107,7 +107,7 @@ export interface StopVerdict {
   /** One-line explanation of the quorum calculation. */
   readonly reason: string;
   readonly voters: number;
-  /** The number of healthy voters that would remain. */
+  /** The number of healthy voters that would remain after the members stop. */
   readonly healthy: number;
   readonly quorum: number;
 }

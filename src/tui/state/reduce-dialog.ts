@@ -10,7 +10,8 @@ export const dialogReducers = {
     return withUi(state, { dialog: { ...dialog, chosen } });
   },
   changeProposed: (state, { change }) => {
-    // In production, Confirm is preselected because the user must also type the cluster name.
+    // On a production cluster, it is safe to preselect the Confirm button, because the user must also type the cluster
+    // name.
     const unconfirmed = state.ui.prompt === undefined ? 'cancel' : 'none';
     const choice = state.setup.isProduction || change.opensEditor ? 'confirm' : unconfirmed;
     return withUi(state, {

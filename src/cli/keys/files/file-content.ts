@@ -29,7 +29,10 @@ export class FileContent {
   readonly swallowed = new Set<string>();
   /** Keys that the file mentions without giving a value. */
   readonly skipped = new Set<string>();
-  /** The key prefix of each list, up to the index: `hosts/`, or `hosts[` in a .properties file. */
+  /**
+   * For each list in the file, the key prefix that its elements share: `hosts/` for `hosts/0`, or `hosts[` for
+   * `hosts[0]` in a .properties file.
+   */
   readonly lists = new Set<string>();
   /**
    * Variable names from a .env file, without the prefix. A name such as `DB_HOST` may refer to the existing key
@@ -59,7 +62,10 @@ export class FileContent {
     this.checkCount(this.values.size);
   }
 
-  /** Sets a value from a typed format. `isTyped` is true for numbers, booleans and dates. */
+  /**
+   * Sets a value from a format that has non-string scalars, such as YAML. `isTyped` is true if the file had a number,
+   * boolean or date rather than a string.
+   */
   setScalar(name: string, text: string, isTyped: boolean): void {
     this.set(name, text);
     if (isTyped !== isExportedTyped(text)) this.noteLoss(name, isTyped ? 'quoted' : 'unquoted');

@@ -27,9 +27,12 @@ export type LoggedOf<Type extends LoggedCommand['type']> = Extract<LoggedCommand
 export interface RequestKey {
   /** The user name and the client-chosen ID, joined into one byte string. */
   readonly client: ByteString;
-  /** Starts at 1. */
+  /** The request's per-client sequence number, starting at 1. */
   readonly sequence: number;
-  /** The client has received the responses to all lower sequence numbers, so they can be evicted. */
+  /**
+   * The lowest sequence number for which the client still awaits a response. Cached responses to earlier requests can
+   * be evicted.
+   */
   readonly firstOpen: number;
 }
 
@@ -42,7 +45,10 @@ export interface LoggedRequest extends RequestKey {
   readonly commandHash: number;
 }
 
-/** `Value` is raw bytes when writing to the log. When reading, it is a slice of the entry, which the store copies. */
+/**
+ * The operation that a command performs. `Value` is the type of the values that it writes: raw bytes in a new command,
+ * or slices of the log entry in a decoded command. The store copies the slices.
+ */
 type Change<Value> =
   | Write<Value>
   | Transaction<Value>
@@ -69,7 +75,7 @@ type Change<Value> =
       readonly type: 'stageRestore';
       readonly restoreId: ByteString;
       readonly keys: readonly StagedKey<Value>[];
-      /** Additional keys, encoded as in staged-records.ts. */
+      /** Keys to restore in addition to `keys`, already in the store's in-memory encoding (staged-records.ts). */
       readonly records?: Uint8Array;
       readonly leases?: readonly StagedLease[];
       /** Retention rules and retained versions, encoded as in retention/retained-record.ts. */
@@ -90,7 +96,10 @@ type Change<Value> =
       readonly subjects?: RestoredSubjects;
     };
 
-/** A write to one or more keys. Inside a transaction, the only condition allowed is `empty` on a set. */
+/**
+ * A write to one or more keys. Inside a transaction, only a set may have a `condition`, which must be `empty` (the key
+ * is missing or has an empty value).
+ */
 export type Write<Value = Uint8Array> =
   | SetWrite<Value>
   | DeleteWrite

@@ -56,7 +56,11 @@ export class Retention {
     return this.#rules;
   }
 
-  /** The lifetimes of deleted keys that had a lease. Undefined until the first write at cluster version 10 or later. */
+  /**
+   * The revision ranges during which now-deleted leased keys existed. Leased keys have no retained versions, so a
+   * revert needs these ranges to distinguish them from keys that did not exist. Undefined until the first write at
+   * cluster version 10 or later.
+   */
   get leased(): LeasedSpans | undefined {
     return this.#leased;
   }
@@ -156,8 +160,9 @@ export class Retention {
   }
 
   /**
-   * Returns the retention state after a restore. Each rule's coverage restarts at `now`, since changes between the
-   * backup and the restore are unknown. The rules in `existingRules` are merged with the backup's.
+   * Returns the retention state to use after restoring a backup, with `existingRules` merged into the backup's rules.
+   * Every rule is marked as having complete history only from `now`, because changes made between the backup and the
+   * restore are unknown.
    */
   restoredAt(now: Since, existingRules: readonly Rule[] = []): Retention {
     const restored = new Retention([], this.kept.clone(), now.sinceMs);

@@ -20,8 +20,8 @@ const limits = {
    */
   referenceMs: 24 * 3600_000,
   /**
-   * When timestamps from before and after a clock jump conflict, the side that is this many times closer to the
-   * reference clock is trusted.
+   * If the clock was set back, it was wrong either before or after the jump. One of the two periods is still trusted if
+   * its clock is this many times closer than the other's to the reference clock (see `referenceMs`).
    */
   closerFactor: 10,
   /**
@@ -53,7 +53,7 @@ interface Period extends Epoch {
 }
 
 interface RatedPeriod extends Period {
-  /** Whether this period's clock was ahead of the reference. */
+  /** Whether the clock in this period was ahead of the reference clock, a later one that is assumed to be correct. */
   readonly isAhead: boolean;
   /** The maximum clock error in this period, or 0 if the clock is trusted. */
   readonly errorMs: number;
@@ -62,7 +62,7 @@ interface RatedPeriod extends Period {
 /**
  * Returns the points in the store's history that `timeMs` may refer to: the earliest and latest after correcting for
  * clock errors, plus every point at which a leader's clock read that time. An undefined entry is a point before the
- * timeline starts. A future time has no interpretations.
+ * timeline starts. A future time matches only periods when a leader's clock was ahead.
  */
 export function interpretTime(timeline: Timeline, timeMs: number): (Interpretation | undefined)[] {
   const periods = ratePeriods(periodsOf(timeline));
@@ -145,9 +145,10 @@ function interpretAsShown(
   // A time copied from history output has second precision and is treated as the end of that second, so it can be up to
   // 999 ms past the end of the period.
   if (timeMs < startMs || timeMs > endMs + (errorMs > 0 ? 999 : 0)) return undefined;
-  // If the clock was ahead in the first period, it may have jumped over `timeMs` without a record, because jumps were
-  // not recorded before cluster version 10. As evidence that it did not, require a write with a timestamp between
-  // `correctedMs` (the time the clock was later reset to) and `timeMs`.
+  // Clock jumps were not recorded before cluster version 10, so the first period may contain an unrecorded forward
+  // jump. If its clock ended up ahead, it may therefore have skipped `timeMs`. Accept the match only if some write is
+  // timestamped between `correctedMs` (the time that the clock was later set back to) and `timeMs`, as evidence that
+  // the clock really ran through that range.
   const correctedMs = index === 0 && isAhead ? periods[1]?.startMs : undefined;
   const ifChangedSinceMs = correctedMs && correctedMs <= timeMs ? correctedMs : undefined;
   return { span: spanOf(periods, period), timeMs, ifChangedSinceMs };
@@ -163,8 +164,8 @@ function interpretAsSkipped(periods: readonly RatedPeriod[], timeMs: number): In
   return periods.slice(Math.max(first, 0), after.index).flatMap((period) => {
     const shownMs = timeMs + period.offsetMs - after.offsetMs;
     if (shownMs < period.startMs || shownMs > period.endMs) return [];
-    // The start time of the timeline's first period is unknown, so `shownMs` could predate the store. Rule that out by
-    // requiring a write at or before `shownMs`.
+    // `shownMs` is what this period's clock read at the requested time. The first period has no known start, so that
+    // moment could be before the store existed. Accept the match only if there was a write at or before `shownMs`.
     const ifChangedSinceMs = period.index === 0 ? 0 : undefined;
     return { span: spanOf(periods, period), timeMs: shownMs, ifChangedSinceMs };
   });

@@ -124,8 +124,9 @@ export class Page {
   }
 
   /**
-   * Writes items as snapshot records and returns the end offset. The chunk needs extra space for the whole page, which
-   * is staged there first because copying within a buffer is twice as fast as copying between buffers.
+   * Writes the items in `slots` to `chunk` as snapshot records and returns the end offset. The whole page is first
+   * copied to the end of `chunk`, which must have room for it, because copying items within one buffer is twice as fast
+   * as copying them between buffers.
    */
   writeRecords(slots: readonly number[], chunk: Buffer, at: number): number {
     const copyStart = chunk.length - this.#used;

@@ -123,9 +123,9 @@ export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leader
 }
 
 /**
- * Whether the peer's software is too old for the cluster version in the leader's log. Returns false for a peer that
- * rejects heartbeats. That peer may have changed address, in which case it deliberately reports a lower version than it
- * supports (`responses.ts`).
+ * Whether the peer runs a mokv release too old for the cluster version in the leader's log. Returns false if the peer
+ * rejects heartbeats, because its reported version is then unreliable: a node whose address has changed reports the
+ * cluster version it last saw instead of the highest that it supports (`responses.ts`).
  */
 export function isOutdated({ cluster }: Leadership, peer: Progress): boolean {
   const { acceptsHeartbeats, clusterVersion = clusterVersions.first } = peer;

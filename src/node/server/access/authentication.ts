@@ -13,7 +13,10 @@ export interface AuthContext {
   readonly sslPeerCertificate?: PeerCertificate;
   /** The call's validated API or login token. Its user takes precedence over the certificate's. */
   readonly token?: { readonly user: string; readonly id: string; readonly hash: string };
-  /** Set if `refusal` is due to a missing or invalid token. Methods that need no authentication ignore it. */
+  /**
+   * Set if the error in `refusal` is due to a missing or invalid token. The caller may then still use methods that need
+   * no authentication.
+   */
   readonly isUnauthenticated?: true;
   /** If set, the call fails with this error regardless of its certificate. */
   readonly refusal?: MokvError | undefined;

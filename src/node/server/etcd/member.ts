@@ -21,8 +21,9 @@ const limits = {
 } as const;
 
 /**
- * etcd's LeaseTimeToLive method. Followers also call it to make the leader initialize the etcd API (`Member.ready`),
- * because it has no other side effect and any user may call it.
+ * etcd's LeaseTimeToLive method. A follower also sends it as a no-op request, to trigger the leader's lazy
+ * initialization of the etcd API (`Member.ready`). It suits that purpose because it is read-only and any user may call
+ * it.
  */
 export const timeToLiveMethod = etcdMethod(
   '/etcdserverpb.Lease/LeaseTimeToLive',
@@ -88,7 +89,8 @@ export class Member {
   /** Prepares a serializable read at `revision`, or at the latest revision if it is 0. */
   async serializable(revision: number): Promise<Consistency> {
     if (revision > this.#context.node.revision) return {};
-    // Match etcd, where a member has always applied the writes that it acknowledged.
+    // First apply any writes that this node forwarded to the leader and acknowledged. In etcd, even a serializable read
+    // sees the writes made through the same member.
     if (this.isBehindRelayed) await this.catchUp();
     return { isStale: true };
   }
@@ -101,8 +103,9 @@ export class Member {
   }
 
   /**
-   * Returns the current revision for a watcher, covering every write acknowledged before the call. A stale node
-   * responds immediately, as an etcd member does, and covers only the writes that it acknowledged itself.
+   * Returns the revision to report to a watcher as current. It is at least the revision of every write acknowledged
+   * before this call. A stale node responds without waiting for the leader, as an etcd member does, so the guarantee
+   * then applies only to writes made through this node.
    */
   async currentRevision(): Promise<number> {
     const { node, store } = this.#context;

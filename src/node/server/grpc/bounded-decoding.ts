@@ -3,7 +3,10 @@ import { StrictReader } from '../../../api/strict-reader.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 
 const limits = {
-  /** Maximum tags and lengths decoded per request. 1,000 fully populated operations use about a third of this. */
+  /**
+   * Maximum number of protobuf field tags and length prefixes decoded per request. A request with 1,000 fully populated
+   * operations uses about a third of this limit.
+   */
   readsMax: 100_000,
   /** Requests below this size have at most a few dozen fields and are cheap to decode. */
   heavyRequestBytesMin: 256,

@@ -11,7 +11,9 @@ export interface CallStream {
   readonly isOver: boolean;
   /** Response bytes written to the socket so far, including parts of a large message. */
   readonly sentBytes: number;
-  /** Memory multiplier for responses that are transcoded before being sent. */
+  /**
+   * Memory used by a response, as a multiple of its protobuf size. Defaults to 1; higher if it is converted to JSON.
+   */
   readonly responseCopies?: number;
   /** Attaches the request reader. No data is delivered before this returns. */
   setReader(reader: RequestReader): void;

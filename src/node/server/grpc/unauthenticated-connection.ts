@@ -16,16 +16,19 @@ export const unauthenticatedLimits = {
   closingMs: 2000,
   /** Input is read in steps of this size, because tiny requests or chunks cost up to 1,000 times more CPU per byte. */
   stepBytes: 1024,
-  /** Work units charged per call. Work approximates a connection's CPU cost; each input byte is one unit. */
+  /** Estimated CPU cost ("work") of one call, where processing one input byte costs 1. */
   callWork: 2048,
-  /** A connection that has used this many work units is read at low priority. */
+  /** A connection is read at low priority while its estimated CPU cost (see `callWork`) exceeds this value. */
   throttledWork: 32 * 1024,
   /**
-   * A connection that exceeds this many work units is closed. Allows thousands of calls with an expired token, or 256
-   * calls that each fill their flow-control window.
+   * A connection is closed when its estimated CPU cost (see `callWork`) exceeds this value. The limit allows thousands
+   * of calls with an expired token, or 256 calls that each fill their flow-control window.
    */
   workMax: 32 * 1024 * 1024,
-  /** Work units subtracted on each `poll`, so that keep-alive pings alone never reach the limits. */
+  /**
+   * Amount by which a connection's estimated CPU cost decays on each `poll`, so that keep-alive pings alone never get
+   * it throttled or closed.
+   */
   workPerPoll: 64,
   /**
    * Maximum input to read and discard after the last response. Some clients do not read the response until they have
@@ -95,8 +98,8 @@ export class UnauthenticatedConnection implements TrackedConnection {
     this.#protocol = protocol;
     this.#calls = calls;
     socket.on('readable', this.#scheduleRead).on('close', this.#untrack);
-    // Half-close instead of destroying. The HTTP/1.1 server calls destroySoon, which would reset a client that is still
-    // sending before it can read its response.
+    // Make destroySoon, which the HTTP/1.1 server calls, only half-close the socket. Destroying it while the client is
+    // still sending would reset the connection before the client could read its response.
     socket.destroySoon = socket.end;
   }
 

@@ -60,7 +60,10 @@ export class WatchCall implements WatchEncoder {
   #watch: Watch | undefined;
   /** Set while the initial keys are being sent. */
   #initial: Promise<void> | undefined;
-  /** A batch held back until we know whether its last revision has more events visible to the user. */
+  /**
+   * Events whose sending is delayed until we know whether the user will receive more events from the same revision. If
+   * so, their message must be flagged as `partial`.
+   */
   #held: EventBatch | undefined;
   #progress: NodeJS.Timeout | undefined;
   /** Time of the last write to the stream. Kept as an integer so that V8 stores it without a heap allocation. */
@@ -136,8 +139,8 @@ export class WatchCall implements WatchEncoder {
   poll(behind: MokvError | undefined): void {
     const { node, watchHub } = this.#context;
     this.#permission.check();
-    // Drop a client that stalls while receiving the initial keys, because the store view that they are read from keeps
-    // every overwritten value in memory.
+    // Drop a client that stalls while receiving the watch's initial key listing. The listing is read from a
+    // point-in-time view of the store, which keeps every value overwritten since then in memory.
     const first = this.#watch?.firstRevision ?? 0;
     if (this.#initial && first <= node.history.compactedRevision && this.isStalled()) {
       throw compactedError(node, first);

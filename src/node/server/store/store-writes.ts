@@ -143,8 +143,8 @@ export class StoreWrites {
       const listener = this.#waits.end(wait);
       if (outcome === undefined) listener?.failed(error);
       else if (resultBytes(outcome) <= pacing.smallBytesMax) listener?.applied(outcome);
-      // Large results are expensive to send, so schedule them through the pacer. Key them by user, because the
-      // connection is unknown here.
+      // Large results are expensive to send, so wait for a time slice from the CPU scheduler (`pacer`). The time is
+      // charged to the user, because the connection is not known here.
       else void this.#node.pacer.heavyStep(user).then(() => listener?.applied(outcome));
     }
   }

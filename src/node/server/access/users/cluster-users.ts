@@ -47,8 +47,9 @@ export class ClusterUsers {
   }
 
   /**
-   * The active policy. On a stale node, names in the policy file get only the file's rules. Other users keep their
-   * rules for calls in flight, and `check` rejects their new calls so that they fail over to another node.
+   * The active access policy: the policy file merged with the rules stored in the cluster. On a stale node, the
+   * cluster's rules may be outdated, so users and roles listed in the file get only the file's rules. Other users keep
+   * their rules for calls in flight, but `check` rejects their new calls so that they fail over to another node.
    */
   get policy(): Policy {
     const file = this.#files.policy;

@@ -10,7 +10,7 @@ const limits = {
    * have sent nothing yet and to those waiting to receive their rejection.
    */
   spareSlotsMax: 128,
-  /** Caps each kind of spare slot at this fraction of the open file limit. */
+  /** Caps `spareSlotsMax` at this fraction of the process's open file limit. */
   spareFilesShare: 1 / 64,
   /** Minimum time for a rejected client to receive its error before its slot can be reused. */
   rejectedMsMin: 1000,
@@ -27,7 +27,10 @@ export interface ConnectionLimits {
 }
 
 export interface ConnectionUsage {
-  /** The setting name. For the per-address limit, usage reports show the address with the most connections. */
+  /**
+   * The setting that defines the limit. When usage is reported for the per-address limit, `open` is the count for the
+   * client address with the most connections.
+   */
   readonly limit: 'connections-max' | 'connections-per-addr-max';
   readonly open: number;
   readonly max: number;
@@ -45,7 +48,10 @@ export class ConnectionSlots {
   readonly #spareSlots: number;
   readonly #openByAddress = new Map<string, number>();
   #open = 0;
-  /** Connections in spare slots, oldest first. Rejected connections map to their rejection time. */
+  /**
+   * Over-limit connections that have not sent any data yet, oldest first. Rejected connections move to `#rejected`,
+   * which records the time of rejection.
+   */
   readonly #awaitingFirstByte = new Set<Socket>();
   readonly #rejected = new Map<Socket, number>();
 
@@ -66,7 +72,10 @@ export class ConnectionSlots {
     this.#spareSlots = spareSlots;
   }
 
-  /** Assigns a slot to a new connection. If it gets a spare slot, returns the limit that was reached. */
+  /**
+   * Admits a new connection and returns undefined. If a connection limit has been reached, gives the connection a
+   * temporary slot instead and returns that limit's usage.
+   */
   take(socket: Socket, address: string): ConnectionUsage | undefined {
     const [reached] = this.#limitsReached(address);
     if (reached === undefined) {

@@ -37,8 +37,9 @@ export class KeyOrder {
   }
 
   /**
-   * Resolves when earlier operations on the key have finished; undefined if there are none. Ignores reads in the
-   * `shared` group, which the caller completes in order.
+   * Returns a promise that resolves when earlier operations on the key have finished, or undefined if there are none.
+   * `shared` identifies the batch of reads that the new read will join. Those reads are not awaited, because the caller
+   * already runs them in order.
    */
   beforeRead(key: ByteString, shared: Completion | undefined): Promise<void> | undefined {
     const state = this.#keys.get(key);
@@ -64,13 +65,19 @@ export class KeyOrder {
     return allOf(keys.map((key) => this.#keys.get(key)?.writes));
   }
 
-  /** Registers a pending read. When the read finishes, call `ended` before completing `finished`. */
+  /**
+   * Registers a pending read. When it is done, the caller must unregister it with `ended(key, finished)` and then call
+   * `finished.complete()`.
+   */
   addRead(key: ByteString, finished: Completion): void {
     const state = this.#stateOf(key);
     state.reads = this.#joinPending(key, state.reads, finished);
   }
 
-  /** Registers a pending write. When the write finishes, call `ended` for each key before completing `finished`. */
+  /**
+   * Registers a pending write. When it is done, the caller must unregister each key with `ended(key, finished)` and
+   * then call `finished.complete()`.
+   */
   addWrite(scope: WriteScope, finished: Completion): void {
     for (const key of scope.keys) {
       const state = this.#stateOf(key);
