@@ -41,7 +41,8 @@ async function printSchema(run: LocalRun<typeof flags>, words: string[]): Promis
   if (found === undefined || found.path !== words.join(' '))
     throw await schemaNotFoundError(run, words);
   const format = options.lines ? 'ndjson' : 'json';
-  // Input mode allows additional properties, which later versions may add.
+  // Zod's `io: 'input'` mode generates a schema that allows additional properties, so it stays valid when later mokv
+  // versions add output fields.
   const schema = schemaParts.z.toJSONSchema(found.schema[format] ?? found.schema.json, {
     io: 'input',
   });

@@ -224,8 +224,8 @@ export class Connection {
   ): OpenCall<RequestShape, Response> {
     const clusterId = this.#pin.id;
     const isLongLived = method.responseStream && !method.requestStream;
-    // Don't ask the server to forward long-lived streams to the leader. They don't need the leader, and may not use the
-    // HTTP/2 session for which forwarding was enabled.
+    // Don't ask the server to forward long-lived streams to the leader. Any node can serve them, and they might run on
+    // a different HTTP/2 session from the one for which forwarding was enabled.
     const forwards = !isLongLived && this.#subchannel.session?.forwards;
     const headers = callHeaders(this.#target, method.path, callLimits.deadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =

@@ -7,7 +7,10 @@ import { writeDataFile } from '../storage/directory.ts';
 const recordSchema = z.object({
   /** ID of the cluster this record belongs to. */
   cluster: z.string().optional(),
-  /** Used in this node's backup file names until the cluster has an ID. Regenerated if the node is wiped. */
+  /**
+   * A random placeholder for the cluster ID in this node's backup file names, used until the cluster has an ID.
+   * Regenerated if the node is wiped.
+   */
   series: z.string().regex(/^[0-9a-z]+$/),
   /** The latest backup saved by any node. */
   newest: z.object({ node: z.string(), timeMs: z.number() }).optional(),

@@ -46,7 +46,7 @@ export class StreamTable {
     return id >= this.#skippedFrom && id < this.#lastId ? 'skipped' : 'closed';
   }
 
-  /** Records that the peer opened an idle stream. */
+  /** Records that the peer opened a new stream, along with the range of IDs that it skipped. */
   noteOpened(id: number): void {
     this.#skippedFrom = this.#lastId + 1;
     this.#lastId = id;

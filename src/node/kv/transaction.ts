@@ -19,9 +19,10 @@ import type { ItemsView } from './tree/items.ts';
 
 const limits = {
   /**
-   * Maximum number of keys and events a transaction may visit, which bounds its synchronous work. Every key in a
-   * compared range counts. A read at a past revision counts the events since that revision, but the first past revision
-   * is free. This limit affects replicated state.
+   * Maximum number of keys and history events that a transaction may visit, which bounds how long it blocks the event
+   * loop. A range comparison visits every key in the range. Reading at a past revision visits every event since that
+   * revision, although the first such revision in a transaction is not counted. All nodes must use the same limit,
+   * because it determines whether a replicated transaction fails.
    */
   visitsMax: 250_000,
 } as const;
@@ -149,7 +150,8 @@ class Planner {
     if (!end) return compareHolds(compare, this.#keys.get(key)) === true;
     let isEmpty = true;
     for (const [, item] of this.#keys.items().entries(key, byteStringOf(end) || undefined)) {
-      // Charge one extra visit per KiB, since large values take longer to compare.
+      // Count this key toward the transaction's work limit, plus one unit per KiB of the compared value, since large
+      // values take longer to compare.
       this.#visitsLeft -= 1 + ((compare.value?.length ?? 0) >> 10);
       if (this.#visitsLeft < 0 || !compareHolds(compare, item)) return false;
       isEmpty = false;
@@ -216,7 +218,10 @@ function runStep(keys: Keyspace, step: Step): TransactionResult {
   }
 }
 
-/** Most ranges cover a single key, which can be read without creating a view. */
+/**
+ * Reads a range at the current revision. Most ranges cover a single key, which is looked up directly to avoid creating
+ * a point-in-time view of the store.
+ */
 function readCurrentRange(keys: Keyspace, range: RangeRead): LazyRange {
   if (!isOneKey(range)) return readRange(keys.items(), range);
   const packed = keys.packed(range.start);

@@ -32,8 +32,8 @@ const limits = {
    */
   newBufferShare: 0.4,
   /**
-   * Cap on the memory growth at which a full GC is assumed to have started. Applies when V8 does not count buffers
-   * toward its heap limit, because V8 then starts a full GC after every 64 MB of buffer allocations.
+   * When V8 does not count buffers toward its heap limit, it starts a full GC after every 64 MB of buffer allocations.
+   * In that mode, assume that a full GC may be in progress once memory has grown by this many bytes.
    */
   uncountedBytesMax: 48 * mebibyte,
   /**
@@ -114,7 +114,8 @@ function collectIfDue(collector: GarbageCollector, used: UsedBytes, budget: Memo
   const grown = collector.growthTo(used);
   let beginBytes = limits.beginShare * budget.garbageBytes;
   if (!countsBuffers(used, budget)) beginBytes = Math.min(beginBytes, limits.uncountedBytesMax);
-  // Skip the minor GC if a full collection may have started, because V8 13.6 would finish the full collection instead.
+  // Allow a minor GC (scavenge) only while memory growth is too small to have started a full GC. If a full GC is in
+  // progress, V8 13.6 responds to a minor GC request by finishing the full GC instead.
   const mayScavenge = grown.all < Math.min(beginBytes, growthBytes(used, budget));
   if (grown.all > limits.endShare * budget.garbageBytes) collector.collect('full');
   else if (mayScavenge && grown.buffers > limits.newBufferShare * beginBytes)

@@ -7,8 +7,8 @@ const limits = {
   /** How far an up-to-date node may lag in a cluster with fast disks, in election timeouts. */
   lagTimeouts: 3,
   /**
-   * Additional lag allowed for slow disks, as a multiple of the quorum's disk write latency. It allows for an entry
-   * waiting behind a write that has just started, and for writes that take three fsyncs.
+   * Additional lag allowed for slow disks, as a multiple of the quorum's disk write latency. One write's latency is not
+   * enough: an entry may have to wait for the previous write to finish, and some writes need three fsyncs.
    */
   lagWrites: 3,
   /** Upper bound on the estimate of the quorum's disk write latency (`paceMs`), in election timeouts. */
@@ -66,7 +66,8 @@ export function measureLag(state: RaftState, leadership: Leadership): void {
   const index = commitBound(state, leadership);
   state.lag.recordCommit(index, state.now);
   for (const peer of leadership.peers.values()) peer.lag.recordCommit(index, state.now);
-  // Negate the latencies so that quorumIndex, which favors high values, selects the fastest majority.
+  // Find the write latency of the slowest disk in the fastest majority. `quorumIndex` treats higher values as better,
+  // so the latencies are negated.
   const negativeMs = quorumIndex(state.membership.configuration, (voter) => {
     if (voter === state.id) return -diskMs(state.persistence.writeTimes(state.now));
     const peer = leadership.peers.get(voter);

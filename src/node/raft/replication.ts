@@ -62,8 +62,8 @@ function sendEntries(state: RaftState, peer: Progress): void {
   const limit = { entriesMax: settings.appendEntriesMax, bytesMax: settings.appendBytesMax };
   const entries = log.batch(peer.nextIndex, lastIndexFor(state, peer), limit);
   const lastIndex = prevLogIndex + entries.length;
-  // Clamp the commit index, because a Go follower commits all its entries up to it, even ones that do not match
-  // (raft-wire §7).
+  // Cap the commit index at the last index that this request covers. A hashicorp/raft follower commits its whole log up
+  // to `leaderCommit`, even entries that do not match the leader's (raft-wire §7).
   const leaderCommit = Math.min(commitIndex, lastIndex);
   const request = requestEnvelope(state, peer);
   state.outbox.send({
@@ -227,7 +227,7 @@ function backOff(state: RaftState, peer: Progress): void {
 function setProgressState(state: RaftState, peer: Progress, progressState: ProgressState): void {
   if (peer.state === progressState) return;
   peer.state = progressState;
-  // Ignore responses to requests sent in the previous state.
+  // Forget the in-flight requests, so that responses to requests sent in the previous replication state are ignored.
   peer.inflight = [];
   state.outbox.report({ type: 'peerStateChanged', peer: peer.id, state: progressState });
 }
@@ -245,7 +245,8 @@ export function syncPeers(state: RaftState, leadership: Leadership): void {
     // may be running from a copy of the original's disk).
     if (known === undefined || known.removedBy !== undefined || known.address !== address) {
       const progress = newProgress(id, address, state.log.lastIndex, state.now);
-      // Keep the last contact time, or the leader would appear to lose its quorum when many peers move together.
+      // If only the peer's address changed, keep its last contact time. Otherwise the leader would appear to lose its
+      // quorum when many peers change addresses at once.
       if (known?.removedBy === undefined) progress.contactAt = known?.contactAt;
       leadership.peers.set(id, progress);
     }

@@ -85,8 +85,8 @@ export function recentCandidates(state: RaftState): readonly ServerId[] | undefi
 
 /**
  * Returns the member to report in a pre-vote response: the leader or, if there is none, the member this node would vote
- * for. If that member was removed and later re-added, the report lets a lagging candidate stop rejecting it
- * (membership/removed-members.ts).
+ * for. A lagging candidate may know that this member was removed, but not that it was later re-added. The report lets
+ * the candidate accept that member's requests again (membership/removed-members.ts).
  */
 function leaderToReport(state: RaftState): PreVoteResponse['leader'] {
   const { configuration, configurationIndex } = state.membership.latest;
@@ -96,8 +96,9 @@ function leaderToReport(state: RaftState): PreVoteResponse['leader'] {
 }
 
 /**
- * Whether the vote request was addressed to one of this node's own addresses. If a candidate with a newer log has a
- * different address for this node, another node with the same name may be voting from there (membership/relocation.ts).
+ * Returns false if a candidate with a newer log sent its vote request to an address that is not one of this node's own.
+ * The member may have moved to that address, so another process with this node's name may be voting from there
+ * (membership/relocation.ts).
  */
 function isAddressedHere(state: RaftState, request: RequestVote | PreVote): boolean {
   if (state.ownAddresses.has(request.toAddress) || compareLogs(state, request) <= 0) return true;

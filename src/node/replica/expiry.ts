@@ -12,8 +12,9 @@ const limits = {
    */
   keysMax: 1000,
   /**
-   * Maximum expired keys that the range operations in one disk write may cover. Applying those operations deletes all
-   * the expired keys in their ranges without yielding, so operations over the limit wait for background expiry.
+   * Maximum total number of expired keys in the key ranges used by the commands of one log write. Applying a range
+   * operation first deletes the expired keys in its range, which blocks the event loop. Commands that would exceed this
+   * limit wait until background expiry has deleted those keys.
    */
   inRangesMax: 1000,
   /**

@@ -46,10 +46,14 @@ export class DiskReserve {
   }
 }
 
-/** How much of `target` must stay free. */
+/**
+ * Returns the bytes that must stay free on the `target` file system, or 0 if it shares no space with the data
+ * directory's file system (`data`).
+ */
 export function reservedBytes(target: FileSystem, data: FileSystem, snapshotBytes: number): number {
   const size = sizeOf(target);
-  // Btrfs subvolumes and container overlays have their own device ID, but report the size of the underlying disk.
+  // Treat file systems of equal size as the same disk. Btrfs subvolumes and container overlays have their own device
+  // ID, but report the size of the underlying disk.
   const isShared =
     target.dev === data.dev || size === sizeOf(data) || (target.type === zfs && data.type === zfs);
   if (!isShared || size === 0) return 0;

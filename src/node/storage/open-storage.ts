@@ -112,9 +112,10 @@ async function openChecked(context: OpenContext): Promise<OpenedStorage> {
   const segments = await Segments.open(paths.log, found.segments, failure, context.segmentBytes);
   opened.push(segments);
   const format = await DirectoryFormat.of(paths.node);
-  // The presence of segments implies this format, regardless of what node.json contains.
+  // If log segment files exist, raise the directory's format version to the one that introduced them, even if node.json
+  // records an older version.
   if (found.segments.length > 0) await format.raise(clusterVersions.segments);
-  // A killed process may not have synced its directory entries.
+  // Fsync the directories, in case the previous process was killed before it synced them.
   for (const path of [paths.log, paths.snapshots, paths.dir]) await syncPath(path);
   if (found.head.generation > mark.generation) highWaterMark.advance(markOf(found.head));
   const log = new LogStore({ database, segments, format, highWaterMark, found });
@@ -187,7 +188,8 @@ async function reconcileLogWithSnapshot(
     const problem = `snapshot ${index}-${term} does not match the log, which expects term ${base.term} at that index`;
     throw corrupt(paths.snapshots, problem);
   }
-  // If the snapshot has a later term, adopt it. This node cannot have voted in that term.
+  // If the snapshot's term is later than the stored term, adopt it with no vote. Voting in that term would already have
+  // updated the stored term.
   const hardState = store.hardState.term >= term ? store.hardState : inTerm(store.hardState, term);
   await store.apply({ hardState, resetTo: snapshot, entries: [] });
   return [];

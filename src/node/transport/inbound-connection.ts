@@ -33,7 +33,7 @@ export interface InboundOptions {
   onRequest(request: RaftRequest, connection: InboundConnection): void;
   /** Called when part of a request or snapshot arrives. */
   onPart(): void;
-  /** Whether the core will reject this snapshot, in which case it must not be stored. */
+  /** Whether the Raft core will reject this snapshot, in which case it must not be stored. */
   willReject(request: InstallSnapshot): boolean;
   /**
    * Resolves once all `sizeBytes` are durable under the snapshot's final name. May reject before reading everything.
@@ -210,7 +210,7 @@ export class InboundConnection {
     } catch (error) {
       if (error instanceof InvariantViolation) throw error;
       await body.drain();
-      // Other errors may contain file names, which the peer must not see.
+      // Send only MokvError messages to the peer. Other errors may reveal local file names.
       const reason = error instanceof MokvError ? error.message : 'the snapshot was not stored';
       this.#settle(request.rpcId, encodeFailedInstall(request.term, reason));
       return;

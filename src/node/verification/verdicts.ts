@@ -32,7 +32,8 @@ export function compareReports(before: Verdicts, comparison: Comparison): Verdic
   const hashes = hashesAt(reports, reports.get(self)?.index);
   const majority = [...hashes.values()].find((hash) => {
     const agreeing = [...hashes.keys()].filter((id) => hashes.get(id) === hash);
-    // A single voter is not enough to declare a non-voter diverged.
+    // Require at least two matching hashes. Otherwise the only voter in a cluster would be a majority by itself, and
+    // any mismatch would be blamed on a non-voter.
     if (agreeing.length < 2) return false;
     return agreeing.filter((id) => voters.includes(id)).length >= majorityOf(voters.length);
   });

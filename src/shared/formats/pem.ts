@@ -38,8 +38,8 @@ export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
     if (begin !== 'BEGIN') throw syntaxError(`the ${label} block has no BEGIN line`);
     if (end !== 'END' || endLabel !== label)
       throw syntaxError(`the ${label} block has no END line`);
-    // Reject text before BEGIN on the same line, because the user may have tried to comment out the block, e.g. with
-    // //.
+    // Reject text before BEGIN on the same line, because it may be a marker such as `//` that was meant to
+    // comment out the block.
     if (linesBefore.at(-1)?.replace(escapedLineEnds, '').trim()) {
       throw syntaxError(`unexpected text before BEGIN ${label}`);
     }

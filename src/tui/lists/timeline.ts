@@ -31,7 +31,10 @@ export interface TimelineEntry {
   readonly timeMs: number;
   readonly text: string;
   readonly tone: Tone;
-  /** Set if the text includes an election time. `alone` means that the text reports only the election. */
+  /**
+   * Set if `text` includes the time of a leader election: `alone` if the election is all that `text` reports, and
+   * `included` if it also reports something else.
+   */
   readonly electionTime?: 'alone' | 'included' | undefined;
   /** Newest first. */
   readonly events: readonly EventRow[];
@@ -249,7 +252,8 @@ function onElected(
     : summary;
 
   if (event.timeMs - leaderLoss.timeMs > limits.stepMs) {
-    // Give the end of a long outage its own entry, so that it appears above the events during the outage.
+    // After a long outage, give the election a separate entry, so that the newest-first timeline shows it above the
+    // events that occurred during the outage.
     if (stepDown !== undefined) leaderLoss.text = stepDownText(stepDown);
     return addEntry(timeline, event, { text, tone: 'leader' });
   }

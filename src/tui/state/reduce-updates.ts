@@ -9,7 +9,10 @@ import { subscriptionsOf } from './subscriptions.ts';
 
 const limits = {
   recordedMs: 15 * 60_000,
-  /** Minimum interval between recorded states. More frequent updates are shown but not recorded. */
+  /**
+   * Minimum interval between the cluster states saved in the dashboard's history (`recordings`). More frequent updates
+   * are displayed but not saved.
+   */
   recordingGapMs: 900,
   bucketsMax: 900,
   eventsMax: 1000,
@@ -63,8 +66,9 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
 }
 
 /**
- * Wraps a loaded value with the time at which it was last known to be up to date. If a cached value is already on
- * screen, pass the on-screen copy's timestamp as `sameAtMs`. The later of the two times is used.
+ * Wraps a loaded value with the time at which it was last known to be up to date. If the same data is already on
+ * screen, `sameAtMs` is the timestamp of the on-screen copy. It prevents a value reloaded from the cache from appearing
+ * older than that copy.
  */
 function toResource<Value>(
   value: Value,
@@ -153,8 +157,9 @@ function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): 
 }
 
 /**
- * Whether jumping to a key opened a folder that the key tree does not list. A ":" prefix counts as a folder only if
- * several keys share it, so a lone key must be shown in the parent folder instead.
+ * Whether jumping to a key such as `user:1` opened a folder (`user:`) that contains only that key. The key tree treats
+ * a prefix ending in ":" as a folder only if several keys share it, so the key must be shown in the parent folder
+ * instead.
  */
 function isUnlistedFolder({ query: { anchor, prefix }, total }: KeysPage): boolean {
   return anchor.type === 'around' && total === 1 && prefix.endsWith(delimiters.softDelimiter);
@@ -207,10 +212,10 @@ function toStaleConnection(
 
 /** Merges both lists, oldest first. Reports of the same event by several nodes become one event. */
 export function mergeEvents(
-  toResource: readonly EventRow[],
+  known: readonly EventRow[],
   added: readonly EventRow[],
 ): readonly EventRow[] {
-  const rows = [...toResource];
+  const rows = [...known];
   const latest = new Map(rows.map((event, at) => [contentOf(event), at]));
   for (const event of added.toSorted(byTime)) {
     const content = contentOf(event);

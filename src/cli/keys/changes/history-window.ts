@@ -67,7 +67,8 @@ export async function* readWindow(
 ): AsyncGenerator<Extract<HistoryMessage, { type: 'start' }> | KeyChange, void, void> {
   for await (const message of client.history(range, { ...options, fromRevision: from })) {
     if (message.type === 'start') {
-      // Don't report revisions before the window as missing.
+      // `completeFrom` is the revision from which the history has no gaps. Gaps before the requested window are
+      // irrelevant, so report the history as complete (from revision 1) in that case.
       yield { ...message, completeFrom: message.completeFrom > from ? message.completeFrom : 1 };
       continue;
     }

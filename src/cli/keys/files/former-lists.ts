@@ -12,7 +12,8 @@ const limits = {
 } as const;
 
 /**
- * Finds stored lists that the file replaces with one of the scalar `keys`, as when `hosts: [a, b]` becomes `hosts: a`.
+ * Finds lists in the store that the input file replaces with scalars, as when `hosts: [a, b]` becomes `hosts: a`.
+ * `keys` are the scalar keys to check. Returns each list's key prefix, such as `hosts/`.
  */
 export async function findFormerLists(
   client: KvClient,

@@ -104,6 +104,6 @@ function decodeCommandKeys(rest: Buffer): string[] {
     const key = data[0] === 0 ? api.SetRequest.decode(data.subarray(1)).key : '';
     return key.isWellFormed() ? [key] : [];
   } catch {
-    return []; // false match inside a value or a partly overwritten page
+    return []; // Not a log entry: the scan matched bytes inside a value or a partly overwritten BoltDB page.
   }
 }

@@ -81,11 +81,14 @@ export function encodeCompound(parts: readonly Uint8Array[]): Buffer {
 export interface Compound {
   /** The complete parts, as views into the frame. */
   readonly parts: readonly Uint8Array[];
-  /** Whether parts are missing. */
+  /** Whether the compound message ended before all of its declared parts were read. */
   readonly isTruncated: boolean;
 }
 
-/** Ignores bytes after the last part, because an older sender's count may have overflowed (serf-wire §7.4). */
+/**
+ * Splits a compound message into its parts. Trailing bytes are ignored, because older senders can pack more parts than
+ * the one-byte count can represent (serf-wire §7.4).
+ */
 export function decodeCompound(frame: Buffer): Compound {
   const count = frame[1] ?? 0;
   const parts: Uint8Array[] = [];

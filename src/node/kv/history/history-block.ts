@@ -10,13 +10,16 @@ const limits = {
   /** Maximum block size. Kept small because a block stays in memory until its last revision is evicted. */
   bytesMax: 512 * 1024,
   /**
-   * A full block is shrunk if it has more unused capacity than this, because unused capacity is not counted toward the
-   * history size limit.
+   * When a block stops accepting revisions, its buffer is shrunk if more than this many bytes are unused. Unused bytes
+   * occupy memory without counting toward the history size limit.
    */
   slackBytesMax: 8 * 1024,
 } as const;
 
-/** Sentinel slot values for a missing item. */
+/**
+ * Sentinels stored in `#slots` in place of an item: `expired` if the key was deleted by expiry, and `absent` for any
+ * other missing item.
+ */
 const absent = -1;
 const expired = -2;
 

@@ -54,7 +54,9 @@ export class SnapshotReader {
   readonly #events: UndoReader | UndoChecker;
   readonly #leaseIds = new Set<number>();
   readonly #counts = { kept: 0, staged: 0 };
-  /** The client currently being read. Its requests may span several records. */
+  /**
+   * The client session currently being loaded. The requests recorded for one session may span several snapshot records.
+   */
   #client: Client | undefined;
   #records = 0;
   #header: Header | undefined;
@@ -178,8 +180,8 @@ export class SnapshotReader {
     } else if (record.key.length > 0) {
       this.#addMigrated(byteStringOf(record.key), bufferOf(record.value));
     }
-    // Empty keys are skipped: when Go mökv restores one of our snapshots, it stores the non-key records under the key
-    // "".
+    // Records with an empty key are skipped. They appear if a Go mökv node has restored a mokv snapshot, because it
+    // stores mokv's metadata records under the empty key.
   }
 
   #acceptNative(record: mokv.v1.SnapshotRecord, header: Header): void {
@@ -369,8 +371,8 @@ function decodeHeader(fields: mokv.v1.ISnapshotHeader): Header {
       limits,
       subjects: subjectsAt(header.subjects?.version ?? 0, readSubjects(header.subjects ?? {})),
       lastLeaseId: header.lastLeaseId,
-      // A backup's header has a cluster ID but no cluster version. Requiring both ensures that a store loaded from a
-      // backup has no cluster identity.
+      // Restore the cluster identity only if the header has both a cluster ID and a cluster version. A backup's header
+      // has no version, so a store loaded from a backup does not inherit the original cluster's identity.
       cluster: id && version ? { id, version } : undefined,
     },
     history: { compactedRevision: revision - historyRevisions, compaction: header.compaction },

@@ -12,13 +12,14 @@ interface Source {
 
 type Resolution =
   | { readonly type: 'resolved'; readonly revision: number }
-  /** The candidate revisions that are still available, in ascending order. */
+  /** The time could refer to several revisions. Lists those that are still available, in ascending order. */
   | { readonly type: 'ambiguous'; readonly revisions: readonly number[] }
   | { readonly type: 'forgotten' };
 
 /**
- * Resolves a timestamp to a revision. After a clock jump, a timestamp can have several interpretations, and the
- * revision must fit them all. Yields often so that other requests can run.
+ * Resolves a timestamp to a revision. After a clock jump, a timestamp can refer to several revisions
+ * (`interpretations`). The result is then ambiguous, unless all of them are still available and the key range did not
+ * change between them. Yields often so that other requests can run.
  */
 export function* resolveTime(
   source: Source,

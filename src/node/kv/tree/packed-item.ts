@@ -52,7 +52,9 @@ export const tags = {
   key: 0x0a,
   value: 0x12,
   stamp: 0x22,
-  /** First bytes of the two-byte tags. The second byte is always `tagEnd`. */
+  /**
+   * The fields from here on have two-byte tags. Only the first byte is listed, because the second is always `tagEnd`.
+   */
   createRevision: 0x80,
   modRevision: 0x88,
   version: 0x90,
@@ -67,7 +69,10 @@ export const tagEnd = 0x01;
 
 /** Worst-case overhead: two 5-byte lengths, five 8-byte numbers, a lease alias, author metadata and all tags. */
 const overheadBytes = 103 + stampBytesMax;
-/** Maximum size of the five numeric fields, including tags. */
+/**
+ * Maximum encoded size of an item's five numeric fields (create and mod revisions, version, expiry time and lease ID),
+ * including their tags.
+ */
 export const numbersBytesMax = 50;
 /** Maximum size of an event's revision, expired flag and author metadata, including tags. */
 export const eventFieldsBytesMax = 17 + stampBytesMax;
@@ -104,7 +109,7 @@ function writeMetadata(buffer: Buffer, start: number, item: Item): number {
   return end;
 }
 
-/** Returns the end offset. */
+/** Writes the item's numeric fields at `start` and returns the end offset. */
 export function writeNumbers(buffer: Buffer, start: number, item: Omit<Item, 'value'>): number {
   const { createRevision, modRevision, version, expiresAtMs, leaseId } = item;
   let end = writeNumber(buffer, start, tags.createRevision, createRevision);
@@ -154,7 +159,10 @@ export function unpack(packed: PackedItem): Item {
     : { ...item, leaseAlias: stringOf(readBytes(packed, aliasLength)) };
 }
 
-/** A mokv.v1.SnapshotRecord holding either a key, or an event and the item it replaced. */
+/**
+ * A decoded mokv.v1.SnapshotRecord. It holds either a current key, or a history event together with the item that the
+ * event replaced.
+ */
 export interface ItemRecord extends EventFields {
   readonly packed: PackedItem;
   readonly item: Omit<Item, 'value'>;
@@ -168,7 +176,8 @@ interface EventFields {
 }
 
 /**
- * Reads the output of `pack` and `writeEventFields`. Returns undefined for other records, or if there is a lease alias.
+ * Fast path for decoding a snapshot record written by `pack`, optionally followed by `writeEventFields`. Returns
+ * undefined for any other record or for an item with a lease alias, in which case the caller uses the general decoder.
  */
 export function readItemRecord(bytes: Buffer, start: number, end: number): ItemRecord | undefined {
   const all = sliceStored(bytes, start, end) as PackedItem;
@@ -215,7 +224,7 @@ export function compareKeyAt(page: Buffer, start: number, key: ByteString): numb
   return length - key.length;
 }
 
-/** A one-character hash of a key. */
+/** Returns a one-character hash of a key. Lookups in a B+ tree leaf scan these hashes before comparing full keys. */
 export function fingerprintOf(key: ByteString): string {
   let hash = 0;
   for (let offset = 0; offset < key.length; offset += 1)
@@ -346,7 +355,10 @@ function readNumber(packed: PackedItem, tag: number): number {
   return readVarint(packed);
 }
 
-/** A truncated or oversized varint moves the read offset past the end. */
+/**
+ * Reads a varint at the shared read offset, `at`. If the varint is truncated or too large, signals the error by moving
+ * `at` past the end of the item.
+ */
 function readVarint(packed: PackedItem): number {
   let number = 0;
   // Fast path: up to four bytes fit in a V8 small integer, which avoids a heap-allocated double.

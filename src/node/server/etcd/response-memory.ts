@@ -62,7 +62,9 @@ export class ResponseMemory implements Disposable {
       : this.#call.memory.reserveForResponse(bytes);
   }
 
-  /** Like `grow`, for temporary memory such as a sort buffer. */
+  /**
+   * Reserves `bytes` of temporary memory, such as a sort buffer. Unlike `grow`, it does not add to the response size.
+   */
   expect(bytes: number): Promise<void> | undefined {
     const { memory, responseCopies } = this.#call;
     const allBytes = this.#bytes + bytes;

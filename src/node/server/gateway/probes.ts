@@ -116,8 +116,8 @@ async function unhealthyReason(
 }
 
 /**
- * Whether this node has diverged, or no majority agrees (member ID 0). Nodes in the majority stay healthy, so that a
- * load balancer removes only the corrupt node.
+ * Whether this node's data has diverged from the majority's, or no majority of nodes has matching data (reported as
+ * member ID 0, as in etcd). Nodes in the majority stay healthy, so that a load balancer removes only the corrupt node.
  */
 function mayBeCorrupt(options: ProbeOptions): boolean {
   return corruptMembers(options).some((id) => id === 0n || id === memberIdOf(options.node.id));

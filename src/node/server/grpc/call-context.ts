@@ -36,7 +36,7 @@ export type Requirement<Request> =
     }
   | UserRequirement;
 
-/** Requirements that can be checked before the request has arrived. */
+/** Access requirements that depend only on the user, so they can be checked before the request body arrives. */
 export type UserRequirement =
   /** Requires one of these permissions on at least one key. The store service then checks each key. */
   | { readonly type: 'someKey'; readonly actions: readonly [KeyAction, ...KeyAction[]] }
@@ -205,7 +205,10 @@ export class CallContext {
     this.#call.markLongLived?.(kind);
   }
 
-  /** See AccessChecks.trackLogin. */
+  /**
+   * Reports a password login to the connection. Success authenticates the connection, and failure counts toward its
+   * limit on failed logins.
+   */
   trackLogin(login: Promise<string | undefined>): void {
     this.#call.trackLogin?.(login);
   }
@@ -214,12 +217,18 @@ export class CallContext {
     return this.#call.memory;
   }
 
-  /** See TransportCall.responseCopies. */
+  /**
+   * The factor by which transcoding a response before sending it multiplies its memory usage, or 1 if it is not
+   * transcoded.
+   */
   get responseCopies(): number {
     return this.#call.responseCopies ?? 1;
   }
 
-  /** See TransportCall.keepRequest. */
+  /**
+   * Keeps the current request's memory reserved until the result is disposed, instead of releasing it when the next
+   * request is read.
+   */
   keepRequest(): Disposable | undefined {
     return this.#call.keepRequest?.();
   }
@@ -244,7 +253,8 @@ export class CallContext {
     else checkUser(this.#interceptor, user, requirement);
     this.#checkDeadline();
     this.checkLeader();
-    // Do not reveal the leader to users with no permissions.
+    // If this node is too slow to serve reads, redirect the client to the leader. Users with no permissions are not
+    // redirected, because the error would reveal the leader.
     const { node, authorization } = this.#interceptor;
     if (isTooSlowForReads && this.#clientRoutesToLeader && authorization.policy.hasGrant(user))
       throw notLeaderError(node.leader);
@@ -340,7 +350,8 @@ function checkCluster(
       },
     );
   } else if (subject === 'checkedByStore' || subject === 'someKey') {
-    // The cluster ID is unknown only while a node is joining or has just been bootstrapped.
+    // Reject key operations until this node can verify the client's cluster ID. A node has no cluster ID only while it
+    // is joining or has just been bootstrapped.
     throw new MokvError('UNAVAILABLE', `${id} has no cluster ID yet`, {
       metadata: { reason: clusterReasons.none },
     });

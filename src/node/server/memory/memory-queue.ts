@@ -118,7 +118,8 @@ export abstract class MemoryQueue {
     if (this.#isGrantDue || this.waiting === 0) return;
     this.#isGrantDue = true;
     setImmediate(() => {
-      // A user that is served is re-added at the end of the set, so this loop visits it again.
+      // Granting a reservation moves its user to the end of the set if the user has more pending, so this loop serves
+      // users round-robin.
       for (const user of this.#waitingUsers) this.#grantNextOf(user);
       this.#isGrantDue = false;
     });

@@ -18,7 +18,10 @@ export interface NodeState {
   /** Change only through NodeTable.setStatus. */
   status: NodeStatus;
   changedAt: number;
-  /** When a stale alive message from the node last triggered a response (serf-wire §7.7). */
+  /**
+   * When we last notified this node that it is considered dead, in response to an alive message with an old incarnation
+   * number. Used to rate-limit those notifications (serf-wire §7.7).
+   */
   staleAliveAnsweredAt: number;
 }
 

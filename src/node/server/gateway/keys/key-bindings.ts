@@ -75,8 +75,9 @@ function readBinding(target: Target, head: RequestHead): HttpBinding {
   const state = {
     revision: target.number('rev') ?? 0,
     consistency: target.flag('stale') ? api.Consistency.CONSISTENCY_STALE : null,
-    // Fall back to retained versions after compaction only if the client passed `rev`. Retained versions exclude leased
-    // keys, so the fallback would silently drop keys from later pages of a normal list.
+    // `kept` serves a compacted revision from the versions preserved by retention rules, which exclude leased keys.
+    // Enable it only if the client passed `rev`. Otherwise a compaction during a paginated list would silently drop
+    // leased keys from the later pages.
     kept: target.text('rev') !== undefined,
   };
   if (kind === 'list') return listBinding(target, state);
