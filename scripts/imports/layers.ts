@@ -1,4 +1,7 @@
-/** Imports allowed throughout server/, which accesses the rest of the node only through its own interfaces. */
+/**
+ * Modules that every directory in node/server/ may import. The server accesses the rest of the node only through
+ * interfaces that it defines itself.
+ */
 const belowServer = [
   'node/{kv,memory,observability,pacer,runtime}/**',
   'node/raft/{output,status,voter-health}.ts',

@@ -44,7 +44,7 @@ export interface Candidate {
   readonly state: RenewalState;
   /** The issuing CA, if it is the directory's current CA or the one being rotated out. */
   readonly issuer: X509Certificate | undefined;
-  /** The other certificates in the file. */
+  /** The intermediate CA certificates: all other certificates in the same file. */
   readonly intermediates: readonly X509Certificate[];
 }
 

@@ -16,7 +16,10 @@ export interface Flag<Usage extends string, Value> extends Option {
   default(value: Value, description?: string): this & { defaultValue: Value };
   choices<Choice extends string>(values: readonly Choice[]): this & { argChoices: Choice[] };
   makeOptionMandatory(): this & { mandatory: true };
-  /** Disabled because they would change the parsed value without updating its static type. */
+  /**
+   * Commander's `argParser` and `preset` are disabled, because they would change the parsed value without updating its
+   * static type.
+   */
   argParser: never;
   preset: never;
 }

@@ -44,7 +44,7 @@ export function formatWriteResult(revision: number): string {
   return revision === 0 ? 'OK' : `OK rev ${revision}`;
 }
 
-/** The longest client name that a server accepts. */
+/** Maximum size that a server accepts for the CLIENT part of a request ID (CLIENT/NUMBER). */
 const clientBytesMax = 64;
 
 export function parseRequestId(text: string): RequestId {

@@ -13,9 +13,9 @@ import { slashHint } from './slash-hint.ts';
 /** The keys that were not found, plus the command to suggest if a key turns out to be a folder. */
 interface AbsentKeys {
   readonly keys: readonly string[];
-  /** The command text before the folder, such as `get --prefix`. */
+  /** The part of the suggested command that precedes the folder name, such as `get --prefix`. */
   readonly command: string;
-  /** The command text after the folder. */
+  /** The part of the suggested command that follows the folder name. */
   readonly rest?: string;
 }
 

@@ -18,7 +18,10 @@ export interface ProgramOptions extends ChildOptions {
   readonly end?: AbortSignal;
   /** Time between SIGTERM and SIGKILL. */
   readonly graceMs?: number;
-  /** Caps the grace period if mokv dies, for programs that must exit before a lease expires. */
+  /**
+   * Upper limit on `graceMs` when mokv has died and the watchdog stops the program. Used for programs that must exit
+   * before mokv's lease expires.
+   */
   readonly orphanedMsMax?: number;
   /**
    * True for a command without side effects, such as a health check. Its child processes can be stopped before their
@@ -149,16 +152,16 @@ export class Program {
   }
 
   /**
-   * Treats Ctrl-C as an interruption only after the program exits, since an interactive program may handle it and
-   * continue.
+   * Called after the program exits, to check whether the user pressed Ctrl-C and, if so, call `onCtrlC`. Reacting
+   * earlier would be wrong, because an interactive program may handle Ctrl-C and keep running.
    */
   async #noteCtrlC(): Promise<void> {
     const { signalObserver, sharesTerminal, onCtrlC } = this.#supervision;
     // Wait until the `SignalObserver` helper process has reported every signal it received. This also gives mokv time to
     // handle a signal that was sent to both mokv and the program.
     await signalObserver.sync();
-    // Ignore a Ctrl-C from more than one grace period before `stop` was called. The program handled it and kept
-    // running, so it must not make mokv exit during a later restart.
+    // Ignore old Ctrl-C presses, meaning those more than `graceMs` before `stop` was called. The program survived them,
+    // so they must not make mokv exit when it later stops the program for a restart.
     const since = Math.max(this.startedAt, (this.#stoppedAt ?? 0) - this.#graceMs);
     if (!sharesTerminal || this.#forwarded || signalObserver.lastSeenAt('SIGINT') < since) return;
     this.#tree?.interrupt('SIGINT', signalObserver.recipients());

@@ -21,8 +21,8 @@ import { runWithRestarts } from '../run-with-restarts.ts';
 
 const limits = {
   /**
-   * How long an upload must run before the client assumes that the server has accepted it. Until then, the chunks sent
-   * may only have been buffered.
+   * How long an upload must run before the client assumes that a server is receiving it, since the first chunks may
+   * only have been buffered. Only an upload that has run this long is restarted after a failure.
    */
   servedMs: 1000,
 } as const;

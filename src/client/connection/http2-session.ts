@@ -37,7 +37,7 @@ const limits = {
 /** A stream's expected lifetime. `long-lived` and `watch` streams may stay open indefinitely. */
 export type StreamKind = 'short' | 'long-lived' | 'watch';
 
-/** The result of a connection attempt. */
+/** The result of a connection attempt. `late` means that it timed out. */
 export type Attempt = 'ready' | 'failed' | 'late';
 
 /**

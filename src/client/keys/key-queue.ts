@@ -24,7 +24,7 @@ export interface QueuedJob {
 /** The queue of jobs for one key. */
 interface Lane<Job> {
   readonly key: string;
-  /** Includes removed jobs, which are skipped when dequeued. */
+  /** The key's jobs, in order. Includes removed jobs, which are skipped when dequeued. */
   readonly jobs: Fifo<Job>;
   /** The number of entries in `jobs` that have not been removed. */
   waiting: number;

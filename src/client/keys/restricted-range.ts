@@ -8,7 +8,10 @@ import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 export type RestrictionReporter = (message: mokv.v1.RangeResponse) => Promise<void>;
 
-/** Returns a function that inspects the responses of one read and calls `onRestricted` at most once. */
+/**
+ * Returns a function to call with each response of a range read. It calls `onRestricted`, at most once, if the results
+ * may omit keys that the caller is not allowed to read.
+ */
 export function restrictionReporter(
   calls: RoutedCalls,
   range: KeyRange,

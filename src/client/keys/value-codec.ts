@@ -19,7 +19,7 @@ export const textCodec: Codec<string> = {
   decode: (bytes) => Buffer.from(bytes).toString(),
 };
 
-/** The caller chooses the `Value` type. Stored values are not validated against it. */
+/** Stores values as JSON. Decoded values are not validated against the type that the caller specifies. */
 export const jsonCodec: Codec<never> = {
   encode: (value: unknown) => {
     const text = isLossyInJson(value) ? undefined : tryStringify(value);

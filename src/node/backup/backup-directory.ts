@@ -29,8 +29,8 @@ interface BackupFile {
 }
 
 /**
- * One series of backups in a directory that other nodes and clusters may share. The series is named after the cluster
- * ID, so a cluster never touches its predecessor's files.
+ * Manages one cluster's backup files in a directory that other nodes and clusters may share. File names include a
+ * series name derived from the cluster ID, so a new cluster never deletes the backups of the cluster it replaced.
  */
 export class BackupDirectory {
   readonly #path: string;

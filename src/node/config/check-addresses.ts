@@ -32,7 +32,10 @@ export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise
   if (isNetworkNotReady(loaded)) withConfigSource(loaded, ['bind-addr'])(noNetworkError());
 }
 
-/** Detects a startup before the network is up, which would leave the node advertising 127.0.0.1 until restarted. */
+/**
+ * Whether the node appears to have started before the network was up: it joins remote nodes, but auto-detected a
+ * loopback address for itself. It would keep advertising that address until restarted.
+ */
 function isNetworkNotReady({ config, sources }: LoadedConfig): boolean {
   const isChosen =
     isWildcardAddress(config.bindAddress.host) && sources['advertise-addr'].type === 'default';

@@ -73,8 +73,8 @@ const checks: Readonly<Record<keyof EmbeddedNodeOptions, Check>> = {
 };
 
 /**
- * Validates options at run time, for JavaScript callers. If `config` is set, unknown fields are ignored unless they
- * resemble an option or setting name.
+ * Validates options at run time, since JavaScript callers have no type checking. If `config` is set, unknown fields are
+ * ignored unless they resemble an option or setting name.
  * @throws USAGE before any resources are opened.
  */
 export function checkOptions(options: EmbeddedNodeOptions): void {

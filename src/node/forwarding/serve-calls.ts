@@ -15,8 +15,9 @@ type Execute = (call: ForwardedCall, clusterId: string | undefined) => Promise<L
 
 /** Executes the calls forwarded by a peer until the connection closes. */
 export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Execute): void {
-  // Cap in-flight request bytes at the combined size of this node's request queues. A peer with the same memory budget
-  // never forwards more than that at a time, so the cap never blocks its small calls behind large ones.
+  // Limit the bytes of in-flight forwarded requests to the combined size of this node's request queues. A peer with the
+  // same memory budget cannot exceed this limit, so its small calls are never stuck behind large ones waiting to be
+  // read.
   const { requests, smallRequests } = memory.node.queues;
   const openBytesMax = requests.ceilingBytes + smallRequests.ceilingBytes;
   let open = 0;

@@ -25,11 +25,14 @@ export class FrameWriter {
   #pieces: Buffer[] = [];
   #pieceBytes = 0;
   #slab = emptyBuffer;
-  /** Start and end offsets of the slab bytes that have not been added to `#pieces` yet. */
+  /** The byte range of the shared output buffer (the slab) that has been filled but not yet queued in `#pieces`. */
   #start = 0;
   #end = 0;
 
-  /** @param announce called for the first frame, and for the first frame after each `rearm` */
+  /**
+   * @param announce signals that output is ready to send. Called when the first frame is buffered, and then not again
+   * until after `rearm`.
+   */
   constructor(announce: () => void) {
     this.#announce = announce;
   }
@@ -51,7 +54,10 @@ export class FrameWriter {
     return pieces;
   }
 
-  /** Recycles the slab. Call only after the buffers from `take` have been written. */
+  /**
+   * Reuses the shared output buffer (the slab) from its start. Call only after the buffers from `take` have been
+   * written to the socket.
+   */
   reuse(): void {
     if (this.sizeBytes > 0) return;
     this.#start = 0;
@@ -146,7 +152,7 @@ export class FrameWriter {
     writeUint32(slab, at + 9, value);
   }
 
-  /** Reserves space in the slab and returns its offset. */
+  /** Reserves space in the shared output buffer (the slab) and returns its offset. */
   #reserve(bytes: number): number {
     if (!this.#isAnnounced) {
       this.#isAnnounced = true;

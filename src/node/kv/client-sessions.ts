@@ -32,8 +32,8 @@ const limits = {
   clientBytesMax: 8 * 1024 * 1024,
 
   /**
-   * Values at least this large are cached without copying. That also keeps the key in memory, since both share a
-   * buffer, but the key is small by comparison.
+   * Values at least this large are not copied into the response cache. An uncopied value also keeps its key in memory,
+   * because the two share a buffer, but at this size the overhead is small.
    */
   sharedValueBytesMin: 32 * 1024,
   /** Granularity of `seenMs`. Rounding avoids reordering the eviction queue on every write from a busy client. */
@@ -68,13 +68,13 @@ export interface CompletedRequest {
 export interface SessionsView {
   readonly size: number;
   readonly restores: number;
-  /** Sorted by client name. */
+  /** Iterates over the sessions, sorted by client name. */
   clients(): Iterable<ClientSession>;
 }
 
 /** The time and cluster version at which a request is applied. */
 export interface RequestContext {
-  /** State machine time. */
+  /** The replicated state machine's clock when the request is applied. */
   readonly timeMs: number;
   readonly clusterVersion: number;
 }
@@ -92,8 +92,8 @@ export class ClientSessions {
   /** Size limit for all cached responses. Change it with `resize`, which evicts the excess. */
   bytesMax = defaultStateLimits.sessionsBytes;
   /**
-   * Number of times the store has been restored from a backup, counted from cluster version 11. Each cached response
-   * records this count, so incrementing it invalidates them all in O(1).
+   * Number of times the store has been restored from a backup (counted since cluster version 11). A cached response is
+   * valid only if it was recorded at the current count, so a restore invalidates all cached responses in O(1).
    */
   restores = 0;
   readonly #clients: OrderedMap<ByteString, StoredSession> = orderedMap(byteOrder);
@@ -354,8 +354,8 @@ interface StoredSession extends ClientSession {
 type RequestName = Pick<RequestKey, 'client' | 'sequence'>;
 
 /**
- * Whether a request belongs in the client's main session: it is either a possible retry or next in an unbroken
- * sequence.
+ * Whether a request uses the client's main session rather than a single-request session. True if its sequence number
+ * may have been seen before (a retry), or is the next number with none skipped.
  */
 function belongsTo(session: StoredSession | undefined, sequence: number): boolean {
   if (session === undefined) return sequence === 1;
@@ -368,7 +368,8 @@ function belongsTo(session: StoredSession | undefined, sequence: number): boolea
 
 function findRequest(session: StoredSession, sequence: number): CompletedRequest | undefined {
   const position = positionOf(session, sequence);
-  // Fast path for the common case: reading past the end of an array is slow.
+  // A new request's position is usually past the end of the array. Return early, because out-of-bounds reads are slow
+  // in V8.
   if (position === session.requests.length) return undefined;
   const request = session.requests[position];
   return request?.sequence === sequence ? request : undefined;

@@ -13,7 +13,10 @@ export function formatSessionName(name: ByteString): ByteString {
   return name.replace(separator, '/') as ByteString;
 }
 
-/** Counts each client's single-request sessions, so that looking one up can be skipped for clients that have none. */
+/**
+ * Counts each client's single-request sessions, which cache the responses to its out-of-order requests. The count lets
+ * callers skip the session lookup for clients that have none.
+ */
 export class SeparateSessions {
   readonly #counts = new Map<string, number>();
 

@@ -9,7 +9,7 @@ import { limits as sizes } from '../../shared/keys/size-limits.ts';
 export type Stamp = ByteString & { readonly __stamp: unique symbol };
 
 export interface Author {
-  /** Empty if the change was an expiration. */
+  /** The user who made the change. Empty if the change was a key expiring. */
   readonly user: string;
   /** Unix milliseconds on the leader's wall clock (time/timeline.ts). */
   readonly timeMs: number;
@@ -27,11 +27,14 @@ export interface AuthorFields {
 const timeBytes = 6;
 /** Longer user names are truncated. */
 const userBytesMax = 256;
-/** Marks the start of the changeset. User names and notes are UTF-8, which never contains this byte. */
+/**
+ * Separates the note from the changeset ID in encoded author metadata. User names and notes are UTF-8, which never
+ * contains this byte.
+ */
 const changesetMarker = '\xff';
 /**
- * Maximum size of encoded author metadata. It cannot grow, because mokv 0.3.0 drops longer metadata during a restore. A
- * changeset therefore uses part of the space allotted to the user name.
+ * Maximum size of encoded author metadata. This limit must not be raised, because mokv 0.3.0 drops longer metadata
+ * during a restore. The changeset ID therefore has no space of its own and counts toward `userBytesMax`.
  */
 export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;
 

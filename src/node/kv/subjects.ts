@@ -43,12 +43,15 @@ export const noSubjects: Subjects = { version: 0, loginKey: '', byName: new Map(
 
 /** The fields of the `setSubject` command. */
 export interface SubjectChange {
-  /** The version the leader validated the change against. The change is rejected if the current version differs. */
+  /**
+   * The `Subjects.version` that the leader validated this change against. The change is rejected if any user or role
+   * has changed since then.
+   */
   readonly version: number;
   readonly name: string;
-  /** Undefined deletes the user or role. */
+  /** The new definition of the user or role, or undefined to delete it. */
   readonly subject: Subject | undefined;
-  /** Used only if the cluster has no login key yet. */
+  /** A key for signing login tokens. Stored only if the cluster does not have one yet. */
   readonly loginKey: string;
 }
 
@@ -70,7 +73,10 @@ export function subjectsAt(version: number, { subjects, loginKey }: RestoredSubj
   return { version, loginKey, byName: new Map(subjects.map((one) => [one.name, one])) };
 }
 
-/** Includes the login key, so it must not be used for backups. */
+/**
+ * Converts the users and roles to a protobuf message. The message includes the secret key that signs login tokens, so
+ * it must not be written to backups.
+ */
 export function toSubjectsMessage({ byName, ...rest }: Subjects): mokv.v1.IStoredSubjects {
   return { ...rest, subjects: [...byName.values()] };
 }

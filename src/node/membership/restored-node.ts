@@ -37,7 +37,8 @@ export async function watchRestoredNode(options: RestoredNodeOptions): Promise<(
     const { cluster, configuration } = raft();
     if (cluster?.id !== clusterId || configuration.servers.length > 1) {
       clearInterval(timer);
-      // If this fails, the next startup removes the marker.
+      // The check is no longer needed, so delete the restore marker file. If that fails, it is retried after the next
+      // startup.
       void rm(marker).catch(() => undefined);
       return;
     }

@@ -22,21 +22,26 @@ const limits = {
    */
   hurryShare: 1 / 2,
   /**
-   * Read calls are not canceled as long as they pin at most this fraction of the limit, even if a snapshot or backup
-   * needs the memory.
+   * Read calls are not canceled as long as the old data they keep in memory stays within this fraction of the pinned
+   * memory limit, even if a snapshot or backup needs the memory.
    */
   readersShare: 3 / 4,
   /**
-   * While the store is well below its memory budget, read calls are guaranteed this many times the store size for the
-   * old data they keep in memory. This is enough for one slow list request and a few fast ones.
+   * Read calls keep overwritten data in memory until they finish. If the store has enough unused memory budget, they
+   * may keep this many times the store's size without being canceled. That is enough for one slow list request and a
+   * few fast ones.
    */
   readerStoresMin: 1.25,
   /**
-   * Writes are throttled once tasks that cannot be canceled, such as snapshots, reach this fraction of their pinned
-   * memory allowance. The allowance is the part of the limit that read calls are not using.
+   * Snapshots and other tasks that cannot be canceled keep old data in memory (pin it). They may use the part of the
+   * pinned memory limit that read calls are not using. Writes are throttled once they exceed this fraction of that
+   * part.
    */
   throttleShare: 3 / 4,
-  /** While writes are throttled, the replica pauses this long between time slices of applying log entries. */
+  /**
+   * While writes are throttled to limit memory use, the replica applies log entries in short bursts and pauses this
+   * long between them.
+   */
   throttledPauseMs: 100,
   /** How often pinned memory is normally measured. */
   intervalMs: 250,
@@ -48,13 +53,13 @@ const limits = {
    */
   intervalPerMeasurement: 8,
   /**
-   * Upper bound on the recorded duration of a pinned memory measurement. A longer measurement is assumed to have been
-   * interrupted.
+   * Caps the recorded duration of a memory measurement, which determines the delay before the next one while writes are
+   * paused. A measurement that takes longer is assumed to have been interrupted by a process pause.
    */
   measurementMsMax: 10,
   /**
-   * Worst-case bytes pinned per byte written. A write can trigger a copy of a whole tree leaf, which holds up to this
-   * many items.
+   * Worst-case bytes of old data that store views keep in memory per byte written. Writing one item can copy a whole
+   * tree leaf of up to 64 items, and open views keep the old leaf alive.
    */
   pinnedPerWrittenByte: 64,
 } as const;
@@ -123,13 +128,19 @@ export class PinnedViews {
     return this.#isNearLimit;
   }
 
-  /** Whether log application has been paused for longer than `throttledPauseMs`. */
+  /**
+   * Whether applying log entries has been paused to limit memory use for longer than a normal throttling pause
+   * (`throttledPauseMs`).
+   */
   get isBlocking(): boolean {
     const sinceMs = this.#pausedSinceMs;
     return sinceMs !== undefined && this.#options.ports.now() - sinceMs > limits.throttledPauseMs;
   }
 
-  /** Tracks a newly created view until the result is disposed or its reader is canceled. O(1). */
+  /**
+   * Starts tracking the memory that a new store view keeps alive. Tracking stops when the returned handle is disposed
+   * or the read is canceled. O(1).
+   */
   hold(holder: ViewHolder): HeldView {
     const held = this.#meter.add(holder, this.#changedBytes);
     return {
@@ -141,15 +152,18 @@ export class PinnedViews {
   }
 
   /**
-   * Tracks the memory pinned by a read of immutable trees. Without a `reader` to notify of cancellation, the caller
-   * must call `throwIfCancelled` each time it resumes.
+   * Tracks the memory that a read call keeps alive through these immutable store trees. The read may be canceled to
+   * free memory. If no `reader` is given to be notified of that, the caller must call `throwIfCancelled` each time it
+   * resumes.
    */
   read(trees: readonly Tree[], reader: Reader = polling): HeldView {
     return this.hold({ trees, reader, isFrozen: true });
   }
 
   /**
-   * Runs a generator and tracks the trees it passes to `track`. Throws RESOURCE_EXHAUSTED at the next step if canceled.
+   * Runs an incremental read, written as a generator, under the pinned memory limit. The generator calls `track` with
+   * each store tree that it keeps in memory. If the read is canceled to free memory, its next step throws
+   * RESOURCE_EXHAUSTED.
    */
   *guard<Result>(
     stepsOf: (track: (...trees: Tree[]) => void) => Iterator<void, Result>,
@@ -174,7 +188,9 @@ export class PinnedViews {
     this.#measure();
   }
 
-  /** Call after applying each entry, with the size of its data. */
+  /**
+   * Updates the worst-case estimate of pinned memory. Call after applying each log entry, with the size of its data.
+   */
   applied(bytes: number): void {
     this.#changedBytes += limits.pinnedPerWrittenByte * bytes;
   }
@@ -229,9 +245,9 @@ export class PinnedViews {
     const { readers, draining, history } = usage;
     const leftBytes = (takenBytes: number): number =>
       Math.max(limit - takenBytes, (1 - limits.readersShare) * limit);
-    // Pause writes only when tasks such as snapshots pin too much tree memory (`draining`), which they release as they
-    // progress. Pinned history alone does not pause writes: a snapshot releases it only on completion, so the pause
-    // would be long.
+    // Throttle or block writes based on `draining`: the old key data that tasks such as snapshots keep in memory and
+    // free as they progress. Old change history alone never pauses writes, because a snapshot frees it only on
+    // completion, so the pause would be long.
     const drainingMax = leftBytes(readers + history);
     if (draining > drainingMax) this.#writes = 'blocked';
     else this.#writes = draining > limits.throttleShare * drainingMax ? 'throttled' : 'free';
@@ -269,8 +285,9 @@ export class PinnedViews {
   }
 
   /**
-   * Returns the minimum memory that read calls may pin, which is borrowed from the store's unused budget. Without this
-   * minimum, a burst of other calls could shrink the pinned memory limit and cause a slow list request to be canceled.
+   * Returns how many bytes of overwritten data read calls may keep in memory, regardless of the pinned memory limit.
+   * These bytes are borrowed from the store's unused budget. Without this guarantee, a burst of other calls could
+   * shrink the limit and cause a slow list request to be canceled.
    */
   #guaranteedBytes(readers: readonly TrackedView[]): number {
     const { storeMax, used } = this.#options.pool;

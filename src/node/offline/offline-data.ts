@@ -14,7 +14,7 @@ import { type OpenedStorage, openStorage } from '../storage/open-storage.ts';
 
 export interface DataLocation {
   readonly dataDir: string;
-  /** Undefined to accept data from any node. */
+  /** The node that the data directory must belong to, or undefined to accept any node's data. */
   readonly nodeName: string | undefined;
 }
 
@@ -109,8 +109,8 @@ function serversOf({ snapshot, entries }: DurableState): readonly Server[] {
 }
 
 /**
- * Returns the cluster identity from the hard state, where the bootstrapping node keeps it until it is in the log. It is
- * valid only while that node is the sole member.
+ * Returns the identity of a newly bootstrapped cluster. The first node keeps the identity in its Raft hard state until
+ * it is written to the log. That copy is valid only while the node is the sole member.
  */
 function bootstrapIdentity(
   { hardState }: DurableState,

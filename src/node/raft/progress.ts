@@ -22,7 +22,10 @@ export interface Progress {
   matchIndex: number;
   /** The next entry to send. Advanced optimistically while pipelining. */
   nextIndex: number;
-  /** If set, the peer can resume only from a snapshot at or after this index (`awaitNewerSnapshot`). */
+  /**
+   * The minimum index of the next snapshot to send. Set when a hashicorp/raft peer has stale log entries that only a
+   * snapshot newer than its entire log can replace (see `awaitNewerSnapshot`).
+   */
   snapshotFrom: number | undefined;
   /** In-flight AppendEntries requests, oldest first, or a single InstallSnapshot. */
   inflight: Inflight[];

@@ -62,7 +62,7 @@ export function transferOrStepDown(
   return true;
 }
 
-/** Asks the target to campaign once it holds the whole log. */
+/** Sends TimeoutNow to the leadership transfer target, asking it to start an election, once its log has caught up. */
 export function continueTransfer(state: RaftState, leadership: Leadership): void {
   const { transfer } = leadership;
   if (transfer === undefined || transfer.rpcId !== undefined) return;
@@ -90,7 +90,10 @@ export function tickTransfer(state: RaftState, leadership: Leadership): void {
   if (cause !== undefined) stepDown(state, cause);
 }
 
-/** Handles a lost TimeoutNow, which is resent until the transfer times out. */
+/**
+ * Handles a lost TimeoutNow request by marking it for resending. Retries continue until the leadership transfer times
+ * out.
+ */
 export function transferLost(leadership: Leadership, rpcId: number): void {
   if (leadership.transfer?.rpcId === rpcId) leadership.transfer.rpcId = undefined;
 }

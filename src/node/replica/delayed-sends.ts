@@ -3,8 +3,8 @@ import type { ReplicaPorts } from './ports.ts';
 
 const limits = {
   /**
-   * How long a new commit index waits to be piggybacked on entries. A client that writes back to back sends its next
-   * command within this time.
+   * How long the leader waits before sending a new commit index on its own, in case it can be piggybacked on new
+   * entries instead. A client that writes back to back sends its next command within this time.
    */
   commitDelayMs: 3,
   /**
@@ -32,7 +32,7 @@ export class DelayedSends {
     this.#runIteration = runIteration;
   }
 
-  /** Call after each loop iteration. */
+  /** Starts the timers for any delayed messages that are now needed. Call after each iteration of the replica loop. */
   schedule(): void {
     this.#sendCommitLater();
     this.#hedgeReadLater();
@@ -59,7 +59,8 @@ export class DelayedSends {
     this.#isCommitDue = true;
     this.#ports.later(limits.commitDelayMs, () => {
       this.#isCommitDue = false;
-      // Under write load, newer entries will already have carried the commit index.
+      // `sendCommit` returns false if the commit index was piggybacked on newer entries in the meantime, which is usual
+      // under write load.
       if (this.#raft.sendCommit(index)) this.#runIteration();
       else if (!this.#isStopped) this.#sendCommitLater();
     });

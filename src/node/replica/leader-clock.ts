@@ -7,7 +7,10 @@ import type { AppendEntries, RaftMessage } from '../raft/messages.ts';
  * up can be arbitrarily old.
  */
 export class LeaderClock {
-  /** An entry that was uncommitted on arrival, tracked until it is applied. */
+  /**
+   * A recent log entry and its local arrival time. When the entry is applied, its timestamp minus the arrival time
+   * gives the offset to the leader's clock.
+   */
   #arrived: { readonly index: number; readonly term: number; readonly now: number } | undefined;
   #offsetMs: number | undefined;
   /** The leader's timestamp in the last read index response, or 0 if it had none (mokv 0.2.0 and earlier). */
@@ -28,8 +31,8 @@ export class LeaderClock {
   }
 
   /**
-   * Updates the clock estimate when the tracked entry is applied. `timeMs` is the store's new clock value, or undefined
-   * if the entry did not advance it.
+   * Call for each applied entry. If the entry's arrival time was recorded in `#arrived`, updates the estimate of the
+   * leader's clock. `timeMs` is the store's new clock value, or undefined if the entry did not advance it.
    */
   onApplied({ index, term }: Entry, timeMs: number | undefined): void {
     const arrived = this.#arrived;

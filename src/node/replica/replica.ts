@@ -27,7 +27,10 @@ import type { StoreSummary } from './store-summary.ts';
 import { reportStore, syncMemory } from './sync-memory.ts';
 
 const limits = {
-  /** Maximum pause between expiry commands. With longer pauses, expiry could not keep up with writers. */
+  /**
+   * Maximum pause between the commands that delete expired keys. With longer pauses, clients could create expiring keys
+   * faster than the leader deletes them.
+   */
   expiryPauseMsMax: 10,
 } as const;
 
@@ -84,8 +87,8 @@ export class Replica {
     );
     this.views = new PinnedViews({
       pool: memory,
-      // Pinned memory is the data that readers hold but the current store does not. If the store was dropped to load a
-      // snapshot, substitute an empty store so that all of the readers' data counts as pinned.
+      // `PinnedViews` measures the data that readers still reference but this store no longer contains. While the store
+      // is unloaded to make room for a snapshot, return an empty store so that all of the readers' data is counted.
       store: () => (this.hasStore ? this.store : new Store()),
       ports,
       wake: () => this.#wake(),
@@ -166,7 +169,10 @@ export class Replica {
     return this.#clock.timeMs({ storeMs: this.summary.timeMs, wallMs: leaderMs ?? wallMs, now });
   }
 
-  /** The leader's clock when it confirmed the last read barrier, or at the last batch if that is later. */
+  /**
+   * The time that linearizable reads use to decide whether a key has expired. It is the later of two leader timestamps:
+   * the one in the last read index response, and the one in the last applied batch.
+   */
   get barrierTimeMs(): number {
     return Math.max(this.#leaderClock.readTimeMs, this.summary.timeMs);
   }
@@ -235,7 +241,10 @@ export class Replica {
     return isBootstrapped;
   }
 
-  /** Reports the result of probing this node's address in the configuration. */
+  /**
+   * Reports the result of checking whether another node with this node's name is running at the address listed in the
+   * Raft configuration.
+   */
   addressProbed(address: string, result: ProbeResult): void {
     this.#raft.addressProbed(address, result, this.#ports.now());
   }
@@ -409,8 +418,8 @@ export class Replica {
   ): ReturnType<Proposals['takeBatches']> {
     const { isLeader, clusterVersion, raisesVersionAlone, logCapacity } = this.#raft;
     if (isLeader && this.#proposals.needsVersionAbove(clusterVersion)) {
-      // A single-node cluster upgrades its cluster version only after its first write. Propose an empty batch to
-      // trigger the upgrade.
+      // A waiting command needs a higher cluster version. A single-node cluster defers its version upgrade until its
+      // first write, so propose an empty batch to trigger the upgrade.
       if (raisesVersionAlone) return [[]];
       this.#proposals.rejectUnsupported(clusterVersion);
     }

@@ -20,9 +20,15 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
   readonly #chunks: Iterator<Uint8Array, void>;
   readonly #held: Disposable;
   #spool: Spool | undefined;
-  /** Settles when the next chunk is in the spool; undefined unless the spool is being filled. */
+  /**
+   * Settles when the next backup chunk has been written to the temporary spool file. Undefined unless that file is
+   * being written.
+   */
   #spooling: Promise<void> | undefined;
-  /** The chunk that could not be written to the spool. */
+  /**
+   * An encoded chunk that could not be written to the temporary spool file. It is served after the chunks already in
+   * that file.
+   */
   #rejected: Uint8Array | undefined;
   #spoolFailure = 'too many other backups are in progress';
   #isDisposed = false;

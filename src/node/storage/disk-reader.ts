@@ -13,7 +13,10 @@ const limits = {
    */
   readBytes: 260 * 1024,
   bytesPerSecond: 8 * 1024 * 1024,
-  /** Minimum ratio of pause time to read time, so that a slow disk stays available for Raft log writes. */
+  /**
+   * The reader pauses for at least this many times as long as it spent reading, so that a slow disk stays available for
+   * Raft log writes.
+   */
   pausePerRead: 4,
 } as const;
 

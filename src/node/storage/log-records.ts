@@ -105,8 +105,8 @@ function entryTypeOf(byte: number): EntryType | undefined {
 }
 
 /**
- * Returns a subarray, or a shared empty array for an empty field. Almost every entry has two empty fields, and even an
- * empty subarray uses as much memory as a small entry.
+ * Returns a subarray of `bytes`, or a shared empty array if the range is empty. Sharing saves memory: almost every log
+ * entry has two empty fields, and even an empty subarray object is as large as a small entry.
  */
 function viewOf(bytes: Buffer, start: number, end: number): Uint8Array {
   return start === end ? noBytes : bytes.subarray(start, end);
@@ -146,7 +146,7 @@ export interface Head {
   readonly generation: number;
   readonly nodeId: string;
   readonly hardState: HardState;
-  /** The position before the first entry, which a snapshot covers. */
+  /** The position just before the log's first entry. Everything up to this position is covered by a snapshot. */
   readonly base: Position;
   /** The position of the last entry, or `base` when there is none. */
   readonly last: Position;

@@ -24,7 +24,7 @@ export class ByteQueue {
     return this.#chunk === undefined ? this.#end - this.#start : this.#chunk.length;
   }
 
-  /** The chunk may be returned without copying, so the caller must not modify it afterward. */
+  /** Appends a chunk. The queue may keep it without copying, so the caller must not modify it afterward. */
   push(chunk: Uint8Array): void {
     if (this.length === 0) {
       this.#chunk = bufferOf(chunk);

@@ -177,7 +177,8 @@ function buildHeader(request: RaftRequest): Header {
 }
 
 /**
- * Includes the voter's address, because a node running at a different address must not vote
+ * Builds the header of a vote request. `ToAddr` is the recipient's address in the candidate's configuration. It lets
+ * the recipient detect that it is running at a different address, in which case it must not vote
  * (raft/membership/relocation.ts).
  */
 function buildCandidateHeader(request: RequestVote | PreVote) {
@@ -268,7 +269,10 @@ function decodeAppendEntries(
   return checkVersion(record, message);
 }
 
-/** Returns the receiver, using its address from the candidate's configuration if the request includes one. */
+/**
+ * Returns the recipient of a vote request. If the request specifies the address that the candidate has for this node
+ * (`ToAddr`), that address replaces the local one, so that Raft can detect a mismatch.
+ */
 function voterOf({ ToAddr }: { readonly ToAddr: string }, receiver: Receiver): Receiver {
   return ToAddr === '' ? receiver : { ...receiver, address: ToAddr };
 }
@@ -322,8 +326,8 @@ function checkVersion(record: Header, message: RaftRequest): DecodedRequest {
 }
 
 /**
- * Peers older than hashicorp/raft 1.3.7 send no ID, and their address only as Leader or Candidate
- * (raft-wire §3).
+ * Extracts a request's sender and recipient. Peers older than hashicorp/raft 1.3.7 send no ID, and put their address in
+ * the Leader or Candidate field (`oldAddress`) instead of the header (raft-wire §3).
  */
 function decodeEnvelope(header: Header, oldAddress: string, receiver: Receiver) {
   const fromAddress = header.Addr === '' ? oldAddress : header.Addr;

@@ -16,7 +16,9 @@ const limits = {
 export interface ContentsReport {
   readonly index: number;
   /**
-   * Derived from the log's running hash. Differs from the other nodes' if this node started from a Go mökv snapshot.
+   * A short form of the running hash of applied log entries. It differs between nodes if one started from a Go mökv
+   * snapshot, which has no metadata. The `metadata` hashes are therefore compared only if all nodes have the same
+   * lineage.
    */
   readonly lineage: string;
   /** The hash of the keys and values. */
@@ -44,8 +46,9 @@ function* drainItems(items: Items): Generator<PackedItem> {
 }
 
 /**
- * Hashes and drains the state, pausing for other work unless `isUrgent`. Changing what is hashed, or how, requires a
- * new gossip tag format.
+ * Hashes a copy of the store's state, removing items from the copy as it goes. Runs at background priority unless
+ * `isUrgent` returns true. Nodes exchange these hashes through gossip, so any change to the hashing requires a new
+ * format number in `formatContentsTag`.
  */
 export async function hashContents(
   state: Contents,
@@ -85,7 +88,8 @@ export async function hashContents(
     metadata.add(record);
     if (slices.isOver(1 + (record.length >> 10))) await pause();
   }
-  // Skipped until a user or role is created, so that the hash matches older releases, which do not store them.
+  // Hash users and roles only if any have ever been created, so that the hash otherwise matches that of older releases,
+  // which do not store them.
   if (state.subjects.version > 0)
     metadata.add(Buffer.from(JSON.stringify(toSubjectsMessage(state.subjects))));
   metadata.add(`${state.revision}`);

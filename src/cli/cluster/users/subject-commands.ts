@@ -189,8 +189,8 @@ async function showSubject(run: Run, kind: Kind, name: string): Promise<void> {
 }
 
 /**
- * Removes a user or role. Asks for confirmation only on a terminal, so that a script that omits -y still revokes
- * access.
+ * Removes a user or role. Asks for confirmation only on a terminal. Scripts don't need -y, so that a missing flag can't
+ * prevent access from being revoked.
  */
 async function removeSubject(run: Run<ConfirmOptions>, kind: Kind, name: string): Promise<void> {
   if (run.stdin.isTTY && !run.options.yes) {

@@ -113,7 +113,7 @@ interface WatchState {
   readonly selection: Selection;
   readonly idle: IdleTimeout;
   readonly printer: ChangePrinter;
-  /** Set only with --exec. */
+  /** Starts the --exec command. Undefined without --exec. */
   readonly launcher: Launcher | undefined;
 }
 

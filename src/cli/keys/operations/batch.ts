@@ -64,8 +64,8 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
     // Ignore errors here: if the cluster is unavailable, each operation reports its own failure.
     const all = await inChangeset(client, limited).catch(() => limited);
     const open: Promise<void>[] = [];
-    // In-flight `set` operations that have no value, by key. Each can take several requests, so later operations on the
-    // same key must wait for it.
+    // In-flight `set` operations with `ifEmpty` (no value was given), by key. Unlike other operations, these can take
+    // several RPCs, so later operations on the same key must wait to stay in order.
     const markers = new Map<string, Promise<OperationResult>>();
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {

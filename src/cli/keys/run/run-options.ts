@@ -14,7 +14,10 @@ import {
 } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 
-/** Defaults are applied here rather than on the flags, so that using a flag without --rolling can be detected. */
+/**
+ * Returns the --rolling timing options with their defaults. The flags themselves have no defaults, so that validation
+ * can detect one being passed without --rolling.
+ */
 export function rolloutTimes({
   drain = 5000,
   minUptime = 5000,

@@ -36,7 +36,10 @@ export interface Since {
 
 export interface Rule extends RuleSetting, Since {}
 
-/** The array index is the enum value in mokv.v1.KeptVersion. */
+/**
+ * The ways in which a version can stop being current. Each array index is the corresponding enum value in
+ * mokv.v1.KeptVersion.
+ */
 const ends = ['replaced', 'deleted', 'expired'] as const;
 
 /** A key's value during revisions [`item.modRevision`, `endRevision`). */
@@ -86,7 +89,10 @@ export function encodeVersion(kept: RetainedVersion): Buffer {
   return bufferOf(Kept.encode({ version }).finish());
 }
 
-/** Throws if the record is neither a rule nor a version. Large values share memory with the record. */
+/**
+ * Decodes a retention rule or a retained key version, and throws if the record is neither. Large values are not copied,
+ * so they share memory with `record`.
+ */
 export function decodeRetained(record: Uint8Array): Rule | RetainedVersion {
   const { rule, version } = Kept.decode(StrictReader.over(bufferOf(record)));
   if (version instanceof mokv.v1.KeptVersion) return parseVersion(version);

@@ -48,7 +48,10 @@ export class KeyRecord {
     return this.end - this.start + numbersBytesMax;
   }
 
-  /** Writes the record using this object's current numeric fields, and returns the end offset. */
+  /**
+   * Copies the last record read into `target`, re-encoding its numeric fields (such as revisions) from this object so
+   * that the caller can change them first. Returns the end offset in `target`.
+   */
   write(target: Buffer, at: number): number {
     const { bytes, start, end } = this;
     const copied = bytes.copy(target, at, start, this.#numbersStart);
@@ -98,7 +101,10 @@ export class KeyRecord {
     return length;
   }
 
-  /** Returns 0 if the field is absent. A malformed field moves the reader past the end, which makes `read` fail. */
+  /**
+   * Reads the varint field with this tag, or returns 0 if it is absent. If the field is malformed, moves the read
+   * position past the end of the record so that `read` returns false.
+   */
   #number(tag: number): number {
     const fields = this.#fields;
     if (!fields.consumeTwoByteTag(tag, tagEnd, this.end)) return 0;

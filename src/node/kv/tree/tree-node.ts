@@ -19,7 +19,7 @@ export interface Summary {
   size: number;
   /** The size of the keys and values. */
   bytes: number;
-  /** The subtree's estimated memory usage: the fields of `StoreFootprint`, stored inline. */
+  /** Estimates of the subtree's memory usage. See `StoreFootprint` for the meaning of these three fields. */
   memoryBytes: number;
   heapBytes: number;
   legacyBytes: number;
@@ -36,13 +36,17 @@ export interface Summary {
 export interface TreeNode extends Summary, LeafItems {
   children: TreeNode[];
   /**
-   * Separator `n` is above all keys in child `n`, and at or below all keys in child `n + 1`. Copies share the array.
+   * The keys that separate a branch's children. Separator `n` is greater than all keys in child `n`, and less than or
+   * equal to all keys in child `n + 1`. Copies of the node share this array.
    */
   separators: readonly ByteString[];
 }
 
 const never = Number.POSITIVE_INFINITY;
-/** Shared placeholder for a leaf's children and separators and a branch's slots. Never modified. */
+/**
+ * A shared empty array for unused fields: `children` and `separators` in a leaf, and `slots` in a branch. Never
+ * modified.
+ */
 const none: never[] = [];
 
 /** If `summary` is given, it must match the items. Otherwise it is computed from them. */

@@ -64,7 +64,10 @@ export interface BackupSummary {
 export class BackupReader {
   /** Running totals for the keys read so far. */
   readonly items: Summary = { ...emptySummary };
-  /** Whether batches may carry raw records. If not, each key is decoded, as older cluster versions require. */
+  /**
+   * Whether restore batches may contain keys in their encoded backup form. Older cluster versions do not support this,
+   * so each key must be decoded for them.
+   */
   hasRecords = true;
   readonly #record = new KeyRecord();
   readonly #records = new StagedRecordsWriter();
@@ -164,8 +167,8 @@ export class BackupReader {
   }
 
   /**
-   * Accepts a key that is attached to a lease. Only StagedKey records keep their lease: the lease IDs in an ordinary
-   * backup are valid only in the source cluster.
+   * Adds a key to the restore batch along with its lease ID. Only keys migrated from etcd (StagedKey records) keep
+   * their leases, because the lease IDs in an ordinary backup are valid only in the source cluster.
    */
   #acceptLeased(record: mokv.v1.StagedKey): void {
     const { leaseId, leaseAlias } = record;

@@ -41,7 +41,8 @@ export function toEtcdStatus(failure: CallStatus): CallStatus {
   const text = toEtcdMessage(error);
   const status = statusByReason[error.metadata.reason ?? ''] ?? failure.code;
   if (text === undefined) return { code: status, details: formatWithHint(error) };
-  // UNAVAILABLE is safe here: etcd clients do not take it to mean that the write was not applied.
+  // Report OUTCOME_UNKNOWN as UNAVAILABLE. This is safe because etcd clients do not assume that a write failing with
+  // UNAVAILABLE was not applied.
   const code = error.code === 'OUTCOME_UNKNOWN' ? statusCodes.UNAVAILABLE : status;
   return { code, details: `etcdserver: ${text}` };
 }

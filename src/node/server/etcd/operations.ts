@@ -84,7 +84,10 @@ export function toTransaction(request: pb.ITxnRequest): Transaction {
   return transaction;
 }
 
-/** Returns the lease ID as a number if it is a non-negative safe integer, and otherwise as a string alias. */
+/**
+ * Converts a 64-bit etcd lease ID. A non-negative safe integer is used directly as the mokv lease ID. Any other value
+ * becomes a decimal string, which the store uses as an alias for the lease.
+ */
 export function toLeaseIdOrAlias(id: bigint): number | string {
   return id >= 0n && id <= Number.MAX_SAFE_INTEGER ? Number(id) : `${id}`;
 }
@@ -97,7 +100,10 @@ export function toKeyRange(key: ByteString, rangeEnd: Bytes): KeyRange {
   return { start: key, end: end === '\0' ? undefined : end };
 }
 
-/** Clamps a number to the range that the log can store, which covers every revision and version. */
+/**
+ * Clamps a number to the non-negative safe integers, the range that a Raft log entry can encode. All real revisions and
+ * versions are in this range.
+ */
 export function clampToSafeInteger(number: number): number {
   return Math.min(Math.max(number, 0), Number.MAX_SAFE_INTEGER);
 }
@@ -153,7 +159,8 @@ function toCompares(compare: pb.ICompare): Compare[] {
   const compareNumber = (target: 'version' | 'createRevision' | 'modRevision'): Compare[] => {
     const number = compare[target] ?? 0;
     if (number >= 0) return [{ key, end, relation, [target]: clampToSafeInteger(number) }];
-    // Versions and revisions are never negative, so this comparison is always true or always false.
+    // The operand is negative, but versions and revisions never are, so the result is constant. Return no comparisons
+    // for true, or an impossible one (version < 0) for false.
     const holds = relation === Relation.GREATER || relation === Relation.NOT_EQUAL;
     return holds ? [] : [{ key, end, relation: Relation.LESS, version: 0 }];
   };

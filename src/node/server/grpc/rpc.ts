@@ -124,8 +124,8 @@ export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Re
 }
 
 /**
- * Retries under the next leader if a stream's read barrier fails, as forwarded unary reads do. This is safe because the
- * barrier precedes the first response.
+ * Runs a streaming read, and retries it once a leader is known if it fails with a not-leader error. Retrying cannot
+ * duplicate responses, because that error comes from the read barrier, which precedes the first response.
  */
 async function retryAcrossElection(
   { node }: Interceptor,

@@ -14,7 +14,7 @@ export interface Transfer {
   giveUp(): void;
 }
 
-/** Memory that is held for a transfer. */
+/** A memory reservation for data that is being sent to or received from a client. */
 interface Holder {
   /** Identifies the connection. Transfers on the same connection may block each other. */
   readonly share: object;
@@ -25,7 +25,10 @@ interface WatchedTransfer {
   readonly transfer: Transfer;
   /** Bytes transferred as of the last poll. */
   movedBytes: number;
-  /** Bytes transferred as of the last time progress was recorded. */
+  /**
+   * The transfer's byte count when it last counted as making progress, which requires advancing by
+   * `limits.progressBytes`.
+   */
   progressBytes: number;
   movedAtMs: number;
   connectionProgressAtMs: number;

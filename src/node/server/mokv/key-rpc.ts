@@ -43,7 +43,10 @@ export function writeRpc<Request extends WriteRequest, Response>(
   });
 }
 
-/** Returns the response once there is memory to encode it. Until then, its large values are shared with the store. */
+/**
+ * Reserves the memory needed to encode the response, waiting if necessary, and then returns the response. Waiting costs
+ * little memory, because an unencoded response only references large values in the store.
+ */
 function awaitResponseMemory<Response>(
   { memory }: Caller,
   response: Response,

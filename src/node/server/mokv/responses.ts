@@ -204,7 +204,7 @@ export function keyFields(key: ByteString): Pick<api.IItem, 'key' | 'rawKey'> {
   return text === key || isText(key) ? { key: text } : { key: text, rawKey: bytesOf(key) };
 }
 
-/** An item without its value. */
+/** Builds an item's response message with the key and metadata, but without the value. */
 export function keyMessage(key: ByteString, item: Item, clock: StoreClock): api.IItem {
   const { value: _, ...message } = entryMessage(key, { ...item, value: '' as ByteString }, clock);
   return message;

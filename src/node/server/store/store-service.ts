@@ -53,8 +53,8 @@ interface ListRequest {
   readonly range: NamedRange;
   readonly consistency?: Consistency;
   /**
-   * Cancels the list if its store view pins too much memory. If omitted, the caller must register the view with
-   * `node.views` itself.
+   * Used to cancel the list call if its point-in-time view of the store keeps too much old data in memory. If omitted,
+   * the caller must register the view with `node.views` itself.
    */
   readonly reader?: Reader;
 }
@@ -140,7 +140,10 @@ export class StoreService {
     }
   }
 
-  /** Admits an operation, then runs API-specific setup. A setup failure is audited as a failure of the operation. */
+  /**
+   * Authorizes and validates an operation, then runs `work`, the API-specific setup that precedes it. If `work` fails,
+   * the audit log records the operation as failed.
+   */
   async prepare<Result>(
     caller: Caller,
     operation: TransactionOperation,
@@ -161,7 +164,7 @@ export class StoreService {
     return this.#get(caller, key, () => this.#reads.get(key, consistency, caller));
   }
 
-  /** A linearizable `get` that does not treat a missing key as an error. */
+  /** Reads a key linearizably, like `get`, but does not treat a missing key as an error. */
   lookUp(caller: Caller, key: ByteString): Promise<LookupResult> {
     const reads = this.#reads;
     return this.#get(caller, key, () => reads.barrier().then(() => reads.lookUp(key, caller)));
@@ -297,8 +300,8 @@ export class StoreService {
   }
 
   /**
-   * Admits a command and wraps the listener to audit its outcome. If it is rejected, fails the listener and returns
-   * undefined.
+   * Authorizes and validates a command, and returns a listener that also audits the outcome. If the command is
+   * rejected, reports the error to `listener` and returns undefined.
    */
   #admitWrite(
     caller: Caller,

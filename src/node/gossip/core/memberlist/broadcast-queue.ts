@@ -2,7 +2,7 @@ import { invariant } from '../../../../shared/invariant.ts';
 import { copyBytes } from '../endpoint.ts';
 
 export interface Broadcast {
-  /** Monotonically increasing. */
+  /** Identifies the broadcast. Newer broadcasts have higher IDs. */
   readonly id: number;
   /** An encoded memberlist message. */
   readonly bytes: Uint8Array;
@@ -16,7 +16,10 @@ export interface Broadcast {
  * §4.4). Messages are ordered by fewest transmits, then longest, then newest.
  */
 export class BroadcastQueue {
-  /** Broadcasts grouped by `transmits`, each group in send order. */
+  /**
+   * Queued broadcasts, indexed by how many times they have been transmitted. Each group is sorted in the order it will
+   * be sent.
+   */
   readonly #tiers: Broadcast[][] = [];
   readonly #byNode = new Map<string, Broadcast>();
   readonly #queued = new Set<number>();

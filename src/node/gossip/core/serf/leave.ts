@@ -81,7 +81,7 @@ function isBroadcastPending(state: GossipState, isQueued: boolean, until: number
   return isQueued && state.now < until && !state.nodes.isAlone;
 }
 
-/** Returns the intent's broadcast ID. */
+/** Broadcasts a Serf leave intent for a node, and returns the ID of the queued broadcast. */
 function sendLeaveIntent(state: GossipState, about: Pick<LeaveIntent, 'node' | 'prune'>): number {
   const ltime = state.clocks.member.claim();
   const intent: LeaveIntent = { type: 'leaveIntent', ltime, ...about };

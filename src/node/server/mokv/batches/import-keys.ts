@@ -76,9 +76,12 @@ class KeyImport {
   readonly #annotations: WriteRequest;
   /** Keys that the dry run would have created, so that later duplicates count as existing. */
   readonly #wouldExist = new Set<string>();
-  /** The memory reservation for `#wouldExist`. */
+  /** The memory reserved for tracking the keys that a dry run would create (`#wouldExist`). */
   newKeys: Reservation | undefined;
-  /** Whether the import failed in a way that lets the client resume after the items counted so far. */
+  /**
+   * Whether a resumable import stopped partway, with none of the failed writes applied. The client can use the written
+   * and skipped counts in the response to resume.
+   */
   isSuspended = false;
   #batch: SetWrite[] = [];
   #batchBytes = 0;
@@ -148,7 +151,10 @@ class KeyImport {
     }
   }
 
-  /** Decides how the import continues after the first failure of a batch. Returns whether this node retries. */
+  /**
+   * Handles a batch's failed writes. Returns true if this node should forward them to the new leader. A resumable
+   * import is never forwarded; where possible, it is suspended for the client to resume.
+   */
   #forwardsAfter(failures: Failures): boolean {
     if (this.#isResumable) {
       this.isSuspended = this.#written + this.#skipped > 0 && failures.every(isUnapplied);
