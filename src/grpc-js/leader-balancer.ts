@@ -110,10 +110,14 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     return balancerName;
   }
 
-  /** @returns the delay until the next query, in milliseconds. */
+  /**
+   * Queries the connected servers for the current members and leader.
+   * @returns the delay until the next query, in milliseconds.
+   */
   async #queryAll(): Promise<number> {
     const { reached } = this.#connections;
-    // Fall back to the seeds, in case all known servers have changed address.
+    // If no server is reachable, retry the originally configured addresses (the seeds), in case all known servers have
+    // changed address.
     if (reached.length === 0) this.#connections.add(this.#seeds);
     let isFromLeader = false;
     const query = async (server: ReachedServer): Promise<void> => {
@@ -161,7 +165,10 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     return this.#usable.some(({ address }) => address === this.#leader);
   }
 
-  /** Whether to forward writes, because a leader exists but has been unreachable for too long. */
+  /**
+   * Whether to send writes through a follower, because a leader exists but this client has been unable to reach it for
+   * too long.
+   */
   get #forwards(): boolean {
     const waitMs = this.#hasReachedLeader ? limits.electionMs : limits.connectMs;
     return this.#leader !== undefined && performance.now() - this.#leaderReachedAt > waitMs;

@@ -17,8 +17,8 @@ export function keyMismatch({ status, nodes, pool }: ClusterView): {
   const known = [...nodes].flatMap(([id, { gossipKeys }]) => (gossipKeys ? id : []));
   const source =
     computeAgreement(new Map(known.map((id) => [id, primaryOf(id)]))).groups[0]?.ids[0] ?? '';
-  // Ignore mismatches while gossip works: statuses are fetched at different times, so keys can appear to differ during
-  // a rotation.
+  // Report no key mismatch if every server is alive in the gossip pool. Node statuses are fetched at different times,
+  // so their encryption keys can appear incompatible during a key rotation.
   const isPoolIntact = status.servers.every(({ id }) =>
     pool?.members.some((member) => member.name === id && member.status === 'alive'),
   );

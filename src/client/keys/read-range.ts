@@ -119,7 +119,10 @@ class RangePosition {
   readonly #options: RangeOptions;
   /** The resume point: the last entry yielded whose key is valid UTF-8, and can therefore be used as a range bound. */
   #last: RangeEntry | undefined;
-  /** The number of entries yielded after the resume point. A resumed read receives them again and must skip them. */
+  /**
+   * The number of entries yielded after `#last`. Their keys are not valid UTF-8, so a read cannot resume from them. A
+   * resumed read receives these entries again and must skip them.
+   */
   #inexact = 0;
   #repeats = 0;
   #restarts = 0;

@@ -21,7 +21,7 @@ const limits = {
    */
   deadServerMsMax: 23 * 3_600_000,
   backupIntervalMsMin: 1000,
-  /** Stays below the maximum Node.js timer delay of 24.8 days. */
+  /** Maximum backup interval: 24 days, because Node.js timers cannot exceed 24.8 days. */
   backupIntervalMsMax: 24 * 86_400_000,
 } as const;
 

@@ -60,7 +60,10 @@ export class FrameReader {
     chunk.copy(this.#partial ?? this.#header, 0, start);
   }
 
-  /** @returns the offset of the next frame */
+  /**
+   * Appends bytes from `chunk` to the partially received frame, and emits the frame once it is complete.
+   * @returns the offset of the first unconsumed byte in `chunk`
+   */
   #complete(chunk: Buffer, start: number): number {
     let at = start;
     if (this.#partial === undefined) {

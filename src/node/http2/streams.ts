@@ -148,7 +148,9 @@ export class Streams implements StreamHost, ReceivingConnection {
     const stream = this.#streams.get(streamId);
     if (stream === undefined) this.#checkAbsent(streamId, frameType.rstStream);
     else this.#abort(stream);
-    this.#abuse.countIdleFrame(); // counted even if the stream was open: resets can race with responses
+    // Count every reset toward the limit on no-op frames. A reset can race with the response, so open and closed
+    // streams are treated alike.
+    this.#abuse.countIdleFrame();
   }
 
   /** Handles WINDOW_UPDATE. */

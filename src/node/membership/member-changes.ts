@@ -106,7 +106,8 @@ export class MemberChanges implements ClusterMembership {
     // A server removed in the meantime may have stopped, and must not be re-added as a voter.
     const requireMember = (): void => void this.#server(id);
     await this.#change({ type: 'addVoter', id, address }, requireMember).catch((error: unknown) => {
-      // An operator and the reconciler may promote the same server at the same time.
+      // Ignore the error if the server is now a voter: an operator and the membership reconciler may have promoted it
+      // concurrently.
       if (this.#server(id).suffrage !== 'voter') throw error;
     });
   }

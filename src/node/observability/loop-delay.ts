@@ -21,7 +21,7 @@ export class LoopDelay {
    * interval (`busyMs`).
    */
   readonly #sinceScrape = createHistogram();
-  /** Captured up front, because tests that embed a node may install fake timers later. */
+  /** The real timer functions, captured up front because tests that embed a node may install fake timers later. */
   readonly #clock = { setTimeout, clearTimeout };
   #longestMs = 0;
   #busySamples = 0;
@@ -29,7 +29,10 @@ export class LoopDelay {
   #dueAt = 0;
   #timer = this.#sampleIn(limits.idleMs);
 
-  /** Switches to fast sampling, since delays matter while clients are active. */
+  /**
+   * Records a client call and shortens the sampling interval, because event loop delays matter most while clients are
+   * active.
+   */
   noteCall(): void {
     const wasIdle = this.#busySamples === 0;
     this.#busySamples = limits.lingerMs / limits.busyMs;
@@ -38,7 +41,7 @@ export class LoopDelay {
     this.#timer = this.#sampleIn(limits.busyMs);
   }
 
-  /** Returns the longest delay since the last call. */
+  /** Returns the longest event loop delay in microseconds since this method was last called. */
   takeLongestUs(): number {
     const longestUs = Math.round(this.#longestMs * 1000);
     this.#longestMs = 0;

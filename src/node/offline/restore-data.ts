@@ -21,8 +21,9 @@ import { withStorage } from './offline-data.ts';
 import { type Recovery, writeOfflineAuditRecord } from './recover-data.ts';
 
 /**
- * The first log position of a restored cluster. The index is 2 because a configuration at index 1 marks a freshly
- * bootstrapped node, whose operator is advised to discard its data if another cluster lists it as a member.
+ * The first log position of a restored cluster. Index 1 is avoided because it marks a freshly bootstrapped node. If the
+ * original cluster still listed this node as a member, the restore would look like an accidental bootstrap, and the
+ * operator would be advised to discard the data.
  */
 const start = { index: 2, term: 1 } as const;
 
@@ -59,13 +60,16 @@ export async function planRestore(
   return {
     cluster,
     snapshot: { ...start, configuration, configurationIndex: start.index, cluster },
-    // Jump to unused revisions: the original cluster kept running after the backup, so its clients may have seen later
-    // ones.
+    // Raise the revisions to avoid reusing any. The original cluster kept running after the backup, so its clients may
+    // have seen revisions newer than the backup's.
     state: { ...raiseRevisions(backup, Date.now()), cluster, subjects },
   };
 }
 
-/** A separate function, so that the reader and store go out of scope and do not pin the keys in memory. */
+/**
+ * Loads the store state from a backup. This is a separate function so that the temporary reader and store go out of
+ * scope and do not pin the keys in memory.
+ */
 async function readState(data: AsyncIterable<Uint8Array>): Promise<StateView> {
   const reader = new SnapshotReader(start.index);
   for await (const piece of data) reader.push(piece);
@@ -104,7 +108,10 @@ export async function restoreData(
   });
 }
 
-/** Writes the term first. A node with a term never bootstraps, so a crash here cannot result in an empty cluster. */
+/**
+ * Writes the restored cluster's Raft state and snapshot. The term is written first because a node with a stored term
+ * never bootstraps. A crash partway through therefore cannot lead the node to start a new, empty cluster.
+ */
 async function writeCluster(storage: Storage, { cluster, snapshot, state }: Recovery) {
   const hardState = { term: snapshot.term, votedFor: '', votedForAddress: '', cluster };
   await storage.write({ sequence: 1, entries: [], hardState });

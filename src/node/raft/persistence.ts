@@ -105,7 +105,10 @@ export class Persistence {
     this.#replaceHardState(hardState);
   }
 
-  /** Sets a new cluster's first term. The node cannot have voted or acknowledged anything before that term. */
+  /**
+   * Sets a new cluster's first term. Although the disk is empty, the node is not marked as having lost data (`blank`),
+   * because a new cluster has no earlier votes or entries.
+   */
   bootstrap(term: number, cluster: ClusterIdentity | undefined): void {
     invariant(this.#hardState.term === 0, 'bootstrap requires an empty disk');
     const named = cluster === undefined ? {} : { cluster };
@@ -222,8 +225,8 @@ export interface HardState {
    */
   readonly votedForAddress: string;
   /**
-   * The node started with an empty disk and may have lost earlier votes and acknowledged entries (membership/blank.ts).
-   * Repeated in every record until it is cleared.
+   * Set if the node started with an empty disk and may have lost earlier votes and acknowledged entries
+   * (membership/blank.ts). Every hard state write includes this flag until `clearBlank` is called.
    */
   readonly blank?: true;
   /**

@@ -49,7 +49,7 @@ export class Applier {
   readonly #hashes = new AppliedHashes();
   readonly #memory: MemoryPool;
   readonly #views: PinnedViews;
-  /** Undefined between dropping a store and loading its replacement. */
+  /** The key-value store. Undefined if it was dropped to free memory for a snapshot that is still loading. */
   #store: Store | undefined;
   #summary: StoreSummary;
   /** Committed entries waiting for a snapshot load or for the next loop iteration. */

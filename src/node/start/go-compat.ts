@@ -21,8 +21,8 @@ export function checkGoEntries(
 ): MokvError | undefined {
   for (const { index, type, data } of entries) {
     if (type !== entryTypes.command) continue;
-    // Supporting this batch format would not make a mixed cluster work. The Go versions that use it parse every entry
-    // as a batch, so they would misread the entries that this node writes as leader.
+    // Reject entries in the batch format of some Go mökv versions. Decoding them would not make a mixed cluster work:
+    // those versions parse every entry as a batch, so they would misread the entries that this node writes as leader.
     if (parseGoBatchKeys(data) !== undefined) {
       const message = `cannot join ${from}: entry ${index} has the batch format that mökv used from February to November 2025`;
       return new MokvError('CONFIG', message, { hint });

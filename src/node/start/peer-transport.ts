@@ -104,7 +104,8 @@ async function receiveSnapshot(
       await sink.write(chunk);
     }
     reader.checkEnd();
-    // A Go mökv snapshot whose values are all empty or zero bytes would parse as an empty snapshot.
+    // Go mökv snapshots contain values without keys and cannot be loaded. If all the values are empty or consist of NUL
+    // bytes, the data still parses as an empty store, so reject that case explicitly.
     if (!reader.hasHeader && reader.keys === 0)
       throw new MokvError('CORRUPT', 'the snapshot has no keys');
     await sink.commit();

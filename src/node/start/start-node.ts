@@ -251,7 +251,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
   shutdown.add(() => replica.stop());
   failure.haltWith(() => {
     replica.stop();
-    // Closing the connections makes the peers start an election immediately.
+    // Close the peer connections so that, if this node was the leader, its followers start an election immediately.
     void transport.close();
   });
   reserve.snapshotBytes = () => replica.summary.bytes + replica.summary.historyBytes;

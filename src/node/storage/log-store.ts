@@ -139,7 +139,7 @@ export class LogStore {
     this.#remove(batch, log.compact(this.#compactTo, entriesMax));
     batch.push({ type: 'put', key: headKey, value: encodeHead(this.#head()) });
     await this.#database.writeEncoded(batch, { sync: true });
-    // LevelDB may have created a file, and it does not sync the directory entry.
+    // Sync the directory, because LevelDB may have created a file and does not fsync new directory entries.
     await syncPath(this.path);
     this.#segments.removeThrough(log.base.index);
   }
@@ -168,8 +168,8 @@ export class LogStore {
   }
 
   /**
-   * Deletes a range of entries from LevelDB. Entries in segment files stay on disk, but the log bounds in `Head` and
-   * later frames supersede them.
+   * Deletes a range of entries from LevelDB. Entries in segment files are not erased. They become obsolete when they
+   * fall outside the log bounds in the metadata record (`Head`), or when a later append replaces them.
    */
   #remove(batch: Operation[], { from, to }: IndexRange): void {
     for (let index = from; index <= Math.min(to, this.#lastInDatabase); index += 1) {

@@ -173,8 +173,9 @@ function buildHeader(response: RaftResponse): Header {
 }
 
 /**
- * hashicorp/raft leaves some response headers empty, so the sender is taken from the request. A mismatched ID is an
- * error, because one node's entries would be counted for another.
+ * Decodes the fields common to all responses. hashicorp/raft sometimes omits the responder's ID, so the request's
+ * recipient is used instead. Throws if the response has a different ID, because one node's acknowledgments would be
+ * credited to another.
  */
 function decodeEnvelope(header: Header & { readonly Term?: number }, request: RaftRequest) {
   if (header.ID !== '' && header.ID !== request.to) {

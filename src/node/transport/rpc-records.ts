@@ -98,7 +98,10 @@ export const appendEntriesRecord = struct({
   ProtocolVersion: int,
   Term: uint,
   ...requestExtensions,
-  /** Heartbeats only. A follower uses these to determine whether it is up to date. */
+  /**
+   * The following mokv extension fields are sent only in heartbeats. A follower uses them to determine whether it is up
+   * to date.
+   */
   CommitBound: omitEmpty(uint),
   PaceMs: omitEmpty(uint),
   TimeoutMs: omitEmpty(uint),
@@ -113,7 +116,10 @@ export const appendEntriesResponseRecord = struct({
   Success: bool,
   Term: uint,
   ...responseExtensions,
-  /** Heartbeat responses only. The leader uses these to determine why a follower lags. */
+  /**
+   * The following mokv extension fields are sent only in heartbeat responses. The leader uses them to determine why a
+   * follower lags.
+   */
   WritingMs: omitEmpty(uint),
   LastWriteMs: omitEmpty(uint),
   Unapplied: omitEmpty(uint),

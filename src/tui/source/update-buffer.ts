@@ -12,7 +12,10 @@ const limits = {
   gapMs: 200,
   /** An update type is throttled after more than this many consecutive urgent flushes. */
   streakMax: 4,
-  /** The count of consecutive urgent flushes resets after this long without an urgent update. */
+  /**
+   * An update type is throttled after too many consecutive urgent flushes. That count resets after this long without an
+   * urgent update.
+   */
   pauseMs: 1500,
   /**
    * Minimum flush interval for a throttled update type. It is just under the regular one-second interval, so that the

@@ -88,7 +88,9 @@ interface UiState {
   readonly isZoomed: boolean;
   /** Mouse reporting. Turning it off restores the terminal's own text selection. */
   readonly mouse: 'on' | 'off';
-  /** The wheel scroll offset of a pane that has no cursor. `id` identifies the pane and its content. */
+  /**
+   * How far the mouse wheel has scrolled a pane that has no selectable rows. `id` identifies the pane and its content.
+   */
   readonly peek: { readonly id: string; readonly scroll: number } | undefined;
   readonly detail: Detail | undefined;
   readonly dialog: Dialog | undefined;
@@ -111,7 +113,7 @@ type Position =
   | { readonly type: 'frozen'; readonly frozenAtMs: number };
 
 interface ListState {
-  /** The first row is selected if this is undefined or no longer in the list. */
+  /** The selected row's ID. If it is undefined or no longer in the list, the first row is selected. */
   readonly selectedId: string | undefined;
   /** The cursor's screen row after a click. Defaults to the middle row. */
   readonly cursorRow?: number | undefined;
@@ -140,7 +142,7 @@ export type Detail = {
       readonly type: 'key';
       readonly key: string;
       readonly format: ValueFormat;
-      /** The selected version's revision. */
+      /** The revision of the version selected in the key's history. */
       readonly selected?: number | undefined;
     }
 );
@@ -162,9 +164,9 @@ export type Dialog =
 export interface Confirmation {
   readonly type: 'confirm';
   readonly change: Change;
-  /** The output of the change's preview command. */
+  /** A preview of the change's impact: the output of `change.previewCommand`. */
   readonly preview: readonly Line[] | undefined;
-  /** The confirmation text, which must match the cluster name in production. */
+  /** The text typed into the dialog. On a production cluster, the user must type the cluster name to confirm. */
   readonly typed: string;
   /**
    * The selected dialog button. If the dialog is confirming unsaved input, no button is selected at first (`none`), so
@@ -218,7 +220,7 @@ export interface ConsoleState {
 }
 
 export interface ConsoleRow {
-  /** Output is wrapped to the screen width at the time it was printed. */
+  /** The row's text, already wrapped to the width that the screen had when it was printed. */
   readonly line: Line;
   /** The node that served the command, and its latency. Set only on command rows. */
   readonly route?: Line;

@@ -36,7 +36,8 @@ async function apply(run: Run<typeof flags>, path: string): Promise<void> {
   const plan = await buildPlan(run, path);
   if (plan.blockingError) throw plan.blockingError;
   for (const note of plan.roundTripNotes ?? []) await printWarning(run, note);
-  // --replace-lists only deletes from lists defined in the file, so scripts don't need --yes for it.
+  // --prune always requires confirmation. --replace-lists prompts only on a terminal: it deletes only items of lists
+  // that the file defines, so scripts don't need --yes.
   const shouldPrompt = options.prune || (run.stdin.isTTY && options.input);
   await applyPlan(run, plan, { question: shouldPrompt ? buildPrompt(plan) : undefined });
 }

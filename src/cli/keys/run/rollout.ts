@@ -126,9 +126,9 @@ export class Rollout {
   }
 
   /**
-   * Reads the status while holding the lock. Instances record their result before unlocking, so an unfinished attempt
-   * means its instance died. Status writes are conditional, so attempts stay exclusive even if the lock expires
-   * unnoticed.
+   * Reads the rollout status while holding the rollout lock. Instances record their result before unlocking, so a
+   * leftover 'trying' status means that an instance died, and the rollout is halted. Status writes use
+   * compare-and-swap, so only one instance attempts a change at a time even if the lock expires unnoticed.
    */
   async #readUnderLock(signal: AbortSignal): Promise<StoredAttempt | undefined> {
     const call = this.#call(signal);

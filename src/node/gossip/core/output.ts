@@ -116,7 +116,7 @@ export interface KeyQuery {
   readonly type: 'keyQuery';
   readonly queryId: number;
   readonly operation: KeyOperation;
-  /** Empty for `list`. */
+  /** The gossip encryption key to install, use or remove. Empty for `list`. */
   readonly key: Uint8Array;
   readonly sourceNode: string;
 }
@@ -130,7 +130,10 @@ export type SnapshotRecord =
   | { readonly type: 'clock'; readonly ltime: LTime }
   | { readonly type: 'eventClock'; readonly ltime: LTime }
   | { readonly type: 'queryClock'; readonly ltime: LTime }
-  /** A mokv extension (serf-wire §7.7). Serf agents ignore this line. */
+  /**
+   * Records this node's incarnation number. This record type is a mokv extension that Serf agents ignore (serf-wire
+   * §7.7).
+   */
   | { readonly type: 'incarnation'; readonly incarnation: number }
   | { readonly type: 'leave' };
 
@@ -194,7 +197,8 @@ export type MemberStatus = 'alive' | 'leaving' | 'left' | 'failed';
 
 const limits = {
   /**
-   * Maximum packets returned by one `take`. The excess is dropped, and the protocol's retransmissions cover the loss.
+   * Maximum number of outgoing packets buffered between calls to `Outbox.take`. Further packets are dropped, and the
+   * protocol's retransmissions cover the loss.
    */
   packetsMax: 4096,
   /** Maximum buffered events of the `droppable` types. Other events are bounded by the member count. */
@@ -248,7 +252,10 @@ export class Outbox {
     this.#events.push(event);
   }
 
-  /** After a leave, only the incarnation is persisted, because this node will not rejoin the pool (serf-wire §6.9). */
+  /**
+   * Queues a record for the gossip snapshot file. Once this node has left the pool, it will not rejoin, so only
+   * incarnation numbers are still recorded (serf-wire §6.9).
+   */
   persist(record: SnapshotRecord): void {
     if (this.#hasLeft && record.type !== 'incarnation') return;
     if (record.type === 'leave') this.#hasLeft = true;

@@ -19,7 +19,7 @@ export interface History {
   readonly compaction: number;
   /** Yields changes starting at `revision`, oldest first. The revision must be above `compactedRevision`. */
   since(revision: number): Iterable<RevisionChange>;
-  /** The revision must be above `compactedRevision`. */
+  /** Returns the events of one revision, which must be above `compactedRevision`. */
   eventsAt(revision: number): Events;
 }
 
@@ -57,7 +57,10 @@ export function revisionsMaxOf(bytesMax: number): number {
 
 /** The most recent changes, bounded by size and revision count. */
 export class RecentChanges implements History {
-  /** Oldest first. The first block may start with compacted revisions. */
+  /**
+   * The changes, grouped into blocks of consecutive revisions, oldest first. The first block may start with compacted
+   * revisions.
+   */
   #blocks: HistoryBlock[] = [];
   #compactedRevision: number;
   #revision: number;
@@ -107,7 +110,10 @@ export class RecentChanges implements History {
     return this.#compactedRevision;
   }
 
-  /** The iterator must be exhausted before the next change is added. */
+  /**
+   * Yields changes starting at `revision`, oldest first. The iterator must be exhausted before the next change is
+   * added.
+   */
   *since(revision: number): Generator<RevisionChange, void, undefined> {
     const last = this.#revision;
     for (let at = Math.max(revision, this.#compactedRevision + 1); at <= last; at += 1) {
@@ -257,11 +263,11 @@ export function revisionAt(
 export interface Undo {
   readonly revision: number;
   readonly event: PackedEvent;
-  /** Set only on the first undo record of each revision. */
+  /** The revision's author metadata. Set only on the first undo record of each revision. */
   readonly stamp: Stamp | undefined;
 }
 
-/** Yields the events newest first. */
+/** Yields the history's events newest first, as the undo records that a snapshot stores. */
 export function* buildUndoLog(history: HistoryState): Generator<Undo> {
   for (let { revision } = history; revision > history.compactedRevision; revision -= 1) {
     const events = history.eventsAt(revision);

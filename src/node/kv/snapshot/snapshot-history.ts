@@ -20,14 +20,14 @@ export class UndoReader {
   /** The earliest event read so far for each key. */
   readonly #earliest = new Map<ByteString, PackedEvent>();
   /**
-   * Caches one of the store's items per mod revision, so that most events can find their new item without a tree
-   * lookup.
+   * Caches one current item per mod revision. An undo record omits the item that its event wrote, and this cache
+   * usually finds that item without a tree lookup.
    */
   readonly #itemsByRevision = new Map<number, PackedItem>();
   /** All events, newest first, and their revisions. */
   readonly #events: PackedEvent[] = [];
   readonly #revisions: number[] = [];
-  /** Each revision's author metadata, at the index of its first record. */
+  /** Author metadata, parallel to `#events`. Set only for the first event read from each revision. */
   readonly #stamps: (Stamp | undefined)[] = [];
   #lastStamp: Stamp | undefined;
   #bytes = 0;
@@ -48,15 +48,18 @@ export class UndoReader {
   }
 
   /**
-   * Caches one of the store's items so that the event that wrote it can find it quickly. Large items are not cached,
-   * because caching would copy them.
+   * Caches a key's current item by mod revision, to speed up rebuilding the history event that wrote the item. Large
+   * items are not cached, because caching would copy them.
    */
   expect(record: KeyRecord): void {
     if (record.end - record.start > stringBytesMax) return;
     this.#itemsByRevision.set(record.modRevision, record.packed());
   }
 
-  /** Returns false if the event is inconsistent with later state. */
+  /**
+   * Rebuilds a history event from its undo record. Returns false if the record contradicts the newer events or the
+   * key's current item.
+   */
   add(record: ItemRecord, compactedRevision: number): boolean {
     const { packed, item: before, eventRevision: revision, expired, eventStamp } = record;
     const key = keyOf(packed);
@@ -79,7 +82,8 @@ export class UndoReader {
 
   /** Returns the changes in revisions (after, last]. Some revisions have no events. */
   changes(after: number, last: number): Pick<HistoryState, 'revision' | 'events' | 'eventsAt'> {
-    // Cumulative event counts, starting from the newest revision.
+    // `counts[n]` is the number of events in the newest n revisions, which is also the offset in `#events` at which
+    // revision `last - n` starts.
     const counts = new Uint32Array(last - after + 1);
     let count = 0;
     for (let revision = last; revision > after; revision -= 1) {
@@ -100,7 +104,10 @@ export class UndoReader {
   }
 }
 
-/** Checks the undo log as `UndoReader` does, but keeps only a revision for each key that has events. */
+/**
+ * Validates a snapshot's history (its undo log) without loading it. Runs the same consistency check as `UndoReader`,
+ * but keeps only one revision number per changed key in memory.
+ */
 export class UndoChecker {
   size = 0;
   /** For each key, the mod revision that its next undo record must match. Records are read newest first. */

@@ -90,7 +90,7 @@ export class ItemCursor extends KeyRecord {
   readonly #tree: Tree;
   readonly #rankAt: RankAt;
   #leaf = noLeaf;
-  /** The rank of the current leaf's first item. */
+  /** The index of the current leaf's first item among all of the tree's keys. */
   #leafRank = 0;
   #key: ByteString | undefined;
 
@@ -100,7 +100,7 @@ export class ItemCursor extends KeyRecord {
     this.#rankAt = rankAt;
   }
 
-  /** The position must be in the range. */
+  /** Moves the cursor to the item at `position`, which must be within the range. */
   moveTo(position: number): this {
     const slot = this.#slotAt(position);
     this.#leaf.page.read(slot, this);
@@ -148,7 +148,9 @@ export class ItemCursor extends KeyRecord {
   }
 }
 
-/** Unpacks an item. Restored items get the revision of the restore. */
+/**
+ * Unpacks an item. Items restored from a backup have no stored mod revision, so they are assigned `restoredRevision`.
+ */
 export function unpackWithRevision(packed: PackedItem, restoredRevision: number): Item {
   const item = unpack(packed);
   if (item.modRevision === 0) completeRevisions(item, restoredRevision);

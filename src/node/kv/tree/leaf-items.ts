@@ -9,8 +9,8 @@ const limits = {
    */
   growth: 1.2,
   /**
-   * A page is reallocated when its capacity exceeds this multiple of its items' size. The memory estimate in
-   * footprint.ts depends on this value.
+   * A leaf's item buffer is shrunk when its capacity exceeds the size of its items by this factor. The memory estimate
+   * in footprint.ts depends on this value.
    */
   wasteMax: 1.28,
   /**
@@ -85,7 +85,7 @@ export function replaceItem(leaf: LeafItems, index: number, packed: PackedItem):
   shrinkIfSparse(leaf);
 }
 
-/** The indexes must be in ascending order. */
+/** Removes the items at `indexes`, which must be in ascending order. */
 export function removeItems(leaf: LeafItems, indexes: readonly number[]): void {
   const kept: string[] = [];
   let from = 0;
@@ -156,7 +156,10 @@ function shrinkIfSparse(leaf: LeafItems): void {
     moveToNewPage(leaf, 0, limits.shrunk);
 }
 
-/** Uses `join` because `+` would create a rope of five string objects instead of one flat string. */
+/**
+ * Replaces the characters in [from, to) with `inserted`. Uses `join` to get one flat string, because with `+` V8 would
+ * keep a tree of five string objects.
+ */
 function spliced(text: string, from: number, to: number, inserted: string): string {
   return [text.slice(0, from), inserted, text.slice(to)].join('');
 }

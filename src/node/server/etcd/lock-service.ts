@@ -135,7 +135,7 @@ type QueueEntry = election.ILeaderKey | null | undefined;
 interface TxnResult {
   readonly header: pb.IResponseHeader;
   readonly succeeded: boolean;
-  /** The first key returned by the last operation, if it was a range. */
+  /** The first key-value pair returned by the transaction's last operation, if that operation was a range read. */
   readonly kv: mvccpb.IKeyValue | null;
 }
 
@@ -259,8 +259,9 @@ class Contender {
 }
 
 /**
- * Builds a transaction that deletes the key that a failed call wrote at `modRevision`. The key is kept if another call
- * with the same lease depends on it: a later call, or an earlier one that may hold the lock.
+ * Builds the transaction that removes a failed call's key, written at `modRevision`, from the lock queue. Calls with
+ * the same lease share one key, so the key is kept if a later call has rewritten it, or if an earlier call created it
+ * and may hold the lock.
  */
 function buildWithdrawal(
   { name, key, rev }: election.LeaderKey,

@@ -13,9 +13,15 @@ const limits = {
    * message.
    */
   chunkBytes: 8 * 1024 * 1024,
-  /** Unary responses use smaller chunks, so that stall detection can see the client's progress. */
+  /**
+   * Chunk size for unary responses. Progress is measured per chunk, so small chunks keep a slow client from appearing
+   * stalled.
+   */
   singleChunkBytes: 256 * 1024,
-  /** Text is flushed to a buffer at this length. Flattening a string of a million pieces would block the event loop. */
+  /**
+   * Response text is concatenated up to this many characters, then converted to a Buffer. Converting a string built
+   * from a million pieces in one step would block the event loop.
+   */
   textChars: 16 * 1024,
   /** Keep-alive interval for idle streams. Must be below httpx's default read timeout of 5 s. */
   keepAliveMs: 3000,
@@ -43,7 +49,10 @@ export interface HttpBinding {
   splitBody(body: RequestBody): AsyncIterable<Buffer>;
   toRequest(part: Buffer): Uint8Array;
   toReply(response: Buffer): Reply;
-  /** Return undefined to abort the response, so that the client cannot mistake a partial body for a complete one. */
+  /**
+   * Converts a failed call's status to an HTTP reply. Returning undefined aborts the response instead, so that the
+   * client cannot mistake a partial body for a complete one.
+   */
   toFailureReply(failure: CallStatus): Reply | undefined;
   /** The reply to send when the stream is idle, possibly before the first response. */
   keepAlive?(): Reply | undefined;

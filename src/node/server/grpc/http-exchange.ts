@@ -23,9 +23,9 @@ export interface HttpExchange {
   readonly isClosed: boolean;
   /** Must be called in the same event loop tick in which the request starts. */
   setReader(reader: StreamReader): void;
-  /** See the `CallStream` method of the same name. */
+  /** Allows `bytes` more request bytes to be delivered, whether or not they have arrived yet. */
   read(bytes: number): void;
-  /** See the `CallStream` method of the same name. */
+  /** Calls the listener once the exchange is closed, or immediately if it already is. Supports only one listener. */
   onClosed(listener: () => void): void;
   /** Sends 100 Continue in response to `Expect: 100-continue`. */
   sendContinue(): void;

@@ -13,7 +13,10 @@ const limits = {
    * the watch limit first.
    */
   streamsPerWatch: 2,
-  /** Additional streams per connection. Keep-alives get more, so that watches can never block lease renewal. */
+  /**
+   * Added to the per-connection limit on long-lived streams, depending on the kind of call being opened. Lease
+   * keep-alives have the higher limit, so that watches can never block lease renewal.
+   */
   extraStreams: { watch: 128, keepAlive: 192 },
 } as const;
 
@@ -54,7 +57,8 @@ export class LongLivedCalls {
     this.#clients.removeStream();
     this.#calls -= 1;
     const lower = this.#streamsMax - limits.stepStreams;
-    // Half a step of hysteresis keeps the limit from flapping.
+    // Lower the stream limit only if that leaves `stepStreams / 2` more free streams than short requests need. This
+    // margin keeps the limit from flapping.
     const isSpare = lower - this.#calls >= limits.shortStreamsMin + limits.stepStreams / 2;
     if (isSpare && lower >= initialStreamsMax) this.#limit(lower);
   }

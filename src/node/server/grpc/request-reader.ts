@@ -118,7 +118,10 @@ export class RequestReader implements StreamReader, Transfer {
     return reservation;
   }
 
-  /** See TransportCall.nextMessage. */
+  /**
+   * Reads the next request message. Resolves with an error if it cannot be read, or with undefined once the request
+   * stream or the call has ended.
+   */
   nextMessage(): Promise<Buffer | MokvError | undefined> {
     this.takeReservation()?.[Symbol.dispose]();
     if (this.#isStopped || this.#failure !== undefined) return Promise.resolve(this.#failure);
@@ -128,7 +131,10 @@ export class RequestReader implements StreamReader, Transfer {
     });
   }
 
-  /** See TransportCall.onlyMessage. Must be called before any request data arrives. */
+  /**
+   * Calls `done` with the call's single request message, or with an error. Must be called before any request data
+   * arrives.
+   */
   onlyMessage(done: (message: Buffer | MokvError) => void): void {
     this.#isSingle = true;
     this.#onMessage = (message) => {
@@ -169,7 +175,10 @@ export class RequestReader implements StreamReader, Transfer {
     return frames.take();
   }
 
-  /** Moves buffered chunks from `#early` into `#frames` until `#frames` holds at least `bytes`. */
+  /**
+   * Passes chunks that arrived early to the frame parser, until the parser has at least `bytes` bytes or no chunks
+   * remain.
+   */
   #feed(bytes: number): void {
     while (this.#early !== undefined && this.#frames.bufferedBytes < bytes) {
       const chunk = this.#early.shift();

@@ -19,7 +19,7 @@ export const sizes = {
 
 /** A memory queue's limits, as fractions of the memory that the pool guarantees to calls. */
 interface QueueSize {
-  /** The queue's guaranteed minimum. The minimums of all queues sum to 1. */
+  /** The fraction of call memory that is guaranteed to this queue. The fractions of all queues sum to 1. */
   readonly floor: number;
   /** The queue's maximum capacity. Allowing more data in flight would only add latency. */
   readonly ceiling: number;
@@ -184,8 +184,9 @@ export class ConnectionMemory {
   }
 
   /**
-   * Returns the `Share` used to reserve memory for responses of unknown size. These reservations can be long-lived, so
-   * all of a user's connections use a single `Share`.
+   * Returns the `Share` (a usage record in the response memory queue) for responses whose size is not known in advance.
+   * A `Share` normally belongs to one connection, but these reservations can be long-lived, so all of a user's
+   * connections use the same one.
    */
   forGrowingResponse(): Share {
     this.user.growing ??= this.node.queues.responses.share(this.user);
@@ -260,7 +261,10 @@ export class ConnectionMemory {
   }
 }
 
-/** Releases the reservation on the next event loop tick, by which time the response itself is accounted for. */
+/**
+ * Releases the memory reserved for a response on the next event loop tick. By then the caller has queued the response
+ * for sending, and its bytes are counted separately.
+ */
 export function releaseSoon(reservation: Reservation): void {
   setImmediate(() => reservation[Symbol.dispose]());
 }

@@ -40,7 +40,10 @@ export class StoreLeases {
     this.#deps = parts;
   }
 
-  /** Grants a lease, with the next free ID unless one is given. Each API enforces its own TTL limits. */
+  /**
+   * Grants a lease, with the next free ID unless one is given. The caller must validate the TTL, because each API has
+   * its own limits.
+   */
   grant(
     { user }: Caller,
     terms: LeaseRef & { readonly ttlMs: number },
@@ -122,7 +125,8 @@ export class StoreLeases {
   /** Looks up a lease and checks that the user may revoke it. Undefined if it does not exist. */
   async #findOwned(user: string, leaseId: number): Promise<Lease | undefined> {
     const { node, reads, permissions } = this.#deps;
-    // The barrier ensures that recently attached keys are checked too, even after a leader change.
+    // Wait until the local store is up to date, so that the permission check below also covers keys that were just
+    // attached to the lease, even after a leader change.
     await reads.barrier();
     const lease = node.lease(leaseId);
     if (lease === undefined) return undefined;
@@ -131,7 +135,10 @@ export class StoreLeases {
     return lease;
   }
 
-  /** Audits the keys in batches in the background, so that the audit log can keep up. */
+  /**
+   * Writes audit records for a revoked lease's keys. Runs in the background and in batches, so that the audit log can
+   * keep up.
+   */
   async #auditRevocation(
     caller: Caller,
     keys: readonly ByteString[],

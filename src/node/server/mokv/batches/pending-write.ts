@@ -21,7 +21,7 @@ export interface Submission {
   failed(error: unknown): Result;
 }
 
-/** A write's entry in a KeyOrder. */
+/** A pending write's entry in the index that orders operations on the same key (`KeyOrder`). */
 interface OrderEntry {
   readonly keys: WriteScope['keys'];
   /** Resolves when earlier writes to the same keys have finished. */
@@ -50,7 +50,8 @@ export class PendingWrite implements WriteListener {
       result = toOperationResult(operations[this.#position] ?? {}, outcome, clock);
     } catch (error) {
       result = failed(error);
-      // The transaction was applied, but its results are too large to return.
+      // The transaction was applied, but its results are too large to return. The client gets an error, so keep the
+      // real result for metrics.
       if (outcome.type === 'txn') this.#done = toRecordedResult(outcome, clock);
     }
     order.settle(this, result);
@@ -71,7 +72,7 @@ export class PendingWrite implements WriteListener {
  */
 export class WriteOrder {
   readonly #keys: KeyOrder;
-  /** Fast-path queue, oldest first. Used only while `#keys` is empty. */
+  /** Pending writes, oldest first. This queue is a fast path, used only while the per-key index (`#keys`) is empty. */
   readonly #queue: PendingWrite[] = [];
 
   constructor(keys: KeyOrder) {
@@ -85,7 +86,10 @@ export class WriteOrder {
     return undefined;
   }
 
-  /** Moves queued writes into the per-key index. Must be called before adding a read. */
+  /**
+   * Moves writes from the fast-path queue into the per-key index. Must be called before adding a read, so that the read
+   * can find earlier writes to its keys.
+   */
   indexAll(): void {
     if (this.#queue.length === 0) return;
     for (const write of this.#queue.splice(0)) void this.#index(write);
