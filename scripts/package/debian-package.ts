@@ -51,7 +51,7 @@ export async function writeDebianPackage(
   return [name];
 }
 
-/** Debian requires a changelog in its own format. */
+/** Generates the changelog that Debian requires. Its only entry refers to CHANGELOG.md. */
 function changelog(control: string): string {
   const [, maintainer] = /^Maintainer: (.*)/m.exec(control) ?? [];
   const date = new Date().toUTCString().replace('GMT', '+0000');

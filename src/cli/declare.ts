@@ -59,7 +59,7 @@ export function declare(
   });
 }
 
-/** The help shows the flags in the order in which they are added. */
+/** Adds the declared flags and the shared flags to a command, in the order in which the help lists them. */
 function addFlags(command: Command, declaration: Declaration): void {
   const { flags = [], formats = ['plain', 'json', 'ndjson'], connection } = declaration;
   const forOutput = flags.filter((flag) => flag.helpGroupHeading === 'Output:');

@@ -126,7 +126,8 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   const isTarget = typeof first === 'string';
   if (!isTarget && second !== undefined) throw mustBe('the address', 'a string', first);
   const options = (isTarget ? second : first) ?? {};
-  // Keep the private key out of `rest`, because the client holds on to that object.
+  // Separate the TLS options from `rest`. The client keeps a reference to `rest`, so it must not contain the private
+  // key.
   const { tls, ca, cert, key, serverName, ...rest } = knownFields('the options', options, known);
   const target = isTarget ? first.replace(/^mokv:\/\/\//, '') : undefined;
   const endpoints = target?.split(',').map(toEndpoint);
@@ -175,7 +176,7 @@ function tokenFromOptions(options: Identity): Pick<Identity, 'token' | 'tokenFil
   if (first && second) {
     throw new MokvError('USAGE', `the options "${first}" and "${second}" are mutually exclusive`);
   }
-  // An accidentally undefined token must not fall back to the default certificate.
+  // Reject a token option that is present but undefined, instead of silently using the default certificate.
   const named = Object.keys(tokenChecks).find((name) => name in options);
   if (named && !first) throw mustBe(named, 'a string', undefined);
   return given;

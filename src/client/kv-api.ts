@@ -363,7 +363,7 @@ export interface LeasedSpans {
     readonly createRevision: number;
     readonly deleteRevision: number;
   }[];
-  /** The list is complete for keys that existed at or after this revision. */
+  /** `spans` includes every deleted leased key that existed at or after this revision. Older keys may be missing. */
   readonly completeFrom: number;
 }
 

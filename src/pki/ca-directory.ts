@@ -11,7 +11,10 @@ import { readCertificates } from './inspect-certificate.ts';
  * step takes effect through a single file change, so an interrupted step can safely be rerun.
  */
 export interface Rotation {
-  /** After `trust` both CAs are trusted and the old one signs; after `issue` the new one signs. */
+  /**
+   * The last completed rotation step. After `trust`, both CAs are trusted and the old CA still signs certificates.
+   * After `issue`, the new CA signs them.
+   */
   readonly step: 'trust' | 'issue';
   readonly old: X509Certificate;
   readonly new: X509Certificate;

@@ -94,8 +94,8 @@ function readRevocationList(der: Buffer, authorities: readonly X509Certificate[]
 
 /** Whether the CRL was issued by the certificate's CA and lists the certificate. */
 export function isRevokedBy({ authority, revoked }: RevocationList, one: X509Certificate): boolean {
-  // Serial numbers are only unique within a CA. The CA is recognized by its key, because two CAs can have the same
-  // name.
+  // Serial numbers are only unique within a CA, so also check the issuer. Verify the signature instead of comparing
+  // issuer names, because two CAs can have the same name.
   return revoked.has(normalizeSerial(one.serialNumber)) && one.verify(authority.publicKey);
 }
 

@@ -38,7 +38,7 @@ interface OpenRecord {
   readonly number: number;
   text: string;
   depth: number;
-  /** The number of lines, strings and brackets read so far. */
+  /** The number of lines, strings and brackets read in this record. Used to reject a record that is never closed. */
   parts: number;
 }
 

@@ -88,7 +88,7 @@ class SeparatedOutput {
   readonly #streams: Streams;
   /** Whether stderr is interleaved with stdout, as on a terminal or with `2>&1`. */
   readonly #isMixed: boolean;
-  /** The stream of the command whose last line has no trailing newline. */
+  /** If the output so far ends mid-line, the stdout stream of the command that wrote that line. */
   #unfinished: OutputStream | undefined;
   #isUnfinishedRaw = false;
   readonly #failed = new AbortController();

@@ -22,7 +22,10 @@ const limits = {
    */
   streamWindowBytes: 256 * 1024,
   connectionWindowBytes: 512 * 1024,
-  /** The reduced stream window used while too much data is unread. Fits a keepalive or any request's length prefix. */
+  /**
+   * The reduced per-stream receive window, used while the connection has too much unread data. It is still large enough
+   * for a keepalive message or a request's gRPC length prefix.
+   */
   narrowWindowBytes: 256,
   /** Minimum time that windows stay reduced, because each resize costs both peers work for every open stream. */
   narrowMsMin: 1000,
@@ -175,7 +178,7 @@ export class SendFlow {
       if (this.#windowBytes <= 0 || !this.#mayWrite()) return;
       this.#ready.delete(stream);
       this.#sendNextFrame(stream);
-      // Re-adding moves the stream to the back of the queue, where this loop will visit it again.
+      // If the stream can send more, put it at the back of the queue, where this loop will reach it again.
       if (stream.send.waiting !== undefined && stream.send.windowBytes > 0) this.#ready.add(stream);
     }
   }
@@ -238,7 +241,10 @@ export const { streamWindowBytes } = limits;
 
 /** The receiving half of a stream. Only `ReceiveFlow` changes it. */
 export class ReceiveState {
-  /** The remaining window, ignoring any reduction via SETTINGS, which the peer may not have received yet. */
+  /**
+   * How many more bytes the peer may send on this stream. Not lowered when a SETTINGS frame reduces the window, because
+   * the peer may not have received that frame yet.
+   */
   windowBytes: number = limits.streamWindowBytes;
   /** Bytes received but not yet read. Negative if the reader has requested more than has arrived. */
   unreadBytes = 0;

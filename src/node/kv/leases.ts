@@ -149,7 +149,7 @@ export class Leases {
     return this.#lastId;
   }
 
-  /** The lease's ID and alias must be unused. */
+  /** Adds a lease. Its ID and alias must not be in use. */
   grant(term: LeaseTerm): void {
     this.#terms.set(term.id, term);
     this.#index(term);
@@ -162,7 +162,7 @@ export class Leases {
     this.#expiries.add(expiresAtMs, term.id);
   }
 
-  /** The caller is responsible for deleting the lease's keys. */
+  /** Removes a lease. The caller is responsible for deleting its keys from the store. */
   delete({ id, alias, expiresAtMs, owner }: Lease): void {
     if (alias !== undefined) this.#idsByAlias.delete(alias);
     this.#terms.delete(id);

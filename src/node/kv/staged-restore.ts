@@ -17,14 +17,14 @@ export const dropStaged: Command = { type: 'stageRestore', restoreId: noRestore,
 
 /** The keys, leases and retained versions staged so far by a restore. */
 export class StagedRestore {
-  /** Empty when nothing is staged. */
+  /** The ID of the restore in progress, or empty if nothing is staged. */
   readonly restoreId: ByteString;
   /**
    * The staged keys. They are bulk-loaded with an `ItemsReader` as long as they arrive as sorted records, as they do
    * from a backup.
    */
   #keys: Items | ItemsReader;
-  /** Keyed by lease ID. */
+  /** The staged leases, by lease ID. */
   readonly leases: OrderedMap<number, StagedLease>;
   readonly retention: Retention;
 
@@ -40,7 +40,7 @@ export class StagedRestore {
     this.retention = retention;
   }
 
-  /** Staged items have `modRevision` 0 until the restore finishes. */
+  /** The items staged so far. Their `modRevision` is 0 until the restore finishes. */
   get items(): Items {
     return this.#keys instanceof Items ? this.#keys : this.#keys.items;
   }

@@ -25,14 +25,14 @@ import type { GossipPool } from './reconciler.ts';
 const limits = {
   pollMs: 250,
   /**
-   * Maximum bytes by which one log entry may lower the history or session limit. Evicting this much data blocks each
-   * node for tens of milliseconds.
+   * Maximum step by which one log entry lowers the size limit for the history or client sessions. Lowering a limit
+   * evicts data, and evicting this many bytes blocks each node for tens of milliseconds.
    */
   shrinkBytesMax: 16 * 1024 * 1024,
   /**
-   * The leader replicates the store's memory ceiling (`StoreCeiling`) once the store exceeds this fraction of it. A
-   * smaller store cannot reach the ceiling through deletes: retaining the deleted versions increases memory use by less
-   * than 16x, even with the smallest keys and the longest change note.
+   * The leader commits the store's memory ceiling (`StoreCeiling`) to the Raft log once the store uses this fraction of
+   * the ceiling. The ceiling bounds growth caused by deletes, which add retained versions. A smaller store does not
+   * need it: even with the smallest keys and the longest change note, deletes increase memory use by less than 16x.
    */
   ceilingShareMin: 1 / 16,
 } as const;
@@ -60,7 +60,10 @@ export function encodeMemoryTag(
   ].join(',');
 }
 
-/** Parses the `memory` gossip tag. Returns undefined if it has no budget, as with 0.2.0 and earlier. */
+/**
+ * Parses a member's `memory` gossip tag. Returns undefined if the member advertises no valid memory budget, as with
+ * mokv 0.2.0 and earlier.
+ */
 function parseMemoryTag(member: string, tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
   const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0, isSet] = numbers;

@@ -38,7 +38,7 @@ export class StoreQuota {
   readonly #store: () => QuotaStore;
   readonly #setting: number | undefined;
 
-  /** A `setting` of 0 means no limit. */
+  /** @param setting the value of `store-bytes-max`: 0 for no limit, or undefined to derive the limit from memory */
   constructor(store: () => QuotaStore, own: MemberBudget, setting: number | undefined) {
     this.#store = store;
     this.own = own;
@@ -68,8 +68,9 @@ export class StoreQuota {
   }
 
   /**
-   * The store size above which retained versions of deleted keys are dropped, or undefined if there is no limit.
-   * Ignores client memory, since clients are transient but dropping versions is permanent.
+   * The store size above which retained versions of deleted keys are dropped, or undefined if there is no limit. Memory
+   * used by client connections and watches does not lower this size, because a temporary spike in clients must not
+   * cause a permanent loss of versions.
    */
   get ceiling(): StoreCeiling | undefined {
     if (this.#setting === 0) return undefined;

@@ -27,7 +27,10 @@ export interface Metrics {
   callEnded(call: EndedCall): void;
   /** Records the latency of a synced log write. */
   writeDurable(durationMs: number): void;
-  /** `handover` is a leadership transfer, and `failover` an election after the leader was lost. */
+  /**
+   * Counts an election won by this node. The cause is `handover` for a leadership transfer, and `failover` if the
+   * previous leader was lost.
+   */
   electionWon(cause: ElectionCause): void;
   aclReloadFailed(): void;
   auditRecordLost(): void;
@@ -98,7 +101,8 @@ let processRegistry: Registry | undefined;
 export function processMetrics(): Registry {
   if (processRegistry === undefined) {
     processRegistry = new Registry();
-    // LoopDelay provides the lag metrics. prom-client's sampler cannot be disabled, so give it the maximum interval.
+    // mokv measures event loop lag itself (see `LoopDelay`). prom-client's own lag sampler cannot be disabled, so set
+    // its interval to the maximum and remove its metrics.
     collectDefaultMetrics({ register: processRegistry, eventLoopMonitoringPrecision: 2 ** 31 - 1 });
     for (const figure of loopStats) processRegistry.removeSingleMetric(loopMetricName(figure));
   }

@@ -31,8 +31,8 @@ export interface Recovery {
 export type Recoverable<Data> = Omit<Data, 'store'> & { readonly state: StateView };
 
 /**
- * Returns `data` with a view of the state in place of the `Store`, so that `planRecovery` can free the keys as it
- * copies them.
+ * Replaces the `Store` in `data` with a point-in-time view of its contents. Dropping the reference to the `Store` lets
+ * keys be garbage-collected as `planRecovery` copies them.
  */
 export function toRecoverable<Data extends DiskContents>({
   store,
@@ -108,7 +108,10 @@ export async function recover(
   return aside;
 }
 
-/** Never rejects: the change has taken effect, so a missing audit record must not make it fail. */
+/**
+ * Writes an audit record for a change to a stopped node's data directory. Never rejects, because the change has already
+ * taken effect and must not be reported as failed.
+ */
 export async function writeOfflineAuditRecord(
   dataDir: string,
   change: Omit<AuditRecord, 'time' | 'kind' | 'actor' | 'outcome'>,

@@ -30,8 +30,8 @@ export function advanceCommit(state: RaftState, leadership: Leadership): void {
 }
 
 /**
- * Returns the received snapshot that the state machine must load, once the reset of the log is
- * durable.
+ * Returns the snapshot received from the leader, for the state machine to load. Installing a snapshot resets the log,
+ * so this returns undefined until that reset is on disk.
  */
 export function takeRestore(state: RaftState): SnapshotMeta | undefined {
   const { restore, persistence } = state;

@@ -68,7 +68,7 @@ function expectedMs({ now }: RaftState, { heartbeats, heartbeatMs }: Progress): 
   return Math.max(heartbeatMs, now - oldest);
 }
 
-/** Sends a heartbeat in the form that a Go peer handles without waiting for its disk (raft-wire §1). */
+/** Sends a heartbeat in the form that hashicorp/raft peers handle without waiting for disk I/O (raft-wire §1). */
 function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress): void {
   peer.heartbeatAt = state.now + state.settings.heartbeatIntervalMs;
   if (peer.heartbeats.size >= limits.inflightMax) return;
@@ -105,9 +105,9 @@ export function onHeartbeatResponse(
   peer.reportsDiskLatency = lastWriteMs !== undefined;
   peer.lastWriteMs = lastWriteMs ?? peer.lastWriteMs;
   if (isBusy(response)) {
-    // Count this as replication progress only if the peer is writing to disk or has reported incoming data twice in
-    // quick succession. One report is not enough, because a faulty link may deliver the first bytes of each request and
-    // drop the rest.
+    // The peer reports that it is writing to disk or still receiving a request. A disk write always counts as
+    // replication progress. Receiving counts only if reported twice in quick succession, because a faulty link may
+    // deliver the first bytes of each request and drop the rest.
     if (writingMs > 0 || now - peer.busyAt < settings.rpcTimeoutMs / 2) peer.servedAt = now;
     peer.busyAt = now;
   }

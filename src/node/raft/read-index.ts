@@ -80,7 +80,8 @@ export function finishReadRound(state: RaftState, leadership: Leadership): void 
     reads.waiting = [...round.reads, ...reads.waiting];
   } else {
     for (const read of round.reads) confirm(state, read, round.index);
-    // Send the commit index now, since a follower needs it before it can serve the read.
+    // If a follower requested one of these reads, send the commit index now. The follower cannot serve the read until
+    // its own commit index reaches the read index.
     const isRemote = round.reads.some(({ type }) => type === 'remote');
     if (isRemote) leadership.commitToSend = state.commitIndex;
   }
@@ -138,7 +139,7 @@ export function expireForwardedReads(state: RaftState): void {
   if (now - role.reads.request.sentAt >= settings.rpcTimeoutMs) failReadRequest(state, role);
 }
 
-/** Fails the reads in the in-flight request after it was lost or rejected. */
+/** Fails the reads that were waiting on this follower's ReadIndex request, after the request was lost or rejected. */
 export function failReadRequest(state: RaftState, follower: Follower): void {
   for (const id of follower.reads.request?.ids ?? []) {
     state.outbox.completeRead({ id, type: 'failed', leader: follower.leader });

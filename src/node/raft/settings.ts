@@ -16,13 +16,13 @@ export interface RaftSettings {
   readonly inflightMax: number;
   /** How many entries covered by a snapshot are retained for slightly lagging followers. */
   readonly trailingEntries: number;
-  /** Maximum total size of the trailing entries. */
+  /** Maximum total size of the log entries kept after a snapshot (see `trailingEntries`). */
   readonly trailingBytesMax: number;
   /** Maximum size of this leader's uncommitted entries. Further proposals are rejected. */
   readonly uncommittedBytesMax: number;
   /** The log's memory limit (compaction.ts). */
   readonly logBytesMax: number;
-  /** Must be off while a voter older than hashicorp/raft 1.7 belongs to the cluster. */
+  /** Enables the pre-vote phase of elections. Must be false if any voter runs hashicorp/raft older than 1.7. */
   readonly preVote: boolean;
 }
 

@@ -219,7 +219,7 @@ function findEntryError(state: RaftState, entry: Entry): string | undefined {
         findVersionError(state, decodeClusterIdentity(entry.data))
       );
   }
-  // Unreachable according to the types, but the entry is untrusted peer input.
+  // The switch covers every known entry type, but a peer can send any value.
   return `has unknown type ${String(entry.type)}`;
 }
 

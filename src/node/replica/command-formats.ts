@@ -12,7 +12,10 @@ export class CommandFormats {
   readonly #readsBatches: (server: ServerId) => boolean;
   /** The log index of the last known batch-format entry, or 0 if there is none. */
   #lastBatchIndex = 0;
-  /** The configuration index at the time of the last scan of the log for batch entries. Avoids repeating the scan. */
+  /**
+   * The log index of the Raft configuration that was active when the log was last scanned for batch entries. Limits the
+   * scan to once per configuration change.
+   */
   #searchedFor: number | undefined;
 
   constructor(raft: Raft, readsBatches: (server: ServerId) => boolean) {

@@ -19,8 +19,8 @@ export interface Allowance {
 }
 
 /**
- * The limits when the in-memory log is nearly full. The remaining space is reserved for tiny commands, such as lease
- * and lock renewals, which cannot fill it quickly.
+ * The command size limits that apply when the in-memory Raft log is nearly full. The remaining space is reserved for
+ * tiny commands, such as lease and lock renewals, which cannot fill it quickly.
  */
 const reserveAllowance: Allowance = { smallBytesMax: 512, largeBytesMax: 0 };
 
@@ -70,8 +70,9 @@ export class LargeWrites {
    */
   onApplied(index: number, endedAt: number): number | undefined {
     if (this.#inFlight?.index !== index) return undefined;
-    // If small requests arrived recently, pause at `background` priority, which keeps the full pause even under light
-    // traffic. A large write cannot be interrupted, so small requests can run only in the pauses between writes.
+    // A large write cannot be interrupted, so small requests can run only in the pause that follows it. If any arrived
+    // recently, use `background` priority, for which the pacer returns its full pause even under light traffic.
+    // Otherwise use `call` priority, which has no pause.
     const priority = this.#pacer.hasForegroundTraffic ? 'background' : 'call';
     const pauseMs = this.#pacer.pauseMs(priority, endedAt - this.#inFlight.since);
     this.#heldUntil = Math.min(this.#heldUntil, endedAt + pauseMs);

@@ -25,7 +25,7 @@ export class Reads {
   #waitingCount = 0;
   #lastId = 0;
   readonly #requested = new Map<number, readonly ReadDone[]>();
-  /** In confirmation order, which is also index order. */
+  /** Reads confirmed by the leader that are waiting for their read index to be applied, in index order. */
   #confirmed: ConfirmedRead[] = [];
 
   add(done: ReadDone): void {

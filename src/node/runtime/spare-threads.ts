@@ -37,7 +37,7 @@ export async function onSpareThread<Result>(work: () => Promise<Result>): Promis
 
 interface FileInUse {
   readonly file: string;
-  /** Start time, from `performance.now`. */
+  /** When the file operation started, from `performance.now`. */
   readonly sinceMs: number;
 }
 

@@ -75,7 +75,8 @@ export async function checkNodeFile(
 }
 
 /**
- * Raises the directory format before writing anything that older versions would misread, so that they fail to start.
+ * The data directory's format version. It is raised before writing data that older mokv versions would misread, so that
+ * those versions fail to start instead.
  */
 export class DirectoryFormat {
   readonly #path: string;
@@ -91,7 +92,7 @@ export class DirectoryFormat {
     return new DirectoryFormat(path, fields?.format ?? clusterVersions.first);
   }
 
-  /** Whether the directory may already hold data of this cluster version. */
+  /** Whether data for this cluster version can be written without first raising the directory's format version. */
   allows(version: number): boolean {
     return version <= this.#format;
   }

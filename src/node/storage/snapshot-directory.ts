@@ -24,7 +24,7 @@ interface ActiveRead {
 /** Manages a node's snapshot files, named `<index>-<term>.snap` with a `.tmp` suffix while being written. */
 export class SnapshotDirectory {
   readonly path: string;
-  /** Newest first. */
+  /** The snapshots on disk, newest first. */
   #names: readonly SnapshotName[];
   #sinks = 0;
   /** Snapshots currently being read, keyed by path. */

@@ -13,9 +13,10 @@ import type { TransportSecurity } from './transport-security.ts';
 
 const limits = {
   /**
-   * How long to wait for the process at this node's configured address to identify itself. If a node started from a
-   * copied disk gave up too early, both it and the original would vote. The value is therefore the RPC timeout for the
-   * largest allowed `election-timeout`, regardless of this node's own setting.
+   * Timeout for the probe that checks whether another process is running under this node's name at its configured
+   * address. If a node started from a copied disk timed out too early, it would assume that the original is gone, and
+   * both would vote. To be safe, this is the RPC timeout for the largest allowed `election-timeout`, regardless of this
+   * node's own setting.
    */
   ownerMs: 2 * electionTimeouts.msMax,
 } as const;
@@ -133,7 +134,7 @@ export class SelfProbe {
       dialed = await dialPeer(peer, security, signal, () => clearTimeout(connecting));
       return dialed.speaksMokv ? await this.#probe(dialed, signal) : 'nobody';
     } catch {
-      // The probe failed, so no node with this name can be voting from that address.
+      // Treat a failed probe as meaning that no duplicate of this node is running at the address.
       return 'nobody';
     } finally {
       clearTimeout(connecting);

@@ -13,11 +13,11 @@ export class ValueScanner {
   readonly #bytesMax: number;
   readonly #valuesMax: number;
   #consumed = 0;
-  /** Values declared by headers so far, including keys and elements. */
+  /** Total number of values declared by the msgpack headers scanned so far, including map keys and array elements. */
   #values = 1;
-  /** Values remaining at the innermost open level. */
+  /** Number of values left to scan in the innermost array or map. */
   #left = 1;
-  /** Values remaining at each enclosing level. */
+  /** Number of values left to scan in each enclosing array or map. */
   readonly #outer: number[] = [];
   #skip = 0;
   /** A header whose length field has only been partially received. */

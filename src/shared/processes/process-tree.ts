@@ -13,7 +13,10 @@ import {
 const limits = {
   pollMsMin: 5,
   pollMsMax: 100,
-  /** A process that survives SIGKILL for this long belongs to another user or is stuck in the kernel. */
+  /**
+   * How long to wait after SIGKILL before considering a process unkillable, because it belongs to another user or is
+   * stuck in the kernel.
+   */
   stuckMs: 2000,
 } as const;
 
@@ -26,8 +29,7 @@ const markerVariable = 'MOKV_PROCESS_TREE';
 export interface TreeMark {
   readonly marker: string;
   /**
-   * Earliest possible start time of a descendant. The search for descendants does not read the environment of older
-   * processes.
+   * Processes that started before this time cannot be descendants, so their environment is not searched for `marker`.
    */
   readonly startTimeMin: number;
 }

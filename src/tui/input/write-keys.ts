@@ -45,8 +45,8 @@ const actionByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler>
 /** Handles write shortcuts. If writes are disabled, the shortcut is rejected before prompting for input. */
 export function writeActions(state: DashboardState, key: string): readonly KeyAction[] {
   const handler = actionByKey.get(key);
-  // Leave `u` (revert) unbound outside the key detail pane. `TypedWords` detects that the user is typing text when it
-  // sees a letter with no shortcut, and most other letters already have one.
+  // Leave `u` (revert) unbound outside the key detail pane. The dashboard relies on unbound letters to detect a command
+  // typed while the console is not focused (see `TypedWords`), and most other letters are already shortcuts.
   if (handler === undefined || (key === 'u' && state.ui.detail?.type !== 'key')) return [];
   const refusal = changesBlockedReason(state);
   return [refusal === undefined ? handler(state) : showNotice('warning', refusal)];

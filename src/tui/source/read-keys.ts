@@ -159,8 +159,8 @@ function foldersFirst(level: readonly KeyEntry[], { anchor, rows }: KeysQuery): 
 }
 
 /**
- * Returns the index of `name` in the list. Falls back to the entry shown in its place, such as its folder, and then to
- * its insertion point.
+ * Returns the index of `name` in the list. If it is not listed, returns the index of the entry that contains it, such
+ * as its folder, or else the index at which it would be inserted.
  */
 function findPosition(all: readonly KeyEntry[], name: string): number {
   const isFolder = foldersOf(name).includes(name);

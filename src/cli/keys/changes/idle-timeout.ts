@@ -18,7 +18,7 @@ export class IdleTimeout {
   /** Set if reading the cluster's revision failed. */
   failure: unknown;
 
-  /** `readRevision` must be linearizable. */
+  /** @param readRevision returns the cluster's current revision, using a linearizable read */
   constructor(idleMs: number | undefined, readRevision: (signal: AbortSignal) => Promise<number>) {
     this.#idleMs = idleMs;
     this.#readRevision = readRevision;

@@ -60,7 +60,10 @@ async function txn(run: Run<typeof requestIdFlag>, file: string | undefined): Pr
   });
 }
 
-/** Warns about no-ops that exit with 0 and are easy to miss in the results. */
+/**
+ * Warns about an empty transaction, or operations that had no effect. These are easy to miss, because the command still
+ * exits with code 0.
+ */
 async function warnAboutNoOps(
   run: Run,
   { compares, success, failure }: AnyTransaction,

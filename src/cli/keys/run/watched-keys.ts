@@ -40,7 +40,7 @@ export interface Section {
 export interface Keys {
   readonly revision: number;
   readonly entries: readonly Entry[];
-  /** Undefined for keys from the cache. */
+  /** The contents of each prefix before merging. Undefined if the keys were loaded from the cache file. */
   readonly sections?: readonly Section[];
 }
 

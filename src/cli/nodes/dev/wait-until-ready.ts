@@ -19,7 +19,7 @@ export async function raceNodeExit(
   const failures = [...processes].map(async ([name, child]): Promise<never> => {
     throw await exitError(name, child);
   });
-  // A node that exits after the work is done is not a failure.
+  // Once `work` has finished, later node exits are ignored.
   await Promise.race([work, ...failures]);
 }
 

@@ -3,7 +3,9 @@ import { existsSync } from 'node:fs';
 import { childEnvironment } from '../../environment.ts';
 
 const limits = {
-  /** Grace period before SIGKILL, long enough for one fsync on a slow disk. */
+  /**
+   * How long to wait before sending SIGKILL to this process if it hangs on exit. Allows for one fsync on a slow disk.
+   */
   killAfterMs: 6000,
   lineMs: 100,
 } as const;

@@ -21,7 +21,7 @@ export interface Endpoint {
 
 export interface Ping {
   readonly type: 'ping';
-  /** An unsigned 32-bit integer. */
+  /** The sequence number (uint32) that matches an ack to this ping. */
   readonly seqNo: number;
   /** The target node's name. If empty, any node responds. */
   readonly node: string;
@@ -57,7 +57,7 @@ export interface NackResp {
 
 export interface Suspect {
   readonly type: 'suspect';
-  /** An unsigned 32-bit integer. */
+  /** The suspected node's incarnation number (uint32). */
   readonly incarnation: number;
   readonly node: string;
   readonly from: string;
@@ -67,7 +67,7 @@ export interface Dead {
   readonly type: 'dead';
   readonly incarnation: number;
   readonly node: string;
-  /** Equals `node` if the node left voluntarily. */
+  /** The node that reported the failure. Equals `node` if that node left voluntarily. */
   readonly from: string;
 }
 
@@ -106,7 +106,8 @@ export interface PushPullNode extends Endpoint {
 export type PushPullNodeState = 'alive' | 'suspect' | 'dead' | 'left';
 
 /**
- * A Lamport time. The codec clamps the wire's u64 to `Number.MAX_SAFE_INTEGER`, which is never reached by incrementing.
+ * A Lamport timestamp. It is a uint64 on the wire, which the codec clamps to `Number.MAX_SAFE_INTEGER`. A clock that is
+ * incremented normally never reaches that limit.
  */
 export type LTime = number;
 
@@ -143,7 +144,10 @@ export interface UserState {
   readonly statusLTimes: ReadonlyMap<string, LTime>;
   readonly leftMembers: readonly string[];
   readonly eventLTime: LTime;
-  /** Omits the empty slots that Serf agents send. */
+  /**
+   * Recent user events, grouped by Lamport time. Serf agents also send the empty slots of their event buffer, which are
+   * omitted here.
+   */
   readonly events: readonly RecentEvents[];
   readonly queryLTime: LTime;
 }
@@ -164,7 +168,7 @@ export interface UserEvent {
 export interface Query extends Endpoint {
   readonly type: 'query';
   readonly ltime: LTime;
-  /** An unsigned 32-bit integer. */
+  /** The query ID (uint32). */
   readonly id: number;
   readonly sourceNode: string;
   readonly filters: readonly QueryFilter[];

@@ -16,8 +16,8 @@ import { type StreamReceiver, StreamServer } from './stream-server.ts';
 
 const limits = {
   /**
-   * Rate limit for incoming packets, so that a flood cannot starve Raft. Even the largest pools send a member only 1%
-   * of this.
+   * Maximum incoming packets per `windowMs`, so that a flood cannot starve Raft. Normal traffic is only 1% of this
+   * rate, even in the largest gossip pools.
    */
   packetsPerWindow: 500,
   windowMs: 100,
@@ -31,7 +31,7 @@ const limits = {
 } as const;
 
 export interface GossipTransportOptions {
-  /** The keys of an encrypted pool. */
+  /** The gossip encryption keys, or undefined if gossip is not encrypted. */
   readonly keyring: Keyring | undefined;
   /** Timeout for incoming TCP exchanges. */
   readonly tcpTimeoutMs: number;

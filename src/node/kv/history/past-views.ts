@@ -20,7 +20,7 @@ interface PastView {
 
 /** Views of past revisions, built by cloning the current items and undoing later changes. */
 export class PastViews {
-  /** In LRU order, most recently used last. */
+  /** The cached views of past revisions, least recently used first. */
   #views: PastView[] = [];
 
   get trees(): Items[] {
@@ -28,8 +28,9 @@ export class PastViews {
   }
 
   /**
-   * Builds the items at `revision`, yielding after each undone event. The caller may pause or stop, and the next caller
-   * resumes the work. `history` must cover the revision. `track` is called with the items before work starts.
+   * Reconstructs the store's items at `revision` by undoing later changes, yielding after each one. If the caller stops
+   * early, the next call for that revision resumes the work. `history` must cover the revision. `track` is called
+   * first, with the items being reconstructed.
    */
   *at(
     revision: number,

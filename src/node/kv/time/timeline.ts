@@ -1,9 +1,12 @@
 export interface BatchTimes {
   /** The store clock when the leader proposed the batch, in Unix milliseconds. 0 for entries in Go mökv's format. */
   readonly timeMs: number;
-  /** Monotonic time since the leader's previous batch. */
+  /** Time since the leader proposed its previous batch of commands, measured on its monotonic clock. */
   readonly elapsedMs?: number;
-  /** How far `timeMs` is ahead of the leader's wall clock. */
+  /**
+   * How far `timeMs` is ahead of the leader's wall clock. The store clock never moves backward, so it stays ahead after
+   * the wall clock is set back.
+   */
   readonly aheadMs?: number;
 }
 
@@ -11,7 +14,7 @@ export interface BatchTimes {
 export interface Epoch {
   /** The store revision at the start of the epoch. */
   readonly revision: number;
-  /** Unix milliseconds. */
+  /** The wall clock time at the start of the epoch, in Unix milliseconds. */
   readonly startMs: number;
   /** The size of the clock jump that started this epoch. Negative if the clock was set back. */
   readonly jumpMs: number;
@@ -30,9 +33,12 @@ export interface Epoch {
 export interface Timeline {
   /** The timestamp of the last batch, Unix milliseconds. It never decreases within an epoch. */
   readonly wallMs: number;
-  /** Whether the last applied entry was a command batch, rather than e.g. a new leader's no-op. */
+  /**
+   * Whether the last applied log entry was a command batch, rather than e.g. a new leader's no-op. If so, a clock jump
+   * detected in the next batch happened under a single leader (see `Epoch.isObserved`).
+   */
   readonly isContinuous: boolean;
-  /** Oldest first. Never empty. */
+  /** The periods between clock jumps, oldest first. Never empty. */
   readonly epochs: readonly Epoch[];
 }
 
@@ -49,7 +55,10 @@ export function steadyTimeline(wallMs: number): Timeline {
   return { wallMs, isContinuous: false, epochs: oneEpoch };
 }
 
-/** Starts a new timeline, because the timestamps on restored keys do not describe this store's history. */
+/**
+ * Creates an empty timeline for a store that was restored from a backup. It starts at the restore, because the
+ * timestamps on restored keys do not correspond to this store's revisions.
+ */
 export function restoredTimeline(revision: number, wallMs: number): Timeline {
   return {
     wallMs,
@@ -71,9 +80,11 @@ export function advanceTimeline(
   const wallMs = timeMs - aheadMs;
   // Entries in Go mökv's format have no timestamp.
   if (wallMs <= 0 || !Number.isSafeInteger(wallMs + elapsedMs)) return timeline;
-  // Estimate the real time since the last batch. `elapsedMs` can be too low, because it omits time spent in a failover.
-  // If the store clock is ahead of the wall clock, the store clock advances by monotonic time, including failovers, and
-  // gives a second estimate. Use the larger of the two.
+  // To detect a wall clock jump, first estimate how much time really passed since the last batch. Use the larger of two
+  // estimates:
+  // - `elapsedMs`, which omits any time spent in a failover.
+  // - How far the store clock (`timeMs`) advanced, which includes failovers. This is valid only while the store clock
+  //   is ahead of the wall clock, because only then does it follow monotonic time.
   const passedMs = Math.max(elapsedMs, aheadMs > 0 ? timeMs - Math.max(store.timeMs, lastMs) : 0);
   const jumpMs = wallMs - lastMs - passedMs;
   if (lastMs === 0 || Math.abs(jumpMs) <= timelineLimits.jumpMsMin) {
@@ -89,8 +100,8 @@ export function advanceTimeline(
 }
 
 /**
- * Enforces `epochsMax`: merges the two oldest epochs if the clock jumped forward between them, and otherwise drops the
- * oldest.
+ * Limits the number of epochs (periods between clock jumps) to `epochsMax`. Merges the two oldest if the clock jumped
+ * forward between them, and otherwise drops the oldest.
  */
 function trim(epochs: Epoch[]): Epoch[] {
   if (epochs.length > timelineLimits.epochsMax) {

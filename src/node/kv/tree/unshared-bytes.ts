@@ -10,7 +10,7 @@ const costs = {
   leaf: 300,
   /** Overhead per item in a leaf. */
   slot: 9,
-  /** Overhead per page or large item. */
+  /** Overhead per Buffer. A leaf has one Buffer for all its small items (its page) and one for each large item. */
   buffer: 420,
 } as const;
 
@@ -53,7 +53,8 @@ export function estimateUnsharedBytes(
     }
     if (!isLeaf(node)) return;
     for (const leafBytes = bytesOfLeaf(node); offset < start + node.memoryBytes; ) {
-      // `memoryBytes` overestimates the leaf's memory usage, so scale the sample down to the leaf's actual size.
+      // Samples are spaced according to `memoryBytes`, which overestimates a leaf's size. Scale each sample's offset
+      // and weight down to the leaf's actual size.
       const scale = leafBytes / node.memoryBytes;
       if (!isShared(node, (offset - start) * scale, roots)) bytes += stride * scale;
       sample += 1;
@@ -79,8 +80,9 @@ function bytesOfPage({ page }: TreeNode): number {
 }
 
 /**
- * Whether another tree shares the sampled byte at `offset` in a leaf. For sampling, a leaf's memory is ordered as
- * follows: its large items, its page, then the node object.
+ * Whether the byte sampled at `offset` in a leaf belongs to an object that one of the trees in `roots` also references.
+ * To map the offset to an object, the leaf's memory is treated as one sequence: each large item, then the buffer of
+ * small items (the page), then the leaf object itself.
  */
 function isShared(leaf: TreeNode, offset: number, roots: readonly TreeNode[]): boolean {
   const isInOther = (key: ByteString, test: (other: TreeNode) => boolean): boolean =>

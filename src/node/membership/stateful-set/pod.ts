@@ -238,9 +238,11 @@ export class Pod {
 }
 
 /**
- * Whether the cluster may need this node for quorum, now or after a pending promotion. With no known leader, only a
- * voter that has data counts as needed: if it has been removed, it will find out when it starts an election. Other
- * nodes would never find out.
+ * Whether the cluster may need this node for quorum, now or after a pending promotion. If so, a scaled-down pod waits
+ * to be removed from the cluster before it stops.
+ *
+ * With no known leader, this is true only for a voter that has data. Such a voter starts elections, and the responses
+ * reveal whether it was already removed. Other nodes never start elections, so they could wait forever.
  */
 function isNeededForQuorum(id: string, status: RaftStatus): boolean {
   const { configuration, configurationIndex, commitIndex, leader, isBlank, isRemoved } = status;

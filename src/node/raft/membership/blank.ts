@@ -38,15 +38,18 @@ export function mayVote(state: RaftState): boolean {
 }
 
 /**
- * Whether a node that started with an empty disk or was relocated must reject this request, because the leader could
- * count a success toward a quorum.
+ * Whether this node must reject an AppendEntries request to avoid being counted toward a quorum. A node that may not
+ * vote yet, because it started with an empty disk or at a new address, rejects heartbeats and uncommitted entries.
  */
 export function withholdsSuccess(state: RaftState, request: AppendEntries): boolean {
   if (mayVote(state)) return false;
   return request.heartbeat || lastIndexOf(request) > request.leaderCommit;
 }
 
-/** Clears the `blank` flag if an accepted request proves one of the conditions listed at `isBlank`. */
+/**
+ * Clears the `blank` flag, which stops a node that started with an empty disk from voting, if an accepted AppendEntries
+ * request proves that voting is now safe. See `isBlank` for the conditions.
+ */
 export function clearBlankIfSafe(state: RaftState, request: AppendEntries): void {
   if (!isBlank(state) || request.heartbeat) return;
   const known = committedConfiguration(state, request);

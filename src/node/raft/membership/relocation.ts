@@ -43,8 +43,8 @@ export function relocatedFrom({
 }
 
 /**
- * Returns an address to check for another node running under this node's name. This is an address that is not this
- * node's own, but is listed for it in the local configuration or in a candidate's vote request.
+ * Returns the address to probe for a duplicate of this node, if any. A duplicate may exist if the Raft configuration or
+ * a candidate's vote request lists this node at an address other than its own.
  */
 export function addressToProbe(state: RaftState): string | undefined {
   const { ownAddresses, addressInRequest } = state;

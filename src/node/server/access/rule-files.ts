@@ -91,7 +91,8 @@ async function assertWritable(file: string): Promise<void> {
     });
   };
   await access(dirname(file), constants.W_OK).catch(fail);
-  // A bind-mounted file can be read-only in a writable directory. Only EROFS matters: rename ignores the file mode.
+  // Check the file too, because it may be a read-only bind mount (EROFS) in a writable directory. Ignore other errors:
+  // the file is replaced by a rename, which does not need write permission on the file.
   await access(file, constants.W_OK).catch(
     (error) => errnoCodeOf(error) === 'EROFS' && fail(error),
   );

@@ -21,7 +21,7 @@ type Named = Pick<Subject, 'name' | 'isRole'>;
 export interface AccessState {
   readonly subjects: Subjects;
   readonly policy: Pick<Policy, 'isInFile'>;
-  /** Unix milliseconds. */
+  /** The current time in Unix milliseconds. */
   readonly timeMs: number;
 }
 

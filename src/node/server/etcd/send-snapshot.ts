@@ -9,7 +9,7 @@ import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdVersion } from './method.ts';
 
-/** The etcd client accepts a snapshot only if it consists of whole sectors followed by a SHA-256. */
+/** The etcd client accepts a snapshot only if its size, excluding the trailing SHA-256, is a multiple of this. */
 const sectorBytes = 512;
 
 /**
@@ -55,7 +55,7 @@ export async function sendSnapshot(
   stream.write({ blob, version: etcdVersion }, blob.length);
 }
 
-/** Measures the encoded size of a store view. This consumes the view. */
+/** Returns the encoded size of a point-in-time view of the store. The view cannot be read again afterward. */
 async function encodedBytes(
   { views, pacer }: EtcdContext['node'],
   view: StoreView,

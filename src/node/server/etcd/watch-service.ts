@@ -93,7 +93,8 @@ class WatchStream {
 
   async #serve(requests: AsyncIterable<pb.WatchRequest>): Promise<void> {
     const { member, node } = this.#context;
-    // Retry here, because etcd clients abandon a watch on a "no leader" error even if they did not require a leader.
+    // Retry instead of returning a "no leader" error. etcd clients abandon a watch on that error, even if they did not
+    // set the require-leader option.
     while (!(member.isReady || this.#isEnded)) {
       await member
         .ready(this.#call)
@@ -163,7 +164,7 @@ class WatchStream {
               : this.#stream.waitForCapacity(bytes),
           isStalled: () => this.#stream.isStalled(),
           send: (batch) => this.#deliver(open, batch),
-          // No per-watch check: `#tick` checks the node for the whole stream, even when it has no watches.
+          // Nothing to poll per watch: `#tick` periodically checks the node's status for the whole stream.
           poll: () => {},
           end: (reason) => this.#watchEnded(open, reason),
         },
@@ -254,12 +255,13 @@ class WatchStream {
   }
 
   /**
-   * Sends unsolicited progress before the stream is aborted, so that the client does not resume from a compacted
-   * revision on another node.
+   * Sends a final progress notification before the stream is aborted. The client resumes on another node from the last
+   * revision it received, which might otherwise be old enough to have been compacted.
    */
   #sendFinalProgress(): void {
     const { node, store } = this.#context;
-    // Do not require a known leader: a stopping node has just transferred leadership and may not know its successor.
+    // A stale or diverged node must not report progress. Having no known leader is acceptable, because a node that is
+    // shutting down has just transferred leadership and may not know its successor yet.
     if (node.freshness.isStale || node.isDiverged) return;
     if (
       [...this.#open.values()].some(({ knownRevision }) =>
@@ -272,8 +274,8 @@ class WatchStream {
   #tick(): void {
     const { member, store } = this.#context;
     try {
-      // If the stream has no watches, check here whether this node can still serve them. Otherwise the watch hub
-      // terminates the open watches itself, which is cheaper.
+      // Fail the stream if this node has diverged or been removed. The check is needed only for a stream without
+      // watches, because the watch hub already terminates open watches in those cases, at lower cost.
       const end = this.#open.size === 0 ? store.watchHub.terminalError() : undefined;
       if (end !== undefined) throw end;
       member.checkLeader(this.#call);

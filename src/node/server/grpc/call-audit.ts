@@ -15,8 +15,9 @@ export type AuditRule<Request> =
   /** Requires the `admin` permission, but is read-only and not audited. */
   | { readonly type: 'unaudited' }
   /**
-   * Key access is audited by the store service. Calls rejected by the interceptor never reach it, so they are audited
-   * using `usesOf`. `request` is undefined for streams and undecodable requests.
+   * For methods that access keys, which the store service normally audits. A call that the auth interceptor rejects
+   * never reaches that service, so `usesOf` describes the attempted access for the audit record. `request` is undefined
+   * for streams and undecodable requests.
    */
   | {
       readonly type: 'keys';
@@ -36,7 +37,10 @@ export type CallAudit<Request> = (
   result: CallResult,
 ) => void;
 
-/** Returns undefined if the method is never audited, which avoids any per-call overhead. */
+/**
+ * Creates the function that audits a method's calls. Returns undefined if the method is never audited, which avoids any
+ * per-call overhead.
+ */
 export function callAudit<Request>(
   audit: AuditRecorder,
   method: string,
@@ -76,8 +80,8 @@ function revisionOf(response: unknown): number | undefined {
 }
 
 /**
- * Permission and audit rules for a method that may access any key. Calls rejected by the interceptor are audited
- * without keys.
+ * Returns the permission and audit rules for a method that may access any key. If the auth interceptor rejects a call,
+ * the audit record contains the operation but no keys.
  */
 export function usesKeys(operation: string): {
   readonly requires: UserRequirement;

@@ -10,13 +10,16 @@ const limits = {
    */
   busyBytesMax: 64 * 1024 * 1024,
   /**
-   * Unauthenticated connections may use at most this fraction of the memory for per-call overhead and buffered input
-   * (the backlog), to leave capacity for authenticated calls.
+   * The fraction of the node's budget for call overhead and buffered input that unauthenticated connections may use.
+   * The rest is left for authenticated calls.
    */
   backlogShareMax: 1 / 4,
   /** A new connection is not evicted for this long, so that it can present its credential. */
   evictionAgeMsMin: 1000,
-  /** Maximum reads from throttled connections queued in the scheduler, where they delay authenticated calls. */
+  /**
+   * Maximum socket reads scheduled at a time for throttled connections, i.e. those that have caused too much work
+   * without authenticating. Further reads wait in a separate queue, so that they do not delay authenticated calls.
+   */
   throttledReadsMax: 4,
 } as const;
 
@@ -93,7 +96,8 @@ export class UnauthenticatedConnections implements Evictable {
       const oldest = this.#busy.oldest();
       if (oldest === undefined) return;
       const { busyBytes } = oldest;
-      // Recount before evicting, in case the connection's calls have finished.
+      // If the connection uses less memory than last recorded, e.g. because its calls finished, update the total and
+      // check again before evicting it.
       if (busyBytes < (this.#busyBytesOf.get(oldest) ?? 0)) this.#count(oldest, busyBytes);
       else oldest.evict();
     }

@@ -33,7 +33,10 @@ export class LeasePermissions {
     this.#authorization = authorization;
   }
 
-  /** Whether the user passes the ownership check for revoking the lease. `checkKeys` must pass too. */
+  /**
+   * Whether the user owns the lease or is an admin, or the lease has no owner. Revoking a lease also requires write
+   * permission on its keys (see `checkKeys`).
+   */
   isOwn(user: string, { owner }: Lease): boolean {
     if (owner === noOwner || textOf(owner) === user) return true;
     return this.#authorization.policy.allowsCluster(user, 'admin');
@@ -76,7 +79,7 @@ export class LeasePermissions {
     const name = leaseAlias ?? leaseId;
     if (name === undefined) return undefined;
     const lease = this.#node.lease(name);
-    // A missing lease is left for the state machine to reject.
+    // If the lease does not exist, pass the check: the state machine will reject the write.
     if (lease === undefined || textOf(lease.owner) === user) return undefined;
     const { policy } = this.#authorization;
     const isAllowed =
@@ -86,7 +89,7 @@ export class LeasePermissions {
   }
 }
 
-/** Whether a single rule allows the whole range from the lease's first key to its last. */
+/** Whether a single policy rule lets the user write the whole range from the lease's first key to its last. */
 function canWriteSpan(policy: Policy, user: string, { span }: Lease['keys']): boolean {
   return span === undefined || policy.allowsRange(user, 'produce', span);
 }

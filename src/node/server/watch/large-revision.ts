@@ -23,7 +23,9 @@ export class LargeRevision {
   }
 
   /**
-   * Pins the revision until the result is disposed. If the node needs the memory first, the watch fails with COMPACTED.
+   * Keeps the keys deleted by this revision in memory for `watch` until the result is disposed. If the node has to
+   * reclaim that memory earlier, the watch fails with COMPACTED. Returns undefined if the revision is still in the
+   * history.
    */
   pinFor(watch: Recipient): Disposable | undefined {
     const node = this.#node;

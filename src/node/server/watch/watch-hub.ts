@@ -14,7 +14,9 @@ import { Watch, type WatchEncoder, type WatchHost } from './watch.ts';
 const limits = {
   /** How often the hub checks the node's status and polls each watch. */
   pollMs: 500,
-  /** Maximum bytes queued per watch. Later events are replayed from the history. */
+  /**
+   * Maximum bytes of events queued per watch. A watch that exceeds this reads later events from the history instead.
+   */
   queuedBytesMax: 4 * 1024 * 1024,
   /**
    * If a revision has more events than this, or exceeds the byte limit below, its watch events are produced lazily
@@ -23,8 +25,8 @@ const limits = {
   eagerEventsMax: 2048,
   eagerBytesMax: 4 * 1024 * 1024,
   /**
-   * A replay that is this many revisions behind gets a higher priority, to stay ahead of compaction. This is 5% of the
-   * revisions that the history keeps by default.
+   * A watch that is replaying history gets a higher priority when it is this many revisions behind, so that it reads
+   * the events before they are compacted. This is 5% of the revisions that the history keeps by default.
    */
   farBehindRevisions: 5000,
   /**
@@ -201,7 +203,8 @@ export class WatchHub {
   async #poll(): Promise<void> {
     const end = this.terminalError();
     const behind = this.behind();
-    // Close open batches so that an idle range does not pin its last values in memory.
+    // Release each group's current event batch. Otherwise a watched range with no further writes would keep its last
+    // events in memory indefinitely.
     for (const group of this.#groups.values()) group.endBatch();
     const slices = this.#node.pacer.slices('call');
     for (const watch of this.#watches) {

@@ -33,7 +33,10 @@ export interface OutputFile {
 
 export interface StagedFile {
   readonly path: string;
-  /** If false, the copy is only for validation, and the output must be written in place. */
+  /**
+   * Whether the staged file can be renamed over the output file. If not, it is used only for validation, and the output
+   * file must be written in place.
+   */
   readonly canRename: boolean;
 }
 
@@ -82,7 +85,8 @@ async function canReplace(path: string, { uid }: Stats): Promise<boolean> {
  * with a read-only root file system.
  */
 async function stageInTempDir(file: OutputFile): Promise<StagedFile> {
-  // Make the copy private to the current user, since the output directory's permissions don't protect it here.
+  // Restrict the staged file to the current user. In a shared temp directory, it is not protected by the permissions of
+  // the output file's directory.
   const privateFile = { ...file, mode: file.mode & 0o700, isPrivate: true };
   for (const directory of [tmpdir(), '/dev/shm']) {
     const copy = await writeCopy(privateFile, directory).catch(() => undefined);

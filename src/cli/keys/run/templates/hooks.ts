@@ -56,7 +56,7 @@ export function wrapValue(
     wrapper(() => toValueSync(evaluate(context, lenient)), context);
 }
 
-/** Yields every tag, output and piece of text, at any depth. */
+/** Recursively yields every node of a parsed Liquid template: tags, `{{ }}` expressions and literal text. */
 export function* walk(nodes: readonly Node[]): Generator<Node, void, void> {
   for (const node of nodes) {
     yield node;

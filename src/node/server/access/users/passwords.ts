@@ -4,7 +4,10 @@ import { hashPassword, hmacSign, isSameSecret } from './secrets.ts';
 
 const limits = {
   waitingMax: 8192,
-  /** The queue is sorted and trimmed before each batch, and whenever it exceeds `waitingMax` by this much. */
+  /**
+   * How far the login queue may grow beyond `waitingMax` before the excess logins are rejected. The queue is also
+   * trimmed before each batch of logins is processed.
+   */
   overflowMax: 256,
   /** Maximum number of cached logins handled per event loop tick. A full batch takes a few milliseconds. */
   batchMax: 64,
@@ -20,13 +23,16 @@ const limits = {
 export const { waitingMax: waitingLoginsMax } = limits;
 
 export interface PasswordCaller {
-  /** Address and port. */
+  /** The client's address and port. */
   readonly peer: string;
   readonly cancelled: boolean;
 }
 
 interface Waiter {
-  /** Failure counter keys, most significant first: address, user, connection. */
+  /**
+   * The keys under which this caller's failed logins are counted: address, user and connection. The queue is sorted by
+   * these counts, in that order.
+   */
   readonly sources: readonly string[];
   readonly caller: PasswordCaller;
   /** Processes the queued request. Returns a promise only if a password must be hashed. */

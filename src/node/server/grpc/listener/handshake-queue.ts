@@ -3,7 +3,9 @@ import type { ConnectionScheduler } from '../../../pacer/connection-scheduler.ts
 const limits = {
   /** Maximum concurrent handshakes. Finishing one takes 0.5 ms, and all may finish in the same event loop tick. */
   inFlightMax: 128,
-  /** After this long a handshake stops counting toward the limit, so that slow clients do not block others. */
+  /**
+   * After this long, a TLS handshake no longer counts toward `inFlightMax`, so that slow clients do not block others.
+   */
   inFlightMs: 500,
 } as const;
 
@@ -19,7 +21,7 @@ export class HandshakeQueue {
   readonly #waiting: Handshake[] = [];
   readonly #inFlight = new Map<Handshake, NodeJS.Timeout>();
   readonly #scheduler: Pick<ConnectionScheduler, 'later'>;
-  /** Number of handshake starts queued in the scheduler. */
+  /** Number of scheduled tasks that will each start a handshake but have not run yet. */
   #scheduled = 0;
 
   constructor(scheduler: Pick<ConnectionScheduler, 'later'>) {

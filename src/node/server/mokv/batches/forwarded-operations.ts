@@ -39,8 +39,8 @@ const limits = {
    */
   operationsMax: 1024,
   /**
-   * Maximum size of one forwarded request. Fits any client message, because the parts of a split message could be
-   * reordered.
+   * Maximum size of one request forwarded to the leader. It equals the client message size limit, so that a client's
+   * message does not have to be split into several requests, which could reorder its operations.
    */
   requestBytesMax: frameLimits.messageBytesMax,
   /** Maximum size of the leader's response to one forwarded request. A low-memory leader applies a lower limit. */
@@ -201,7 +201,10 @@ function requestIdOf(operation: Operation): unknown {
   return (set ?? operation.delete ?? deleteRange ?? touch ?? txn ?? increment)?.requestId;
 }
 
-/** If a resent write fails before reaching the log, the first attempt may still have been applied. */
+/**
+ * Converts a resent write's failure to OUTCOME_UNKNOWN, unless the failure is definitive. Even if the retry never
+ * reached the Raft log, the first attempt may have been applied.
+ */
 function afterResend(result: Result): Result {
   const { failure } = result;
   if (!failure || isDefinitiveFailure(failure.code) || failure.code === 'OUTCOME_UNKNOWN')

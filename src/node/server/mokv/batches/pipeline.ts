@@ -13,11 +13,11 @@ const limits = {
   operationsMax: 1024,
   /** Maximum size of the in-flight keys and values. */
   bytesMax: 4 * 1024 * 1024,
-  /** Results are flushed when a message reaches this size. */
+  /** A response message is sent as soon as the results batched in it reach this size. */
   chunkBytesMin: 64 * 1024,
   /**
-   * Heartbeat interval while the stream is queued for memory. Without heartbeats, mokv's client would fail over after
-   * 2.5 s of silence and lose its place in the queue every time.
+   * How often to send heartbeats while the stream waits in the queue for a memory reservation. Without them, mokv's
+   * client would fail over after 2.5 s of silence and lose its place in the queue every time.
    */
   heartbeatMs: 1000,
 } as const;
