@@ -68,9 +68,9 @@ export function startChild(options: ChildOptions, detached = false): Child {
 let writableNull: number | undefined;
 
 /**
- * Returns the stdin for a child program. If mokv's stdin is /dev/null, the child gets /dev/null opened read-write.
- * Shells give background jobs a read-only /dev/null, so this lets `isBackgroundJob` distinguish those jobs from
- * processes that inherited their stdin.
+ * Returns the stdin for a child program. Shells redirect a background job's stdin to a read-only /dev/null, which is
+ * how `isBackgroundJob` detects such jobs. If mokv's own stdin is /dev/null, the child gets /dev/null opened read-write
+ * instead, so that processes that merely inherit it are not mistaken for background jobs.
  */
 function sharedStdin(): 'inherit' | number {
   if (!isStdinNull()) return 'inherit';

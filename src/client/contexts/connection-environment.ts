@@ -15,7 +15,10 @@ export const variableNames = {
   configHome: 'XDG_CONFIG_HOME',
 } as const;
 
-/** With token authentication, this value can replace a CA file to select the public CAs that Node.js trusts. */
+/**
+ * A special value for the CA file setting that selects the public CAs trusted by Node.js. Applies to token
+ * authentication.
+ */
 export const systemCa = 'system';
 
 export type ConnectionEnvironment = Readonly<

@@ -11,7 +11,8 @@ export async function findRevisionAt(time: PastTime, query: RevisionQuery): Prom
   if (revision === 0) throw new MokvError('NOT_FOUND', 'nothing had been written by that time');
   const timeMs = 'timeMs' in time ? time.timeMs : undefined;
   if (unambiguous || timeMs === undefined || !(await isClockAhead(query))) return revision;
-  // Cross-check with a relative time, which is accurate even if the cluster's clock is ahead.
+  // The cluster's clock is ahead of ours, so the timestamp may have resolved to too early a revision. Cross-check by
+  // querying the same moment as "N ms ago", which does not depend on the clocks agreeing.
   const other = await query({ agoMs: Math.max(Date.now() - timeMs, 0) });
   if (other.revision <= revision || timeMs > Date.now()) return revision;
   throw ambiguousTimeError("the cluster's clock is ahead of this machine's", [

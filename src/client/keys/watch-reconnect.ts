@@ -44,8 +44,9 @@ export class WatchReconnector implements Disposable {
   }
 
   /**
-   * Restarts the grace period before the watch is reported as disconnected. Called when some of the watch's initial
-   * items arrive, which does not count as reconnecting because even a lagging server can send them.
+   * Restarts the grace period after which the watch is reported as disconnected. Called while a reconnecting watch
+   * receives its initial key listing. That shows progress, but the watch does not count as reconnected yet, because the
+   * listing may come from a lagging server.
    */
   onProgress(): void {
     if (this.#releaseState === undefined) this.#timer?.refresh();

@@ -42,7 +42,10 @@ export class Route {
   /** The follower to retry if the leader that it redirected to fails. */
   #follower: string | undefined;
   #passes = 0;
-  /** Whether any server that failed in this pass may belong to the expected cluster. */
+  /**
+   * Whether any server in this pass failed for a reason other than belonging to the wrong cluster. If all of them
+   * belong to the wrong cluster, the call fails without another pass.
+   */
   #hasOwnServer = false;
 
   constructor(options: RouteOptions) {
@@ -116,7 +119,10 @@ export class Route {
     return [...this.#failures.values()].findLast(({ code }) => code !== 'UNAVAILABLE');
   }
 
-  /** Returns the leader that the last server redirected to, or else the follower that can forward the call. */
+  /**
+   * Handles leader redirects. Returns the leader's address if a follower has just redirected the call. If that leader
+   * has now failed, returns the follower again, so that it can forward the call instead.
+   */
   #nextLeaderHop(failure: MokvError | undefined): string | undefined {
     const follower = this.#follower;
     this.#follower = undefined;

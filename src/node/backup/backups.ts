@@ -219,8 +219,8 @@ export class Backups {
   }
 
   /**
-   * Waits until all acknowledged writes are applied, then returns whether it is still this node's turn. A lagging,
-   * partitioned or diverged node skips its turn without recording a failure.
+   * Waits until all acknowledged writes are applied, then returns whether this node is still the one scheduled to save
+   * the backup. A lagging, partitioned or diverged node skips the backup without recording a failure.
    */
   #confirmTurn(): Promise<boolean> {
     return this.#options.node.readBarrier().then(
@@ -229,7 +229,7 @@ export class Backups {
     );
   }
 
-  /** Returns undefined on failure. */
+  /** Writes a backup file. On error, records the failure and returns undefined. */
   async #save(directory: BackupDirectory, timeMs: number): Promise<Saved | undefined> {
     const { node, journal, log } = this.#options;
     const startMs = performance.now();
@@ -262,7 +262,10 @@ export class Backups {
     }
   }
 
-  /** A backup counts as saved only after the command exits, so another node takes over if this one crashes first. */
+  /**
+   * Runs backup-command, if configured, on a new backup file. The backup is recorded as saved only after the command
+   * exits, so that another node takes over if this node crashes first.
+   */
   async #runCommand(saved: Saved): Promise<void> {
     const { settings, journal } = this.#options;
     const { command } = settings;

@@ -28,8 +28,8 @@ export function computeFleetLimits(
   connectionsSet: number | undefined,
 ) {
   const fitting = Math.min(memory.clientBytes / costs.clientBytes, connectionFiles);
-  // The default never drops below the lower bound. If the open file limit cannot support that many connections, the
-  // listener logs a warning and lowers the limit.
+  // The default connection limit is at least `minimums.connections`. If the open file limit cannot support that many,
+  // the listener logs a warning and lowers the connection limit.
   const connections = connectionsSet ?? Math.floor(Math.max(fitting, minimums.connections));
   const watches = clamp(minimums.watches, memory.clientBytes / costs.watchBytes, 100_000);
   return {

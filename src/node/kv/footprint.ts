@@ -14,7 +14,10 @@ export interface Footprint {
 }
 
 export interface StoreFootprint extends Footprint {
-  /** The equivalent of `bytes` for a member running mokv 0.3.0, whose item buffers have more unused capacity. */
+  /**
+   * The estimate to use instead of `bytes` for a member running mokv 0.3.0, which needs more memory for the same data
+   * because its buffers have more unused capacity.
+   */
   readonly legacyBytes: number;
 }
 
@@ -36,7 +39,10 @@ const costs = {
   leafHeap: 32,
   /** Off-heap bytes of B-tree leaf overhead per item. */
   leafNative: 10,
-  /** Fraction of each key's size charged for the separator key that the B-tree stores per leaf. */
+  /**
+   * The B-tree stores one separator key per leaf. That cost is spread over the leaf's items by adding this fraction of
+   * each item's key size.
+   */
   separatorShare: 1 / 24,
   /** Heap bytes of overhead for a large item, which has its own Buffer. */
   bufferHeap: 200,

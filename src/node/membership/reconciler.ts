@@ -31,7 +31,10 @@ const limits = {
    * a new leader needs time to learn over gossip which nodes its predecessor already promoted.
    */
   emptyVoterMs: 3000,
-  /** Keeps the `joined` tag within the 512-byte limit on a member's combined tags. */
+  /**
+   * Maximum number of join tokens in the leader's `joined` gossip tag, which acknowledges join requests. A member's
+   * tags must fit in 512 bytes in total.
+   */
   joinedTokensMax: 8,
   /** Maximum number of membership changes in progress or queued. */
   stepsMax: 16,
@@ -82,7 +85,10 @@ export class MembershipReconciler {
   readonly #options: ReconcilerOptions;
   readonly #retries = new Map<string, { readonly at: number; readonly count: number }>();
   readonly #timer: Interval;
-  /** When each voter was first seen requesting to join, which means that it lost its disk. */
+  /**
+   * When each existing voter was first seen requesting to join again. Only nodes without data request to join, so the
+   * voter has probably lost its disk.
+   */
   readonly #emptySince = new Map<string, number>();
   readonly #failedSince = new Map<string, number>();
   readonly #inProgress = new Set<string>();
@@ -168,16 +174,17 @@ export class MembershipReconciler {
   }
 
   /**
-   * Updates this node's gossip tags to complete the join handshake: the added node drops its `join` tag, and the leader
-   * then drops that node's token from its own `joined` tag.
+   * Updates this node's gossip tags to complete the join handshake. A node requests to join by advertising a token in
+   * its `join` tag, and the leader acknowledges by listing the token in its `joined` tag. The new member then removes
+   * its `join` tag, after which the leader removes the token.
    */
   #updateTags(members: readonly Member[], status: RaftStatus): void {
     const { configuration, isBlank, cluster } = status;
     const pendingTokens = joinTokens(members);
     const joined = this.#joined.filter((token) => pendingTokens.has(token));
     const suffrage = isBlank ? undefined : serverOf(configuration, this.#options.id)?.suffrage;
-    // A non-voter that is alone in the gossip pool must have been added manually. Treat its join as complete, so that
-    // the operator decides whether to promote it.
+    // A non-voter with no gossip peers cannot have joined through gossip, so an operator must have added it. Treat its
+    // join as complete, which leaves the decision to promote it to the operator.
     const hasJoined = suffrage === 'voter' || (suffrage !== undefined && members.length === 1);
     const { joinToken, founding, clusterId } = this.#tags;
     const isDone = joinToken !== undefined && (hasJoined || joinedTokens(members).has(joinToken));

@@ -15,9 +15,9 @@ const limits = {
    */
   restoreOvershoot: 1.3,
   /**
-   * The combined limit for the store and a staged restore in mokv 0.3.0, as a multiple of the memory not reserved for
-   * clients (0.5 for the store plus 0.625 for the restore). It serves as a lower bound on the current limit, even
-   * though it exceeds the memory pool on nodes with more than about 20 GiB of memory.
+   * The memory that mokv 0.3.0 allowed for the store and a staged restore together, as a multiple of the memory not
+   * reserved for clients (0.5 for the store plus 0.625 for the restore). `withRestoreBytes` is never set below that
+   * allowance, even though the allowance exceeds the memory pool on nodes with more than about 20 GiB of memory.
    */
   legacyStoresShare: 2.25 / 2,
 } as const;
@@ -68,7 +68,10 @@ export function computeMemberBudget(
   };
 }
 
-/** Creates a budget that ignores clients and has no combined limit for the store and a restore. */
+/**
+ * Creates a constant memory budget for a member's store. The budget does not shrink as clients use memory, and does not
+ * limit the combined size of the store and a staged restore.
+ */
 export function fixedBudget(
   member: string,
   { bytes, heapBytes }: Footprint,

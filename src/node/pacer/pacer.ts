@@ -20,11 +20,14 @@ export const pacing = {
 
 const limits = {
   /**
-   * How long after a small call the node is still considered to have foreground traffic, which long-running tasks yield
-   * to.
+   * The time window over which small client calls are counted as foreground traffic. Long-running tasks slow down while
+   * there is such traffic.
    */
   activeMs: 200,
-  /** Load contributed by each small call in the last `activeMs`, where 1 is full load (5,000 calls per second). */
+  /**
+   * Converts the number of small calls in the last `activeMs` to a load factor, which scales how long bulk operations
+   * pause. The factor reaches its maximum of 1 at 5,000 calls per second.
+   */
   demandPerCall: 1 / 1000,
   /** Ratio of pause time to work time for a long-running task under full foreground load. */
   pausePerWork: 2,
@@ -39,9 +42,10 @@ const limits = {
 } as const;
 
 /**
- * Determines how long a task yields after each time slice. `call` tasks yield for one event loop tick. `bulk` tasks
- * also pause in proportion to foreground traffic. `background` tasks always pause, because all nodes run them at about
- * the same time, and a follower cannot tell whether requests on the leader are waiting for it.
+ * Determines how long a long-running task yields after each time slice. `call` tasks yield for one event loop tick.
+ * `bulk` tasks also pause in proportion to this node's client traffic. `background` tasks pause even without local
+ * traffic: all nodes run them at about the same time, and a busy follower could delay the leader's requests without
+ * seeing any traffic itself.
  */
 export type Priority = 'call' | 'bulk' | 'background';
 

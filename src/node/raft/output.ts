@@ -153,12 +153,15 @@ export class Outbox {
     this.#messages.push(message);
   }
 
-  /** Sends the response once the current term and vote, and the write `after`, are durable. */
+  /**
+   * Sends the response once the current term and vote are durable, along with the disk write whose sequence number is
+   * `after`.
+   */
   sendWhenDurable(response: Exclude<DurableMessage, RequestVote>, after: WriteSequence = 0): void {
     this.hold(response, Math.max(after, this.#persistence.hardStateSequence));
   }
 
-  /** Sends the message once the write `after` is durable. */
+  /** Sends the message once the disk write with sequence number `after` is durable. */
   hold(message: DurableMessage, after: WriteSequence): void {
     if (this.#persistence.isDurable(after)) this.send(message);
     else if (this.#held.push({ message, after }) > limits.heldMax) this.#held.shift();

@@ -104,8 +104,8 @@ function leaderContactMs(state: RaftState, now: number): number | undefined {
 
 export interface NodeFreshness {
   /**
-   * The node has applied everything that was committed as of this many milliseconds ago. Undefined if it has not caught
-   * up since it started or, for a peer, since this leader was elected.
+   * Replication lag in milliseconds: the node has applied every entry that was committed at least this long ago.
+   * Undefined if the node has not caught up since it started or, for a peer, since this leader was elected.
    */
   readonly lagMs: number | undefined;
   /** Whether the node is up to date, as defined in freshness.ts. */
@@ -144,8 +144,9 @@ export interface RaftStatus extends LocalFreshness {
   /** Members that an operator removed. They may join again only when an operator adds them. */
   readonly expelled?: ReadonlySet<ServerId>;
   /**
-   * The address that other nodes have for this node, if it differs from the actual one. This node does not vote until
-   * the mismatch is resolved (membership/relocation.ts).
+   * An address that the cluster lists for this node, but that is not one of its own. The address must be probed to
+   * detect a second node running under the same name. Until that is resolved, this node does not vote
+   * (membership/relocation.ts).
    */
   readonly addressToProbe?: string | undefined;
   /** Undefined while the cluster has no committed identity. */

@@ -2,8 +2,9 @@ import { loadingSnapshotError } from '../../shared/cluster/leader-errors.ts';
 import type { Store } from '../kv/store.ts';
 
 /**
- * Store metadata that is always available. While the store is dropped to load a snapshot, the summary keeps the old
- * store's last values, so the node looks like any lagging follower.
+ * Store metadata that stays available while a follower installs a snapshot, for which it first discards its store.
+ * Until the snapshot is loaded, the summary reports the old store's last values, so the node looks like any lagging
+ * follower.
  */
 export type StoreSummary = Pick<
   Store,

@@ -51,7 +51,10 @@ export interface StartServicesOptions extends NodeParts {
   readonly statistics: Statistics;
   readonly forwarding: Forwarding;
   readonly backups: Backups | undefined;
-  /** Extends and caps the grace period for in-flight calls during shutdown. */
+  /**
+   * Callbacks that control how long shutdown waits for in-flight calls: `isBusy` extends the wait, and `isExpired` ends
+   * it.
+   */
   readonly grace: Omit<GracePeriod, 'idleMs'>;
   /** One-line failure reason, or undefined if the node has not failed. */
   failure(): string | undefined;
@@ -66,7 +69,8 @@ export async function startServices(
   observeNode(options);
   const users =
     config.security && new ClusterUsers(node, authorization, config.security.acceptsTokens);
-  // Clients are authorized by both cluster-stored rules and the policy file, peers by the file alone.
+  // Client calls are authorized against both the rules stored in the cluster and the policy file. Peers are authorized
+  // against the policy file only.
   const access = { users, authorization: users ?? authorization };
   const memory = new CallMemory(node, config.limits);
   const store = new StoreService({

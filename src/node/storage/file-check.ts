@@ -10,7 +10,10 @@ import { segmentPath } from './segments.ts';
 /** Error codes that indicate a failed file system. Others, such as EMFILE, do not imply a problem with the data. */
 const diskErrorCodes = ['EIO', 'ESTALE', 'ENOTCONN', 'ENODEV', 'ENXIO'];
 
-/** LevelDB rotates its own files, but always creates the new file of each kind before removing the old one. */
+/**
+ * Matches the LevelDB files to check. LevelDB replaces files during normal operation, but always creates the new file
+ * before removing the old one. A file therefore counts as lost only if no file of the same kind remains.
+ */
 const levelDbFile = /^(CURRENT|LOCK|MANIFEST-\d+|\d+\.(log|ldb))$/;
 const openLevelDbFile = /^(LOCK|MANIFEST-\d+|\d+\.log)$/;
 

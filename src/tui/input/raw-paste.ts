@@ -5,7 +5,10 @@ import { isCharacter, type KeyPress, type MouseEvent } from './key-press.ts';
 export interface Burst {
   /** Identifies the batch of key presses from one terminal read. */
   readonly id: object;
-  /** Whether the key is followed by text only, with no arrows or other special keys. */
+  /**
+   * Whether more text follows this key in the same read, with no arrows or other special keys after it. An Enter or Tab
+   * in that position is treated as pasted rather than typed.
+   */
   readonly isBeforeText: boolean;
 }
 

@@ -43,8 +43,8 @@ export class KeyWatch {
   /** The store revision of the stale read that returned `#item`. */
   #staleRevision: number | undefined;
   /**
-   * Whether the watch is connected. While it is disconnected, the pane is updated only after a successful stale read,
-   * because publishing an update clears the error shown in the pane.
+   * Whether the watch is connected. Updating the key's pane clears the error displayed there, so while the watch is
+   * disconnected, the pane is updated only when polling the key succeeds.
    */
   #isConnected = true;
 
@@ -87,8 +87,8 @@ export class KeyWatch {
   }
 
   /**
-   * Polls the key with stale reads during an outage. A watch may fail to start then and, unlike a stale read, does not
-   * report how old its data is.
+   * Polls the key with stale (non-linearizable) reads while the cluster is unavailable. A watch is not enough during an
+   * outage: it may fail to start, and it does not report the age of its data.
    * @returns how many milliseconds to wait before the next check.
    */
   async pollDuringOutage(signal: AbortSignal): Promise<number> {

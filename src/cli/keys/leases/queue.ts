@@ -2,7 +2,10 @@ import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { durationOption } from '../../arguments/flags.ts';
 import { peek } from '../read-keys.ts';
-/** Locks and elections are both queues of keys under NAME/, each attached to its waiter's lease. */
+/**
+ * The --ttl flag for locks and elections. Each participant queues by creating a key under NAME/, attached to a lease
+ * with this TTL.
+ */
 export const queueTtlFlag = durationOption(
   '--ttl',
   'lease TTL: how long waiters stay blocked if this host fails (minimum 1s)',
@@ -10,8 +13,8 @@ export const queueTtlFlag = durationOption(
 );
 
 /**
- * Reads the first key in the queue. Unlike waiting in the queue, this fails within --timeout if the cluster is
- * unreachable.
+ * Reads the first key in a lock's or election's queue of waiters. Unlike waiting in the queue, this read fails within
+ * --timeout if the cluster is unreachable.
  */
 export async function firstInQueue(client: KvClient, name: string, call: CallLimits) {
   return (await peek(client, { prefix: `${name}/` }, call)).first;

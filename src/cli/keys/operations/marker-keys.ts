@@ -30,8 +30,8 @@ export function isMarker(operation: AnyOperation): operation is Marker {
 }
 
 /**
- * Creates the error for a `set` that omits the value of a non-empty key. `isIdUsed` means the cluster has recorded this
- * failure under the request ID, so a retry needs a new ID.
+ * Creates the error for a `set` without a value that would erase the key's existing value. `isIdUsed` means that the
+ * cluster has recorded this failure under the request ID, so a retry needs a new ID.
  */
 export function missingValueError(key: string | undefined, isIdUsed = false): MokvError {
   const which = key === undefined ? 'a key' : `the key ${quoted(key)}`;

@@ -91,7 +91,10 @@ function byName(
 
 type Matcher = (variable: string, entry: Entry) => boolean;
 
-/** A pattern can match the variable name, or the key with or without its prefix. */
+/**
+ * Creates a matcher for --allow-var or --skip-var patterns. A pattern can match the environment variable's name, or the
+ * key it comes from, with or without the key prefix.
+ */
 function createMatcher(patterns: readonly string[] = []): Matcher {
   const tests = patterns.flatMap((pattern) => [
     compilePattern(pattern),
@@ -116,7 +119,10 @@ function checkProtectedNames(named: ReadonlyMap<string, Entry>, isAllowed: Match
   );
 }
 
-/** npm's config variables are case-insensitive. */
+/**
+ * Whether an environment variable is security-sensitive: one of `protectedNames`, or an npm config variable (matched
+ * case-insensitively, as npm does).
+ */
 function isProtected(name: string): boolean {
   return protectedNames.test(name) || /^npm_config_/i.test(name);
 }

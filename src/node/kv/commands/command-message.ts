@@ -423,12 +423,15 @@ function readBytes(bytes: Bytes): ByteString {
   return byteStringOf(bytes ?? noBytes);
 }
 
-/** Creates a validation error. Entries written by any mokv version always pass validation. */
+/** Creates the error for a malformed command in a log entry. No mokv version writes such commands. */
 function invalidCommandError(rule: string): MokvError {
   return new MokvError('INVALID_ARGUMENT', rule);
 }
 
-/** Limits below the minimum are raised to the minimum. */
+/**
+ * Reads the replicated size limits from a message, raising the history and session limits to their minimum if
+ * necessary.
+ */
 export function readLimits({
   historyBytes,
   sessionsBytes,

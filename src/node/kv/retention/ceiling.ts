@@ -11,10 +11,12 @@ interface BoundedStore {
 }
 
 /**
- * Runs a command. If the store then exceeds its memory ceiling, drops retained versions of deleted keys. Only enough
- * are dropped to offset this command's growth, so setting the ceiling too low (e.g. on a misconfigured member) does not
- * by itself erase any data. This runs in the state machine because purge commands proposed by the leader could not keep
- * up with pipelined deletes.
+ * Runs a command. If the store then exceeds its memory ceiling, evicts retained versions of deleted keys. Only enough
+ * are evicted to offset the growth caused by this command, so setting the ceiling too low (e.g. on a misconfigured
+ * member) does not by itself erase any data.
+ *
+ * Eviction runs inside the state machine. If the leader proposed separate purge commands instead, they would fall
+ * behind a client that pipelines deletes, each of which leaves a retained version.
  */
 export function enforceCeiling<Outcome>(store: BoundedStore, command: () => Outcome): Outcome {
   const { retention } = store;

@@ -103,7 +103,9 @@ export class RetainedVersions {
   }
 }
 
-/** The key of a version in the tree. */
+/**
+ * Returns the B-tree key under which a version is stored: the escaped key followed by the NUL-padded revision in hex.
+ */
 function toTreeKey({ key, item }: RetainedVersion): ByteString {
   return (escapeKey(key) +
     item.modRevision.toString(16).padStart(versionSuffixBytes, '\0')) as ByteString;
@@ -113,7 +115,11 @@ function toTreeRange({ start, end }: KeyRange): [ByteString, ByteString | undefi
   return [escapeKey(start), end === undefined ? undefined : escapeKey(end)];
 }
 
-/** Order-preserving escaping that never emits two consecutive NULs, so a key's versions sort before any longer key. */
+/**
+ * Escapes NUL bytes in a key, preserving sort order. Versions are stored under the escaped key followed by two NULs and
+ * the revision. An escaped key never contains two consecutive NULs, so all versions of "a" sort before those of any
+ * longer key that starts with "a".
+ */
 function escapeKey(key: ByteString): ByteString {
   return key.replaceAll('\0', '\0\x01') as ByteString;
 }

@@ -50,7 +50,10 @@ export class ItemsReader {
     return this.#items;
   }
 
-  /** Returns false if the key is out of order. The caller must validate the key length. */
+  /**
+   * Adds a key record from the snapshot. Returns false if the key is out of sort order. The caller must validate the
+   * key length.
+   */
   add(record: KeyRecord): boolean {
     if (!this.#advanceLastKey(record)) return false;
     const { bytes, start, end, keyStart, keyBytes } = record;

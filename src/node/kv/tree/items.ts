@@ -128,7 +128,10 @@ export class Items implements ItemsView {
     return packed && this.#complete(packed);
   }
 
-  /** Pass the result to `put` to avoid a second lookup. It is valid until the next modification. */
+  /**
+   * Finds a key's item and its position in the tree. Pass the result to `put` to avoid a second lookup. The result is
+   * valid until the tree is next modified.
+   */
   lookUp(key: ByteString): Stored | undefined {
     const leaf = leafFor(this.#root, key);
     const index = findItemIndex(leaf, key);
@@ -264,7 +267,11 @@ export class Items implements ItemsView {
     return this.restoredAt(this.#restoredRevision);
   }
 
-  /** Returns a clone that reports `revision` for items stored with revision 0, to avoid rewriting millions of items. */
+  /**
+   * Returns a clone in which items restored from a backup appear to have been written at `revision`. They are stored
+   * with revision 0, and `revision` is filled in on read, so that finishing a restore does not rewrite millions of
+   * items.
+   */
   restoredAt(revision: number): Items {
     this.#owner = Symbol();
     return new Items(this.#root, revision);

@@ -60,8 +60,9 @@ export interface Authorization {
   /** Reloads the files. On failure, rejects with CONFIG or FILE_PERMISSION and keeps the previous policy. */
   reload(): Promise<void>;
   /**
-   * Returns the file contents, or the active rules if the files are invalid. The fallback makes `mokv acl policy get >
-   * policy.csv` work even though the shell truncates the file first.
+   * Returns the contents of the policy and model files, or the active rules if the files are invalid. The fallback lets
+   * an operator redirect `mokv acl policy get` to the node's own policy file, which the shell truncates before the
+   * command runs.
    */
   files(): Promise<AclText>;
   /** Compiles rules without activating them. Rejects with CONFIG or FILE_PERMISSION. */
@@ -81,7 +82,10 @@ export interface Authorization {
 export async function openAuthorization(options: AuthorizationOptions): Promise<Authorization> {
   const { files, log } = options;
   const watcher = watchFiles([files.modelFile, files.policyFile], () => void onFileChange());
-  /** Names known to be users, even if a role has the same name. */
+  /**
+   * Names that count as users when checking that the policy still has an admin user: root, and anyone who has replaced
+   * the policy through this node. The policy file itself does not distinguish users from roles.
+   */
   const users = new Set(['root']);
   let rules = await readRules(files).catch((error: unknown) => {
     watcher.close();

@@ -33,7 +33,7 @@ export async function saveSnapshot(
 export interface SnapshotSource {
   readonly nodeId: string;
   readonly term: number;
-  /** Unix milliseconds. */
+  /** When the snapshot was taken, in Unix milliseconds. */
   readonly timeMs: number;
 }
 

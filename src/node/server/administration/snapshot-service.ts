@@ -154,7 +154,8 @@ class Restore {
       ...(withUsers && { with_users: true }),
       ...(discardExisting && { discard_existing: true }),
     };
-    // A follower must catch up to have the current cluster ID, version and revision.
+    // The restore depends on the current cluster ID, cluster version and revision, so wait for this node to catch up in
+    // case it is a lagging follower.
     if (!dryRun || withUsers) await node.readBarrier();
     // A single-node cluster raises its cluster version on demand, so it can always use the newest features.
     const isAlone = node.status().raft.configuration.servers.length === 1;
@@ -170,7 +171,10 @@ class Restore {
     if (discardExisting && !dryRun) await this.#discardStore();
   }
 
-  /** Restores an empty store, which frees keys, leases and retained versions in one step. Retention rules are kept. */
+  /**
+   * Clears the store by restoring an empty backup, which frees all keys, leases and retained versions in one step.
+   * Retention rules are kept.
+   */
   async #discardStore(): Promise<void> {
     const restoreId = byteStringOfText(randomUUID());
     await this.#step({ type: 'stageRestore', restoreId, keys: [] });

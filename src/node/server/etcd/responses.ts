@@ -10,8 +10,9 @@ import { encodeKeyValues, toKeyValue } from './key-values.ts';
 import { select } from './range.ts';
 import type { ResponseMemory } from './response-memory.ts';
 
-// A response can hold a million keys, so it is encoded in parts, yielding to other calls in between. Protobuf decodes
-// concatenated messages as one. The gateway requires the keys to be contiguous, with no other field between them.
+// A response can hold a million keys, so it is encoded in parts, yielding to other calls in between. The parts can
+// simply be concatenated, because protobuf decodes concatenated messages as one merged message. The HTTP gateway
+// requires all key entries to be contiguous, with no other field between them.
 
 const limits = {
   /** Target size of each encoded response part. */

@@ -93,7 +93,10 @@ export class ConnectionAccess implements AccessChecks {
     }
   }
 
-  /** Cancels with UNAVAILABLE, so that a client with a new token resumes without losing anything. */
+  /**
+   * Cancels a call whose token is no longer valid. Uses the retryable status UNAVAILABLE, so that a client that has
+   * obtained a new token can resume where it left off.
+   */
   #cancel(call: TransportCall, reason: string): void {
     const connection = this.#connection;
     connection.endless.get(call)?.(reason);

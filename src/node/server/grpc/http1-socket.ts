@@ -36,7 +36,8 @@ export class Http1Socket {
     // Use our own idle timer, because Node's built-in HTTP timeouts work only on a listening server.
     this.#idle = setTimeout(() => this.#endIfIdle(), silentMs).unref();
     socket.once('close', () => clearTimeout(this.#idle));
-    // Disable Node's automatic responses, which would bypass our limits.
+    // Stop Node from responding on its own to requests with an Expect header or without a Host header. Those responses
+    // would bypass our per-connection limits.
     const options = { requireHostHeader: false, keepAliveTimeout: 0, maxHeaderSize: listBytesMax };
     const enqueue = (_: IncomingMessage, response: ServerResponse): void => this.#enqueue(response);
     createServer(options, enqueue)

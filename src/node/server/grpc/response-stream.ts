@@ -15,8 +15,9 @@ const limits = {
   idleMsMax: 30_000,
   idlePollMs: 1000,
   /**
-   * When open store views keep too much overwritten data in memory, calls whose clients have read nothing for this long
-   * are canceled first.
+   * A client that has read nothing for this long counts as a stalled reader. Streaming reads use point-in-time views of
+   * the store, which keep overwritten values in memory. When the views retain too much memory, stalled readers are
+   * canceled first.
    */
   stalledReaderMs: 500,
   /** Approximate memory overhead per queued response. */
@@ -61,7 +62,10 @@ export class ResponseStream<Response> {
     return this.#call.cancelled;
   }
 
-  /** Adapts the call to `Reader`, so that it can be canceled if its store view pins too much memory. */
+  /**
+   * Adapts the call to the `Reader` interface, so that the call can be canceled if the point-in-time view that it reads
+   * from keeps too much overwritten data in memory.
+   */
   get reader(): Reader {
     return {
       cancel: (error) => this.#call.transport.cutOff(toCallStatus(error)),
@@ -184,8 +188,9 @@ export class ResponseStream<Response> {
       this.#unread?.[Symbol.dispose]();
       this.#unread = share?.take(0).dependOn(transport);
     }
-    // Reserve at most one connection's share of the response memory (half). Anything beyond that is already accounted
-    // for: either a response over 4 MiB, which has its own reservation, or pipeline values still shared with the store.
+    // Cap the reservation for unread responses at half of the response memory, the most that one connection may use.
+    // Unread data above the cap is already accounted for elsewhere: a response over 4 MiB has its own reservation, and
+    // values in Pipeline responses share their memory with the store.
     if (share)
       this.#unread?.resize(
         Math.min(heldBytes * transport.responseCopies, Math.ceil(share.queue.capacity / 2)),

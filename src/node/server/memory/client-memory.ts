@@ -42,8 +42,9 @@ export class ClientMemory {
   readonly #pool: MemoryPool;
   readonly #watchSlots: UserSemaphore;
   /**
-   * Client memory usage when the last watch was admitted, capped at the limit then in effect and lowered as usage
-   * falls. `#limitFor` uses it to keep admitting connections and keep-alives after the limit shrinks.
+   * Client memory usage when the last watch was admitted, capped at the limit in effect at that time and lowered as
+   * usage falls. If the limit later shrinks below this value, `#limitFor` uses this value instead, so that existing
+   * watches do not lock out new connections and lease keep-alives.
    */
   #admittedBytes = 0;
 
@@ -110,9 +111,10 @@ export class ClientMemory {
   }
 
   /**
-   * The client memory usage at which `kind` is rejected. Store growth can push the pool's limit below what open watches
-   * already use. The thresholds for keep-alives and connections are then based on that usage, so that they are still
-   * admitted.
+   * Returns the client memory usage, in bytes, at which a new watch, keep-alive stream or connection is rejected. The
+   * client memory limit shrinks as the store grows, and can fall below what open watches already use. In that case, the
+   * thresholds for keep-alives and connections are computed from that usage instead of the limit, so that they are
+   * still admitted.
    */
   #limitFor(kind: keyof typeof levels): number {
     const bytes = this.#pool.limitOf('clients');

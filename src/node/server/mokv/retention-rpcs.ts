@@ -36,8 +36,8 @@ export function retentionRpcs(store: StoreService): Rpc[] {
     unary({
       method: keysService.newChangeset,
       requires: { type: 'anyGrant' },
-      // No read barrier is needed. The revision in a changeset ID is only a lower bound for the changeset's writes, so
-      // a lagging node's revision works too.
+      // A changeset ID embeds a revision that is a lower bound for the revisions of the changeset's writes. A lagging
+      // node's revision is still a valid lower bound, so no read barrier is needed.
       handle: () => ({
         id: formatChangesetId(node.revision, randomBytes(3).toString('base64url')),
       }),

@@ -33,10 +33,12 @@ export async function revisionAt(
       },
     );
   }
-  // Older cluster versions timestamp changes with the store clock, so resolve relative times against that clock. It may
-  // be ahead of the wall clock, but still measures durations correctly.
+  // Older cluster versions timestamp changes with the state machine's clock instead of the wall clock, so resolve
+  // relative times ("5 minutes ago") against the state machine's clock. It may be ahead of the wall clock, but still
+  // measures durations correctly.
   const usesStoreClock = 'agoMs' in time && node.clusterVersion < clusterVersions.wallClock;
-  // Extend the timeline to the present, to include any clock jump since the last applied batch.
+  // The timeline records jumps of the leader's wall clock only up to the last applied write batch. Extend it to the
+  // present, in case the clock has jumped since.
   const timeline = advanceTimeline(
     view.timeline,
     { revision: view.revision, timeMs: node.lastBatchMs },
@@ -78,7 +80,9 @@ function toLeaderTime(
 ): number | undefined {
   if (Math.abs(skewMs) <= clientSkewMsMax) return undefined;
   if ('timeMs' in time) return time.timeMs + skewMs;
-  // A relative time is unaffected by skew, unless it spans a clock jump that accounts for most of the skew.
+  // A relative time such as "5 minutes ago" normally means the same to the client and the leader. The exception is when
+  // the leader's clock jumped within that period, and the jump accounts for more than half of the skew between the two
+  // clocks.
   const timeMs = wallMs - time.agoMs;
   const hasJumped = epochs.some(({ startMs, jumpMs }) => startMs > timeMs && jumpMs / skewMs > 0.5);
   return hasJumped ? timeMs - skewMs : undefined;

@@ -11,7 +11,10 @@ const limits = {
 
 /** Lazily produces event batches for a single watch, as fast as its client reads them. */
 export class Replay {
-  /** Bytes that this replay keeps in memory and that may not be shared with the store's history. */
+  /**
+   * The size of the events that this replay holds in memory, in bytes. 0 if it reads events from the store's history on
+   * demand.
+   */
   readonly bytes: number;
   readonly #batches: Iterator<EventBatch, EventBatch>;
   #revision: number;

@@ -147,7 +147,8 @@ function endProbe(state: GossipState, { ping, stage }: Probe): void {
     state.outbox.report({ type: 'udpUnreachable', name: ping.node });
     return;
   }
-  // Missing nacks suggest that the problem is local, so they worsen the health score (Lifeguard §3).
+  // Peers that were asked to ping the target send a nack if they cannot reach it. If the nacks did not arrive either,
+  // the problem is probably local, so each missing nack worsens this node's own health score (Lifeguard §3).
   const { nacksExpected, nacks } =
     stage.type === 'indirect' ? stage : { nacksExpected: 0, nacks: 0 };
   state.awareness.apply(nacksExpected > 0 ? Math.max(0, nacksExpected - nacks) : 1);

@@ -45,14 +45,20 @@ function mergeUserState(
   mergeEvents(state, remote);
 }
 
-/** A remote clock holds the next time to be used, so subtract 1 to witness the last time actually used. */
+/**
+ * Advances the local Lamport clocks to match a peer's. The peer reports each clock's next unused value, so the last
+ * value that it used is one lower.
+ */
 function mergeClocks({ clocks }: GossipState, remote: UserState): void {
   if (remote.ltime > 0) clocks.member.witness(remote.ltime - 1);
   if (remote.eventLTime > 0) clocks.event.witness(remote.eventLTime - 1);
   if (remote.queryLTime > 0) clocks.query.witness(remote.queryLTime - 1);
 }
 
-/** Processes left members first, because their leave intents must supersede any join intent (serf-wire §6.3). */
+/**
+ * Merges a peer's join and leave announcements (Serf's "intents"). Members that have left are processed first, because
+ * a leave must supersede any join (serf-wire §6.3).
+ */
 function mergeIntents(state: GossipState, { statusLTimes, leftMembers }: UserState): void {
   const left = new Set(leftMembers);
   for (const node of left) {
@@ -66,7 +72,8 @@ function mergeIntents(state: GossipState, { statusLTimes, leftMembers }: UserSta
   }
   const remoteLTime = statusLTimes.get(state.name) ?? 0;
   const ownLTime = state.members.get(state.name)?.statusLTime ?? 0;
-  // Override a leave intent that the peer remembers from before this node restarted (serf-wire §7.10).
+  // If the peer has a newer status for this node than the node itself does, the peer may remember a leave from before
+  // this node restarted. Announce a new join to supersede it (serf-wire §7.10).
   if (remoteLTime > ownLTime && state.lifeCycle.type === 'running') announceJoin(state);
 }
 

@@ -32,7 +32,10 @@ export function contestName(state: GossipState, other: Endpoint): void {
   startVote(state);
 }
 
-/** Claims the name again, as long as no node has responded at the conflicting address. */
+/**
+ * During a name conflict, periodically reasserts this node's claim to its name, until another node responds at the
+ * conflicting address.
+ */
 export function repeatClaim(state: GossipState): void {
   const { nameConflict, now } = state;
   if (nameConflict === undefined || now < nameConflict.claimAgainAt) return;
@@ -42,8 +45,9 @@ export function repeatClaim(state: GossipState): void {
 }
 
 /**
- * Resolves the conflict, or pings the conflicting address if the vote was lost. If no member voted, the other node's
- * claim has no support and is dismissed.
+ * Handles the result of the vote on which of two nodes keeps a duplicate name. This node keeps the name if it won a
+ * majority or no member voted. Otherwise it pings the other node's address to check that a node is really running
+ * there.
  */
 export function finishVote(state: GossipState, { respondedBy, votes }: OwnQuery): void {
   const { nameConflict } = state;
@@ -58,7 +62,10 @@ export function finishVote(state: GossipState, { respondedBy, votes }: OwnQuery)
   send(state, nameConflict.endpoint, ping);
 }
 
-/** An ack from the conflicting node means that it keeps the name and this node must shut down. */
+/**
+ * Handles the ack to the ping sent after this node lost the vote on a duplicate name. The ack proves that the other
+ * node is running, so that node keeps the name and this node must shut down.
+ */
 export function onConflictAck({ nameConflict, outbox }: GossipState, { seqNo }: AckResp): void {
   if (nameConflict?.ping?.seqNo !== seqNo) return;
   const { votes, answers } = nameConflict.ping;

@@ -25,8 +25,10 @@ export function watchBinding(target: Target, head: RequestHead): HttpBinding {
 }
 
 /**
- * Formats watch responses as server-sent events. The last event in a revision uses the revision as its ID. Earlier ones
- * append their key rather than an index, which would resume at the wrong event if the user's permissions changed.
+ * Formats watch responses as server-sent events, with IDs that clients can resume from. The ID of a revision's last
+ * event is the revision number. The IDs of its other events combine the revision and the event's key. A position within
+ * the revision would not work as an ID, because positions shift if the user's permissions change which events are
+ * visible.
  */
 class EventStream {
   readonly fromRevision: number = 0;
@@ -49,7 +51,8 @@ class EventStream {
     this.#isOnce = target.flag('once');
     this.#isOver = head.method === 'HEAD';
     this.#isEventSource = head.method === 'GET' && acceptsEventStream(head);
-    // The header takes precedence, because a reconnecting client reuses its original URL.
+    // Last-Event-ID takes precedence over the `after` parameter, because a reconnecting client reuses its original URL
+    // with an outdated `after`.
     const id = head.headers['last-event-id'] || target.text('after');
     if (id === undefined) return;
     const [, revision, key] =
@@ -81,8 +84,9 @@ class EventStream {
   }
 
   /**
-   * Returns a keep-alive message. Sending one before the watch has opened locks in HTTP status 200, so this is done
-   * only for EventSource clients.
+   * Returns a keep-alive message, or undefined if none should be sent yet. The first message commits the response to
+   * HTTP status 200, even if the watch then fails to open. Until the watch has opened, only EventSource clients get
+   * keep-alives, since they need status 200 in order to reconnect.
    */
   keepAlive(): Reply | undefined {
     if (!this.#hasStarted && !this.#isEventSource) return undefined;
@@ -109,8 +113,9 @@ class EventStream {
   }
 
   /**
-   * Formats a message that updates the client's last event ID. Only EventSource clients also get a data line: npm's
-   * eventsource 3 and 4 ignore an ID without data, whereas scripts treat every data line as a change.
+   * Formats a keep-alive message that updates the client's last event ID. EventSource clients also get a `data:` line,
+   * because versions 3 and 4 of the eventsource package ignore an ID without data. Other clients do not, because
+   * scripts treat every `data:` line as a key change.
    */
   #position(id: string): string {
     const event = this.#isEventSource ? `event: progress\ndata: ${jsonText({ id })}\n` : '';
@@ -141,8 +146,9 @@ class EventStream {
   }
 
   /**
-   * Ends the stream with an error when the client's last event is not found. The error's event ID is the previous
-   * revision, so a reconnecting client replays the interrupted revision in full.
+   * Ends the stream with an error when a client resumes in the middle of a revision and its Last-Event-ID matches none
+   * of that revision's events. The error event carries the previous revision as its ID, so that the client's next
+   * reconnect replays the interrupted revision in full.
    */
   #resumeFailed(): string {
     this.#isOver = true;

@@ -153,7 +153,8 @@ export class OperationExecutor {
     const read = await reader;
     const isHeavy = gets.length >= limits.heavyGetsMin;
     if (isHeavy) await node.pacer.heavyStep(this.#caller.peer);
-    // Individual small values are exempt from memory accounting, so wait for enough memory for the whole group.
+    // A single get reserves no memory for a value of up to `freeBytes`, but many such values add up. For a large group
+    // of gets, reserve that amount per get up front.
     const capacity = isHeavy
       ? this.#caller.memory.reserveForResponse(gets.length * sizes.freeBytes)
       : undefined;
