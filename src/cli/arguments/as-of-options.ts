@@ -11,7 +11,7 @@ const timeExamples = "10m, 14:30 or '2026-01-31 14:30'";
 
 export const asOfFlags = [
   flag('--rev <n>', 'read as of this revision, if still retained', parseWholeNumber),
-  flag('--at <time>', `read as of a time: ${timeExamples}`, (text) =>
+  flag('--at <time>', `read at this time: ${timeExamples}`, (text) =>
     parseTime(text, 'a time'),
   ).conflicts('rev'),
 ];

@@ -74,7 +74,7 @@ it('--nodes returns when enough voters are reachable and alive in gossip', async
     exit: 8,
     stdout: '',
     stderr:
-      'mokv: timed out after 0.3s of waiting for --nodes 3: 2 of 3 voters are alive: n1, n2; n3 has failed in gossip but is reachable over Raft\n' +
+      'mokv: timed out after 0.3s waiting for --nodes 3: 2 of 3 voters are alive: n1, n2; n3 is marked as failed by gossip but is reachable over Raft\n' +
       "hint: run 'mokv member list' to see all members\n",
   });
   const waiting = mokv('wait --nodes 3');
@@ -113,7 +113,7 @@ it('--nodes immediately counts a voter with a slow disk if it is up to date', as
 it('--applied returns when each endpoint has applied the revision', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   expect((await mokv('wait --applied 5 --timeout 300ms')).stderr).toBe(
-    'mokv: timed out after 0.3s of waiting for --applied 5: n1 is at revision 4, expected at least 5\n' +
+    'mokv: timed out after 0.3s waiting for --applied 5: n1 is at revision 4, expected at least 5\n' +
       "hint: run 'mokv status' to check its progress\n",
   );
   const waiting = mokv('wait --applied 5');
@@ -133,14 +133,14 @@ it('exits 8 with the reason on timeout', async () => {
     exit: 8,
     stdout: '',
     stderr:
-      'mokv: timed out after 0.3s of waiting for --leader: n1 has no leader in term 1\n' +
+      'mokv: timed out after 0.3s waiting for --leader: n1 has no leader in term 1\n' +
       "hint: retry in a second; if this persists, the cluster has lost quorum: run 'mokv status' on each server, and 'mokv data recover' if the loss is permanent\n",
   });
   server.isReady = false;
   const { exit, stderr } = await mokv('wait --ready --timeout 300ms');
   expect({ exit, line: stderr.split('\n')[0] }).toEqual({
     exit: 8,
-    line: `mokv: timed out after 0.3s of waiting for --ready: ${server.endpoint} is not ready; n1 has no leader`,
+    line: `mokv: timed out after 0.3s waiting for --ready: ${server.endpoint} is not ready; n1 has no leader`,
   });
 });
 

@@ -74,7 +74,7 @@ async function wait(run: Run<typeof flags>): Promise<void> {
   const waiting: WaitLimits = {
     deadline: startedAt + options.timeout,
     signal: run.signal,
-    text: `${options.timeout / 1000}s of waiting for --${condition}${given}`,
+    text: `${options.timeout / 1000}s waiting for --${condition}${given}`,
   };
   await resolveConnection(run.environment, options);
   // Resolve the connection settings on every attempt, because `mokv dev` registers its endpoints only once its cluster

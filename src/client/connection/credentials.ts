@@ -298,9 +298,7 @@ function findCertificateProblem(
   { certificate, chain, authorities }: Identity,
   files: CredentialFiles,
 ): string | undefined {
-  const validityProblem = chain
-    .map(findValidityProblem)
-    .find((findProblem) => findProblem !== undefined);
+  const validityProblem = chain.map(findValidityProblem).find((problem) => problem !== undefined);
   if (validityProblem !== undefined) return validityProblem;
   if (certificate.ca) return 'it is a CA certificate, not a client certificate';
   // Despite its type, `keyUsage` is undefined if the certificate does not restrict its usage.

@@ -166,7 +166,7 @@ const table: readonly (readonly [
     'a voter that fails in gossip only',
     { pool: { ...pool, members: [member(1), member(2), member(3, { status: 'failed' })] } },
     [
-      'warning|n3 has failed in gossip but is reachable over Raft|no gossip response from 10.0.0.3:8401|allow UDP and TCP between the nodes on the bind-addr port, and check that they have the same gossip-key-file',
+      'warning|n3 is marked as failed by gossip but is reachable over Raft|no gossip response from 10.0.0.3:8401|allow UDP and TCP between the nodes on the bind-addr port, and check that they have the same gossip-key-file',
     ],
   ],
   [

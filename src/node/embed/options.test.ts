@@ -34,7 +34,7 @@ describe('checkOptions', () => {
     [{ dataDir: null }, 'dataDir must be a directory path, got null'],
     [{ onFailure: true }, 'onFailure must be a function, got a boolean'],
     [{ logger: { info() {} } }, 'logger must be a function, or an object with debug, info, warn, '],
-    [{ config: [] }, 'config must be an object of mokv serve flags, got an array'],
+    [{ config: [] }, 'config must be an object that maps setting names to values, got an array'],
     [{ config: { rpcPort: '1' } }, `config has no key "rpcPort": did you mean 'rpc-port'?`],
     [
       { config: { 'rpc-port': 1 } },

@@ -66,7 +66,8 @@ const checks: Readonly<Record<keyof EmbeddedNodeOptions, Check>> = {
       ? undefined
       : `a function, or an object with ${logLevels.join(', ')}`,
   logFileDescriptor: isWholeNumber,
-  config: (value) => (isPlainObject(value) ? undefined : 'an object of mokv serve flags'),
+  config: (value) =>
+    isPlainObject(value) ? undefined : 'an object that maps setting names to values',
   home: isDirectory,
   onFailure: isFunction,
   onLeft: isFunction,

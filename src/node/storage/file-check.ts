@@ -135,8 +135,8 @@ async function parentDevice(path: string): Promise<bigint> {
 function lostFileError(problem: string): MokvError {
   return new MokvError('DISK', `${problem} while the node was running`, {
     hint:
-      'if the data was only moved or unmounted, put it back and start the node again; otherwise start a cluster member ' +
-      "with an empty data-dir, or restore a single node with 'mokv data restore'; never use a copy of the data-dir",
+      'if the data was only moved or unmounted, move it back or remount it, and restart the node; otherwise restart ' +
+      "with an empty data-dir, or run 'mokv data restore' in a single-node cluster; never use a copy of the data-dir",
   });
 }
 

@@ -136,7 +136,7 @@ function seriesWarning(scope: Scope, start: number, last: number): Warning {
     message: `revision ${last} may be only the last part of a command that began at revision ${start} or earlier`,
     hint:
       start > 1
-        ? `to also undo the earlier parts: ${suggestCommand('revert', scope, `--to ${start - 1}`)}`
+        ? `to also undo the earlier revisions: ${suggestCommand('revert', scope, `--to ${start - 1}`)}`
         : undefined,
   };
 }

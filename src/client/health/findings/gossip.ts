@@ -98,7 +98,7 @@ function poolMismatch(
     const orKeys = areKeysKnown ? '' : ', and check that they have the same gossip-key-file';
     return {
       code: 'gossip-failed',
-      what: `${id} has failed in gossip but is reachable over Raft`,
+      what: `${id} is marked as failed by gossip but is reachable over Raft`,
       evidence: `no gossip response from ${gossip_addr}`,
       fix: `allow UDP and TCP between the nodes on the bind-addr port${orKeys}`,
     };
