@@ -216,7 +216,9 @@ export class SnapshotReader {
         ? validateSizes(keyBytes, valueBytes)
         : 'invalid revisions',
     );
-    if (!this.#keys.add(record)) throw corrupt(`record ${this.#records} is out of order`);
+    // Events are checked against the complete set of keys, so no key may follow an event.
+    if (this.#events.size > 0 || !this.#keys.add(record))
+      throw corrupt(`record ${this.#records} is out of order`);
     if (modRevision > history.compactedRevision) this.#events.expect(record);
   }
 

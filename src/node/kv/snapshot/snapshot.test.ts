@@ -50,6 +50,15 @@ describe('a snapshot', () => {
     );
   });
 
+  it('is rejected if a key follows the history events', () => {
+    const store = raiseVersion(new Store());
+    applyBatches(store, [oneKey]);
+    const lateKey = record({ key: 'z', createRevision: 1, modRevision: 1, version: 1 });
+    const bytes = Buffer.concat([snapshotOf(store), framed(lateKey)]);
+    expect(() => verify([bytes])).toThrow('is out of order');
+    expect(() => restore([bytes], 1)).toThrow('is out of order');
+  });
+
   it('is verified without keeping its keys', () => {
     const reader = new SnapshotReader(1, 'verify');
     reader.push(snapshotOf(storeOf([manyKeys(500, 100)])));
