@@ -228,6 +228,8 @@ function upgradesFrom(commit: string): void {
 
   /** Another cluster's backup makes revisions jump. Its key versions survive only if all members support that. */
   async function expectRestore(upgradedLeader: NodeProcess): Promise<void> {
+    // A busy machine may have caused an election, and the first release does not make revisions jump.
+    await cluster.makeLeader(upgradedLeader);
     const result = await upgradedLeader.run(['snapshot', 'restore', backup, '-y']);
     expect(result).toMatchObject({ stdout: expect.stringMatching(/^OK rev \d{13}/) });
     if (hasUsers) expect((await client.get('config')).version).toBe(3);
