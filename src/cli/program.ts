@@ -114,7 +114,7 @@ function rejectSwallowedFlag({ options }: Command, argv: readonly string[]): voi
         'USAGE',
         `${word} requires a value, but is followed by the flag ${next}`,
         {
-          hint: `to use it as the value, write ${option.long}=${next}`,
+          hint: `to pass ${next} as the value, use ${option.long}=${next}`,
         },
       );
     }

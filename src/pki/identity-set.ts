@@ -110,7 +110,7 @@ function planAuthority(
     'CONFIG',
     `${certificate} and ${key} are missing, but certificates issued by that CA exist`,
     {
-      hint: 'restore the CA files; for a standalone node only, you can instead move the other certificates aside to get a new CA',
+      hint: 'restore the CA files; or, on a standalone node only, move the remaining certificates elsewhere to generate a new CA',
     },
   );
 }

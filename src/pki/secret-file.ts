@@ -51,7 +51,7 @@ export function checkKeyPermissions(file: KeyFile, reader: Reader): void {
   const rule =
     uid === reader.uid
       ? 'a key must be accessible only to its owner'
-      : 'a key must be accessible only to its owner, except for group read access';
+      : 'a key file must be accessible only to its owner (group read access is also allowed)';
   throw new MokvError('CONFIG', `${path} has mode ${octal}: ${rule}`, {
     hint: file.isMountedSecret ? kubernetesHint : modeHint(file, reader),
   });

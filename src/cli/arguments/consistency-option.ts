@@ -10,7 +10,7 @@ const choices: readonly Consistency[] = ['linearizable', 'stale'];
 export const consistencyFlags = [
   flag(
     '--consistency <how>',
-    "read consistency; stale reads the server's local copy without contacting the leader (see age_ms in get -j)",
+    "read consistency; a stale read uses the node's local data without contacting the leader (see age_ms in get -j)",
   )
     .choices(choices)
     .default('linearizable'),

@@ -316,7 +316,7 @@ function looksLikeVariable(source: string): boolean {
 function findKeyError(source: string, isAssignments: boolean): string | undefined {
   if (source === '') return 'missing key before the colon';
   if (/^(\/[/*]|;)\S*\s|^\/\*.*\*\/.*"/.test(source)) return commentSyntaxMessage;
-  const quoteHint = `put ${quoted(source)} in quotes if it is the key`;
+  const quoteHint = `to use ${quoted(source)} as a key, put it in quotes`;
   if (assignment.test(source) && !nameWithEquals.test(source)) {
     const isSure =
       /["']|\s=|^export\s/.test(source) || (!isAssignments && looksLikeVariable(source));

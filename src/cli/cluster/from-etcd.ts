@@ -17,7 +17,7 @@ const flags = [
   flag('--etcd-cacert <file>', 'CA certificate for the etcd servers'),
   flag('--etcd-cert <file>', 'client certificate for etcd'),
   flag('--etcd-key <file>', 'client private key for etcd'),
-  flag('--etcd-user <user>', 'NAME:PASSWORD, or NAME with ETCDCTL_PASSWORD'),
+  flag('--etcd-user <user>', 'etcd user as NAME:PASSWORD, or NAME if ETCDCTL_PASSWORD is set'),
   flag(
     '--allow-writes',
     'continue if etcd receives writes during the copy; those writes are not copied',

@@ -19,7 +19,7 @@ export const command: GroupDeclaration = {
       sentence: 'Transfer leadership, by default to the most up-to-date voter.',
       examples: ['mokv leader transfer', 'mokv leader transfer n2'],
       exitCodes: [0, 2, 3, 5, 6, 7],
-      arguments: [argument('[name]', 'the voter to make leader')],
+      arguments: [argument('[name]', 'voter to transfer leadership to')],
       timeout: '10s',
       schema: ({ z }) => z.object({ id: z.string() }),
       action: transferLeadership,

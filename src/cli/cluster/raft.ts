@@ -46,7 +46,9 @@ export const command: GroupDeclaration = {
       sentence: 'Take a snapshot on a node and discard the log entries it covers.',
       examples: ['mokv raft compact n2', 'mokv raft compact --all'],
       exitCodes: [0, 2, 3, 5, 6, 7],
-      arguments: [argument('[name]', 'node name (default: the single configured endpoint)')],
+      arguments: [
+        argument('[name]', 'node name (defaults to the endpoint, if only one is configured)'),
+      ],
       flags: [allFlag],
       timeout: '60s',
       schema: ({ z, nodesSchemas }) => nodesSchemas({ snapshot_index: z.number().optional() }),

@@ -32,7 +32,7 @@ const flags = [
   flag('--ready', 'wait until each endpoint has a leader and has caught up'),
   flag(
     '--nodes <n>',
-    'wait until n voters have applied their log, can vote and are alive in gossip',
+    'wait until n voters are caught up, able to vote and alive in the gossip pool',
     parseWholeNumber,
   ),
   flag(

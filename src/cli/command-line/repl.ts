@@ -7,7 +7,7 @@ import { shellEnvironment } from '../repl/shell-environment.ts';
 const flags = [
   flag('-c, --commands <text>', 'run these semicolon-separated commands and exit'),
   flag('--continue', 'continue after a command fails; the exit code still reports the failure'),
-  flag('--join [addr]', "run a temporary non-voter; addr is a member's gossip address"),
+  flag('--join [addr]', "join as a temporary non-voter via a member's gossip address"),
 ];
 
 export const command = defineCommand({

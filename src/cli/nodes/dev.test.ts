@@ -33,6 +33,6 @@ it.each([
   await writeFile(join(directory, 'cluster.json'), text);
   const result = await runCommand(['dev', '--keep', directory]);
   expect(result).toMatchObject({ exit: 2, stdout: '' });
-  expect(result.stderr).toContain('does not describe a development cluster');
+  expect(result.stderr).toContain('is not a valid development cluster file');
   expect(await readdir(directory)).toEqual(['cluster.json']);
 });

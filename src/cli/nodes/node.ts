@@ -42,7 +42,7 @@ export const command: GroupDeclaration = {
           ok: z.boolean(),
           reason: z.string().describe('one-line explanation of the result'),
           voters: z.int(),
-          healthy: z.int().describe('voters that would be up and caught up'),
+          healthy: z.int().describe('number of voters that would still be running and up to date'),
           quorum: z.int().describe('number of voters required for a quorum'),
           findings: findingsSchema,
         }),

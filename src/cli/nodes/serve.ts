@@ -32,10 +32,10 @@ const commonKeys: readonly (typeof configKeyNames)[number][] = [
 
 const configFlags = [
   ...[
-    flag(`--${configFileKey} <path>`, 'YAML file with configuration keys'),
+    flag(`--${configFileKey} <path>`, 'path to the YAML config file'),
     ...commonKeys.map(configFlag),
   ].map((one) =>
-    one.helpGroup('Common configuration (also MOKV_* variables and keys in the file):'),
+    one.helpGroup('Common settings (also read from MOKV_* variables and the config file):'),
   ),
   ...configKeyNames
     .filter((key) => !commonKeys.includes(key))

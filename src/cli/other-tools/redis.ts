@@ -21,7 +21,7 @@ type Unit = 's' | 'ms';
 const flush: ForeignCommand = { translate: () => deleteAllUnder('') };
 const save = similar(
   'snapshot save backup.snap',
-  'writes are already persisted; a backup requires a file name',
+  'writes are persisted automatically; to create a backup, specify a file name',
 );
 const noChannels = 'pub/sub channels are not supported; watch keys for changes instead';
 

@@ -78,7 +78,10 @@ const metaShape = {
   expires_at_ms: unixMs.optional(),
   lease_id: z.string().optional().describe('the lease that the key is attached to'),
   ttl_ms: z.number().optional().describe('remaining TTL at the time of the read'),
-  user: z.string().optional().describe('user who made the change, if known; empty for an expiry'),
+  user: z
+    .string()
+    .optional()
+    .describe('user who made the change, if known; empty if the key expired'),
   time_ms: unixMs.optional(),
   note: z.string().optional().describe('reason for the change'),
 };

@@ -134,7 +134,7 @@ describe('a REPL line', () => {
 
   it('reports that a write in a transaction has not been sent yet', async () => {
     expect((await run('multi; set e 1', true)).lines).toEqual([
-      expect.stringContaining('not sent yet'),
+      expect.stringContaining('transaction pending'),
     ]);
     expect(server.store.items.has('e')).toBe(false);
   });

@@ -138,7 +138,7 @@ class ConsoleShell implements CommandShell {
       for (const stream of [this.#stdout, this.#stderr]) stream.endLine();
       if (this.isInTransaction())
         terminal.onLine(
-          plain('mokv: not sent yet: exec commits the transaction, discard aborts it', 'dim'),
+          plain('mokv: transaction pending: run exec to commit or discard to abort', 'dim'),
         );
       this.#terminal = undefined;
       this.#editing = undefined;

@@ -94,7 +94,7 @@ describe('a script', () => {
         stdout: '1',
         stderr:
           "mokv: unexpected end of input: unterminated quote '\n" +
-          'hint: complete the command, or escape the character with a backslash\n' +
+          'hint: complete the command, or put a backslash before a literal quote or backslash\n' +
           'stopped at line 3\n',
       },
     ],

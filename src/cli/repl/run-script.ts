@@ -156,6 +156,6 @@ function splitLines(lines: readonly string[]): SplitText {
 function unterminatedError(open: NonNullable<SplitText['open']>): MokvError {
   const what = open === '\\' ? 'trailing backslash' : `unterminated quote ${open}`;
   return new MokvError('USAGE', `unexpected end of input: ${what}`, {
-    hint: 'complete the command, or escape the character with a backslash',
+    hint: 'complete the command, or put a backslash before a literal quote or backslash',
   });
 }

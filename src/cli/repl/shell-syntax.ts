@@ -136,5 +136,5 @@ function alternativeTo(word: string): string {
   if (word.includes('>')) return "use '.output FILE' to write to a file";
   if (word.includes('<')) return "use 'set KEY @FILE' or '.read FILE' to read a file";
   if (/&|\|\|/.test(word)) return "'A; B' runs B if A succeeds";
-  return "pipes are interactive only and need spaces around ' | '";
+  return "pipes work only in interactive mode and require a space on each side of '|'";
 }

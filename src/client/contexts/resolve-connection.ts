@@ -146,7 +146,9 @@ function restrictTokenScope(layers: readonly Layer[], context: Layer): readonly 
     const alternative = tokenFile.content
       ? 'get an access file for that address'
       : `pass --token-file ${tokenFile.value}`;
-    throw new MokvError('USAGE', message, { hint: `remove the override, or ${alternative}` });
+    throw new MokvError('USAGE', message, {
+      hint: `retry without ${given.source}, or ${alternative}`,
+    });
   }
   return used;
 }

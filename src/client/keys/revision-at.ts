@@ -8,7 +8,8 @@ type RevisionQuery = (time: mokv.v1.IRevisionAtRequest) => Promise<mokv.v1.Revis
 export async function findRevisionAt(time: PastTime, query: RevisionQuery): Promise<number> {
   const { revision, unambiguous } = await query({ ...time, nowMs: Date.now() });
   // Don't return revision 0, which reads interpret as the latest revision.
-  if (revision === 0) throw new MokvError('NOT_FOUND', 'nothing had been written by that time');
+  if (revision === 0)
+    throw new MokvError('NOT_FOUND', 'no revision exists at or before the specified time');
   const timeMs = 'timeMs' in time ? time.timeMs : undefined;
   if (unambiguous || timeMs === undefined || !(await isClockAhead(query))) return revision;
   // The cluster's clock is ahead of ours, so the timestamp may have resolved to too early a revision. Cross-check by

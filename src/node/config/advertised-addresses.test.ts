@@ -56,7 +56,7 @@ it('rejects a wildcard on a machine without an address, and suggests advertise-a
     expect.objectContaining({
       code: 'CONFIG',
       message: 'bind-addr [::]:8401 is a wildcard, but this machine has no address to advertise',
-      hint: 'set advertise-addr to a host at which other nodes can reach this node',
+      hint: 'set advertise-addr to a host name or IP address that other nodes can reach',
     }),
   );
   const told = { ...values, 'advertise-addr': { host: 'n1.lan', port: undefined } };

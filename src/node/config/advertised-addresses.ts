@@ -63,7 +63,7 @@ function advertisedHost(
   if (host !== undefined) return { host };
   const message = `bind-addr ${formatHostPort(bound)} is a wildcard, but this machine has no address to advertise`;
   throw new MokvError('CONFIG', message, {
-    hint: 'set advertise-addr to a host at which other nodes can reach this node',
+    hint: 'set advertise-addr to a host name or IP address that other nodes can reach',
   });
 }
 

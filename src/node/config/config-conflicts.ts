@@ -58,7 +58,7 @@ function findConflict(config: NodeConfig): Conflict | undefined {
       keys: ['bootstrap', 'start-join-addrs'],
       message:
         'bootstrap and start-join-addrs are mutually exclusive: a node either creates a cluster or joins one',
-      hint: 'set bootstrap on the first node of a cluster only',
+      hint: 'set bootstrap only on the first node, and start-join-addrs on the other nodes',
     };
   }
   if (config.bootstrap && config.founders.length > 0) {

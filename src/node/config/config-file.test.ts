@@ -140,7 +140,7 @@ describe('parseConfigText', () => {
     ['a: !foo x', 'f:1:4: Unresolved tag: !foo'],
     ['just text', 'f:1:1: expected lines of the form key: value'],
     ['[a, b]', 'f:1:1: expected lines of the form key: value'],
-    ['? [a]\n: 1', 'f:1:3: expected a plain key'],
+    ['? [a]\n: 1', 'f:1:3: the setting name must be a string'],
     ['a:\n  b: 1', 'f:1:1: "a": expected a value, got a map'],
     ['a: [[1]]', 'f:1:1: "a": list items must be plain values, not nested lists or maps'],
     ['a:', 'f:1:1: "a": expected a value, got nothing'],

@@ -80,7 +80,7 @@ function parseEntry(pair: Pair, at: PositionAt): ConfigEntry {
   const { key, value } = pair as Pair<Node, Node | null>;
   const place = at(key.range?.[0]);
   if (!isScalar(key) || typeof key.value !== 'string')
-    throw syntaxError(place, 'expected a plain key');
+    throw syntaxError(place, 'the setting name must be a string');
   const name = key.value;
   if (isSeq(value)) {
     return {

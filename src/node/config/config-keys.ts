@@ -198,7 +198,7 @@ export const configKeys = {
     topic: 'security',
     rule: clientAuthRule,
     default: 'certificate',
-    help: 'client authentication mode; token also accepts tokens and passwords without a client certificate',
+    help: 'client authentication mode; with "certificate,token", clients may use a token or password instead',
   },
   'tls-min-version': {
     topic: 'security',
@@ -251,7 +251,7 @@ export const configKeys = {
     rule: electionTimeoutRule,
     default: '1s',
     help:
-      'time without a leader before an election starts; other timeouts scale with it; ' +
+      'how long to wait for the leader before starting an election; other timeouts scale with this value; ' +
       'use ten times the longest round trip between nodes',
   },
   'metrics-addr': {
@@ -289,13 +289,13 @@ export const configKeys = {
     topic: 'audit',
     rule: keyPrefixesRule,
     default: '',
-    help: 'key prefixes to audit writes for; * means all keys',
+    help: 'audit writes to keys with these prefixes; * means all keys',
   },
   'audit-reads': {
     topic: 'audit',
     rule: keyPrefixesRule,
     default: '',
-    help: 'key prefixes to audit reads for; * means all keys',
+    help: 'audit reads of keys with these prefixes; * means all keys',
   },
   'backup-dir': {
     topic: 'backups',

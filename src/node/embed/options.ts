@@ -159,7 +159,7 @@ function checkConfig(config: EmbeddedConfig, port: number | undefined): void {
     if (suggestion === undefined) continue;
     throw new MokvError(
       'USAGE',
-      `config has no key ${quoted(written)}: did you mean '${suggestion}'?`,
+      `unknown setting ${quoted(written)} in config: did you mean '${suggestion}'?`,
     );
   }
   for (const key of keyNames) {

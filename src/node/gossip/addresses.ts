@@ -81,7 +81,7 @@ async function resolveWithRetries(
 
 function unresolvedHostError(host: string, cause: unknown): MokvError {
   return new MokvError('UNAVAILABLE', `advertise-addr: cannot resolve host name ${host}`, {
-    hint: 'gossip advertises an IP address: specify one, or a host name that this machine can resolve',
+    hint: 'set advertise-addr to an IP address, or to a host name that this machine can resolve',
     cause,
   });
 }

@@ -116,7 +116,7 @@ function notAddedReason(options: BootstrapOptions): Record<'reason' | 'hint', st
   if (options.members().some(({ name, status }) => name !== nodeName && status === 'alive')) {
     return {
       reason: 'no node in the gossip pool belongs to a cluster',
-      hint: 'to create a cluster, set the same founders on each initial node and start a majority of them',
+      hint: 'to create a cluster, pass the same --founders list to each founding member and start a majority of them',
     };
   }
   const { gossip } = advertised;

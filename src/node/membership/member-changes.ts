@@ -257,7 +257,7 @@ export class MemberChanges implements ClusterMembership {
       'CONDITION_FAILED',
       `the cluster would lose quorum without ${id}: ${arithmetic}`,
       {
-        hint: 'bring a voter back or add one first',
+        hint: 'bring an unavailable voter back online, or add a new voter first',
       },
     );
   }

@@ -117,7 +117,7 @@ export class StoreQuota {
     if (this.isSet) return undefined;
     if (bytes + inFlightBytes < limits.overshoot * bytesMax)
       return this.#checkGrowthDuringRestore(inFlightBytes);
-    return overloadError('in-flight writes could fill the store', tryLater);
+    return overloadError("pending writes could exceed the store's size limit", tryLater);
   }
 
   #checkGrowthDuringRestore(inFlightBytes: number): MokvError | undefined {

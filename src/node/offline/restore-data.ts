@@ -121,6 +121,8 @@ async function writeCluster(storage: Storage, { cluster, snapshot, state }: Reco
 
 function notEmptyError(dataDir: string): MokvError {
   return new MokvError('ALREADY_EXISTS', `${dataDir} already contains node data`, {
-    hint: "nothing was changed; stop the node and move the data away, or restore into the running cluster with 'mokv snapshot restore'",
+    hint:
+      'nothing was changed; stop the node and move its data directory elsewhere, ' +
+      "or restore into the running cluster with 'mokv snapshot restore'",
   });
 }

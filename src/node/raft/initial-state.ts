@@ -95,7 +95,7 @@ function recover({ hardState, snapshot, entries }: DurableState) {
   const membership = new Membership(snapshot ?? noConfiguration);
   invariant(
     (entries.at(-1)?.term ?? 0) <= hardState.term,
-    'the term on disk is older than the log',
+    "the persisted term is lower than the last log entry's term",
   );
   if (snapshot !== undefined && snapshot.term > hardState.term) {
     // The node stopped after saving a leader's snapshot but before persisting the leader's term. Adopt the snapshot's

@@ -248,6 +248,8 @@ function rejectLossOfTrust(before: TlsContent, next: TlsContent): void {
   const defect = findTrustError(next, now);
   if (defect === undefined || findTrustError(before, now) !== undefined) return;
   throw new MokvError('CONFIG', defect, {
-    hint: "trust a new CA before using certificates that it issued, and keep the old CA until its certificates are replaced; see 'mokv cert rotate-ca --help'",
+    hint:
+      'add the new CA to the CA file before using its certificates, and keep the old CA ' +
+      "until its certificates are replaced; see 'mokv cert rotate-ca --help'",
   });
 }

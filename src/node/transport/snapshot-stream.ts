@@ -93,7 +93,8 @@ async function writeFile(
   }
   // The size must be exact: the peer would see a short file as a broken stream, and would parse extra bytes as a
   // request.
-  if (left !== 0) throw new MokvError('CORRUPT', `the snapshot is not ${sizeBytes} bytes long`);
+  if (left !== 0)
+    throw new MokvError('CORRUPT', `snapshot size mismatch: expected ${sizeBytes} bytes`);
 }
 
 async function readResponse(

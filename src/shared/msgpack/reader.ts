@@ -161,7 +161,7 @@ export class Reader {
       throw malformed('element count exceeds the remaining bytes');
     }
     this.#depth += 1;
-    if (this.#depth > limits.depthMax) throw malformed(`nested deeper than ${limits.depthMax}`);
+    if (this.#depth > limits.depthMax) throw malformed(`nesting depth exceeds ${limits.depthMax}`);
     return count;
   }
 

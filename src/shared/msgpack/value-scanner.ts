@@ -93,7 +93,7 @@ export class ValueScanner {
     this.#values += values;
     if (this.#values > this.#valuesMax) throw malformed(`more than ${this.#valuesMax} elements`);
     if (this.#outer.length >= limits.depthMax)
-      throw malformed(`nested deeper than ${limits.depthMax}`);
+      throw malformed(`nesting depth exceeds ${limits.depthMax}`);
     this.#outer.push(this.#left);
     this.#left = values;
   }

@@ -103,5 +103,5 @@ function knownRevision(state: DashboardState, key: string): number | undefined {
 function transferAction(state: DashboardState): KeyAction {
   const node = selectedNode(state);
   if (node !== undefined) return propose(transferLeadership(node));
-  return showNotice('info', 'select a node to transfer leadership, or press T to set a TTL');
+  return showNotice('info', 'select the new leader first (to set a TTL, press T)');
 }

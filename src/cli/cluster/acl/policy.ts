@@ -115,7 +115,7 @@ export const policyCommand: GroupDeclaration = {
       action: diffPolicy,
     }),
     sync: defineCommand({
-      sentence: "Validate one node's policy on all nodes, then copy it to them.",
+      sentence: "Validate one node's policy and copy it to all nodes.",
       examples: [
         'mokv acl policy sync --dry-run',
         'mokv acl policy sync',

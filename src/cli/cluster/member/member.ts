@@ -38,7 +38,7 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 4, 5, 6, 7],
       arguments: [
-        argument('<name>', "the new node's node-name"),
+        argument('<name>', 'name of the new node (its node-name setting)'),
         argument('<addr>', "the node's RPC address (host:port), as reachable from the other nodes"),
       ],
       flags: addFlags,
@@ -93,7 +93,7 @@ export const command: GroupDeclaration = {
       exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
       arguments: [
         argument('<old>', 'name of the member to remove'),
-        argument('<new>', "the new node's node-name"),
+        argument('<new>', 'name of the new node (its node-name setting)'),
         argument(
           '[addr]',
           "the new node's RPC address as host:port (default: its advertised address)",

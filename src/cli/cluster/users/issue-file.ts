@@ -118,7 +118,7 @@ async function issueCertificate(
 ): Promise<Issued> {
   if (options.ttl === 0) {
     throw new MokvError('USAGE', 'certificates must have an expiry', {
-      hint: 'set --ttl to a duration, or add --credential token',
+      hint: 'set --ttl to a nonzero duration, or use --credential token to issue a token instead',
     });
   }
   const { client: defaultProfile } = builtInProfiles;

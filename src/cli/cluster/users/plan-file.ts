@@ -36,7 +36,7 @@ export async function planFile(
   if (publicCa && (address === undefined || credential === 'certificate' || dir !== undefined)) {
     throw new MokvError(
       'USAGE',
-      '--public-ca requires the --address of a proxy and only works with tokens',
+      '--public-ca requires --address (the proxy address) and cannot be used with client certificates or --dir',
     );
   }
 

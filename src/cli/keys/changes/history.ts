@@ -92,7 +92,9 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
   if (printer.count === 0) {
     const subject = selection ? `keys ${describeSelection(selection)}` : quoted(key ?? '');
     const lastAuthorHint =
-      truncations.length > 0 ? "'mokv get KEY --meta' shows who last changed a key" : undefined;
+      truncations.length > 0
+        ? "run 'mokv get KEY --meta' to see who last changed a key"
+        : undefined;
     const hint =
       folderSuggestion ??
       patternHint(run, 'history', selection?.range.prefix ?? key ?? '') ??

@@ -74,7 +74,7 @@ export function readTree(
     ? rejectIfRestricted(
         range,
         'nothing was changed',
-        'copy -r without --prune copies the keys that you can read',
+        'to copy only the keys you have permission to read, use copy -r without --prune',
       )
     : warnIfRestricted(run, range, 'the plan may be incomplete');
   return withTransferClient(run, (client, call) =>

@@ -90,7 +90,7 @@ function buildDiffPlan(
       'USAGE',
       '--format, --document and --var apply only to files and cannot be used with -r',
       {
-        hint: '-o selects the output format',
+        hint: 'use -o to set the output format',
       },
     );
   }

@@ -28,7 +28,7 @@ export const fileFlags = [
     parseDocumentNumbers,
   ),
   flag('--var <name=value>', 'value of $NAME in a .env file; repeatable', repeatable),
-  flag('--no-interpolate', 'keep $NAME in a .env file as written'),
+  flag('--no-interpolate', 'do not expand $NAME in a .env file'),
 ];
 export type FileOptions = Partial<OptionsOf<typeof fileFlags>> & {
   readonly prefix?: string | undefined;

@@ -110,7 +110,7 @@ export class Interpolator {
     if (this.#options.format !== 'compose') {
       this.#pending.add(
         this.#isDollarEscaped
-          ? 'with $$ read as $; --no-interpolate keeps both'
+          ? 'with $$ read as $; use --no-interpolate to keep $$ unchanged'
           : 'with $$ kept as written; --format compose reads it as $',
       );
     }

@@ -70,7 +70,7 @@ export class ExportReader {
     return [
       this.#decoded && `detected ${this.#decoded} export format; decoding Base64`,
       this.#isGuess && '--format mokv stores the values as written instead',
-      this.#undecoded.note('stored as written; --format consul decodes Base64'),
+      this.#undecoded.note('stored without decoding; use --format consul to decode Base64 values'),
       this.#words.note('decoded to binary data; edited values must also be Base64-encoded'),
       this.#flagged.note('with Consul flags dropped: mokv does not support them'),
       this.leased.note('skipped: leases cannot be imported'),
@@ -100,7 +100,7 @@ export class ExportReader {
       return undefined;
     }
     if (!isInArray && isMap(fields)) {
-      throw new MokvError('USAGE', 'this is a map of keys and values, not an export', {
+      throw new MokvError('USAGE', 'the input is a plain key-value map, not an export', {
         hint: "use 'mokv apply FILE' instead; add --dry-run to preview the changes",
       });
     }

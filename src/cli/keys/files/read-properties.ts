@@ -76,7 +76,7 @@ function checkEscapes(text: string): void {
     throw malformedInputError(
       `line ${positionAt(text, index).line}`,
       '\\u needs four hex digits',
-      'write a backslash as \\\\',
+      'escape a literal backslash as \\\\',
     );
   }
 }

@@ -7,7 +7,7 @@ import { endsMidSegment } from './read-tree.ts';
 
 export const siblingsFlag = flag(
   '--include-siblings',
-  'allow --prefix app to also affect sibling trees such as app-eu/',
+  'allow --prefix app to match folders like app-eu/ as well as app/',
 );
 
 /**

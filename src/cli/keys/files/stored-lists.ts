@@ -66,7 +66,8 @@ async function formerScalars(
   return items;
 }
 
-const hint = '--replace-lists replaces entire lists and keeps all other keys';
+const hint =
+  '--replace-lists overwrites each list completely without deleting keys outside the lists';
 
 export function mixedItemsError(
   lists: ReadonlySet<string>,

@@ -23,7 +23,7 @@ const flags = [
 ];
 
 export const command = defineCommand({
-  sentence: 'Campaign for leadership until Ctrl-C or a program exits, or observe an election.',
+  sentence: 'Join or observe a leader election, optionally running a program as the leader.',
   examples: [
     'mokv elect jobs/leader web-1',
     'mokv elect jobs/leader web-1 -- ./scheduler',
@@ -35,8 +35,8 @@ export const command = defineCommand({
 It receives MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN. mokv exits with its exit code.`,
   arguments: [
     argument('<election>', 'election name; candidates are stored under ELECTION/'),
-    argument('[value]', 'value shown to observers (default: the hostname)'),
-    argument('[words...]', 'the program to run while leading, after VALUE and --'),
+    argument('[value]', 'value shown to observers (defaults to the hostname)'),
+    argument('[words...]', 'program to run once elected; must follow VALUE and --'),
   ],
   flags,
   // One JSON document per line: this candidate once elected, or each leader with --observe.

@@ -20,7 +20,7 @@ const flags = [
   queueTtlFlag,
   flag(
     '--wait <duration>',
-    'maximum time to wait for the lock; 0 fails if it is held',
+    'maximum time to wait; use 0 to fail immediately if the lock is held',
     parseDurationOrZero,
   ),
   graceFlag,

@@ -133,7 +133,7 @@ function isLikelyContinuation(
 
 function seriesWarning(scope: Scope, start: number, last: number): Warning {
   return {
-    message: `revision ${last} may be only the last part of a command that began at revision ${start} or earlier`,
+    message: `revision ${last} may be the last of several written by one command, starting at revision ${start} or earlier`,
     hint:
       start > 1
         ? `to also undo the earlier revisions: ${suggestCommand('revert', scope, `--to ${start - 1}`)}`
@@ -190,7 +190,7 @@ async function findRevisions(
       `but changes before revision ${log.completeFrom} have been compacted`,
     {
       hint: isNamed(scope)
-        ? `to undo the available part and all later changes: ${rest}`
+        ? `to undo the revisions that are not compacted, and all later changes: ${rest}`
         : nameKeysHint,
     },
   );

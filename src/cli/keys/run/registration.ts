@@ -111,7 +111,7 @@ export class Registration {
     const key = quoted(this.#key);
     if (this.#lease?.hasKey && failures < checkFailures) {
       this.#notes.report(
-        `${key} stays registered after failed health check ${failures} of ${checkFailures}: ${message}`,
+        `health check failed (${failures} of ${checkFailures} failures before ${key} is deregistered): ${message}`,
       );
       return;
     }

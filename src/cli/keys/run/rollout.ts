@@ -209,7 +209,7 @@ export class Rollout {
       const recording = this.#overwriteOwn(result, { timeoutMs: limits.lastRecordMs });
       const failure = await orFailure(recording);
       if (!(failure instanceof MokvError) || isLast) return;
-      this.#parts.notes.reportError('cannot record the result of the attempt', failure);
+      this.#parts.notes.reportError('failed to record the rollout result', failure);
       if (!retried.includes(failure.code)) return;
       await pause(limits.recordRetryMs, signal);
     }

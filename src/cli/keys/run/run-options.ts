@@ -51,13 +51,17 @@ export const runFlags = Object.entries({
     flag('--env', 'set environment variables in addition to writing files'),
     flag(
       '--mode <octal>',
-      'mode of output files (defaults to 600, or the existing mode of OUT)',
+      "output file permissions (defaults to 600, or an existing --template output file's mode)",
       parseMode,
     ),
   ],
   'Variables:': [
-    flag('--keep-names', 'preserve the case of names and only replace / with _'),
-    flag('--allow-var <name>', 'allow a protected name such as JAVA_OPTS; repeatable', repeatable),
+    flag('--keep-names', 'preserve case in variable names, and only replace / with _'),
+    flag(
+      '--allow-var <name>',
+      'allow keys to set a protected variable such as JAVA_OPTS; repeatable',
+      repeatable,
+    ),
     flag('--skip-var <name>', 'variable or key to skip; repeatable, supports *', repeatable),
     flag('--withhold-credentials', "remove mokv's credentials from the program's environment"),
   ],
@@ -82,28 +86,29 @@ export const runFlags = Object.entries({
     flag('--check <command>', 'health check command'),
     flag(
       '--check-failures <n>',
-      'deregister after n failed checks in a row (default: 1)',
+      'deregister after n consecutive failed health checks (defaults to 1)',
       parseWholeNumber,
     ),
     durationOption('--ttl', 'how long the key stays registered if this host fails', '10s'),
   ],
   'Rolling restarts:': [
-    flag('--rolling <name>', 'restart instances that share this name one at a time').conflicts(
-      'once',
-    ),
+    flag(
+      '--rolling <name>',
+      'restart one instance at a time among those with the same --rolling name',
+    ).conflicts('once'),
     flag(
       '--drain <duration>',
-      'time between deregistering and restarting (default: 5s)',
+      'time to wait after deregistering before restarting the program (defaults to 5s)',
       parseDurationOrZero,
     ),
     flag(
       '--min-uptime <duration>',
-      'how long the program must stay up with new values (default: 5s)',
+      'how long the program must stay up after a change is applied (defaults to 5s)',
       parseDurationOrZero,
     ),
     flag(
       '--start-timeout <duration>',
-      'maximum time to wait for --check to pass (default: 1m)',
+      'maximum time to wait for --check to pass (defaults to 1m)',
       parseDuration,
     ),
   ],
@@ -153,7 +158,8 @@ export function checkOptions(options: RunOptions, words: readonly string[]): voi
   if (words.length > 0 && triggersRestart(register, options)) {
     throw usageError(
       `${quoted(register)} is under --prefix, which would cause a restart loop`,
-      'register a key outside the prefix, or use files with --signal or --reload',
+      'choose a --register key outside --prefix, or avoid restarts by using --dir or --template ' +
+        'with --signal or --reload (and without --env)',
     );
   }
 }
@@ -193,13 +199,17 @@ function checkFlagDependencies(options: RunOptions, hasProgram: boolean): void {
   const needs: readonly [(keyof RunOptions)[], what: string, isThere: unknown][] = [
     [['dir', 'template', 'env', 'cache', 'validate', 'once', 'rolling'], '--prefix', prefix],
     [['value', 'checkFailures', 'drain'], '--register', register],
-    [['check'], '--register or --rolling; files are checked by --validate', register ?? rolling],
+    [
+      ['check'],
+      '--register or --rolling; to check output files, use --validate',
+      register ?? rolling,
+    ],
     [['drain', 'minUptime', 'startTimeout'], '--rolling', rolling],
     [['checkFailures', 'startTimeout'], '--check', check],
     [['rolling'], 'a program after --, or --reload', hasProgram || reload],
     [
       ['keepNames', 'allowVar', 'skipVar'],
-      '--prefix, plus --env when writing files',
+      '--prefix (and --env if --dir or --template is set)',
       prefix && setsVariables(options),
     ],
     [['signal', 'reload', 'mode'], '--dir or --template', dir ?? template],

@@ -82,7 +82,7 @@ it.each([
   ['--prefix c/ --register c/me -- true', 'would cause a restart loop'],
   ['--prefix c/ --template ~/in', 'expected IN:OUT'],
   ['--prefix c/ --template ~/in:~/in', 'specified more than once'],
-  ['--prefix c/ --cache ~/in -- true', 'not written by --cache'],
+  ['--prefix c/ --cache ~/in -- true', 'not a valid --cache file'],
   ['--prefix c/ --dir ~', 'contains files not created by mokv'],
   ['--prefix c/ --dir ~/in', 'new or empty directory'],
   ['--prefix c/ --min-uptime 0 -- true', '--min-uptime requires --rolling'],
@@ -90,7 +90,7 @@ it.each([
   ['--prefix c/ --rolling web --register web/a -- true', 'mistaken for registered instances'],
   ['--prefix c/ --rolling r --dir ~/d', '--rolling requires a program after --, or --reload'],
   ['--register s/a --check-failures 2 -- true', '--check-failures requires --check'],
-  ['--prefix c/ --dir ~/d --keep-names -- true', '--env when writing files'],
+  ['--prefix c/ --dir ~/d --keep-names -- true', '--env if --dir or --template is set'],
   ['--prefix c/ -- ~/in/none', 'command not found'],
   ['--prefix c/ -- ~/in', 'not executable'],
 ])('rejects %s and changes nothing', async (line, message) => {

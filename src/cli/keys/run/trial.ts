@@ -67,7 +67,8 @@ export class Trial {
       const changed = await delivery.deliver(good.entries, { signal, isValidated: true });
       const failure = signal.aborted ? undefined : await orFailure(this.#load(changed));
       if (failure && !signal.aborted) {
-        const hint = 'the change may not be the cause; test the program and its hooks manually';
+        const hint =
+          'the failure may be unrelated to the changed keys; test the program and its hooks manually';
         notes.report(`revision ${good.revision} also failed: ${failure.message}`, hint);
       }
     } catch (error) {

@@ -30,7 +30,11 @@ export async function changeSelected(
   run: Run<ConfirmOptions>,
   { selection, buildPrompt, buildOperation, done }: Change,
 ): Promise<{ readonly changed: number; readonly revision: number }> {
-  const restriction = warnIfRestricted(run, selection.range, `any others will not be ${done}`);
+  const restriction = warnIfRestricted(
+    run,
+    selection.range,
+    `keys that you cannot read will not be ${done}`,
+  );
   const { keys, ...listed } = await withTransferClient(run, (client, call) =>
     selectedKeys(client, selection, { ...call, ...restriction }),
   );

@@ -93,9 +93,13 @@ async function rejectPatterns(
   if (ifExists || mustExist || ifRev !== undefined || requestId !== undefined) return;
   for (const key of keys) {
     if (!(await isMeantAsPattern(client, key, singleKeyRange(key), call))) continue;
-    throw new MokvError('USAGE', `no key is literally named ${quoted(key)}; nothing was deleted`, {
-      hint: `${patternHint(run, 'delete', key)}; to treat it as a literal key, add --if-exists`,
-    });
+    throw new MokvError(
+      'USAGE',
+      `key ${quoted(key)} not found (wildcards are not expanded); nothing was deleted`,
+      {
+        hint: `${patternHint(run, 'delete', key)}; to treat it as a literal key, add --if-exists`,
+      },
+    );
   }
 }
 

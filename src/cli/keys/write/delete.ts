@@ -161,7 +161,9 @@ async function deleteMatching(
   selection: Selection,
 ): Promise<DeleteRangeResult> {
   if (run.options.requestId !== undefined) {
-    throw usageError('--request-id identifies a single write, but this pattern may need several');
+    throw usageError(
+      '--request-id cannot be used with this pattern: the deletion may require multiple writes',
+    );
   }
   if (run.options.dryRun) {
     const { count: deleted, revision } = await withClient(run, (client, call) =>

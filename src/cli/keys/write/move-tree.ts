@@ -221,7 +221,7 @@ function checkOverwrites(writes: readonly PlannedChange[], overwrite: boolean): 
   const keys = writes.filter(replaces).map(({ key }) => key);
   if (overwrite || keys.length === 0) return;
   throw new MokvError('ALREADY_EXISTS', `this would replace ${formatKeyCount(keys)}`, {
-    hint: 'use --overwrite to replace existing keys; the plan is shown first',
+    hint: 'use --overwrite to preview the changes and then replace the existing keys',
   });
 }
 

@@ -120,7 +120,7 @@ async function changeAll(
       hint: "use --match '*' to change all keys",
     });
   }
-  requireConfirmable(run, 'changing a range');
+  requireConfirmable(run, 'changing the TTL of multiple keys');
   const expiry = ttlMs === 0 ? 'never expire' : `expire in ${formatTtl(ttlMs)}`;
   const { changed, revision } = await changeSelected(run, {
     selection,

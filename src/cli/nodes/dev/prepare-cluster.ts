@@ -78,7 +78,7 @@ async function readExistingNodes(
   const text = await readSmallText(path);
   const nodes = parseNodes(text);
   if (nodes === undefined) {
-    throw new MokvError('CONFIG', `${path} does not describe a development cluster`, {
+    throw new MokvError('CONFIG', `${path} is not a valid development cluster file`, {
       hint: 'use a different directory',
     });
   }

@@ -200,7 +200,7 @@ async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'
 export function raceStop<Result>(signal: AbortSignal, step: Promise<Result>): Promise<Result> {
   const timedOut = whenAborted(signal).then(async () => {
     await delay(limits.stepMs);
-    throw new MokvError('CANCELLED', 'stopped during startup: file I/O is stuck');
+    throw new MokvError('CANCELLED', 'startup canceled: timed out waiting for file I/O');
   });
   return Promise.race([step, timedOut]);
 }

@@ -83,7 +83,7 @@ function rejectFullKeyInput(run: LocalRun, { name, options }: Input): void {
   checkFolderIsKnown(run);
   const folder = run.folder?.prefix;
   if (!folder) return;
-  const message = `${name} reads full keys, which may be outside the current folder ${quoted(folder)}`;
+  const message = `keys in the ${name} input are absolute and may be outside the current folder ${quoted(folder)}`;
   throw new MokvError('USAGE', message, {
     hint: isImport
       ? "add '--prefix .' to import the keys into this folder, or '--prefix ~' to keep their names"

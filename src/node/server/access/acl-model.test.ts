@@ -66,7 +66,7 @@ describe('parseAclModel', () => {
   });
 
   it.each([
-    ['r.sub == p.sub && r.act == p.act', 'the matcher never compares r.obj'],
+    ['r.sub == p.sub && r.act == p.act', 'the matcher must include a condition on r.obj'],
     ['r.sub == p.sub && r.sub == p.sub && r.act == p.act', 'the matcher compares sub twice'],
     ['g(r.sub, p.sub) && r.obj == p.obj && r.act == p.act', 'roles need both'],
     [`${'('.repeat(1001)}`, 'the matcher is longer than 1000 characters'],

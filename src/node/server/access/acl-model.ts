@@ -144,7 +144,7 @@ function parseMatcher(definitions: Definitions, file: string): boolean {
   }
   for (const field of ['sub', 'obj', 'act']) {
     if (!compared.has(field))
-      throw modelError(file, definition, `the matcher never compares r.${field}`);
+      throw modelError(file, definition, `the matcher must include a condition on r.${field}`);
   }
   return compared.get('sub') === 'g(r.sub,p.sub)';
 }

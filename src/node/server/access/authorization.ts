@@ -180,7 +180,7 @@ async function recordActivePolicy(
  */
 function noAdminError(policyFile: string): MokvError {
   return new MokvError('CONFIG', `${policyFile} would leave the cluster without an admin`, {
-    hint: `add a line such as: p, root, ${clusterObject}, admin; this check is skipped at startup`,
+    hint: `add an admin rule such as "p, root, ${clusterObject}, admin" (the admin check is skipped at startup)`,
   });
 }
 

@@ -181,7 +181,7 @@ function checkRoles(roles: ReadonlyMap<string, readonly string[]>, file: string)
         ? 'role cycle'
         : `more than ${limits.roleDepthMax} roles deep`;
       throw new MokvError('CONFIG', `${file}: ${what}: ${chain.map(quoted).join(' -> ')}`, {
-        hint: 'remove one of these "g" lines',
+        hint: 'remove one of these role assignments ("g" lines)',
       });
     }
     const above = (roles.get(subject) ?? []).map((role) => height(role, chain));

@@ -168,7 +168,7 @@ async function setPolicy(
       'CONDITION_FAILED',
       'the policy file must define an administrator, because cluster users are unavailable without a quorum',
       {
-        hint: `keep a line such as: p, root, ${clusterObject}, admin`,
+        hint: `include an admin rule in the policy, for example: p, root, ${clusterObject}, admin`,
       },
     );
   }

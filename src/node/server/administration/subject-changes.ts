@@ -84,9 +84,13 @@ export function checkUnused({ subjects }: AccessState, name: string): void {
     (one) => one.name !== name && one.roles.includes(name),
   );
   if (holder === undefined) return;
-  throw new MokvError('CONDITION_FAILED', `${describeSubject(holder)} has the role "${name}"`, {
-    hint: `revoke the role first: mokv user revoke ${holder.name} --role ${name}`,
-  });
+  throw new MokvError(
+    'CONDITION_FAILED',
+    `role "${name}" is still assigned to ${describeSubject(holder)}`,
+    {
+      hint: `revoke the role first: mokv user revoke ${holder.name} --role ${name}`,
+    },
+  );
 }
 
 function newSubject(state: AccessState, { name, isRole }: Named): Subject {

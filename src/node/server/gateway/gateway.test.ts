@@ -106,7 +106,7 @@ describe.each(httpVersions)('over %s', (version) => {
     }, 10_000);
     expect(await call.next()).toEqual({
       code: 4,
-      message: 'the request did not arrive within 60 s',
+      message: 'timed out reading the request body after 60 s',
     });
   });
 

@@ -35,7 +35,7 @@ function parseFields(type: protobuf.Type, json: object): Record<string, unknown>
     const field = fieldNamed(type, name);
     if (field === undefined || value === null) continue;
     const slot = field.partOf ?? field;
-    if (given.has(slot)) throw malformed(`${name} is a duplicate value for ${slot.name}`);
+    if (given.has(slot)) throw malformed(`cannot set field ${name}: ${slot.name} is already set`);
     given.add(slot);
     fields[field.name] = field.repeated ? parseList(field, value) : parseElement(field, value);
   }

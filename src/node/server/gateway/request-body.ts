@@ -192,6 +192,6 @@ export class RequestBody implements StreamReader, Transfer {
 }
 
 function receiveTimeoutError(): MokvError {
-  const message = `the request did not arrive within ${limits.receiveTimeoutMs / 1000} s`;
+  const message = `timed out reading the request body after ${limits.receiveTimeoutMs / 1000} s`;
   return new MokvError('DEADLINE_EXCEEDED', message);
 }

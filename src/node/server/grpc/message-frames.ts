@@ -191,7 +191,7 @@ export function decompressMessage(
       if (error === null) resolve(result);
       else if ('code' in error && error.code === 'ERR_BUFFER_TOO_LARGE') {
         reject(tooLarge('a message', messageBytesMax));
-      } else reject(new MokvError('INTERNAL', 'a compressed message is corrupt', { cause: error }));
+      } else reject(new MokvError('INTERNAL', 'failed to decompress message', { cause: error }));
     });
   });
 }

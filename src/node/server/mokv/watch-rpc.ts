@@ -82,7 +82,7 @@ export class WatchCall implements WatchEncoder {
     this.#request = request;
     this.#stream = stream;
     if (request.initial && request.fromRevision > 0)
-      throw invalid('initial cannot be combined with from_revision');
+      throw invalid('a watch request cannot set both "initial" and "from_revision"');
     if (isEmpty(right.range)) throw invalid('the key range is empty');
     this.#progressMs = parseProgressInterval(request);
     this.#messages = new WatchMessages(request, context.node);

@@ -70,7 +70,8 @@ export function checkValueSize({ length }: Uint8Array): void {
 }
 
 function checkChangeset(id: string): void {
-  if (!isChangesetId(id)) throw invalid('the changeset must be an ID that NewChangeset returned');
+  if (!isChangesetId(id))
+    throw invalid('invalid changeset ID: expected an ID returned by NewChangeset');
 }
 
 function checkNote({ length }: ByteString): void {

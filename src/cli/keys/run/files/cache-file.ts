@@ -76,7 +76,7 @@ async function readCache(path: string): Promise<SmallFile | undefined> {
 
 function checkCache(file: SmallFile | undefined, path: string): void {
   if (!file || fileHeader.startsWith(file.bytes.toString('utf8', 0, fileHeader.length))) return;
-  throw new MokvError('USAGE', `${path} was not written by --cache`, {
+  throw new MokvError('USAGE', `${path} exists but is not a valid --cache file`, {
     hint: 'remove the file or choose a different path',
   });
 }

@@ -39,7 +39,7 @@ export async function renderFiles(
     // Check again for duplicate outputs, because a symlink may have been retargeted since startup.
     if (files.some((file) => file.path === path)) {
       throw new MokvError('USAGE', `two templates write to ${path}`, {
-        hint: 'use a different OUT for each template',
+        hint: 'use a different output file for each template',
       });
     }
     const oldMode = old && old.stats.mode & 0o777;

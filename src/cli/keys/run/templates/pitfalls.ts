@@ -68,7 +68,7 @@ function findTypeMismatch(text: unknown, typed: unknown): Pitfall | undefined {
   const hint = (source?: string): string => {
     const spelling = isExportedTyped(text) && text === `${typed}` && toDataExpression(source);
     if (spelling) return `use ${spelling}`;
-    return 'compare strings with quoted literals, and booleans or numbers from data with unquoted literals';
+    return 'quote the literal to compare with a string; omit the quotes for a boolean or number from the "data" variable';
   };
   return {
     value: text,
@@ -85,7 +85,7 @@ export function findOrderingPitfall(left: unknown, right: unknown): Pitfall | un
   const hint = (source?: string): string => {
     const spelling = isExportedTyped(left) && isExportedTyped(right) && toDataExpression(source);
     if (spelling) return `use ${spelling}`;
-    return `use numbers from data, or convert the text: {% assign n = ${source ?? 'VALUE'} | plus: 0 %}`;
+    return `read the numbers from the "data" variable, or convert the string: {% assign n = ${source ?? 'VALUE'} | plus: 0 %}`;
   };
   return {
     value: left,

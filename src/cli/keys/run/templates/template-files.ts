@@ -35,7 +35,7 @@ export async function readTemplates(
     const identity = target && (await identityOf(target));
     if (identity && taken.has(identity)) {
       throw new MokvError('USAGE', `${pair.target} is specified more than once`, {
-        hint: 'use a different OUT for each template',
+        hint: 'use a different output file for each template',
       });
     }
     if (identity) taken.add(identity);

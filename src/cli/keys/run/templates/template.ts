@@ -120,6 +120,6 @@ function hintFor(what: string, cause: unknown): string {
   if (what.startsWith('{{ }} can only'))
     return 'print a list or map with | json or | join; for a single key, use {{ key["NAME"] }} or {{ data.NAME }}';
   if (what === 'undefined variable: data')
-    return 'a template that assigns "data" hides the built-in variable; rename yours';
+    return 'the template assigns "data", which shadows the built-in variable; use a different variable name';
   return 'templates use Liquid syntax and can access data, key["NAME"], keys, folder["NAME"], folders and env';
 }

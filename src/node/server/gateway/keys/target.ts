@@ -105,7 +105,7 @@ export class Target {
       'INVALID_ARGUMENT',
       `invalid ${name} ${quoted(text)}: expected true or false`,
       {
-        hint: `the value is optional, e.g. ${keysPath}app/?${name}`,
+        hint: `a parameter without a value is treated as true, e.g. ${keysPath}app/?${name}`,
       },
     );
   }

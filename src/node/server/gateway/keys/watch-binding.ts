@@ -157,7 +157,7 @@ class EventStream {
       'NOT_FOUND',
       'cannot resume: the last event ID does not match any event visible to this watch',
       {
-        hint: `resume after ${before}; some events may be repeated`,
+        hint: `resume the watch after revision ${before}; you may receive duplicate events`,
       },
     );
     return `id: ${before}\n${errorEvent(error)}`;

@@ -227,7 +227,7 @@ class KeyImport {
     if (this.newKeys.bytes <= limits.newKeysBytesMax) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `a dry run can track at most ${this.#wouldExist.size} new keys`,
+      `too many new keys for a dry run (limit reached at ${this.#wouldExist.size} keys)`,
       { hint: 'nothing was written; split the file into smaller parts' },
     );
   }
