@@ -18,7 +18,7 @@ export type Settings = { [Name in SettingName]: (typeof settingChoices)[Name][nu
 /** Setting descriptions for `.help`. */
 export const settingDescriptions: Readonly<Record<SettingName, string>> = {
   mode: 'output format; auto varies by command',
-  consistency: "read consistency; stale uses the node's local state",
+  consistency: "stale: read the node's local state",
   timing: 'show the duration of every command',
   'complete keys': 'complete keys (queries the cluster)',
   hints: 'show argument hints as you type',

@@ -14,7 +14,7 @@ export function shellHelp(context: CommandContext): string {
       `${folderCommandNames.join(' ')}; keys are relative: a, ../a, or ~/a from the root`,
     ],
     ['Shell', dotCommandNames.map((name) => `.${name}`).join(' ')],
-    ['Transaction', 'start with multi; queue set, get, delete or ttl; end with exec or discard'],
+    ['Transaction', 'multi, then set, get, delete and ttl, then exec or discard'],
     ['Other tools', "keys 'a*', SETEX, MSET, kv get, endpoint health: help other-tools"],
     ['In sequence', 'get a; list b/ (stops at the first error); 3 get a (3 times)'],
     ['Pipe', 'get a | jq .db (interactive only, not in scripts)'],

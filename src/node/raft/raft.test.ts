@@ -303,7 +303,7 @@ describe('Raft', () => {
       expect(() => raftOf({ hardState, snapshot, entries: gap })).toThrow('no snapshot covers');
       const future = [command(1, 3, 'x')];
       expect(() => raftOf({ hardState, snapshot: undefined, entries: future })).toThrow(
-        'older than',
+        'term is lower than',
       );
     });
   });

@@ -113,7 +113,7 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
 
 function spoolFailedError(reason: string): MokvError {
   return overloadError(
-    `too much data changed during the backup, and the backup could not be buffered in data-dir: ${reason}`,
+    `too much data was overwritten during the backup, and the backup could not be buffered in data-dir: ${reason}`,
     'retry when there are fewer writes, free disk space, or raise memory-max',
   );
 }

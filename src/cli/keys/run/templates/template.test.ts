@@ -179,7 +179,7 @@ describe('warnings', async () => {
     [ifElse('not key.debug'), 'n', 'use data.debug;'],
     [ifElse('key.debug != false'), 'y', 'a string never equals a boolean'],
     [ifElse('5432 == key["db/port"]'), 'n', '(use data.db.port)'],
-    [ifElse('data.debug == "false"'), 'n', 'unquoted'],
+    [ifElse('data.debug == "false"'), 'n', 'omit the quotes'],
     [ifElse('data.text.version == 1.1'), 'n', 'a string never equals a number'],
     [ifElse('data.prices contains 9.5'), 'n', 'a string never equals a number'],
     [ifElse('key.nine > key.ten'), 'y', '(use data.nine)'],
