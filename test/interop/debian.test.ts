@@ -163,7 +163,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
 
   it('form a cluster from one configuration', async () => {
     writePreviousPackage(release.deb, at('home/mokv_previous.deb'));
-    await read('first-cluster.md');
+    await read('running/own-ca.md');
     expect(await onAll('command -v node nodejs || systemctl is-active mokv')).toEqual(
       names.map(() => 'active'),
     );
@@ -258,7 +258,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     const renewed = await onAll('cat /etc/mokv/certs/peer.pem');
     expect(renewed.filter((peer) => peers.includes(peer))).toEqual([]);
     const [oldCa] = await onAll('cat /etc/mokv/certs/ca.pem');
-    await read('running/certificates.md#Change the CA');
+    await read('running/ca-rotation.md#With your own CA');
     const newCa = readFileSync(at('home/.mokv/ca.pem'), 'utf8').trim();
     expect(newCa).not.toContain(oldCa);
     expect(await onAll('cat /etc/mokv/certs/ca.pem')).toEqual(names.map(() => newCa));
