@@ -11642,6 +11642,9 @@ export namespace mokv {
 
             /** FinishRestoreCommand subjects */
             subjects?: (mokv.v1.IStoredSubjects|null);
+
+            /** FinishRestoreCommand trust */
+            trust?: (mokv.v1.IStoredTrust|null);
         }
 
         /** Represents a FinishRestoreCommand. */
@@ -11673,6 +11676,9 @@ export namespace mokv {
 
             /** FinishRestoreCommand subjects. */
             public subjects?: (mokv.v1.IStoredSubjects|null);
+
+            /** FinishRestoreCommand trust. */
+            public trust?: (mokv.v1.IStoredTrust|null);
 
             /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
@@ -11714,6 +11720,9 @@ export namespace mokv {
 
             /** SetSubjectCommand loginKey */
             loginKey?: (string|null);
+
+            /** SetSubjectCommand trust */
+            trust?: (mokv.v1.IStoredTrust|null);
         }
 
         /** Represents a SetSubjectCommand. */
@@ -11736,6 +11745,9 @@ export namespace mokv {
 
             /** SetSubjectCommand loginKey. */
             public loginKey: string;
+
+            /** SetSubjectCommand trust. */
+            public trust?: (mokv.v1.IStoredTrust|null);
 
             /**
              * Creates a new SetSubjectCommand instance using the specified properties.
@@ -12995,6 +13007,9 @@ export namespace mokv {
 
             /** StoredSubjects loginKey */
             loginKey?: (string|null);
+
+            /** StoredSubjects trust */
+            trust?: (mokv.v1.IStoredTrust|null);
         }
 
         /** Represents a StoredSubjects. */
@@ -13014,6 +13029,9 @@ export namespace mokv {
 
             /** StoredSubjects loginKey. */
             public loginKey: string;
+
+            /** StoredSubjects trust. */
+            public trust?: (mokv.v1.IStoredTrust|null);
 
             /**
              * Creates a new StoredSubjects instance using the specified properties.
@@ -13039,6 +13057,252 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubjects;
+        }
+
+        /** Properties of a StoredTrust. */
+        interface IStoredTrust {
+
+            /** StoredTrust revocations */
+            revocations?: (mokv.v1.StoredTrust.IRevocation[]|null);
+
+            /** StoredTrust invitations */
+            invitations?: (mokv.v1.StoredTrust.IInvitation[]|null);
+
+            /** StoredTrust acceptsTokens */
+            acceptsTokens?: (boolean|null);
+
+            /** StoredTrust pendingVoters */
+            pendingVoters?: (string[]|null);
+
+            /** StoredTrust formerClusterIds */
+            formerClusterIds?: (string[]|null);
+
+            /** StoredTrust removeRevocations */
+            removeRevocations?: (string[]|null);
+
+            /** StoredTrust removeInvitations */
+            removeInvitations?: (string[]|null);
+
+            /** StoredTrust removePendingVoters */
+            removePendingVoters?: (string[]|null);
+        }
+
+        /** Represents a StoredTrust. */
+        class StoredTrust implements IStoredTrust {
+
+            /**
+             * Constructs a new StoredTrust.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IStoredTrust);
+
+            /** StoredTrust revocations. */
+            public revocations: mokv.v1.StoredTrust.IRevocation[];
+
+            /** StoredTrust invitations. */
+            public invitations: mokv.v1.StoredTrust.IInvitation[];
+
+            /** StoredTrust acceptsTokens. */
+            public acceptsTokens?: (boolean|null);
+
+            /** StoredTrust pendingVoters. */
+            public pendingVoters: string[];
+
+            /** StoredTrust formerClusterIds. */
+            public formerClusterIds: string[];
+
+            /** StoredTrust removeRevocations. */
+            public removeRevocations: string[];
+
+            /** StoredTrust removeInvitations. */
+            public removeInvitations: string[];
+
+            /** StoredTrust removePendingVoters. */
+            public removePendingVoters: string[];
+
+            /**
+             * Creates a new StoredTrust instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StoredTrust instance
+             */
+            public static create(properties?: mokv.v1.IStoredTrust): mokv.v1.StoredTrust;
+
+            /**
+             * Encodes the specified StoredTrust message. Does not implicitly {@link mokv.v1.StoredTrust.verify|verify} messages.
+             * @param message StoredTrust message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IStoredTrust, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoredTrust message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns StoredTrust
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust;
+        }
+
+        namespace StoredTrust {
+
+            /** Properties of a Revocation. */
+            interface IRevocation {
+
+                /** Revocation serial */
+                serial?: (string|null);
+
+                /** Revocation issuer */
+                issuer?: (string|null);
+
+                /** Revocation user */
+                user?: (string|null);
+
+                /** Revocation revokedMs */
+                revokedMs?: (number|null);
+
+                /** Revocation expiresMs */
+                expiresMs?: (number|null);
+            }
+
+            /** Represents a Revocation. */
+            class Revocation implements IRevocation {
+
+                /**
+                 * Constructs a new Revocation.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredTrust.IRevocation);
+
+                /** Revocation serial. */
+                public serial: string;
+
+                /** Revocation issuer. */
+                public issuer: string;
+
+                /** Revocation user. */
+                public user: string;
+
+                /** Revocation revokedMs. */
+                public revokedMs: number;
+
+                /** Revocation expiresMs. */
+                public expiresMs: number;
+
+                /**
+                 * Creates a new Revocation instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Revocation instance
+                 */
+                public static create(properties?: mokv.v1.StoredTrust.IRevocation): mokv.v1.StoredTrust.Revocation;
+
+                /**
+                 * Encodes the specified Revocation message. Does not implicitly {@link mokv.v1.StoredTrust.Revocation.verify|verify} messages.
+                 * @param message Revocation message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredTrust.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Revocation message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Revocation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Revocation;
+            }
+
+            /** Properties of an Invitation. */
+            interface IInvitation {
+
+                /** Invitation serial */
+                serial?: (string|null);
+
+                /** Invitation creator */
+                creator?: (string|null);
+
+                /** Invitation createdMs */
+                createdMs?: (number|null);
+
+                /** Invitation expiresMs */
+                expiresMs?: (number|null);
+
+                /** Invitation replaces */
+                replaces?: (string|null);
+
+                /** Invitation usedBy */
+                usedBy?: (string|null);
+
+                /** Invitation usedMs */
+                usedMs?: (number|null);
+
+                /** Invitation attemptHash */
+                attemptHash?: (string|null);
+            }
+
+            /** Represents an Invitation. */
+            class Invitation implements IInvitation {
+
+                /**
+                 * Constructs a new Invitation.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredTrust.IInvitation);
+
+                /** Invitation serial. */
+                public serial: string;
+
+                /** Invitation creator. */
+                public creator: string;
+
+                /** Invitation createdMs. */
+                public createdMs: number;
+
+                /** Invitation expiresMs. */
+                public expiresMs: number;
+
+                /** Invitation replaces. */
+                public replaces: string;
+
+                /** Invitation usedBy. */
+                public usedBy: string;
+
+                /** Invitation usedMs. */
+                public usedMs: number;
+
+                /** Invitation attemptHash. */
+                public attemptHash: string;
+
+                /**
+                 * Creates a new Invitation instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Invitation instance
+                 */
+                public static create(properties?: mokv.v1.StoredTrust.IInvitation): mokv.v1.StoredTrust.Invitation;
+
+                /**
+                 * Encodes the specified Invitation message. Does not implicitly {@link mokv.v1.StoredTrust.Invitation.verify|verify} messages.
+                 * @param message Invitation message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredTrust.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an Invitation message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Invitation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Invitation;
+            }
         }
 
         /** Properties of a StoredSubject. */
@@ -13258,6 +13522,12 @@ export namespace mokv {
 
                 /** Certificate expiresMs */
                 expiresMs?: (number|null);
+
+                /** Certificate issuedMs */
+                issuedMs?: (number|null);
+
+                /** Certificate issuer */
+                issuer?: (string|null);
             }
 
             /** Represents a Certificate. */
@@ -13274,6 +13544,12 @@ export namespace mokv {
 
                 /** Certificate expiresMs. */
                 public expiresMs: number;
+
+                /** Certificate issuedMs. */
+                public issuedMs: number;
+
+                /** Certificate issuer. */
+                public issuer: string;
 
                 /**
                  * Creates a new Certificate instance using the specified properties.

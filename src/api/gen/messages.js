@@ -30988,6 +30988,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [lastLeaseId] FinishRestoreCommand lastLeaseId
              * @property {number|null} [kept] FinishRestoreCommand kept
              * @property {mokv.v1.IStoredSubjects|null} [subjects] FinishRestoreCommand subjects
+             * @property {mokv.v1.IStoredTrust|null} [trust] FinishRestoreCommand trust
              */
 
             /**
@@ -31062,6 +31063,14 @@ export const mokv = $root.mokv = (() => {
             FinishRestoreCommand.prototype.subjects = null;
 
             /**
+             * FinishRestoreCommand trust.
+             * @member {mokv.v1.IStoredTrust|null|undefined} trust
+             * @memberof mokv.v1.FinishRestoreCommand
+             * @instance
+             */
+            FinishRestoreCommand.prototype.trust = null;
+
+            /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.FinishRestoreCommand
@@ -31103,6 +31112,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.kept);
                 if (message.subjects != null && Object.hasOwnProperty.call(message, "subjects"))
                     $root.mokv.v1.StoredSubjects.encode(message.subjects, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
+                if (message.trust != null && Object.hasOwnProperty.call(message, "trust"))
+                    $root.mokv.v1.StoredTrust.encode(message.trust, writer.uint32(/* id 8, wireType 2 =*/66).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -31168,6 +31179,10 @@ export const mokv = $root.mokv = (() => {
                             message.subjects = $root.mokv.v1.StoredSubjects.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 8: {
+                            message.trust = $root.mokv.v1.StoredTrust.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -31194,6 +31209,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [name] SetSubjectCommand name
              * @property {mokv.v1.IStoredSubject|null} [subject] SetSubjectCommand subject
              * @property {string|null} [loginKey] SetSubjectCommand loginKey
+             * @property {mokv.v1.IStoredTrust|null} [trust] SetSubjectCommand trust
              */
 
             /**
@@ -31244,6 +31260,14 @@ export const mokv = $root.mokv = (() => {
             SetSubjectCommand.prototype.loginKey = "";
 
             /**
+             * SetSubjectCommand trust.
+             * @member {mokv.v1.IStoredTrust|null|undefined} trust
+             * @memberof mokv.v1.SetSubjectCommand
+             * @instance
+             */
+            SetSubjectCommand.prototype.trust = null;
+
+            /**
              * Creates a new SetSubjectCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SetSubjectCommand
@@ -31279,6 +31303,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.StoredSubject.encode(message.subject, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
                 if (message.loginKey != null && Object.hasOwnProperty.call(message, "loginKey"))
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.loginKey);
+                if (message.trust != null && Object.hasOwnProperty.call(message, "trust"))
+                    $root.mokv.v1.StoredTrust.encode(message.trust, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -31330,6 +31356,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.loginKey = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.trust = $root.mokv.v1.StoredTrust.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:
@@ -34547,6 +34577,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.IStoredSubject>|null} [subjects] StoredSubjects subjects
              * @property {number|null} [version] StoredSubjects version
              * @property {string|null} [loginKey] StoredSubjects loginKey
+             * @property {mokv.v1.IStoredTrust|null} [trust] StoredSubjects trust
              */
 
             /**
@@ -34590,6 +34621,14 @@ export const mokv = $root.mokv = (() => {
             StoredSubjects.prototype.loginKey = "";
 
             /**
+             * StoredSubjects trust.
+             * @member {mokv.v1.IStoredTrust|null|undefined} trust
+             * @memberof mokv.v1.StoredSubjects
+             * @instance
+             */
+            StoredSubjects.prototype.trust = null;
+
+            /**
              * Creates a new StoredSubjects instance using the specified properties.
              * @function create
              * @memberof mokv.v1.StoredSubjects
@@ -34624,6 +34663,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.version);
                 if (message.loginKey != null && Object.hasOwnProperty.call(message, "loginKey"))
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.loginKey);
+                if (message.trust != null && Object.hasOwnProperty.call(message, "trust"))
+                    $root.mokv.v1.StoredTrust.encode(message.trust, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -34675,6 +34716,10 @@ export const mokv = $root.mokv = (() => {
                             message.loginKey = reader.string();
                             break;
                         }
+                    case 4: {
+                            message.trust = $root.mokv.v1.StoredTrust.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -34689,6 +34734,670 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StoredSubjects;
+        })();
+
+        v1.StoredTrust = (function() {
+
+            /**
+             * Properties of a StoredTrust.
+             * @memberof mokv.v1
+             * @interface IStoredTrust
+             * @property {Array.<mokv.v1.StoredTrust.IRevocation>|null} [revocations] StoredTrust revocations
+             * @property {Array.<mokv.v1.StoredTrust.IInvitation>|null} [invitations] StoredTrust invitations
+             * @property {boolean|null} [acceptsTokens] StoredTrust acceptsTokens
+             * @property {Array.<string>|null} [pendingVoters] StoredTrust pendingVoters
+             * @property {Array.<string>|null} [formerClusterIds] StoredTrust formerClusterIds
+             * @property {Array.<string>|null} [removeRevocations] StoredTrust removeRevocations
+             * @property {Array.<string>|null} [removeInvitations] StoredTrust removeInvitations
+             * @property {Array.<string>|null} [removePendingVoters] StoredTrust removePendingVoters
+             */
+
+            /**
+             * Constructs a new StoredTrust.
+             * @memberof mokv.v1
+             * @classdesc Represents a StoredTrust.
+             * @implements IStoredTrust
+             * @constructor
+             * @param {mokv.v1.IStoredTrust=} [properties] Properties to set
+             */
+            function StoredTrust(properties) {
+                this.revocations = [];
+                this.invitations = [];
+                this.pendingVoters = [];
+                this.formerClusterIds = [];
+                this.removeRevocations = [];
+                this.removeInvitations = [];
+                this.removePendingVoters = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * StoredTrust revocations.
+             * @member {Array.<mokv.v1.StoredTrust.IRevocation>} revocations
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.revocations = $util.emptyArray;
+
+            /**
+             * StoredTrust invitations.
+             * @member {Array.<mokv.v1.StoredTrust.IInvitation>} invitations
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.invitations = $util.emptyArray;
+
+            /**
+             * StoredTrust acceptsTokens.
+             * @member {boolean|null|undefined} acceptsTokens
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.acceptsTokens = null;
+
+            /**
+             * StoredTrust pendingVoters.
+             * @member {Array.<string>} pendingVoters
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.pendingVoters = $util.emptyArray;
+
+            /**
+             * StoredTrust formerClusterIds.
+             * @member {Array.<string>} formerClusterIds
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.formerClusterIds = $util.emptyArray;
+
+            /**
+             * StoredTrust removeRevocations.
+             * @member {Array.<string>} removeRevocations
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.removeRevocations = $util.emptyArray;
+
+            /**
+             * StoredTrust removeInvitations.
+             * @member {Array.<string>} removeInvitations
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.removeInvitations = $util.emptyArray;
+
+            /**
+             * StoredTrust removePendingVoters.
+             * @member {Array.<string>} removePendingVoters
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.removePendingVoters = $util.emptyArray;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StoredTrust.prototype, "_acceptsTokens", {
+                get: $util.oneOfGetter($oneOfFields = ["acceptsTokens"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new StoredTrust instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.StoredTrust
+             * @static
+             * @param {mokv.v1.IStoredTrust=} [properties] Properties to set
+             * @returns {mokv.v1.StoredTrust} StoredTrust instance
+             */
+            StoredTrust.create = function create(properties) {
+                return new StoredTrust(properties);
+            };
+
+            /**
+             * Encodes the specified StoredTrust message. Does not implicitly {@link mokv.v1.StoredTrust.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.StoredTrust
+             * @static
+             * @param {mokv.v1.IStoredTrust} message StoredTrust message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StoredTrust.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.revocations != null && message.revocations.length)
+                    for (let i = 0; i < message.revocations.length; ++i)
+                        $root.mokv.v1.StoredTrust.Revocation.encode(message.revocations[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.invitations != null && message.invitations.length)
+                    for (let i = 0; i < message.invitations.length; ++i)
+                        $root.mokv.v1.StoredTrust.Invitation.encode(message.invitations[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.acceptsTokens != null && Object.hasOwnProperty.call(message, "acceptsTokens"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.acceptsTokens);
+                if (message.pendingVoters != null && message.pendingVoters.length)
+                    for (let i = 0; i < message.pendingVoters.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.pendingVoters[i]);
+                if (message.formerClusterIds != null && message.formerClusterIds.length)
+                    for (let i = 0; i < message.formerClusterIds.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.formerClusterIds[i]);
+                if (message.removeRevocations != null && message.removeRevocations.length)
+                    for (let i = 0; i < message.removeRevocations.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.removeRevocations[i]);
+                if (message.removeInvitations != null && message.removeInvitations.length)
+                    for (let i = 0; i < message.removeInvitations.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.removeInvitations[i]);
+                if (message.removePendingVoters != null && message.removePendingVoters.length)
+                    for (let i = 0; i < message.removePendingVoters.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.removePendingVoters[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a StoredTrust message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.StoredTrust
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.StoredTrust} StoredTrust
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StoredTrust.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.StoredTrust();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.revocations && message.revocations.length))
+                                message.revocations = [];
+                            message.revocations.push($root.mokv.v1.StoredTrust.Revocation.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.invitations && message.invitations.length))
+                                message.invitations = [];
+                            message.invitations.push($root.mokv.v1.StoredTrust.Invitation.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 3: {
+                            message.acceptsTokens = reader.bool();
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.pendingVoters && message.pendingVoters.length))
+                                message.pendingVoters = [];
+                            message.pendingVoters.push(reader.string());
+                            break;
+                        }
+                    case 5: {
+                            if (!(message.formerClusterIds && message.formerClusterIds.length))
+                                message.formerClusterIds = [];
+                            message.formerClusterIds.push(reader.string());
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.removeRevocations && message.removeRevocations.length))
+                                message.removeRevocations = [];
+                            message.removeRevocations.push(reader.string());
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.removeInvitations && message.removeInvitations.length))
+                                message.removeInvitations = [];
+                            message.removeInvitations.push(reader.string());
+                            break;
+                        }
+                    case 8: {
+                            if (!(message.removePendingVoters && message.removePendingVoters.length))
+                                message.removePendingVoters = [];
+                            message.removePendingVoters.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            StoredTrust.Revocation = (function() {
+
+                /**
+                 * Properties of a Revocation.
+                 * @memberof mokv.v1.StoredTrust
+                 * @interface IRevocation
+                 * @property {string|null} [serial] Revocation serial
+                 * @property {string|null} [issuer] Revocation issuer
+                 * @property {string|null} [user] Revocation user
+                 * @property {number|null} [revokedMs] Revocation revokedMs
+                 * @property {number|null} [expiresMs] Revocation expiresMs
+                 */
+
+                /**
+                 * Constructs a new Revocation.
+                 * @memberof mokv.v1.StoredTrust
+                 * @classdesc Represents a Revocation.
+                 * @implements IRevocation
+                 * @constructor
+                 * @param {mokv.v1.StoredTrust.IRevocation=} [properties] Properties to set
+                 */
+                function Revocation(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Revocation serial.
+                 * @member {string} serial
+                 * @memberof mokv.v1.StoredTrust.Revocation
+                 * @instance
+                 */
+                Revocation.prototype.serial = "";
+
+                /**
+                 * Revocation issuer.
+                 * @member {string} issuer
+                 * @memberof mokv.v1.StoredTrust.Revocation
+                 * @instance
+                 */
+                Revocation.prototype.issuer = "";
+
+                /**
+                 * Revocation user.
+                 * @member {string} user
+                 * @memberof mokv.v1.StoredTrust.Revocation
+                 * @instance
+                 */
+                Revocation.prototype.user = "";
+
+                /**
+                 * Revocation revokedMs.
+                 * @member {number} revokedMs
+                 * @memberof mokv.v1.StoredTrust.Revocation
+                 * @instance
+                 */
+                Revocation.prototype.revokedMs = 0;
+
+                /**
+                 * Revocation expiresMs.
+                 * @member {number} expiresMs
+                 * @memberof mokv.v1.StoredTrust.Revocation
+                 * @instance
+                 */
+                Revocation.prototype.expiresMs = 0;
+
+                /**
+                 * Creates a new Revocation instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredTrust.Revocation
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IRevocation=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredTrust.Revocation} Revocation instance
+                 */
+                Revocation.create = function create(properties) {
+                    return new Revocation(properties);
+                };
+
+                /**
+                 * Encodes the specified Revocation message. Does not implicitly {@link mokv.v1.StoredTrust.Revocation.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredTrust.Revocation
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IRevocation} message Revocation message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Revocation.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.serial != null && Object.hasOwnProperty.call(message, "serial"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.serial);
+                    if (message.issuer != null && Object.hasOwnProperty.call(message, "issuer"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.issuer);
+                    if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.user);
+                    if (message.revokedMs != null && Object.hasOwnProperty.call(message, "revokedMs"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.revokedMs);
+                    if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.expiresMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Revocation message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredTrust.Revocation
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredTrust.Revocation} Revocation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Revocation.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredTrust.Revocation();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.serial = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.issuer = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.user = reader.string();
+                                break;
+                            }
+                        case 4: {
+                                message.revokedMs = reader.uint64();
+                                break;
+                            }
+                        case 5: {
+                                message.expiresMs = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Revocation;
+            })();
+
+            StoredTrust.Invitation = (function() {
+
+                /**
+                 * Properties of an Invitation.
+                 * @memberof mokv.v1.StoredTrust
+                 * @interface IInvitation
+                 * @property {string|null} [serial] Invitation serial
+                 * @property {string|null} [creator] Invitation creator
+                 * @property {number|null} [createdMs] Invitation createdMs
+                 * @property {number|null} [expiresMs] Invitation expiresMs
+                 * @property {string|null} [replaces] Invitation replaces
+                 * @property {string|null} [usedBy] Invitation usedBy
+                 * @property {number|null} [usedMs] Invitation usedMs
+                 * @property {string|null} [attemptHash] Invitation attemptHash
+                 */
+
+                /**
+                 * Constructs a new Invitation.
+                 * @memberof mokv.v1.StoredTrust
+                 * @classdesc Represents an Invitation.
+                 * @implements IInvitation
+                 * @constructor
+                 * @param {mokv.v1.StoredTrust.IInvitation=} [properties] Properties to set
+                 */
+                function Invitation(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Invitation serial.
+                 * @member {string} serial
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @instance
+                 */
+                Invitation.prototype.serial = "";
+
+                /**
+                 * Invitation creator.
+                 * @member {string} creator
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @instance
+                 */
+                Invitation.prototype.creator = "";
+
+                /**
+                 * Invitation createdMs.
+                 * @member {number} createdMs
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @instance
+                 */
+                Invitation.prototype.createdMs = 0;
+
+                /**
+                 * Invitation expiresMs.
+                 * @member {number} expiresMs
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @instance
+                 */
+                Invitation.prototype.expiresMs = 0;
+
+                /**
+                 * Invitation replaces.
+                 * @member {string} replaces
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @instance
+                 */
+                Invitation.prototype.replaces = "";
+
+                /**
+                 * Invitation usedBy.
+                 * @member {string} usedBy
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @instance
+                 */
+                Invitation.prototype.usedBy = "";
+
+                /**
+                 * Invitation usedMs.
+                 * @member {number} usedMs
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @instance
+                 */
+                Invitation.prototype.usedMs = 0;
+
+                /**
+                 * Invitation attemptHash.
+                 * @member {string} attemptHash
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @instance
+                 */
+                Invitation.prototype.attemptHash = "";
+
+                /**
+                 * Creates a new Invitation instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IInvitation=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredTrust.Invitation} Invitation instance
+                 */
+                Invitation.create = function create(properties) {
+                    return new Invitation(properties);
+                };
+
+                /**
+                 * Encodes the specified Invitation message. Does not implicitly {@link mokv.v1.StoredTrust.Invitation.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IInvitation} message Invitation message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Invitation.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.serial != null && Object.hasOwnProperty.call(message, "serial"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.serial);
+                    if (message.creator != null && Object.hasOwnProperty.call(message, "creator"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.creator);
+                    if (message.createdMs != null && Object.hasOwnProperty.call(message, "createdMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.createdMs);
+                    if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresMs);
+                    if (message.replaces != null && Object.hasOwnProperty.call(message, "replaces"))
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.replaces);
+                    if (message.usedBy != null && Object.hasOwnProperty.call(message, "usedBy"))
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.usedBy);
+                    if (message.usedMs != null && Object.hasOwnProperty.call(message, "usedMs"))
+                        writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.usedMs);
+                    if (message.attemptHash != null && Object.hasOwnProperty.call(message, "attemptHash"))
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.attemptHash);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an Invitation message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredTrust.Invitation
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredTrust.Invitation} Invitation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Invitation.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredTrust.Invitation();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.serial = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.creator = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.createdMs = reader.uint64();
+                                break;
+                            }
+                        case 4: {
+                                message.expiresMs = reader.uint64();
+                                break;
+                            }
+                        case 5: {
+                                message.replaces = reader.string();
+                                break;
+                            }
+                        case 6: {
+                                message.usedBy = reader.string();
+                                break;
+                            }
+                        case 7: {
+                                message.usedMs = reader.uint64();
+                                break;
+                            }
+                        case 8: {
+                                message.attemptHash = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Invitation;
+            })();
+
+            return StoredTrust;
         })();
 
         v1.StoredSubject = (function() {
@@ -35249,6 +35958,8 @@ export const mokv = $root.mokv = (() => {
                  * @interface ICertificate
                  * @property {string|null} [serial] Certificate serial
                  * @property {number|null} [expiresMs] Certificate expiresMs
+                 * @property {number|null} [issuedMs] Certificate issuedMs
+                 * @property {string|null} [issuer] Certificate issuer
                  */
 
                 /**
@@ -35283,6 +35994,22 @@ export const mokv = $root.mokv = (() => {
                 Certificate.prototype.expiresMs = 0;
 
                 /**
+                 * Certificate issuedMs.
+                 * @member {number} issuedMs
+                 * @memberof mokv.v1.StoredSubject.Certificate
+                 * @instance
+                 */
+                Certificate.prototype.issuedMs = 0;
+
+                /**
+                 * Certificate issuer.
+                 * @member {string} issuer
+                 * @memberof mokv.v1.StoredSubject.Certificate
+                 * @instance
+                 */
+                Certificate.prototype.issuer = "";
+
+                /**
                  * Creates a new Certificate instance using the specified properties.
                  * @function create
                  * @memberof mokv.v1.StoredSubject.Certificate
@@ -35314,6 +36041,10 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.serial);
                     if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
                         writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.expiresMs);
+                    if (message.issuedMs != null && Object.hasOwnProperty.call(message, "issuedMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.issuedMs);
+                    if (message.issuer != null && Object.hasOwnProperty.call(message, "issuer"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.issuer);
                     return writer;
                 };
 
@@ -35357,6 +36088,14 @@ export const mokv = $root.mokv = (() => {
                             }
                         case 2: {
                                 message.expiresMs = reader.uint64();
+                                break;
+                            }
+                        case 3: {
+                                message.issuedMs = reader.uint64();
+                                break;
+                            }
+                        case 4: {
+                                message.issuer = reader.string();
                                 break;
                             }
                         default:

@@ -40,7 +40,7 @@ import {
   type StoreView,
   treesOf,
 } from './store-state.ts';
-import { type SubjectChange, type Subjects, subjectsAt, withSubjectChange } from './subjects.ts';
+import { type Subjects, withRestoredAccess, withSubjectChange } from './subjects.ts';
 import {
   advanceTimeline,
   type BatchTimes,
@@ -449,7 +449,7 @@ export class Store {
     return { type: 'done', revision: this.revision };
   }
 
-  #setSubject(change: SubjectChange): CommandOutcome {
+  #setSubject(change: LoggedOf<'setSubject'>): CommandOutcome {
     if (change.version !== this.#subjects.version)
       return { type: 'rejected', reason: 'the users and roles have changed meanwhile' };
     this.#subjects = withSubjectChange(this.#subjects, change);
@@ -490,7 +490,7 @@ export class Store {
     }
     if (this.#supports('wallClock')) this.#timeline = restoredTimeline(revision, this.wallMs);
     if (this.#supports('exactWrites')) this.#sessions.restores += 1;
-    if (command.subjects) this.#subjects = subjectsAt(this.#subjects.version + 1, command.subjects);
+    this.#subjects = withRestoredAccess(this.#subjects, command);
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);
     this.#changes = [];

@@ -8,6 +8,7 @@ import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
 import { Store } from './store.ts';
+import { noTrust } from './trust.ts';
 
 function apply(store: Store, ...commands: Command[]): string[] {
   const entry = { index: store.appliedIndex + 1, data: encodeBatch(1, commands) };
@@ -23,6 +24,7 @@ it('accepts a change only at the version it was validated for, and creates no re
   apply(store, { ...setUser(2, 'ann'), subject: undefined });
   expect(store.subjects).toEqual({
     version: 3,
+    trust: noTrust,
     loginKey: 'login key 0',
     byName: new Map([['bob', someUser('bob')]]),
   });

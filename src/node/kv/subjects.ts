@@ -1,4 +1,13 @@
 import { mokv } from '../../api/gen/messages.js';
+import {
+  noTrust,
+  readTrust,
+  type Trust,
+  type TrustChange,
+  toTrustMessage,
+  withoutMembership,
+  withTrustChange,
+} from './trust.ts';
 
 const limits = {
   /**
@@ -18,8 +27,16 @@ export interface Subject {
   readonly roles: string[];
   readonly passwordHash: string;
   readonly tokens: Token[];
-  readonly certificates: { readonly serial: string; readonly expiresMs: number }[];
+  readonly certificates: CertificateRecord[];
   readonly createdMs: number;
+}
+
+/** A certificate issued to a user. Records from before cluster version 12 lack the optional fields. */
+export interface CertificateRecord {
+  readonly serial: string;
+  readonly expiresMs: number;
+  readonly issuedMs?: number;
+  readonly issuer?: string;
 }
 
 export interface Token {
@@ -37,9 +54,10 @@ export interface Subjects {
   /** Signs login tokens. Empty until the first change, and never included in backups. */
   readonly loginKey: string;
   readonly byName: ReadonlyMap<string, Subject>;
+  readonly trust: Trust;
 }
 
-export const noSubjects: Subjects = { version: 0, loginKey: '', byName: new Map() };
+export const noSubjects: Subjects = { version: 0, loginKey: '', byName: new Map(), trust: noTrust };
 
 /** The fields of the `setSubject` command. */
 export interface SubjectChange {
@@ -48,18 +66,29 @@ export interface SubjectChange {
    * has changed since then.
    */
   readonly version: number;
+  /** Empty if only the trust state changes. */
   readonly name: string;
   /** The new definition of the user or role, or undefined to delete it. */
   readonly subject: Subject | undefined;
   /** A key for signing login tokens. Stored only if the cluster does not have one yet. */
   readonly loginKey: string;
+  readonly trust?: TrustChange;
 }
 
 export function withSubjectChange(before: Subjects, change: SubjectChange): Subjects {
+  return {
+    version: before.version + 1,
+    loginKey: before.loginKey || change.loginKey,
+    byName: change.name === '' ? before.byName : withSubject(before, change),
+    trust: withTrustChange(before.trust, change.trust),
+  };
+}
+
+function withSubject(before: Subjects, { name, subject }: SubjectChange): Subjects['byName'] {
   const byName = new Map(before.byName);
-  if (change.subject === undefined) byName.delete(change.name);
-  else byName.set(change.name, change.subject);
-  return { version: before.version + 1, loginKey: before.loginKey || change.loginKey, byName };
+  if (subject === undefined) byName.delete(name);
+  else byName.set(name, subject);
+  return byName;
 }
 
 /** The users and roles that replace the existing ones in a restore. */
@@ -69,16 +98,56 @@ export interface RestoredSubjects {
   readonly loginKey: string;
 }
 
-export function subjectsAt(version: number, { subjects, loginKey }: RestoredSubjects): Subjects {
-  return { version, loginKey, byName: new Map(subjects.map((one) => [one.name, one])) };
+/** What a restore changes besides the keys. */
+export interface RestoredAccess {
+  readonly subjects?: RestoredSubjects;
+  readonly trust?: TrustChange;
+}
+
+export function withRestoredAccess(
+  before: Subjects,
+  { subjects, trust }: RestoredAccess,
+): Subjects {
+  if (subjects === undefined && trust === undefined) return before;
+  return {
+    version: before.version + 1,
+    loginKey: (subjects ?? before).loginKey,
+    byName: subjects ? indexByName(subjects.subjects) : before.byName,
+    trust: withTrustChange(before.trust, trust),
+  };
+}
+
+export function indexByName(subjects: readonly Subject[]): Subjects['byName'] {
+  return new Map(subjects.map((one) => [one.name, one]));
+}
+
+/** Drops the fields that cannot be stored before cluster version 12. */
+export function withoutCertificateDetails(subject: Subject): Subject {
+  const certificates = subject.certificates.map(({ serial, expiresMs }) => ({ serial, expiresMs }));
+  return { ...subject, certificates };
 }
 
 /**
  * Converts the users and roles to a protobuf message. The message includes the secret key that signs login tokens, so
  * it must not be written to backups.
  */
-export function toSubjectsMessage({ byName, ...rest }: Subjects): mokv.v1.IStoredSubjects {
-  return { ...rest, subjects: [...byName.values()] };
+export function toSubjectsMessage(state: Subjects): mokv.v1.IStoredSubjects {
+  const { version, loginKey, byName } = state;
+  const trust = toTrustMessage(state.trust);
+  // Nodes compare hashes of this object's JSON, so the order of its fields must not change.
+  return { version, loginKey, subjects: [...byName.values()], ...(trust && { trust }) };
+}
+
+/** Like `toSubjectsMessage`, but only with the parts that belong in a backup. Null if there are none. */
+export function toBackupSubjects(state: Subjects): mokv.v1.IStoredSubjects | null {
+  const trust = toTrustMessage(withoutMembership(state.trust)) ?? null;
+  return state.byName.size > 0 || trust ? { subjects: [...state.byName.values()], trust } : null;
+}
+
+export function fromSubjectsMessage(message: mokv.v1.IStoredSubjects): Subjects {
+  const { subjects, loginKey } = readSubjects(message);
+  const version = message.version ?? 0;
+  return { version, loginKey, byName: indexByName(subjects), trust: readTrust(message.trust) };
 }
 
 export function readSubjects({ subjects, loginKey }: mokv.v1.IStoredSubjects): RestoredSubjects {
@@ -105,6 +174,8 @@ export function readSubject(message: mokv.v1.IStoredSubject): Subject {
     certificates: (message.certificates ?? []).map((certificate) => ({
       serial: certificate.serial ?? '',
       expiresMs: certificate.expiresMs ?? 0,
+      ...(certificate.issuedMs && { issuedMs: certificate.issuedMs }),
+      ...(certificate.issuer && { issuer: certificate.issuer }),
     })),
     createdMs: message.createdMs ?? 0,
   };

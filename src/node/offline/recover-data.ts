@@ -10,6 +10,8 @@ import { type AuditRecord, OfflineRecords } from '../audit/audit-record.ts';
 import { raiseRevisions } from '../kv/snapshot/raise-revisions.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { StateView } from '../kv/store-state.ts';
+import { withRestoredAccess } from '../kv/subjects.ts';
+import { inheritTrust, noTrust } from '../kv/trust.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import { saveSnapshot } from '../start/replica-disk.ts';
 import { preserveOwner } from '../storage/directory.ts';
@@ -56,6 +58,11 @@ export function planRecovery(
   const self = { id: nodeId, address: known?.address ?? address, suffrage: 'voter' } as const;
   const cluster = { id: newClusterId(random), version: clusterVersions.current };
   const index = last.index + 1;
+  const source = { trust: state.subjects.trust, clusterId: data.cluster?.id ?? '' };
+  const subjects = withRestoredAccess(
+    { ...state.subjects, trust: noTrust },
+    { trust: inheritTrust(source, true) ?? {} },
+  );
   return {
     cluster,
     snapshot: {
@@ -65,7 +72,7 @@ export function planRecovery(
       configurationIndex: index,
       cluster,
     },
-    state: { ...raiseRevisions(state, timeMs), cluster },
+    state: { ...raiseRevisions(state, timeMs), cluster, subjects },
   };
 }
 

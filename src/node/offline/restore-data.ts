@@ -8,9 +8,9 @@ import { raiseRevisions } from '../kv/snapshot/raise-revisions.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { StateView } from '../kv/store-state.ts';
-import { noSubjects, subjectsAt } from '../kv/subjects.ts';
+import { noSubjects, withRestoredAccess } from '../kv/subjects.ts';
 import { markRestored } from '../membership/restored-node.ts';
-import { subjectsToRestore } from '../server/administration/backup-reader.ts';
+import { accessToRestore } from '../server/administration/backup-reader.ts';
 import { saveSnapshot } from '../start/replica-disk.ts';
 import { exists, prepareDirectoryLikeParent } from '../storage/directory.ts';
 import { diskError } from '../storage/disk-error.ts';
@@ -46,10 +46,11 @@ export async function planRestore(
   data: AsyncIterable<Uint8Array>,
   withUsers = false,
 ): Promise<Recovery> {
-  const backup = await readState(data);
-  const subjects = withUsers
-    ? subjectsAt(1, subjectsToRestore([...backup.subjects.byName.values()]))
-    : noSubjects;
+  const { backup, clusterId } = await readBackup(data);
+  const { byName, trust } = backup.subjects;
+  const source = { clusterId, trust, subjects: [...byName.values()] };
+  const access = accessToRestore(source, withUsers, clusterVersions.current);
+  const subjects = withRestoredAccess(noSubjects, access);
   const self = {
     id: nodeName,
     address: formatHostPort(advertised.rpc),
@@ -70,10 +71,12 @@ export async function planRestore(
  * Loads the store state from a backup. This is a separate function so that the temporary reader and store go out of
  * scope and do not pin the keys in memory.
  */
-async function readState(data: AsyncIterable<Uint8Array>): Promise<StateView> {
+async function readBackup(
+  data: AsyncIterable<Uint8Array>,
+): Promise<{ backup: StateView; clusterId: string }> {
   const reader = new SnapshotReader(start.index);
   for await (const piece of data) reader.push(piece);
-  return reader.finish().state();
+  return { backup: reader.finish().state(), clusterId: reader.clusterId };
 }
 
 /** Initializes an empty data directory with the planned cluster. On failure, the directory is emptied again. */
@@ -102,7 +105,7 @@ export async function restoreData(
       object: {
         file,
         keys: plan.state.items.size,
-        ...(plan.state.subjects !== noSubjects && { with_users: true }),
+        ...(plan.state.subjects.byName.size > 0 && { with_users: true }),
       },
     });
   });

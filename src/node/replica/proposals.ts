@@ -17,6 +17,7 @@ import {
   subjectsBytesMax,
   withSubjectChange,
 } from '../kv/subjects.ts';
+import { encodedTrustBytes } from '../kv/trust.ts';
 import type { Proposed, RaftRejection } from '../raft/output.ts';
 import { DeferredCommands } from './deferred-commands.ts';
 import type { Allowance } from './large-writes.ts';
@@ -401,9 +402,12 @@ function commandBytes(command: Command | TransactionOperation): number {
         sum(command.kept ?? [], ({ length }) => length)
       );
     case 'finishRestore':
-      return command.subjects ? subjectsBytesMax : 0;
+      return (command.subjects ? subjectsBytesMax : 0) + encodedTrustBytes(command.trust);
     case 'setSubject':
-      return encodedSubjectsBytes(withSubjectChange(noSubjects, command));
+      return (
+        encodedSubjectsBytes(withSubjectChange(noSubjects, command)) +
+        encodedTrustBytes(command.trust)
+      );
     case 'grantLease':
       return command.owner.length;
     default:

@@ -1,3 +1,4 @@
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import type { ByteString } from '../../shared/keys/byte-string.ts';
 import type { ClientSession } from '../kv/client-sessions.ts';
 import type { Command, CommandOutcome, Query, RequestKey } from '../kv/commands/command.ts';
@@ -153,4 +154,10 @@ export interface NodeStatus {
   readonly keys: number;
   readonly leases: number;
   readonly storeBytes: number;
+}
+
+/** The cluster version that a new command can rely on. A single-node cluster raises its version on demand. */
+export function usableClusterVersion(node: Pick<LocalNode, 'status' | 'clusterVersion'>): number {
+  const isAlone = node.status().raft.configuration.servers.length === 1;
+  return isAlone ? clusterVersions.current : node.clusterVersion;
 }

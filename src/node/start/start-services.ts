@@ -12,6 +12,7 @@ import { Authentication } from '../server/access/authentication.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
 import { ClusterUsers } from '../server/access/users/cluster-users.ts';
 import { accessRpcs } from '../server/administration/access-service.ts';
+import { AccessWriter } from '../server/administration/access-writer.ts';
 import {
   administrationRpcs,
   clusterRpcs,
@@ -21,6 +22,7 @@ import { gossipRpcs } from '../server/administration/gossip-service.ts';
 import { observationRpcs } from '../server/administration/observation-service.ts';
 import { restoreStepRpc } from '../server/administration/restore-steps.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
+import { subjectRpcs } from '../server/administration/subject-service.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
@@ -72,6 +74,7 @@ export async function startServices(
   // Client calls are authorized against both the rules stored in the cluster and the policy file. Peers are authorized
   // against the policy file only.
   const access = { users, authorization: users ?? authorization };
+  const accessWriter = users && new AccessWriter(node, users);
   const memory = new CallMemory(node, config.limits);
   const store = new StoreService({
     clients: memory.clients,
@@ -114,6 +117,7 @@ export async function startServices(
       ...administrationRpcs(options.administration),
       ...snapshotRpcs(options),
       ...accessRpcs(node, authorization, users),
+      ...subjectRpcs(node, accessWriter),
       ...gossipRpcs(gossip),
     ],
     probes: probeRpcs({ ...options, store }),

@@ -28,6 +28,7 @@ export interface ClusterIdentity {
  *     condition.
  * 11  A write first deletes any expired keys that it accesses. A restore invalidates cached responses. A write with
  *     an unused request ID is applied regardless of its sequence number.
+ * 12  Adds revoked certificates, invitations and the rest of the trust state (kv/trust.ts).
  */
 export const clusterVersions = {
   first: 1,
@@ -41,7 +42,8 @@ export const clusterVersions = {
   records: 9,
   wallClock: 10,
   exactWrites: 11,
-  current: 11,
+  trust: 12,
+  current: 12,
 } as const;
 
 const idLength = 16;

@@ -18,6 +18,7 @@ import {
 } from '../../../src/node/server/access/authorization.ts';
 import { ClusterUsers } from '../../../src/node/server/access/users/cluster-users.ts';
 import { accessRpcs } from '../../../src/node/server/administration/access-service.ts';
+import { AccessWriter } from '../../../src/node/server/administration/access-writer.ts';
 import {
   administrationRpcs,
   clusterRpcs,
@@ -25,6 +26,7 @@ import {
 import { gossipRpcs } from '../../../src/node/server/administration/gossip-service.ts';
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
+import { subjectRpcs } from '../../../src/node/server/administration/subject-service.ts';
 import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
 import { lazyGateway } from '../../../src/node/server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../../../src/node/server/gateway/probes.ts';
@@ -172,6 +174,7 @@ export class TestServer {
       ...administrationRpcs(this.administration),
       ...snapshotRpcs(operators),
       ...accessRpcs(node, this.#access, this.users),
+      ...subjectRpcs(node, this.users && new AccessWriter(node, this.users)),
       ...gossipRpcs(this.gossip),
       ...moreRpcs,
     ];

@@ -16,6 +16,7 @@ import { readStamp, stampField } from '../stamp.ts';
 import { type StateLimits, stateBytesMin } from '../state-limits.ts';
 import { readSubject, readSubjects } from '../subjects.ts';
 import { canFail } from '../transaction.ts';
+import { readTrustChange } from '../trust.ts';
 import type {
   Command,
   DeleteRangeWrite,
@@ -199,15 +200,16 @@ function readMaintenanceCommand(
 }
 
 function readSetSubject(message: mokv.v1.ISetSubjectCommand): LoggedOf<'setSubject'> {
-  const { version, name, subject, loginKey } = message;
-  if (!name || (subject && subject.name !== name))
+  const { version, name, subject, loginKey, trust } = message;
+  if (!(name || trust) || (subject && subject.name !== name))
     throw invalidCommandError('a missing or mismatched user or role name');
   return {
     type: 'setSubject',
     version: version ?? 0,
-    name,
+    name: name ?? '',
     subject: subject ? readSubject(subject) : undefined,
     loginKey: loginKey ?? '',
+    ...(trust && { trust: readTrustChange(trust) }),
   };
 }
 
@@ -371,7 +373,7 @@ export function readStagedLease({ id, alias, ttlMs, leftMs }: mokv.v1.IStagedLea
 }
 
 function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'finishRestore'> {
-  const { restoreId, keys, leases, kept, revision, lastLeaseId, subjects } = message;
+  const { restoreId, keys, leases, kept, revision, lastLeaseId, subjects, trust } = message;
   if (revision && revision > revisionMax)
     throw invalidCommandError(`an out-of-range restore revision (${revision})`);
   if (lastLeaseId && lastLeaseId > revisionMax)
@@ -385,6 +387,7 @@ function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'fi
     ...(kept ? { kept } : {}),
     ...(lastLeaseId ? { lastLeaseId } : {}),
     ...(subjects ? { subjects: readSubjects(subjects) } : {}),
+    ...(trust && { trust: readTrustChange(trust) }),
   };
 }
 

@@ -13,25 +13,49 @@ const limits = {
 type Value = Uint8Array | ByteString;
 type Part = Command | LoggedCommand | TransactionOperation<Value>;
 
+type Feature = [
+  since: keyof typeof clusterVersions,
+  name: string,
+  isUsedBy: (part: Part) => boolean,
+];
+
+/** Newest first. */
+const features: readonly Feature[] = [
+  ['trust', 'credential management', changesTrust],
+  ['wallClock', 'the empty-key condition', (part) => hasPart(part, hasEmptyCondition)],
+  [
+    'records',
+    'a record-format restore',
+    (part) => part.type === 'stageRestore' && Boolean(part.records?.length),
+  ],
+  ['users', 'users and roles', changesSubjects],
+  ['authors', 'an increment', (part) => hasPart(part, isIncrement)],
+  ['authors', 'retained versions', usesRetention],
+  ['longRun', 'new limits', (part) => part.type === 'setLimits'],
+  ['longRun', 'a restore of versions and leases', restoresMoreThanValues],
+  ['etcd', 'the etcd API', isEtcdOnly],
+];
+
 /**
  * Describes a feature of the command that this cluster version does not support, or returns undefined. The leader never
  * proposes such a command, and the store rejects it just as older versions do.
  */
 export function findUnsupportedFeature(version: number, command: Part): string | undefined {
-  if (version >= clusterVersions.wallClock) return undefined;
-  if (hasPart(command, hasEmptyCondition)) return 'the empty-key condition';
-  if (version >= clusterVersions.records) return undefined;
-  if (command.type === 'stageRestore' && command.records?.length) return 'a record-format restore';
-  if (version >= clusterVersions.users) return undefined;
-  if (changesSubjects(command)) return 'users and roles';
-  if (version >= clusterVersions.authors) return undefined;
-  if (hasPart(command, isIncrement)) return 'an increment';
-  if (usesRetention(command)) return 'retained versions';
-  if (version >= clusterVersions.longRun) return undefined;
-  if (command.type === 'setLimits') return 'new limits';
-  if (restoresMoreThanValues(command)) return 'a restore of versions and leases';
-  if (version >= clusterVersions.etcd) return undefined;
-  return isEtcdOnly(command) ? 'the etcd API' : findUnsupportedData(command);
+  if (version >= clusterVersions.current) return undefined;
+  for (const [since, feature, isUsedBy] of features) {
+    if (version >= clusterVersions[since]) return undefined;
+    if (isUsedBy(command)) return feature;
+  }
+  return findUnsupportedData(command);
+}
+
+function changesTrust(part: Part): boolean {
+  if (part.type !== 'setSubject' && part.type !== 'finishRestore') return false;
+  const subjects = part.type === 'setSubject' ? [part.subject] : (part.subjects?.subjects ?? []);
+  return (
+    part.trust !== undefined ||
+    subjects.some((one) => one?.certificates.some(({ issuedMs, issuer }) => issuedMs || issuer))
+  );
 }
 
 function changesSubjects(part: Part): boolean {

@@ -8,6 +8,7 @@ import type { StateLimits } from '../state-limits.ts';
 import type { RestoredSubjects, SubjectChange } from '../subjects.ts';
 import type { ItemRange } from '../tree/item-range.ts';
 import type { Item } from '../tree/items.ts';
+import type { TrustChange } from '../trust.ts';
 import type { Compare, Condition } from './condition.ts';
 
 /** A change requested by a client or the leader, already validated against shared/keys/size-limits.ts. */
@@ -94,6 +95,7 @@ type Change<Value> =
       readonly lastLeaseId?: number;
       /** If omitted, the cluster keeps its current users and roles. */
       readonly subjects?: RestoredSubjects;
+      readonly trust?: TrustChange;
     };
 
 /**

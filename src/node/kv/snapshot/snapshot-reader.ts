@@ -23,7 +23,7 @@ import { readStamp } from '../stamp.ts';
 import { defaultStateLimits } from '../state-limits.ts';
 import { Store } from '../store.ts';
 import type { StoreState } from '../store-state.ts';
-import { readSubjects, subjectsAt } from '../subjects.ts';
+import { fromSubjectsMessage } from '../subjects.ts';
 import { steadyTimeline, type Timeline } from '../time/timeline.ts';
 import { KeyRecord } from '../tree/key-record.ts';
 import { type ItemRecord, pack, readItemRecord } from '../tree/packed-item.ts';
@@ -92,6 +92,11 @@ export class SnapshotReader {
     ];
     const sum = (name: keyof Footprint): number => parts.reduce((all, part) => all + part[name], 0);
     return { bytes: sum('bytes'), heapBytes: sum('heapBytes') };
+  }
+
+  /** The cluster that wrote the snapshot or backup. Empty if it had no ID. */
+  get clusterId(): string {
+    return this.#header?.clusterId ?? '';
   }
 
   /** Whether a mokv snapshot header has been read. */
@@ -293,6 +298,7 @@ export class SnapshotReader {
 }
 
 interface Header {
+  readonly clusterId: string;
   readonly state: Pick<
     StoreState,
     | 'revision'
@@ -364,6 +370,7 @@ function decodeHeader(fields: mokv.v1.ISnapshotHeader): Header {
   if (historyRevisions > Math.min(revision, revisionsMaxOf(limits.historyBytes)))
     throw corrupt('the history is too long');
   return {
+    clusterId: id,
     state: {
       revision,
       appliedHash: header.appliedHash,
@@ -371,7 +378,7 @@ function decodeHeader(fields: mokv.v1.ISnapshotHeader): Header {
       timeline: readTimeline(header),
       leaseClockMs: format < snapshotFormats.withHistory ? timeMs : header.leaseClockMs,
       limits,
-      subjects: subjectsAt(header.subjects?.version ?? 0, readSubjects(header.subjects ?? {})),
+      subjects: fromSubjectsMessage(header.subjects ?? {}),
       lastLeaseId: header.lastLeaseId,
       // Restore the cluster identity only if the header has both a cluster ID and a cluster version. A backup's header
       // has no version, so a store loaded from a backup does not inherit the original cluster's identity.

@@ -9,7 +9,7 @@ import { varintBytes, writeBytes, writeVarint } from '../protobuf-fields.ts';
 import { toSpansMessage } from '../retention/leased-spans.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import { cloneView, type StateView, type StoreView } from '../store-state.ts';
-import { toSubjectsMessage } from '../subjects.ts';
+import { toBackupSubjects, toSubjectsMessage } from '../subjects.ts';
 import { leavesOf } from '../tree/item-tree.ts';
 import type { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
@@ -116,7 +116,6 @@ export function encodeKeys(view: StoreView): Generator<Uint8Array, void, undefin
 /** Like `encodeKeys`, but removes keys from `view` as they are encoded, to free memory early. */
 export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
   const { revision, keys, appliedHash, cluster, retention } = view;
-  const subjects = [...view.subjects.byName.values()];
   const chunks = new ChunkBuilder();
   chunks.add({
     header: {
@@ -125,7 +124,7 @@ export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefin
       keys,
       appliedHash: Number(appliedHash),
       clusterId: cluster?.id ?? '',
-      subjects: subjects.length === 0 ? null : { subjects },
+      subjects: toBackupSubjects(view.subjects),
       ...retentionFields(view),
     },
   });

@@ -27,7 +27,6 @@ import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { invalid } from '../errors.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { subjectRpcs } from './subject-service.ts';
 
 const limits = { policyBytesMax: 3 * 1024 * 1024 } as const;
 
@@ -92,7 +91,6 @@ export function accessRpcs(
         return response;
       },
     }),
-    ...subjectRpcs(node, users),
   ];
 }
 

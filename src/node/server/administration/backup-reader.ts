@@ -3,6 +3,8 @@ import { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes, RecordSplitter } from '../../../api/record-splitter.ts';
 import { noUsersToRestore } from '../../../api/snapshot-file.ts';
 import { StrictReader } from '../../../api/strict-reader.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { clusterVersionError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { byteStringOf } from '../../../shared/keys/byte-string.ts';
 import type { StagedKey, StagedLease } from '../../kv/commands/command.ts';
@@ -13,15 +15,18 @@ import { validateSnapshotFormat } from '../../kv/snapshot/snapshot-writer.ts';
 import { readStamp } from '../../kv/stamp.ts';
 import {
   encodedSubjectsBytes,
+  indexByName,
+  type RestoredAccess,
   type RestoredSubjects,
   readSubjects,
   type Subject,
-  subjectsAt,
   subjectsBytesMax,
+  withoutCertificateDetails,
 } from '../../kv/subjects.ts';
 import { KeyRecord } from '../../kv/tree/key-record.ts';
 import type { ItemShape } from '../../kv/tree/packed-item.ts';
 import { add, emptySummary, type Summary, summaryOfShape } from '../../kv/tree/tree-node.ts';
+import { inheritTrust, readTrust, type Trust } from '../../kv/trust.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 
@@ -55,6 +60,7 @@ export interface BackupSummary {
   /** Number of retention rules and retained versions. */
   readonly kept: number;
   readonly subjects: Subject[];
+  readonly trust: Trust;
 }
 
 /**
@@ -131,7 +137,8 @@ export class BackupReader {
       throw malformedSnapshotError('a key references a missing lease');
     if (kept !== this.#kept) throw malformedSnapshotError('retained versions are missing');
     const { subjects } = readSubjects(this.#header.subjects ?? {});
-    return { clusterId, revision, keys, leases: this.#leases, kept, subjects };
+    const trust = readTrust(this.#header.subjects?.trust);
+    return { clusterId, revision, keys, leases: this.#leases, kept, subjects, trust };
   }
 
   #accept(record: mokv.v1.SnapshotRecord): void {
@@ -202,16 +209,36 @@ function toStagedKey(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): Staged
   };
 }
 
-/** Prepares a backup's users and roles for the restore. Throws INVALID_ARGUMENT if they are invalid. */
-export function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
+/**
+ * Prepares a backup's users, roles and trust state for a restore into a cluster at the given cluster version.
+ * @throws INVALID_ARGUMENT if they are invalid
+ */
+export function accessToRestore(
+  backup: Pick<BackupSummary, 'clusterId' | 'subjects' | 'trust'>,
+  withUsers: boolean,
+  version: number,
+): RestoredAccess {
+  if (version >= clusterVersions.trust) {
+    const trust = inheritTrust(backup, withUsers);
+    return {
+      ...(withUsers && { subjects: subjectsToRestore(backup.subjects) }),
+      ...(trust && { trust }),
+    };
+  }
+  if (!withUsers) return {};
+  // Restoring the users without their revocations would make lost access files work again.
+  if (backup.trust.revocations.size > 0) throw clusterVersionError('revoked certificates');
+  return { subjects: subjectsToRestore(backup.subjects.map(withoutCertificateDetails)) };
+}
+
+function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
   if (subjects.length === 0) throw noUsersToRestore();
-  const restored = { subjects, loginKey: newLoginKey() };
-  const { byName } = subjectsAt(0, restored);
+  const byName = indexByName(subjects);
   if (byName.size < subjects.length || byName.has(''))
     throw malformedSnapshotError('a user or role has an empty or duplicate name');
   if (encodedSubjectsBytes({ byName }) > subjectsBytesMax)
     throw malformedSnapshotError('its users and roles are too large');
-  return restored;
+  return { subjects, loginKey: newLoginKey() };
 }
 
 export function malformedSnapshotError(reason: string): MokvError {

@@ -227,6 +227,7 @@ describe('a snapshot over the API', () => {
     await restored(parts, false, 'startWithUsers');
     expect(node.subjects).toEqual({
       version: 3,
+      trust: before.trust,
       loginKey: expect.stringMatching(/^[\w-]{43}$/),
       byName: new Map([['ann', someUser('ann')]]),
     });

@@ -11,18 +11,18 @@ import { addFootprints, estimateMinFootprint, withLeases } from '../../kv/footpr
 import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
-import type { RestoredSubjects } from '../../kv/subjects.ts';
+import type { RestoredAccess } from '../../kv/subjects.ts';
 import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
 import type { StoreSize } from '../../memory/store-quota.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Slices } from '../../pacer/pacer.ts';
 import { clientStream, type Rpc, type ServedCall, serverStream } from '../grpc/rpc.ts';
-import type { LocalNode } from '../local-node.ts';
+import { type LocalNode, usableClusterVersion } from '../local-node.ts';
 import {
+  accessToRestore,
   BackupReader,
   type BackupSummary,
   malformedSnapshotError,
-  subjectsToRestore,
 } from './backup-reader.ts';
 import { createRestoreStep, type RestoreStep } from './restore-steps.ts';
 import { saveSnapshot } from './save-snapshot.ts';
@@ -132,13 +132,15 @@ class Restore {
     if (this.#expectedDigest === undefined)
       throw malformedSnapshotError('the stream ended before the digest');
     const backup = this.#backup.finish(this.#expectedDigest);
-    const subjects = this.withUsers ? subjectsToRestore(backup.subjects) : undefined;
+    // A cluster that restores its own backup is not its own successor.
+    const clusterId = backup.clusterId === this.#node.view().cluster?.id ? '' : backup.clusterId;
+    const access = accessToRestore({ ...backup, clusterId }, this.withUsers, this.#version);
     const { keys: keysBefore, revision } = this.#node.status();
     const response = { keys: backup.keys, keysBefore, keepsVersions: this.#keepsVersions };
     await this.#stage();
     await this.#staging;
     if (this.isDryRun) return { ...response, revision };
-    return { ...response, revision: await this.#finishRestore(backup, subjects) };
+    return { ...response, revision: await this.#finishRestore(backup, access) };
   }
 
   async #begin(start: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
@@ -157,9 +159,7 @@ class Restore {
     // The restore depends on the current cluster ID, cluster version and revision, so wait for this node to catch up in
     // case it is a lagging follower.
     if (!dryRun || withUsers) await node.readBarrier();
-    // A single-node cluster raises its cluster version on demand, so it can always use the newest features.
-    const isAlone = node.status().raft.configuration.servers.length === 1;
-    this.#version = isAlone ? clusterVersions.current : node.clusterVersion;
+    this.#version = usableClusterVersion(node);
     this.#backup.hasRecords = this.#version >= clusterVersions.records;
     if (withUsers && this.#version < clusterVersions.users)
       throw clusterVersionError('users and roles');
@@ -206,7 +206,7 @@ class Restore {
    * Replaces the store with the staged keys. The state machine rejects the command if those keys were dropped, e.g.
    * because another restore started.
    */
-  #finishRestore(backup: BackupSummary, subjects: RestoredSubjects | undefined): Promise<number> {
+  #finishRestore(backup: BackupSummary, access: RestoredAccess): Promise<number> {
     const { keys, leases, kept } = backup;
     const revision = this.#targetRevision(backup) ?? 0;
     const lastLeaseId = this.#keepsVersions ? revision : 0;
@@ -217,7 +217,7 @@ class Restore {
       kept,
       revision,
       lastLeaseId,
-      ...(subjects && { subjects }),
+      ...access,
     };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
       if (!(error instanceof MokvError) || error.code !== 'INVALID_ARGUMENT') throw error;

@@ -1,32 +1,22 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
-import { serialQueue } from '../../../shared/async/serial-queue.ts';
-import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { resolveRangeSpec } from '../../kv/key-range.ts';
-import {
-  encodedSubjectsBytes,
-  type Subject,
-  subjectsBytesMax,
-  type Token,
-  withSubjectChange,
-} from '../../kv/subjects.ts';
+import type { Subject, Token } from '../../kv/subjects.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import { fileLinesOf } from '../access/policy-explanation.ts';
 import { clusterObject, lintRule, listedRules } from '../access/policy-file.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
-import { isTokenId, newLoginKey, newToken } from '../access/users/secrets.ts';
+import { isTokenId, newToken } from '../access/users/secrets.ts';
 import type { AuditObject } from '../audit.ts';
-import { checkNotDiverged, invalid } from '../errors.ts';
-import { isLeader } from '../grpc/leader-calls.ts';
+import { invalid } from '../errors.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
+import type { AccessWriter } from './access-writer.ts';
 import {
-  type AccessState,
   applySubjectChange,
   checkUnused,
   kindOf,
@@ -40,15 +30,11 @@ const limits = {
   passwordCharsMin: 12,
   noteBytesMax: 200,
   ttlMsMax: 100 * 365 * 24 * 3600_000,
-  /** Poll interval while waiting for a user or role change to reach the followers. */
-  propagationPollMs: 10,
-  /** Stop waiting for the followers this long before the call's deadline, to leave time to respond. */
-  responseMarginMs: 250,
 } as const;
 
-/** The mokv.v1.Access methods that manage cluster users and roles. `users` is undefined on a node without TLS. */
-export function subjectRpcs(node: LocalNode, users: ClusterUsers | undefined): Rpc[] {
-  const service = users && new SubjectService(node, users);
+/** The mokv.v1.Access methods that manage cluster users and roles. `writer` is undefined on a node without TLS. */
+export function subjectRpcs(node: LocalNode, writer: AccessWriter | undefined): Rpc[] {
+  const service = writer && new SubjectService(node, writer);
   const requireService = (): SubjectService => {
     if (service === undefined) throw insecureModeError();
     return service;
@@ -96,24 +82,19 @@ export function subjectRpcs(node: LocalNode, users: ClusterUsers | undefined): R
   ];
 }
 
-/** The user or role to store or, with `isRemoved`, to remove. */
-interface Decision {
-  readonly subject: Subject;
-  readonly isRemoved?: boolean;
-}
-
 class SubjectService {
   readonly #node: LocalNode;
   readonly #users: ClusterUsers;
-  readonly #runSerially = serialQueue();
+  readonly #writer: AccessWriter;
 
-  constructor(node: LocalNode, users: ClusterUsers) {
+  constructor(node: LocalNode, writer: AccessWriter) {
     this.#node = node;
-    this.#users = users;
+    this.#users = writer.users;
+    this.#writer = writer;
   }
 
   async list(): Promise<mokv.v1.IListSubjectsResponse> {
-    const { byName } = (await this.#readState()).subjects;
+    const { byName } = (await this.#writer.readState()).subjects;
     const sorted = [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     return { subjects: sorted.map((subject) => this.#toMessage(subject)) };
   }
@@ -127,7 +108,7 @@ class SubjectService {
       throw invalid(`the password exceeds the limit of ${limits.passwordBytesMax} bytes`);
     }
     const hash = password && (await this.#users.passwords.newHash(password, call));
-    const { subject, warnings } = await this.#write(call, (state) => {
+    const { subject, warnings } = await this.#writer.write(call, (state) => {
       const changed = applySubjectChange(state, request);
       return { subject: { ...changed, passwordHash: hash ?? changed.passwordHash } };
     });
@@ -145,7 +126,7 @@ class SubjectService {
     request: mokv.v1.RemoveSubjectRequest,
     call: ServedCall,
   ): Promise<mokv.v1.ISubjectResponse> {
-    const { subject, warnings } = await this.#write(call, (state) => {
+    const { subject, warnings } = await this.#writer.write(call, (state) => {
       const removed = requireSubject(state, request);
       if (removed.isRole) checkUnused(state, removed.name);
       return { subject: removed, isRemoved: true };
@@ -167,7 +148,7 @@ class SubjectService {
     const createdMs = Date.now();
     const token = { id, hash, note, createdMs, expiresMs: ttlMs && createdMs + ttlMs };
     call.auditDetail = { token: id };
-    const { warnings } = await this.#write(call, (state) => {
+    const { warnings } = await this.#writer.write(call, (state) => {
       const owner = requireSubject(state, { name: user, isRole: false });
       const valid = owner.tokens.filter(
         ({ expiresMs }) => expiresMs === 0 || expiresMs > createdMs,
@@ -190,7 +171,7 @@ class SubjectService {
       throw new MokvError('INVALID_ARGUMENT', 'a token ID must be 12 hexadecimal digits', {
         hint,
       });
-    const { subject, revoked, warnings } = await this.#write(call, ({ subjects }) => {
+    const { subject, revoked, warnings } = await this.#writer.write(call, ({ subjects }) => {
       for (const owner of subjects.byName.values()) {
         const token = owner.tokens.find((one) => one.id === id);
         if (token === undefined) continue;
@@ -203,66 +184,6 @@ class SubjectService {
     });
     call.auditDetail = { user: subject.name };
     return { token: toTokenMessage(subject.name, revoked), warnings };
-  }
-
-  /**
-   * Computes and commits a user or role change on the leader, one change at a time. The log entry holds only the result
-   * and the version of the user data that it was computed from.
-   */
-  async #write<Result extends Decision>(
-    call: ServedCall,
-    decide: (state: AccessState) => Result,
-  ): Promise<Result & { readonly warnings: string[] }> {
-    const node = this.#node;
-    if (!isLeader(node)) throw notLeaderError(node.leader);
-    const result = await this.#runSerially(async () => {
-      if (call.cancelled)
-        throw new MokvError(
-          'DEADLINE_EXCEEDED',
-          'the request was canceled before the change was applied',
-        );
-      const state = await this.#readState();
-      const decision = decide(state);
-      const change = {
-        version: state.subjects.version,
-        name: decision.subject.name,
-        subject: decision.isRemoved ? undefined : decision.subject,
-        loginKey: state.subjects.loginKey ? '' : newLoginKey(),
-      };
-      this.#checkResult(withSubjectChange(state.subjects, change), call.user);
-      const outcome = await node.propose({ type: 'setSubject', ...change });
-      if (outcome.type === 'done') return decision;
-      throw new MokvError('UNAVAILABLE', 'users or roles were modified concurrently', {
-        hint: 'nothing was changed; try again',
-      });
-    });
-    return { ...result, warnings: await waitForPropagation(node, call) };
-  }
-
-  #checkResult(after: AccessState['subjects'], author: string): void {
-    if (!this.#users.policy.with(after.byName).allowsCluster(author, 'admin')) {
-      throw new MokvError(
-        'CONDITION_FAILED',
-        `this change would revoke the admin permission of the current user "${author}"`,
-        {
-          hint: 'ask another administrator to make this change',
-        },
-      );
-    }
-    if (encodedSubjectsBytes(after) <= subjectsBytesMax) return;
-    throw new MokvError(
-      'RESOURCE_EXHAUSTED',
-      `users, roles and tokens would exceed their combined limit of ${subjectsBytesMax} bytes`,
-      {
-        hint: 'revoke tokens, remove users, or move shared rules into a role',
-      },
-    );
-  }
-
-  async #readState(): Promise<AccessState> {
-    await this.#node.readBarrier();
-    checkNotDiverged(this.#node);
-    return { subjects: this.#node.subjects, policy: this.#users.policy, timeMs: Date.now() };
   }
 
   #toMessage({ passwordHash, tokens, ...subject }: Subject): mokv.v1.ISubject {
@@ -291,29 +212,6 @@ class SubjectService {
     return [
       `${this.#node.id} does not accept tokens or passwords: start the nodes with client-auth: [certificate, token]`,
     ];
-  }
-}
-
-/**
- * Waits for a user or role change to propagate, because each node authorizes calls from its local copy. A follower is
- * done once it has replicated the change and been contacted since the commit, or is so far behind that it no longer
- * trusts its copy. Near the deadline, resolves with a warning for each pending follower.
- */
-async function waitForPropagation(node: LocalNode, { deadline }: ServedCall): Promise<string[]> {
-  const notifiedAtMs = performance.now() + limits.propagationPollMs;
-  const { appliedIndex } = node.status();
-  for (;;) {
-    const sinceNotifiedMs = performance.now() - notifiedAtMs;
-    const pending = node
-      .status()
-      .raft.peers.filter(
-        ({ isCurrent, matchIndex, lastContactMs = 0 }) =>
-          isCurrent && (matchIndex < appliedIndex || lastContactMs >= sinceNotifiedMs),
-      );
-    if (pending.length === 0 || Date.now() >= deadline - limits.responseMarginMs) {
-      return pending.map(({ id }) => `this change may take a few more seconds to reach ${id}`);
-    }
-    await pause(limits.propagationPollMs);
   }
 }
 

@@ -1,0 +1,197 @@
+import { mokv } from '../../api/gen/messages.js';
+
+const limits = {
+  /** Each recovery adds an ID. An access file that is older than this many recoveries must be reissued. */
+  formerClusterIdsMax: 8,
+} as const;
+
+/**
+ * Replicated state about which credentials and nodes the cluster accepts. It is kept apart from the users, because it
+ * outlives them. Immutable: a change replaces only the parts that it affects. See StoredTrust in log.proto.
+ */
+export interface Trust {
+  /** Keyed by `revocationKey`. */
+  readonly revocations: ReadonlyMap<string, RevokedCertificate>;
+  /** Keyed by serial number. */
+  readonly invitations: ReadonlyMap<string, Invitation>;
+  readonly acceptsTokens: boolean;
+  readonly pendingVoters: readonly string[];
+  readonly formerClusterIds: readonly string[];
+}
+
+export interface RevokedCertificate {
+  readonly serial: string;
+  readonly issuer: string;
+  readonly user: string;
+  readonly revokedMs: number;
+  readonly expiresMs: number;
+}
+
+export interface Invitation {
+  readonly serial: string;
+  readonly creator: string;
+  readonly createdMs: number;
+  readonly expiresMs: number;
+  readonly replaces: string;
+  readonly usedBy: string;
+  readonly usedMs: number;
+  readonly attemptHash: string;
+}
+
+/**
+ * A change to the trust state. Removals are applied before additions, and an addition replaces any record with the same
+ * key. Nothing expires by itself: the leader decides what to remove.
+ */
+export interface TrustChange {
+  readonly revocations?: RevokedCertificate[];
+  readonly invitations?: Invitation[];
+  readonly acceptsTokens?: boolean;
+  readonly pendingVoters?: string[];
+  readonly formerClusterIds?: string[];
+  readonly removeRevocations?: string[];
+  readonly removeInvitations?: string[];
+  readonly removePendingVoters?: string[];
+}
+
+export const noTrust: Trust = {
+  revocations: new Map(),
+  invitations: new Map(),
+  acceptsTokens: false,
+  pendingVoters: [],
+  formerClusterIds: [],
+};
+
+export function revocationKey({
+  serial,
+  issuer,
+  user,
+}: Pick<RevokedCertificate, 'serial' | 'issuer' | 'user'>): string {
+  return `${serial} ${issuer} ${user}`;
+}
+
+export function withTrustChange(before: Trust, change: TrustChange | undefined): Trust {
+  if (change === undefined) return before;
+  const formerIds = updateList(before.formerClusterIds, change.formerClusterIds);
+  const excessIds = formerIds.length - limits.formerClusterIdsMax;
+  return {
+    revocations: updateMap(
+      before.revocations,
+      change.revocations?.map((one) => [revocationKey(one), one]),
+      change.removeRevocations,
+    ),
+    invitations: updateMap(
+      before.invitations,
+      change.invitations?.map((one) => [one.serial, one]),
+      change.removeInvitations,
+    ),
+    acceptsTokens: change.acceptsTokens ?? before.acceptsTokens,
+    pendingVoters: updateList(
+      before.pendingVoters,
+      change.pendingVoters,
+      change.removePendingVoters,
+    ),
+    formerClusterIds: excessIds > 0 ? formerIds.slice(excessIds) : formerIds,
+  };
+}
+
+function updateMap<Value>(
+  before: ReadonlyMap<string, Value>,
+  added: readonly (readonly [string, Value])[] = [],
+  removed: readonly string[] = [],
+): ReadonlyMap<string, Value> {
+  if (added.length + removed.length === 0) return before;
+  const after = new Map(before);
+  for (const key of removed) after.delete(key);
+  for (const [key, value] of added) after.set(key, value);
+  return after;
+}
+
+/** An added item moves to the end if it is already listed. */
+function updateList(
+  before: readonly string[],
+  added: readonly string[] = [],
+  removed: readonly string[] = [],
+): readonly string[] {
+  if (added.length + removed.length === 0) return before;
+  const affected = new Set([...added, ...removed]);
+  return [...before.filter((item) => !affected.has(item)), ...new Set(added)];
+}
+
+/** Drops the parts that concern the current members. They are left out of backups, and do not survive a recovery. */
+export function withoutMembership(trust: Trust): Trust {
+  return { ...trust, invitations: noTrust.invitations, pendingVoters: [] };
+}
+
+/**
+ * What a restore or recovery takes over from the cluster with the given ID. Revocations always carry over, because they
+ * also cover policy file users. The rest lets the users keep their credentials, so it comes only with the users.
+ */
+export function inheritTrust(
+  { trust, clusterId }: { readonly trust: Trust; readonly clusterId: string },
+  withUsers: boolean,
+): TrustChange | undefined {
+  if (!withUsers) return toTrustMessage({ ...noTrust, revocations: trust.revocations });
+  const formerClusterIds = [...trust.formerClusterIds, clusterId].filter(Boolean);
+  return toTrustMessage({ ...withoutMembership(trust), formerClusterIds });
+}
+
+/**
+ * Returns the change that recreates the state from `noTrust`. It is undefined for an empty state, so that snapshots and
+ * content hashes match those of releases without one.
+ */
+export function toTrustMessage(trust: Trust): TrustChange | undefined {
+  const message = readTrustChange({
+    revocations: [...trust.revocations.values()],
+    invitations: [...trust.invitations.values()],
+    acceptsTokens: trust.acceptsTokens || null,
+    pendingVoters: [...trust.pendingVoters],
+    formerClusterIds: [...trust.formerClusterIds],
+  });
+  return Object.keys(message).length === 0 ? undefined : message;
+}
+
+export function encodedTrustBytes(change: TrustChange | undefined): number {
+  return mokv.v1.StoredTrust.encode(change ?? {}).finish().length;
+}
+
+export function readTrust(message: mokv.v1.IStoredTrust | null | undefined): Trust {
+  return message ? withTrustChange(noTrust, readTrustChange(message)) : noTrust;
+}
+
+export function readTrustChange(message: mokv.v1.IStoredTrust): TrustChange {
+  const { revocations, invitations, acceptsTokens, pendingVoters, formerClusterIds } = message;
+  const { removeRevocations, removeInvitations, removePendingVoters } = message;
+  return {
+    ...(revocations?.length && { revocations: revocations.map(readRevocation) }),
+    ...(invitations?.length && { invitations: invitations.map(readInvitation) }),
+    ...(typeof acceptsTokens === 'boolean' && { acceptsTokens }),
+    ...(pendingVoters?.length && { pendingVoters }),
+    ...(formerClusterIds?.length && { formerClusterIds }),
+    ...(removeRevocations?.length && { removeRevocations }),
+    ...(removeInvitations?.length && { removeInvitations }),
+    ...(removePendingVoters?.length && { removePendingVoters }),
+  };
+}
+
+function readRevocation(message: mokv.v1.StoredTrust.IRevocation): RevokedCertificate {
+  return {
+    serial: message.serial ?? '',
+    issuer: message.issuer ?? '',
+    user: message.user ?? '',
+    revokedMs: message.revokedMs ?? 0,
+    expiresMs: message.expiresMs ?? 0,
+  };
+}
+
+function readInvitation(message: mokv.v1.StoredTrust.IInvitation): Invitation {
+  return {
+    serial: message.serial ?? '',
+    creator: message.creator ?? '',
+    createdMs: message.createdMs ?? 0,
+    expiresMs: message.expiresMs ?? 0,
+    replaces: message.replaces ?? '',
+    usedBy: message.usedBy ?? '',
+    usedMs: message.usedMs ?? 0,
+    attemptHash: message.attemptHash ?? '',
+  };
+}

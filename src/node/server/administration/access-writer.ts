@@ -1,0 +1,157 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { serialQueue } from '../../../shared/async/serial-queue.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import {
+  encodedSubjectsBytes,
+  type Subject,
+  type SubjectChange,
+  subjectsBytesMax,
+  withoutCertificateDetails,
+  withSubjectChange,
+} from '../../kv/subjects.ts';
+import type { TrustChange } from '../../kv/trust.ts';
+import type { ClusterUsers } from '../access/users/cluster-users.ts';
+import { newLoginKey } from '../access/users/secrets.ts';
+import { checkNotDiverged } from '../errors.ts';
+import { isLeader } from '../grpc/leader-calls.ts';
+import type { ServedCall } from '../grpc/rpc.ts';
+import { type LocalNode, usableClusterVersion } from '../local-node.ts';
+import type { AccessState } from './subject-changes.ts';
+
+const limits = {
+  /** Poll interval while waiting for a user or role change to reach the followers. */
+  propagationPollMs: 10,
+  /** Stop waiting for the followers this long before the call's deadline, to leave time to respond. */
+  responseMarginMs: 250,
+} as const;
+
+/** What to commit atomically. If both `subject` and `trust` are unset, nothing is committed. */
+export interface Decision {
+  /** The user or role to store or, with `isRemoved`, to remove. */
+  readonly subject?: Subject | undefined;
+  readonly isRemoved?: boolean;
+  readonly trust?: TrustChange | undefined;
+}
+
+/** Commits changes to users, roles and the trust state on the leader, one at a time. */
+export class AccessWriter {
+  readonly users: ClusterUsers;
+  readonly #node: LocalNode;
+  readonly #runSerially = serialQueue();
+
+  constructor(node: LocalNode, users: ClusterUsers) {
+    this.#node = node;
+    this.users = users;
+  }
+
+  /** Whether every member supports the trust state. Until then, a decision that changes it is rejected. */
+  get supportsTrust(): boolean {
+    return usableClusterVersion(this.#node) >= clusterVersions.trust;
+  }
+
+  async readState(): Promise<AccessState> {
+    await this.#node.readBarrier();
+    checkNotDiverged(this.#node);
+    return { subjects: this.#node.subjects, policy: this.users.policy, timeMs: Date.now() };
+  }
+
+  /** Commits a change for a caller, and waits until it has reached the other nodes. */
+  async write<Result extends Decision>(
+    call: ServedCall,
+    decide: (state: AccessState) => Result,
+  ): Promise<Result & { readonly warnings: string[] }> {
+    const result = await this.commit((state) => {
+      if (call.cancelled)
+        throw new MokvError(
+          'DEADLINE_EXCEEDED',
+          'the request was canceled before the change was applied',
+        );
+      const decision = decide(state);
+      if (decision.subject !== undefined)
+        this.#checkResult(
+          withSubjectChange(state.subjects, this.#toChange(state, decision)),
+          call.user,
+        );
+      return decision;
+    });
+    return { ...result, warnings: await waitForPropagation(this.#node, call) };
+  }
+
+  /**
+   * Computes a change from the current state and commits it. The log entry holds only the result and the version of the
+   * state that it was computed from.
+   */
+  async commit<Result extends Decision>(decide: (state: AccessState) => Result): Promise<Result> {
+    const node = this.#node;
+    if (!isLeader(node)) throw notLeaderError(node.leader);
+    return await this.#runSerially(async () => {
+      const state = await this.readState();
+      const decision = decide(state);
+      if (decision.subject === undefined && decision.trust === undefined) return decision;
+      const outcome = await node.propose({
+        type: 'setSubject',
+        ...this.#toChange(state, decision),
+      });
+      if (outcome.type === 'done') return decision;
+      throw new MokvError('UNAVAILABLE', 'users or roles were modified concurrently', {
+        hint: 'nothing was changed; try again',
+      });
+    });
+  }
+
+  #toChange({ subjects }: AccessState, { subject, isRemoved, trust }: Decision): SubjectChange {
+    const stored = isRemoved ? undefined : subject;
+    return {
+      version: subjects.version,
+      name: subject?.name ?? '',
+      subject: stored && !this.supportsTrust ? withoutCertificateDetails(stored) : stored,
+      loginKey: subjects.loginKey ? '' : newLoginKey(),
+      ...(trust && { trust }),
+    };
+  }
+
+  #checkResult(after: AccessState['subjects'], author: string): void {
+    if (!this.users.policy.with(after.byName).allowsCluster(author, 'admin')) {
+      throw new MokvError(
+        'CONDITION_FAILED',
+        `this change would revoke the admin permission of the current user "${author}"`,
+        {
+          hint: 'ask another administrator to make this change',
+        },
+      );
+    }
+    if (encodedSubjectsBytes(after) <= subjectsBytesMax) return;
+    throw new MokvError(
+      'RESOURCE_EXHAUSTED',
+      `users, roles and tokens would exceed their combined limit of ${subjectsBytesMax} bytes`,
+      {
+        hint: 'revoke tokens, remove users, or move shared rules into a role',
+      },
+    );
+  }
+}
+
+/**
+ * Waits for a user or role change to propagate, because each node authorizes calls from its local copy. A follower is
+ * done once it has replicated the change and been contacted since the commit, or is so far behind that it no longer
+ * trusts its copy. Near the deadline, resolves with a warning for each pending follower.
+ */
+async function waitForPropagation(node: LocalNode, { deadline }: ServedCall): Promise<string[]> {
+  const notifiedAtMs = performance.now() + limits.propagationPollMs;
+  const { appliedIndex } = node.status();
+  for (;;) {
+    const sinceNotifiedMs = performance.now() - notifiedAtMs;
+    const pending = node
+      .status()
+      .raft.peers.filter(
+        ({ isCurrent, matchIndex, lastContactMs = 0 }) =>
+          isCurrent && (matchIndex < appliedIndex || lastContactMs >= sinceNotifiedMs),
+      );
+    if (pending.length === 0 || Date.now() >= deadline - limits.responseMarginMs) {
+      return pending.map(({ id }) => `this change may take a few more seconds to reach ${id}`);
+    }
+    await pause(limits.propagationPollMs);
+  }
+}
