@@ -5375,6 +5375,9 @@ export namespace mokv {
 
             /** RaftServer state */
             state?: (string|null);
+
+            /** RaftServer awaitsPromotion */
+            awaitsPromotion?: (boolean|null);
         }
 
         /** Represents a RaftServer. */
@@ -5400,6 +5403,9 @@ export namespace mokv {
 
             /** RaftServer state. */
             public state?: (string|null);
+
+            /** RaftServer awaitsPromotion. */
+            public awaitsPromotion?: (boolean|null);
 
             /**
              * Creates a new RaftServer instance using the specified properties.

@@ -14269,6 +14269,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [voter] RaftServer voter
              * @property {string|null} [clientAddr] RaftServer clientAddr
              * @property {string|null} [state] RaftServer state
+             * @property {boolean|null} [awaitsPromotion] RaftServer awaitsPromotion
              */
 
             /**
@@ -14326,12 +14327,26 @@ export const mokv = $root.mokv = (() => {
              */
             RaftServer.prototype.state = null;
 
+            /**
+             * RaftServer awaitsPromotion.
+             * @member {boolean|null|undefined} awaitsPromotion
+             * @memberof mokv.v1.RaftServer
+             * @instance
+             */
+            RaftServer.prototype.awaitsPromotion = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(RaftServer.prototype, "_state", {
                 get: $util.oneOfGetter($oneOfFields = ["state"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(RaftServer.prototype, "_awaitsPromotion", {
+                get: $util.oneOfGetter($oneOfFields = ["awaitsPromotion"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -14373,6 +14388,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.clientAddr);
                 if (message.state != null && Object.hasOwnProperty.call(message, "state"))
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.state);
+                if (message.awaitsPromotion != null && Object.hasOwnProperty.call(message, "awaitsPromotion"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.awaitsPromotion);
                 return writer;
             };
 
@@ -14428,6 +14445,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 5: {
                             message.state = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            message.awaitsPromotion = reader.bool();
                             break;
                         }
                     default:

@@ -4,7 +4,7 @@ import { isLeaderUnreachable, unreachableFromClient } from '../../client/health/
 import { agreementOnRules } from '../../client/health/findings/access.ts';
 import { newestBackup } from '../../client/health/findings/backups.ts';
 import { memberCertificates } from '../../client/health/findings/certificates.ts';
-import { healthyVotersText, quorumSeverity } from '../../client/health/quorum.ts';
+import { healthyVotersText, promotionNotes, quorumSeverity } from '../../client/health/quorum.ts';
 import { ownState } from '../../client/health/states.ts';
 import { meetsLevel } from '../../shared/cluster/member-state.ts';
 import { count, entriesText, formatShortDuration } from '../../shared/text/quantity.ts';
@@ -45,10 +45,7 @@ const measurements: Record<string, (input: Input) => Measurement | undefined> = 
     value: Number(input.status.role === 'leader' || isLeaderUnreachable(input)),
   }),
   quorum: measureQuorum,
-  voters: ({ quorum: { voters: value }, voters: wanted = 0 }) =>
-    value >= wanted
-      ? { text: count(value, 'voter'), value }
-      : { state: 'critical', text: `${count(value, 'voter')}, expected ${wanted}`, value },
+  voters: measureVoters,
   lag: measureLag,
   contact: measureContact,
   certificate: measureCertificates,
@@ -96,6 +93,15 @@ function measureQuorum(input: Input): Measurement {
   if (isLeaderUnreachable(input)) return { state: 'warning', text: 'quorum status unknown', value };
   const text = `${healthyVotersText(input.quorum)}, ${needed} needed`;
   return { state: quorumSeverity(input.quorum) ?? 'ok', text, value };
+}
+
+function measureVoters(input: Input): Measurement {
+  const { voters: value } = input.quorum;
+  const text = [count(value, 'voter'), ...promotionNotes(input).map((note) => `(${note})`)].join(
+    ' ',
+  );
+  if (value >= (input.voters ?? 0)) return { text, value };
+  return { state: 'critical', text: `${text}, expected ${input.voters}`, value };
 }
 
 function measureLag({ status, members, maxLag = Number.POSITIVE_INFINITY }: Input): Measurement {

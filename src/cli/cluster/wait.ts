@@ -7,17 +7,19 @@ import type { ResolvedSecurity } from '../../client/contexts/resolve-security.ts
 import { assess, causesOf } from '../../client/health/assess.ts';
 import { idsOf } from '../../client/health/finding.ts';
 import { isVoter } from '../../client/health/members.ts';
+import { promotionNotes } from '../../client/health/quorum.ts';
 import { describeState, ownState } from '../../client/health/states.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
+import { faultTolerantVotersMin } from '../../shared/cluster/majority.ts';
 import { meetsLevel } from '../../shared/cluster/member-state.ts';
 import { type ErrorCode, ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
+import { flag, parseWholeNumber } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { hasCode, orFailure, unreachableCodes, wrapError } from '../errors.ts';
-import { printResult } from '../output/output.ts';
+import { printNote, printResult } from '../output/output.ts';
 
 const limits = {
   pollMs: 200,
@@ -32,7 +34,7 @@ const flags = [
   flag('--ready', 'wait until each endpoint has a leader and has caught up'),
   flag(
     '--nodes <n>',
-    'wait until n voters are caught up, able to vote and alive in the gossip pool',
+    'wait until n voters are caught up, able to vote and alive in the gossip pool; an invited second node also counts',
     parseWholeNumber,
   ),
   flag(
@@ -84,7 +86,7 @@ async function wait(run: Run<typeof flags>): Promise<void> {
   );
   await withClient(run, (client) =>
     retryUntilDeadline(waiting, unreachableCodes, (call) =>
-      checkCondition(client, options, call),
+      checkCondition(run, client, call),
     ).catch(async (error: unknown) => {
       throw options.ready && hasCode(error, 'UNHEALTHY')
         ? await withNotReadyReasons(client, error)
@@ -137,11 +139,12 @@ async function withNotReadyReasons({ cluster }: KvClient, error: MokvError): Pro
 
 /** Rejects if the condition is not yet met. */
 function checkCondition(
+  run: Run<typeof flags>,
   client: KvClient,
-  { nodes, applied, exists, ready }: OptionsOf<typeof flags>,
   call: CallLimits,
 ): Promise<unknown> {
-  if (nodes !== undefined) return checkNodes(client, nodes, call);
+  const { nodes, applied, exists, ready } = run.options;
+  if (nodes !== undefined) return checkNodes(run, client, nodes, call);
   if (applied !== undefined) return checkApplied(client, applied, call);
   if (exists !== undefined) return checkKey(client, exists, call);
   return ready ? client.cluster.checkReady(call) : client.cluster.leaderStatus(call);
@@ -166,20 +169,34 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
 }
 
 /** Rejects unless at least `wanted` voters are healthy and alive in gossip. Drained voters are included. */
-async function checkNodes(client: KvClient, wanted: number, call: CallLimits): Promise<void> {
+async function checkNodes(
+  run: Run,
+  client: KvClient,
+  wanted: number,
+  call: CallLimits,
+): Promise<void> {
   const assessment = assess(await fetchClusterView(client, call));
   const { status, members, problems } = assessment;
   // If the deadline was reached, some members may not have reported their state, and one that looks healthy may still
   // be replaying its log. Fail this attempt so that the caller retries with a longer timeout. The 2 ms margin allows
   // for timers that fire 1 ms early.
   const hasTimedOut = Date.now() + 2 >= call.deadline;
+  // An invited second node does not vote, so waiting for two voters would never succeed.
+  const countsInvited = wanted < faultTolerantVotersMin;
   const alive = members.filter(
-    (one) => isVoter(one) && meetsLevel('healthy', one.state) && one.gossip === 'alive',
+    (one) =>
+      (isVoter(one) || (countsInvited && one.awaits_promotion)) &&
+      meetsLevel('healthy', one.state) &&
+      one.gossip === 'alive',
   );
-  if (status.role === 'leader' && !hasTimedOut && alive.length >= wanted) return;
+  const notes = promotionNotes(assessment);
+  if (status.role === 'leader' && !hasTimedOut && alive.length >= wanted) {
+    for (const note of notes) await printNote(run, note);
+    return;
+  }
   const summary = `${alive.length} of ${wanted} voters are alive: ${idsOf(alive).join(', ')}`;
   const causes = [...problems.filter(({ check }) => check === 'leader'), ...causesOf(assessment)];
-  const message = [summary, ...new Set(causes.map(({ what }) => what))].join('; ');
+  const message = [summary, ...notes, ...new Set(causes.map(({ what }) => what))].join('; ');
   const code = hasTimedOut ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE';
   throw new MokvError(code, message, { hint: "run 'mokv member list' to see all members" });
 }

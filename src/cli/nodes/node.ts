@@ -1,6 +1,7 @@
 import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import { isVoter } from '../../client/health/members.ts';
+import { promotionNotes } from '../../client/health/quorum.ts';
 import { okToStop } from '../../shared/cluster/member-state.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { withClient } from '../arguments/connection-options.ts';
@@ -115,7 +116,13 @@ async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
   if (ok || isJson(run.options.output)) await printResult(run, { text: `OK: ${reason}`, record });
   if (ok) return;
   throw new MokvError('UNHEALTHY', `do not stop ${ids.join(', ')}: ${reason}`, {
-    hint: "run 'mokv member list' to see which members are unhealthy",
+    hint:
+      voters === 1
+        ? [
+            'the cluster is unavailable while its only voter is down',
+            ...promotionNotes(assessment),
+          ].join('; ')
+        : "run 'mokv member list' to see which members are unhealthy",
   });
 }
 

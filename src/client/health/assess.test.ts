@@ -240,7 +240,7 @@ const table: readonly (readonly [
       nodes: { ...nodes, n4: node(4) },
     },
     [
-      'notice|n4 has caught up but is not a voter|a non-voter, 0 entries behind|mokv member promote n4',
+      'notice|n4 has caught up but is not a voter|a non-voter, 0 entries behind|nothing, unless it was meant to vote',
     ],
   ],
   [

@@ -60,6 +60,8 @@ export interface ReportedMember extends MemberRecord {
   readonly commit: string | null;
   /** `unknown` for a node that is not in the Raft configuration. Later releases may add states. */
   readonly state: MemberState;
+  /** Set for an invited non-voter that is promoted automatically once the cluster can have three voters. */
+  readonly awaits_promotion?: true;
 }
 
 /**
@@ -97,6 +99,7 @@ function buildMemberRecord(view: ClusterView, id: string): ReportedMember {
     commit: commit || null,
     ...ownFields(node),
     state,
+    ...(server?.awaitsPromotion && { awaits_promotion: true as const }),
   };
   return { ...facts, problem: findProblem(view, facts) };
 }

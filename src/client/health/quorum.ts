@@ -1,9 +1,9 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { majorityOf } from '../../shared/cluster/majority.ts';
+import { faultTolerantVotersMin, majorityOf } from '../../shared/cluster/majority.ts';
 import type { Quorum } from '../../shared/cluster/member-state.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { isLeaderUnreachable } from './cluster-view.ts';
-import type { HealthContext } from './finding.ts';
+import { type HealthContext, idsOf } from './finding.ts';
 
 export function countVoters(servers: readonly mokv.v1.IRaftServer[]): number {
   return servers.filter((server) => server.voter).length;
@@ -29,12 +29,22 @@ export function isToleranceKnown(facts: HealthContext): boolean {
   return !isLeaderUnreachable(facts) && facts.quorum.failureTolerance < 0;
 }
 
+/** Explains why invited nodes do not vote yet. Empty if there are none. */
+export function promotionNotes({ members, quorum }: HealthContext): string[] {
+  const ids = idsOf(members.filter((member) => member.awaits_promotion));
+  if (ids.length === 0) return [];
+  const hasEnough = quorum.voters + ids.length >= faultTolerantVotersMin;
+  return [
+    `${ids.join(', ')} will vote once ${hasEnough ? `${ids.length > 1 ? 'they have' : 'it has'} caught up` : 'a third node joins'}`,
+  ];
+}
+
 /** Describes how many more failures the cluster can currently tolerate. */
 export function toleranceText(facts: HealthContext): string {
   const { voters, healthy, needed, failureTolerance } = facts.quorum;
   if (!isToleranceKnown(facts))
     return `${count(voters, 'voter')}, needs ${needed}, failure tolerance unknown`;
-  if (healthy === voters) return quorumText(voters);
+  if (healthy === voters) return [quorumText(voters), ...promotionNotes(facts)].join('; ');
   const tolerance = failureTolerance < 0 ? 'quorum lost' : `can lose ${failureTolerance} more`;
   return `${healthyVotersText(facts.quorum)}, needs ${needed}, ${tolerance}`;
 }

@@ -1,16 +1,9 @@
+import { faultTolerantVotersMin } from '../../shared/cluster/majority.ts';
 import { okToStop } from '../../shared/cluster/member-state.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { isVoter, type ServerId } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
-
-const limits = {
-  /**
-   * Minimum number of voters left after a removal, so that the cluster can survive another failure. Dead voters are
-   * therefore never removed from a three-voter cluster.
-   */
-  votersMin: 3,
-} as const;
 
 /** Inputs for measuring how long a server has been unreachable, in milliseconds. */
 export interface Downtime {
@@ -47,7 +40,7 @@ export function findDeadServer(
     if (silentMs < afterMs) continue;
     const voters = voterStates(status, id).length;
     const { ok, reason } = okToStop(voterStates(status), [id]);
-    if (!ok || (isVoter(configuration, id) && voters < limits.votersMin)) continue;
+    if (!ok || (isVoter(configuration, id) && voters < faultTolerantVotersMin)) continue;
     return { id, reason: `${reason}; ${voters} voters remain` };
   }
   return undefined;

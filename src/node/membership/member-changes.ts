@@ -5,6 +5,7 @@ import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { absentMember, notLeaderError } from '../../shared/cluster/leader-errors.ts';
 import {
   okToStop,
+  onlyVoterHint,
   type Quorum,
   quorumOf,
   type StopVerdict,
@@ -27,6 +28,7 @@ import type { Replica } from '../replica/replica.ts';
 import { poll } from '../runtime/poll.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
+import { PendingVoters } from './pending-voters.ts';
 
 /** Timeouts that involve round trips between nodes scale with the election timeout. */
 const limits = {
@@ -50,6 +52,7 @@ type Probe = (peer: Address, term: number) => Promise<ProbedPeer>;
 
 /** Changes membership and leadership on the leader, one change at a time (Raft thesis §4.1). */
 export class MemberChanges implements ClusterMembership {
+  readonly pendingVoters: PendingVoters;
   readonly #replica: Replica;
   readonly #probe: Probe;
 
@@ -57,6 +60,7 @@ export class MemberChanges implements ClusterMembership {
   constructor(replica: Replica, probe: Probe) {
     this.#replica = replica;
     this.#probe = probe;
+    this.pendingVoters = new PendingVoters(replica);
   }
 
   /**
@@ -112,8 +116,14 @@ export class MemberChanges implements ClusterMembership {
     });
   }
 
+  /** Proposes the promotion immediately, so that the caller's check of the server's health still holds. */
+  async promoteCaughtUp(id: ServerId): Promise<void> {
+    await this.#change({ type: 'addVoter', id, address: this.#server(id).address });
+  }
+
   async demote(id: ServerId): Promise<void> {
     await this.#rejectQuorumLoss(this.#server(id));
+    if ((await this.#cancelPromotion(id)) && this.#server(id).suffrage !== 'voter') return;
     await this.#change({ type: 'demoteVoter', id });
   }
 
@@ -128,6 +138,7 @@ export class MemberChanges implements ClusterMembership {
       const successor = await this.transferLeadership(undefined);
       throw notLeaderError(serverOf(configuration, successor));
     }
+    if (isExpulsion) await this.#cancelPromotion(id);
     await this.#change({ type: 'removeServer', id, isExpulsion });
   }
 
@@ -153,6 +164,16 @@ export class MemberChanges implements ClusterMembership {
   okToStop(ids: readonly ServerId[]): StopVerdict {
     for (const id of ids) this.#server(id);
     return okToStop(voterStates(this.#requireLeader()), ids);
+  }
+
+  /**
+   * Resolves with whether the server was awaiting promotion. Skips the read barrier for an ordinary voter, because
+   * demoting or removing that voter may be what restores the quorum.
+   */
+  async #cancelPromotion(id: ServerId): Promise<boolean> {
+    const mayBeListed =
+      this.#server(id).suffrage !== 'voter' || this.pendingVoters.names.includes(id);
+    return mayBeListed && (await this.pendingVoters.remove(id));
   }
 
   /** Probes the server until it responds with a certificate for its name. */
@@ -252,12 +273,18 @@ export class MemberChanges implements ClusterMembership {
     const hasQuorum = (): true | undefined => remaining().failureTolerance >= 0 || undefined;
     if (await poll(this.#scaleTimeout(limits.firstResponsesMs), hasQuorum)) return;
     const { voters, voting, needed } = remaining();
-    const arithmetic = `${voting} of ${voters} remaining voters can vote, but a quorum needs ${needed}`;
+    const arithmetic =
+      voters === 0
+        ? 'it is the only voter'
+        : `${voting} of ${voters} remaining voters can vote, but a quorum needs ${needed}`;
     throw new MokvError(
       'CONDITION_FAILED',
       `the cluster would lose quorum without ${id}: ${arithmetic}`,
       {
-        hint: 'bring an unavailable voter back online, or add a new voter first',
+        hint:
+          voters === 0
+            ? onlyVoterHint(id, this.#requireLeader().peers)
+            : 'bring an unavailable voter back online, or add a new voter first',
       },
     );
   }

@@ -46,18 +46,19 @@ export type Step =
 
 /**
  * Returns the first required membership change that `isDue` accepts. For the local node, only an address change is
- * considered.
+ * considered. `invited` lists the nodes that await promotion.
  */
 export function nextStep(
   members: readonly Member[],
   self: string,
-  configuration: Configuration,
+  { invited = [], ...configuration }: Configuration & { readonly invited?: readonly string[] },
   isDue: (step: Step) => boolean,
 ): Step | undefined {
   const joined = joinedTokens(members);
   for (const member of members) {
     const server = serverOf(configuration, member.name);
-    const step = member.name === self ? moveStep(member, server) : stepFor(member, server, joined);
+    const step =
+      member.name === self ? moveStep(member, server) : stepFor(member, server, joined, invited);
     if (step !== undefined && isDue(step)) return step;
   }
   return undefined;
@@ -65,12 +66,13 @@ export function nextStep(
 
 /**
  * Returns the membership change that a gossip member needs, if any. Failed members are not removed, and mokv nodes are
- * added only if they request to join.
+ * added only if they request to join or were invited.
  */
 function stepFor(
   member: Member,
   server: Server | undefined,
   joined: ReadonlySet<string>,
+  invited: readonly string[],
 ): Step | undefined {
   const { name: id, status, tags } = member;
   if (status === 'left') return server === undefined ? undefined : { type: 'remove', id };
@@ -81,9 +83,10 @@ function stepFor(
     const type = server?.suffrage === 'voter' ? 'readd' : 'add';
     return { type, id, address, nonVoter: request.nonVoter };
   }
-  // Go mökv nodes never set the `join` tag, so add them as soon as they appear in the gossip pool.
   if (server !== undefined) return moveStep(member, server);
-  return tags.has(gossipTags.version) ? undefined : { type: 'add', id, address, nonVoter: false };
+  // Go mökv nodes never set the `join` tag, and neither does a former member that was invited back with its data.
+  const isExpected = !tags.has(gossipTags.version) || invited.includes(id);
+  return isExpected ? { type: 'add', id, address, nonVoter: false } : undefined;
 }
 
 /**

@@ -4,7 +4,7 @@ import { until } from '../../../test/support/poll.ts';
 import { healthyNodeFields } from '../../../test/support/raft/leader-status.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
-import type { RaftStatus } from '../raft/status.ts';
+import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import type { AuditObject } from '../server/audit.ts';
 import { buildGossipTags, MembershipReconciler } from './reconciler.ts';
 
@@ -20,10 +20,20 @@ class World {
   readonly blank = new Set<string>();
   /** Members that accept connections but never respond. */
   readonly hanging = new Set<string>();
+  readonly lagging = new Set<string>();
+  readonly expelled = new Set<string>();
+  readonly pending = {
+    names: [] as string[],
+    read: async (): Promise<string[]> => this.pending.names,
+    remove: async (id: string): Promise<boolean> => {
+      this.pending.names = this.pending.names.filter((name) => name !== id);
+      return true;
+    },
+  };
   readonly #running: MembershipReconciler[] = [];
 
-  run(id: string, joinToken?: string): void {
-    const tags = { rpcAddress: `${id}:8400`, joinToken };
+  run(id: string, joinToken?: string, nonVoter = false): void {
+    const tags = { rpcAddress: `${id}:8400`, joinToken, nonVoter };
     this.members.set(id, buildGossipTags(tags, []));
     const pool = {
       members: () => [...this.members].map(([name, shown]) => memberOf(name, shown)),
@@ -34,7 +44,9 @@ class World {
         if (this.hanging.has(member.id)) await new Promise(() => {});
         return { ...member, speaksMokv: true, clusterId: undefined, clusterVersion: 2 };
       },
-      addVerified: async ({ id: added }: { readonly id: string }) => this.#change('add', added),
+      addVerified: async (added: { readonly id: string }, { nonVoter }: { nonVoter: boolean }) =>
+        this.#change(nonVoter ? 'stage' : 'add', added.id),
+      promoteCaughtUp: async (promoted: string) => this.#change('promote', promoted),
       move: async (moves: ReadonlyMap<string, string>) => {
         this.changes.push(`move ${[...moves.keys()].join(' ')}`);
         this.servers = this.servers.map((one) => ({
@@ -49,8 +61,19 @@ class World {
       ...statusOf(id === 'n1' ? this.role : 'follower', this.servers),
       isBlank: this.blank.has(id),
       isRemoved: false,
+      expelled: this.expelled,
+      peers: this.servers.map((one) => peerOf(one.id, this.lagging.has(one.id))),
     });
-    const options = { id, tags, pool, raft, membership, log: this.log, audit: this };
+    const options = {
+      id,
+      tags,
+      pool,
+      raft,
+      membership,
+      pendingVoters: this.pending,
+      log: this.log,
+      audit: this,
+    };
     this.#running.push(new MembershipReconciler({ ...options, removeDeadAfterMs: undefined }));
   }
 
@@ -73,10 +96,82 @@ class World {
     }
     this.changes.push(`${type} ${id}`);
     const rest = this.servers.filter((one) => one.id !== id);
-    const suffrage = type === 'add' ? 'voter' : 'nonvoter';
+    const suffrage = type === 'add' || type === 'promote' ? 'voter' : 'nonvoter';
     this.servers = type === 'remove' ? rest : [...rest, { ...server(id), suffrage }];
   }
 }
+
+function peerOf(id: string, isLagging: boolean): PeerStatus {
+  const progress = { state: 'pipeline', matchIndex: 1, nextIndex: 2, inflight: 0 } as const;
+  const times = { lastContactMs: 0, lagMs: 0, writingMs: 0, unreachedMs: 0 };
+  return { id, ...progress, ...times, acceptsHeartbeats: true, isCurrent: !isLagging };
+}
+
+describe('invited nodes', () => {
+  let world: World;
+
+  afterEach(() => world.close());
+
+  function invite(...names: string[]): void {
+    world = new World();
+    world.pending.names = names;
+    world.run('n1');
+  }
+
+  const joined = (id: string) => until(`${id} to join`, () => !world.tag(id, 'join') || undefined);
+  const pendingCount = (count: number) =>
+    until('the list to shrink', () => world.pending.names.length === count || undefined);
+
+  it('stay non-voters until three nodes have caught up', async () => {
+    invite('n2', 'n3');
+    world.lagging.add('n3');
+    for (const id of ['n2', 'n3']) {
+      world.run(id, id);
+      await joined(id);
+    }
+    await until('the next poll', () => !world.tag('n1', 'joined') || undefined);
+    expect(world.changes).toEqual(['stage n2', 'stage n3']);
+    world.lagging.clear();
+    await pendingCount(0);
+    expect(world.deeds.slice(2)).toEqual(['PromoteMember n2', 'PromoteMember n3']);
+  });
+
+  it('are promoted by the next leader after a crash between the two promotions', async () => {
+    invite('n2', 'n3');
+    world.servers = [server('n1'), server('n2'), { ...server('n3'), suffrage: 'nonvoter' }];
+    world.run('n3');
+    await pendingCount(0);
+    expect(world.changes).toEqual(['promote n3']);
+  });
+
+  it.each([
+    ['empty', 'token'],
+    ['with their data', undefined],
+  ])('can return %s after an expulsion', async (_, token) => {
+    invite('n3');
+    world.servers = [server('n1'), server('n2')];
+    world.expelled.add('n3');
+    world.run('n3', token);
+    await pendingCount(0);
+    expect(world.changes).toEqual(['stage n3', 'promote n3']);
+  });
+
+  it('are never promoted if they are configured as non-voters', async () => {
+    invite('n3');
+    world.servers = [server('n1'), server('n2')];
+    world.run('n3', 'token', true);
+    await pendingCount(0);
+    expect(world.changes).toEqual(['stage n3']);
+  });
+
+  it('are forgotten, oldest first, if too many never arrive', async () => {
+    const absent = Array.from({ length: 18 }, (_, index) => `absent${index}`);
+    invite('n2', ...absent);
+    world.servers = [server('n1'), { ...server('n2'), suffrage: 'nonvoter' }];
+    await pendingCount(17);
+    expect(world.pending.names).toEqual(['n2', ...absent.slice(2)]);
+  });
+});
 
 describe('MembershipReconciler', () => {
   let world: World;

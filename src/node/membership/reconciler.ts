@@ -9,9 +9,11 @@ import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
+import type { NewMember } from '../server/administration/cluster-service.ts';
 import { isBootstrapPending } from './bootstrap.ts';
 import { findDeadServer } from './dead-server.ts';
-import type { MemberChanges } from './member-changes.ts';
+import type { MemberChanges, VerifiedMember } from './member-changes.ts';
+import { nextPendingStep, type PendingStep, type PendingVoters } from './pending-voters.ts';
 import {
   batchableMoves,
   gossipTags,
@@ -68,7 +70,11 @@ export interface ReconcilerOptions {
   readonly tags: NodeTags;
   readonly pool: GossipPool;
   readonly raft: () => RaftStatus;
-  readonly membership: Pick<MemberChanges, 'verify' | 'addVerified' | 'demote' | 'move' | 'remove'>;
+  readonly membership: Pick<
+    MemberChanges,
+    'verify' | 'addVerified' | 'promoteCaughtUp' | 'demote' | 'move' | 'remove'
+  >;
+  readonly pendingVoters: Pick<PendingVoters, 'names' | 'read' | 'remove'>;
   /** How long a server must be down before it is removed. Undefined disables removal. */
   readonly removeDeadAfterMs: number | undefined;
   readonly log: Logger;
@@ -79,7 +85,7 @@ export interface ReconcilerOptions {
 /**
  * Reconciles the Raft configuration with gossip membership, one change at a time, while this node is the leader. It
  * adds nodes that request to join through a gossip tag, and removes members that left gracefully. Failed members are
- * removed only if `removeDeadAfterMs` is set.
+ * removed only if `removeDeadAfterMs` is set. Invited nodes stay non-voters until there can be three voters.
  */
 export class MembershipReconciler {
   readonly #options: ReconcilerOptions;
@@ -126,6 +132,7 @@ export class MembershipReconciler {
     }
     this.#leadingSince ??= now;
     this.#startSteps(members, now);
+    this.#startPendingStep(now);
     if (this.#inProgress.size === 0) this.#removeDead(members, status, now - this.#leadingSince);
   }
 
@@ -138,9 +145,7 @@ export class MembershipReconciler {
 
   #startSteps(members: readonly Member[], now: number): void {
     const isDue = (step: Step): boolean =>
-      now >= (this.#retries.get(step.id)?.at ?? 0) &&
-      !this.#inProgress.has(step.id) &&
-      this.#hasSettled(step, now);
+      this.#isIdle(step.id, now) && this.#hasSettled(step, now);
     while (this.#inProgress.size < limits.stepsMax) {
       const step = this.#nextStep(members, isDue);
       if (step === undefined) return;
@@ -149,13 +154,54 @@ export class MembershipReconciler {
   }
 
   #nextStep(members: readonly Member[], isDue: (step: Step) => boolean): Step | undefined {
-    const { id, raft } = this.#options;
+    const {
+      id,
+      raft,
+      pendingVoters: { names: invited },
+    } = this.#options;
     const { configuration, expelled } = raft();
-    return nextStep(members, id, configuration, (step) => {
-      if (step.type !== 'add' || expelled?.has(step.id) !== true) return isDue(step);
+    const isAllowed = (step: Step): boolean => {
+      // An expulsion cancels the pending promotion, so a name on both lists was invited afterward.
+      if (step.type !== 'add' || !expelled?.has(step.id) || invited.includes(step.id)) return true;
       this.#warnOfExpelled(step);
       return false;
-    });
+    };
+    return nextStep(
+      members,
+      id,
+      { ...configuration, invited },
+      (step) => isAllowed(step) && isDue(step),
+    );
+  }
+
+  #startPendingStep(now: number): void {
+    const { pendingVoters, raft } = this.#options;
+    if (pendingVoters.names.length === 0) return;
+    const step = nextPendingStep(pendingVoters.names, this.#members(), raft());
+    if (step === undefined || !this.#isIdle(step.id, now)) return;
+    void this.#runWithBackoff(step.id, step.type, () =>
+      this.#enqueue(() => this.#runPendingSteps()),
+    );
+  }
+
+  /** Runs the steps back to back, to keep the time with two voters short. */
+  async #runPendingSteps(): Promise<void> {
+    const { pendingVoters, membership, raft, log, audit } = this.#options;
+    for (;;) {
+      const step = nextPendingStep(await pendingVoters.read(), this.#members(), raft());
+      if (step === undefined) return;
+      if (step.type === 'forget') {
+        await pendingVoters.remove(step.id);
+        continue;
+      }
+      await membership.promoteCaughtUp(step.id);
+      log.info({ member: step.id }, 'invited node promoted to voter');
+      audit.recordNodeAction('PromoteMember', { member: step.id, reason: 'invitation' });
+    }
+  }
+
+  #isIdle(id: string, now: number): boolean {
+    return now >= (this.#retries.get(id)?.at ?? 0) && !this.#inProgress.has(id);
   }
 
   /** Logs a removed node's join request only once, since the node repeats it for as long as it runs. */
@@ -223,7 +269,7 @@ export class MembershipReconciler {
     const now = performance.now();
     const failedMs = (id: string): number => now - (this.#failedSince.get(id) ?? now);
     const dead = findDeadServer(members, status, { failedMs, leadingMs }, afterMs);
-    if (dead === undefined || now < (this.#retries.get(dead.id)?.at ?? 0)) return;
+    if (dead === undefined || !this.#isIdle(dead.id, now)) return;
     const { id: member, reason } = dead;
     void this.#runWithBackoff(member, 'remove', async () => {
       await this.#enqueue(() => membership.remove(member));
@@ -237,15 +283,14 @@ export class MembershipReconciler {
    * others.
    */
   async #runStep(step: Step, members: readonly Member[]): Promise<void> {
-    const { log, membership, audit } = this.#options;
+    const { log, membership, pendingVoters, audit } = this.#options;
     if (step.type === 'move') return this.#move(step);
     const proved = step.type === 'remove' ? undefined : await membership.verify(step);
     await this.#enqueue(async () => {
+      const isInvited = step.type === 'add' && (await pendingVoters.read()).includes(step.id);
       if (!this.#isStillDue(step)) return;
       if (step.type === 'remove') await membership.remove(step.id);
-      if (step.type === 'readd') await membership.demote(step.id);
-      if (step.type !== 'remove' && proved !== undefined)
-        await membership.addVerified(proved, step);
+      else if (proved !== undefined) await this.#add(proved, step, isInvited);
       this.#emptySince.delete(step.id);
       const member = members.find(({ name }) => name === step.id);
       const token = member && joinTokenOf(member);
@@ -253,6 +298,13 @@ export class MembershipReconciler {
       log.info({ member: step.id, step: step.type }, 'membership follows gossip');
       audit.recordNodeAction(auditMethods[step.type], { member: step.id, reason: 'gossip' });
     });
+  }
+
+  async #add(member: VerifiedMember, step: Step & NewMember, isInvited: boolean): Promise<void> {
+    const { membership, pendingVoters } = this.#options;
+    if (step.type === 'readd') await membership.demote(step.id);
+    await membership.addVerified(member, { nonVoter: step.nonVoter || isInvited });
+    if (isInvited && step.nonVoter) await pendingVoters.remove(step.id);
   }
 
   async #move(step: Step & { readonly type: 'move' }): Promise<void> {
@@ -289,7 +341,7 @@ export class MembershipReconciler {
 
   async #runWithBackoff(
     member: string,
-    step: Step['type'],
+    step: (Step | PendingStep)['type'],
     work: () => Promise<void>,
   ): Promise<void> {
     this.#inProgress.add(member);

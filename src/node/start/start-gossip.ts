@@ -20,7 +20,7 @@ import { reconnectPool } from '../membership/reconnect-pool.ts';
 import { Pod } from '../membership/stateful-set/pod.ts';
 import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
 import type { Journal } from '../observability/journal.ts';
-import { serverOf } from '../raft/membership/configuration.ts';
+import { serverOf, votersOf } from '../raft/membership/configuration.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { poll } from '../runtime/poll.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
@@ -81,6 +81,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     tags,
     pool,
     raft,
+    pendingVoters: parts.membership.pendingVoters,
     removeDeadAfterMs: config.removeDeadAfterMs,
   });
   shutdown.add(() => reconciler.close());
@@ -149,7 +150,7 @@ async function leave(
   { config, log, replica, membership }: NodeParts,
 ): Promise<void> {
   const { role, configuration } = replica.status();
-  const isAlone = configuration.servers.length < 2;
+  const isAlone = votersOf(configuration).every(({ id }) => id === config.nodeName);
   if (role === 'leader' && !isAlone) await membership.transferLeadership(undefined);
   await pool.leave();
   if (isAlone) return;

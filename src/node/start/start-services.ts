@@ -75,6 +75,7 @@ export async function startServices(
   // against the policy file only.
   const access = { users, authorization: users ?? authorization };
   const accessWriter = users && new AccessWriter(node, users);
+  options.membership.pendingVoters.writer = accessWriter;
   const memory = new CallMemory(node, config.limits);
   const store = new StoreService({
     clients: memory.clients,

@@ -118,3 +118,13 @@ export function okToStop(all: readonly Voter[], stopping: readonly string[]): St
   const reason = `without ${stopping.join(', ')} ${healthy} of ${voters} voters would be up and caught up; a quorum needs ${needed}`;
   return { ok: healthy >= needed, reason, voters, healthy, quorum: needed };
 }
+
+/** Explains how to remove or demote the only voter. All other `servers` are non-voters. */
+export function onlyVoterHint(
+  id: string,
+  servers: readonly { readonly id?: string | null }[],
+): string {
+  const successor = servers.find((server) => server.id !== id)?.id;
+  if (!successor) return 'add another voter first';
+  return `to hand the cluster over to ${successor}, first run: mokv member promote ${successor}`;
+}

@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { type Assessment, assess, causeOf } from '../../client/health/assess.ts';
 import { bestStatus, type ClusterView } from '../../client/health/cluster-view.ts';
 import type { ReportedMember } from '../../client/health/members.ts';
-import { isToleranceKnown } from '../../client/health/quorum.ts';
+import { isToleranceKnown, promotionNotes } from '../../client/health/quorum.ts';
 import { describeState } from '../../client/health/states.ts';
 import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { EventRow } from '../lists/events.ts';
@@ -111,7 +111,7 @@ function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): nu
 }
 
 function conditionOf(member: ReportedMember, view: Assessment, results: PollResults): Condition {
-  const { id, raft, state, contact_ms } = member;
+  const { id, state, contact_ms } = member;
   const { last, attempt } = results.nodes.get(id) ?? {};
   const hasFailed = attempt?.type === 'failed';
   const isGone = state === 'unreachable' || (state === 'unknown' && member.gossip === 'failed');
@@ -122,14 +122,19 @@ function conditionOf(member: ReportedMember, view: Assessment, results: PollResu
   const trouble = describeProblem(member, view, results);
   if (trouble !== undefined) return { type: 'trouble', remark: trouble };
   if (hasFailed) return { type: 'trouble', remark: 'unreachable from here' };
-  if (raft !== 'leader')
-    return { type: 'well', remark: describeDistance(member, view, results) ?? '' };
+  return { type: 'well', remark: describeHealthy(member, view, results) };
+}
+
+function describeHealthy(member: ReportedMember, view: Assessment, results: PollResults): string {
+  const { id, raft } = member;
+  if (member.awaits_promotion) return promotionNotes(view).join();
+  if (raft !== 'leader') return describeDistance(member, view, results) ?? '';
   // Take the election time from the leader's own event, because other nodes may learn of the election much later.
   const won = results.events?.find(
     ({ fields, seenBy }) =>
       fields?.leader === id && fields.term === `${view.status.term}` && seenBy.includes(id),
   );
-  return { type: 'well', remark: won ? `elected at ${formatTimeOfDay(won.timeMs)}` : '' };
+  return won ? `elected at ${formatTimeOfDay(won.timeMs)}` : '';
 }
 
 /**

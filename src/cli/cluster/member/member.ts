@@ -183,6 +183,10 @@ function listSchema({ z, commitSchema, quorumSchema, stateSchema, unixMs }: Sche
     operations_per_second: number,
     rss_bytes: number,
     state: stateSchema,
+    awaits_promotion: z
+      .literal(true)
+      .optional()
+      .describe('set for an invited non-voter that is promoted once there can be three voters'),
     problem: text.describe(
       'a problem with the member, or a mismatch between Raft and gossip; null if none',
     ),

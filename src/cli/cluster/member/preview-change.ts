@@ -2,7 +2,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { roleOf } from '../../../client/health/members.ts';
 import { countVoters, quorumRecord, quorumText } from '../../../client/health/quorum.ts';
 import { stateAtLeader } from '../../../client/health/states.ts';
-import { quorumOf } from '../../../shared/cluster/member-state.ts';
+import { onlyVoterHint, quorumOf } from '../../../shared/cluster/member-state.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
@@ -43,7 +43,8 @@ export function previewRemoval(run: Run, id: string, verb: RemovalVerb): Promise
     );
     const quorum = quorumRecord(others.length);
     const text = describeRemoval(status, server, verb);
-    if (quorum.voters === 0) return { text, ok: false, quorum, healthy };
+    if (quorum.voters === 0)
+      return { text, ok: false, quorum, healthy, hint: onlyVoterHint(id, status.servers) };
     const ok = quorumOf(others).failureTolerance >= 0;
     const wait =
       ok && healthy < quorum.needed ? ': writes will block until another voter catches up' : '';
@@ -65,7 +66,7 @@ export async function printPreview(
   await printResult(run, { text, record: { ...record, ok, quorum, healthy } });
   if (ok) return;
   throw new MokvError('UNHEALTHY', 'the cluster would lose quorum', {
-    hint: 'bring a voter back online or add one first',
+    hint: preview.hint ?? 'bring a voter back online or add one first',
   });
 }
 
@@ -78,6 +79,7 @@ interface ChangePreview {
   readonly quorum: ReturnType<typeof quorumRecord>;
   /** Remaining voters that are up and caught up. */
   readonly healthy: number;
+  readonly hint?: string;
 }
 
 type RemovalVerb = 'removing' | 'demoting';

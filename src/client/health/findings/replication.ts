@@ -1,9 +1,10 @@
+import { faultTolerantVotersMin } from '../../../shared/cluster/majority.ts';
 import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
 import { isLeaderUnreachable, unreachableFromClient } from '../cluster-view.ts';
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
 import { isEmptyVoter, isVoter, type ReportedMember } from '../members.ts';
-import { healthyVotersText, quorumSeverity } from '../quorum.ts';
+import { healthyVotersText, promotionNotes, quorumSeverity } from '../quorum.ts';
 import { describeState } from '../states.ts';
 
 const directAccessFix = 'run this command from a host that can reach every node directly';
@@ -18,14 +19,7 @@ export function* memberFindings(facts: HealthContext): Findings {
       const brief = describeState('it', state);
       yield { code: state, severity: 'warning', subjects, what, brief, ...details };
     } else if (raft === 'non-voter' && lag !== null && state !== 'diverged') {
-      yield {
-        code: 'non-voter',
-        severity: 'notice',
-        subjects,
-        what: `${id} has caught up but is not a voter`,
-        evidence: `a non-voter, ${lag} entries behind`,
-        fix: `mokv member promote ${id}`,
-      };
+      yield { severity: 'notice', subjects, ...explainNonVoter(facts, member) };
     }
     if (!member.drained) continue;
     yield {
@@ -37,6 +31,29 @@ export function* memberFindings(facts: HealthContext): Findings {
       fix: `mokv node undrain ${id}`,
     };
   }
+}
+
+function explainNonVoter(facts: HealthContext, member: ReportedMember): Omit<Finding, 'severity'> {
+  const { id, lag } = member;
+  if (!member.awaits_promotion) {
+    return {
+      code: 'non-voter',
+      what: `${id} has caught up but is not a voter`,
+      evidence: `a non-voter, ${lag} entries behind`,
+      fix: 'nothing, unless it was meant to vote',
+    };
+  }
+  const { members, quorum, status } = facts;
+  const expected = members.filter((one) => isVoter(one) || one.awaits_promotion).length;
+  return {
+    code: 'awaiting-promotion',
+    what: promotionNotes(facts).join(),
+    evidence:
+      quorum.voters === 1
+        ? `two voters would stop when either one fails, so ${status.leaderId} votes alone: it acknowledges writes from one disk, and losing it requires 'mokv data recover'`
+        : `${id} was invited, and is promoted automatically`,
+    fix: expected < faultTolerantVotersMin ? 'mokv invite' : `mokv wait --nodes ${expected}`,
+  };
 }
 
 function formatMemberTitle({ id, raft }: ReportedMember): string {

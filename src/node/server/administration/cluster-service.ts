@@ -190,6 +190,9 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
       voter: server.suffrage === 'voter',
       clientAddr: node.clientAddressOf(server),
       state: raft.role === 'leader' ? memberState(raft, server.id) : null,
+      awaitsPromotion:
+        (server.suffrage !== 'voter' && node.subjects.trust.pendingVoters.includes(server.id)) ||
+        null,
     })),
     revision,
     keys,
@@ -340,7 +343,10 @@ export interface ClusterMembership {
    */
   add(member: NewMember, waitMs?: number): Promise<void>;
   promote(id: string): Promise<void>;
-  /** Makes a voter a non-voter. Rejects with CONDITION_FAILED if the remaining voters could not form a quorum. */
+  /**
+   * Makes a voter a non-voter, or cancels a pending promotion. Rejects with CONDITION_FAILED if the remaining voters
+   * could not form a quorum.
+   */
   demote(id: string): Promise<void>;
   /**
    * Removes a member. Fails in the same cases as `demote`. With `isExpulsion`, the node cannot rejoin until it is
