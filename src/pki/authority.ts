@@ -47,8 +47,23 @@ export interface IssueRequest {
   readonly now: Date;
 }
 
-/** Certificates are backdated by five minutes to tolerate clock skew. */
-export const backdateMs = 5 * 60 * 1000;
+/**
+ * Certificates are backdated to tolerate clock skew. Short-lived ones get less, because renewal and expiry warnings are
+ * timed as a fraction of the validity period.
+ */
+const backdating = { longMs: 3_600_000, shortMs: 300_000, longLifetimeMs: 7 * 86_400_000 } as const;
+
+function backdateMsFor(validityMs: number): number {
+  return validityMs < backdating.longLifetimeMs ? backdating.shortMs : backdating.longMs;
+}
+
+/** Returns the requested lifetime, given the length of a certificate's validity period. */
+export function withoutBackdating(spanMs: number): number {
+  const { longMs, shortMs } = backdating;
+  // Older releases backdated every certificate by five minutes.
+  const backdateMs = spanMs % longMs === shortMs ? shortMs : backdateMsFor(spanMs - longMs);
+  return spanMs > backdateMs ? spanMs - backdateMs : spanMs;
+}
 
 /** Creates a self-signed CA with a new ECDSA P-256 key. It can only issue leaf certificates. */
 export async function createAuthority(
@@ -124,7 +139,7 @@ async function issueFor(
         : certificateName(subject),
     publicKey: pair.publicKey,
     role,
-    notBefore: new Date(now.getTime() - backdateMs),
+    notBefore: new Date(now.getTime() - backdateMsFor(validityMs)),
     notAfter: new Date(end),
   });
   return {

@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID, X509Certificate } from 'node:crypto';
 import { MokvError } from '../shared/errors.ts';
 import { parseCertificates } from '../shared/formats/pem.ts';
+import { isDue } from '../shared/net/certificate-validity.ts';
 import type { FieldManager, KubernetesApi } from '../shared/net/kubernetes-api.ts';
 import {
   type CertificateWithKey,
@@ -11,7 +12,6 @@ import {
 } from './authority.ts';
 import type { GeneratedFiles } from './identity-set.ts';
 import { builtInProfiles } from './profiles.ts';
-import { isDue } from './renewal.ts';
 
 export interface SecretSet {
   /** StatefulSet name, used as the prefix for Secret names. */

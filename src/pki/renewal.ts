@@ -4,8 +4,8 @@ import { basename, dirname, join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { rethrowFileError } from '../shared/files/file-error.ts';
 import { isPrivateKey } from '../shared/formats/pem.ts';
-import { notAfterOf, notBeforeOf, validityOf } from '../shared/net/certificate-validity.ts';
-import { backdateMs, issueCertificate, type LoadedAuthority } from './authority.ts';
+import { isDue, notAfterOf, notBeforeOf } from '../shared/net/certificate-validity.ts';
+import { issueCertificate, type LoadedAuthority, withoutBackdating } from './authority.ts';
 import { findCertificateForKey, readRotation } from './ca-directory.ts';
 import { issuerOf } from './certificate-chain.ts';
 import {
@@ -20,9 +20,6 @@ import { readChain } from './inspect-certificate.ts';
 import { listNodeDirectories } from './node-directories.ts';
 import { builtInProfiles } from './profiles.ts';
 import { isRevocationList, isRevokedBy, type RevocationList } from './revocation-list.ts';
-
-/** A certificate is due for renewal when this fraction of its lifetime remains, as in cert-manager and step-ca. */
-const dueShare = 1 / 3;
 
 export interface RenewalRequest {
   /** The CA directory. */
@@ -94,7 +91,7 @@ async function renew(
 function lifetimeOf(certificate: X509Certificate, issuer: X509Certificate | undefined): number {
   if (certificate.validTo === issuer?.validTo) return builtInProfiles.server.validityMs;
   const spanMs = notAfterOf(certificate).getTime() - notBeforeOf(certificate).getTime();
-  return spanMs > backdateMs ? spanMs - backdateMs : spanMs;
+  return withoutBackdating(spanMs);
 }
 
 interface RenewalContext {
@@ -137,11 +134,6 @@ async function stateOf(
     return 'due';
   if (notAfterOf(certificate) >= notAfterOf(signer)) return 'ends with its CA';
   return isDue(certificate, now) ? 'due' : 'not due';
-}
-
-export function isDue(certificate: X509Certificate, now: Date): boolean {
-  const { validFromMs, expiryMs } = validityOf(certificate);
-  return expiryMs - now.getTime() <= (expiryMs - validFromMs) * dueShare;
 }
 
 function checkRenewable(

@@ -4448,6 +4448,12 @@ export namespace mokv {
 
             /** StatusResponse clusterVersionMax */
             clusterVersionMax?: (number|null);
+
+            /** StatusResponse managed */
+            managed?: (boolean|null);
+
+            /** StatusResponse uncoveredHost */
+            uncoveredHost?: (string|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4602,6 +4608,12 @@ export namespace mokv {
 
             /** StatusResponse clusterVersionMax. */
             public clusterVersionMax?: (number|null);
+
+            /** StatusResponse managed. */
+            public managed?: (boolean|null);
+
+            /** StatusResponse uncoveredHost. */
+            public uncoveredHost: string;
 
             /**
              * Creates a new StatusResponse instance using the specified properties.
@@ -6848,6 +6860,9 @@ export namespace mokv {
 
             /** CertificateInfo validFromMs */
             validFromMs?: (number|null);
+
+            /** CertificateInfo managed */
+            managed?: (boolean|null);
         }
 
         /** Represents a CertificateInfo. */
@@ -6870,6 +6885,9 @@ export namespace mokv {
 
             /** CertificateInfo validFromMs. */
             public validFromMs: number;
+
+            /** CertificateInfo managed. */
+            public managed: boolean;
 
             /**
              * Creates a new CertificateInfo instance using the specified properties.

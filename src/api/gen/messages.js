@@ -11488,6 +11488,8 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [notReadyReason] StatusResponse notReadyReason
              * @property {mokv.v1.IGossipKeys|null} [gossipKeys] StatusResponse gossipKeys
              * @property {number|null} [clusterVersionMax] StatusResponse clusterVersionMax
+             * @property {boolean|null} [managed] StatusResponse managed
+             * @property {string|null} [uncoveredHost] StatusResponse uncoveredHost
              */
 
             /**
@@ -11894,6 +11896,22 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.clusterVersionMax = null;
 
+            /**
+             * StatusResponse managed.
+             * @member {boolean|null|undefined} managed
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.managed = null;
+
+            /**
+             * StatusResponse uncoveredHost.
+             * @member {string} uncoveredHost
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.uncoveredHost = "";
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -11936,6 +11954,12 @@ export const mokv = $root.mokv = (() => {
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(StatusResponse.prototype, "_clusterVersionMax", {
                 get: $util.oneOfGetter($oneOfFields = ["clusterVersionMax"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_managed", {
+                get: $util.oneOfGetter($oneOfFields = ["managed"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -12068,6 +12092,10 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.GossipKeys.encode(message.gossipKeys, writer.uint32(/* id 52, wireType 2 =*/418).fork(), q + 1).ldelim();
                 if (message.clusterVersionMax != null && Object.hasOwnProperty.call(message, "clusterVersionMax"))
                     writer.uint32(/* id 53, wireType 0 =*/424).uint32(message.clusterVersionMax);
+                if (message.managed != null && Object.hasOwnProperty.call(message, "managed"))
+                    writer.uint32(/* id 60, wireType 0 =*/480).bool(message.managed);
+                if (message.uncoveredHost != null && Object.hasOwnProperty.call(message, "uncoveredHost"))
+                    writer.uint32(/* id 61, wireType 2 =*/490).string(message.uncoveredHost);
                 return writer;
             };
 
@@ -12305,6 +12333,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 53: {
                             message.clusterVersionMax = reader.uint32();
+                            break;
+                        }
+                    case 60: {
+                            message.managed = reader.bool();
+                            break;
+                        }
+                    case 61: {
+                            message.uncoveredHost = reader.string();
                             break;
                         }
                     default:
@@ -18229,6 +18265,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [subject] CertificateInfo subject
              * @property {number|null} [expiryMs] CertificateInfo expiryMs
              * @property {number|null} [validFromMs] CertificateInfo validFromMs
+             * @property {boolean|null} [managed] CertificateInfo managed
              */
 
             /**
@@ -18279,6 +18316,14 @@ export const mokv = $root.mokv = (() => {
             CertificateInfo.prototype.validFromMs = 0;
 
             /**
+             * CertificateInfo managed.
+             * @member {boolean} managed
+             * @memberof mokv.v1.CertificateInfo
+             * @instance
+             */
+            CertificateInfo.prototype.managed = false;
+
+            /**
              * Creates a new CertificateInfo instance using the specified properties.
              * @function create
              * @memberof mokv.v1.CertificateInfo
@@ -18314,6 +18359,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.expiryMs);
                 if (message.validFromMs != null && Object.hasOwnProperty.call(message, "validFromMs"))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.validFromMs);
+                if (message.managed != null && Object.hasOwnProperty.call(message, "managed"))
+                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.managed);
                 return writer;
             };
 
@@ -18365,6 +18412,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.validFromMs = reader.uint64();
+                            break;
+                        }
+                    case 10: {
+                            message.managed = reader.bool();
                             break;
                         }
                     default:

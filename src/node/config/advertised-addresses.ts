@@ -1,8 +1,16 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { isIPv4 } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort, isWildcardAddress } from '../../shared/net/host-port.ts';
+import {
+  defaultGossipPort,
+  formatHostPort,
+  type HostPort,
+  isLoopback,
+  isWildcardAddress,
+} from '../../shared/net/host-port.ts';
 import type { AdvertisedAddress } from './value-rules.ts';
 
 /** Debian's /etc/hosts maps the hostname to this loopback address, which other machines cannot reach. */
@@ -90,7 +98,42 @@ export function detectLocalAddress(bound: string): string | undefined {
   return chooseAddress(networkInterfaces(), routes, bound);
 }
 
-/** Prefers the default route's interface, then other interfaces, then loopback. Within each group, prefers IPv4. */
+/**
+ * Returns the local address of the route to the first remote IP address that has a route. On a machine with several
+ * networks, that is the address the host can reach. Connecting a UDP socket sends no packets.
+ */
+export async function localAddressToward(hosts: readonly string[]): Promise<string | undefined> {
+  for (const host of hosts.filter((one) => isIP(one) !== 0 && !isLoopback(one))) {
+    const socket = createSocket(isIPv4(host) ? 'udp4' : 'udp6');
+    socket.connect(defaultGossipPort, host);
+    const address = await once(socket, 'connect').then(
+      () => socket.address().address,
+      () => undefined,
+    );
+    socket.close();
+    if (address !== undefined && !isWildcardAddress(address)) return address;
+  }
+  return undefined;
+}
+
+/** Lists the addresses that a listener on 0.0.0.0 or :: accepts connections at. */
+export function interfaceAddresses(bound: string): string[] {
+  return Object.values(networkInterfaces())
+    .flatMap((addresses = []) => addresses.map(({ address }) => address))
+    .filter((address) => isUsable(address, bound));
+}
+
+function isUsable(address: string, bound: string): boolean {
+  return !isLinkLocal(address) && (bound !== '0.0.0.0' || isIPv4(address));
+}
+
+/** Bridges for a machine's own containers and VMs, which other machines cannot reach. */
+const localBridge = /^(docker|podman|cni|cni-podman|virbr|lxcbr|lxdbr)\d+$|^br-[0-9a-f]{12}$/;
+
+/**
+ * Prefers the default route's interface, then other interfaces, then local bridges, then loopback. Within each group,
+ * prefers IPv4.
+ */
 export function chooseAddress(
   interfaces: Interfaces,
   routes: Routes,
@@ -101,11 +144,17 @@ export function chooseAddress(
     addresses.map(({ address, internal }) => {
       const isV4 = isIPv4(address);
       const isDefaultRoute = name === (isV4 ? default4 : default6);
-      return { address, rank: (internal ? 4 : isDefaultRoute ? 0 : 2) + (isV4 ? 0 : 1) };
+      const group = [
+        !internal && isDefaultRoute,
+        !internal && !localBridge.test(name),
+        !isLoopback(address),
+        true,
+      ];
+      return { address, rank: 2 * group.indexOf(true) + (isV4 ? 0 : 1) };
     }),
   );
   return candidates
-    .filter(({ address }) => !isLinkLocal(address) && (bound !== '0.0.0.0' || isIPv4(address)))
+    .filter(({ address }) => isUsable(address, bound))
     .sort((a, b) => a.rank - b.rank)[0]?.address;
 }
 

@@ -7,6 +7,7 @@ import type { Logger } from '../runtime/logger.ts';
 import { debianHostnameAddress } from './advertised-addresses.ts';
 import { withConfigSource } from './error-source.ts';
 import type { LoadedConfig } from './load-config.ts';
+import { seedsOf } from './node-config.ts';
 
 const limits = {
   /** Lowest unprivileged port. */
@@ -39,7 +40,7 @@ export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise
 function isNetworkNotReady({ config, sources }: LoadedConfig): boolean {
   const isChosen =
     isWildcardAddress(config.bindAddress.host) && sources['advertise-addr'].type === 'default';
-  const joinsOthers = config.startJoinAddresses.some(({ host }) => !isLoopback(host));
+  const joinsOthers = seedsOf(config).some(({ host }) => !isLoopback(host));
   return isChosen && joinsOthers && isLoopback(config.advertised.gossip.host);
 }
 

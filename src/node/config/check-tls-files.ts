@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename, dirname, join } from 'node:path';
-import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
+import { nodeIdOfCertificate, parseSubjectAltNames } from '../../pki/certificate-names.ts';
 import {
   allowsPurpose,
   type CertificateDetails,
@@ -16,6 +16,7 @@ import {
   notBeforeOf,
   validityOf,
 } from '../../shared/net/certificate-validity.ts';
+import { isLoopback } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { NodeConfig, NodeSecurity } from './node-config.ts';
 import { readTlsFiles, type TlsContent } from './read-tls-files.ts';
@@ -24,13 +25,22 @@ import { plainTextWarnings } from './warnings.ts';
 /**
  * Checks at startup for problems that would otherwise surface at the first TLS handshake or on certificate expiry.
  * Resolves with one-line warnings, or rejects with CONFIG or FILE_PERMISSION and the file's path. Without TLS, reads no
- * files and returns the plaintext warnings.
+ * files and returns the plaintext warnings. Skips the certificates in `due`, which are about to be replaced.
  */
-export async function checkTlsFiles(config: NodeConfig, now: Date): Promise<readonly string[]> {
+export async function checkTlsFiles(
+  config: NodeConfig,
+  now: Date,
+  due: readonly string[] = [],
+): Promise<readonly string[]> {
   const { security } = config;
   if (security === undefined) return plainTextWarnings(config);
-  const server = await checkServerFiles(config, security, now).catch(explainMissing);
-  const peer = await checkPeerFiles(config, security, now);
+  const skipped = { warnings: [] };
+  const server = due.includes(security.serverTls.certFile)
+    ? skipped
+    : await checkServerFiles(config, security, now).catch(explainMissing);
+  const peer = due.includes(security.peerTls.certFile)
+    ? skipped
+    : await checkPeerFiles(config, security, now);
   return [...new Set([...server.warnings, ...peer.warnings])];
 }
 
@@ -156,10 +166,17 @@ function checkPurpose({ path, facts }: Pair, purpose: 'serverAuth' | 'clientAuth
  * the advertised client host. If that host differs from bind-addr, a mismatch is only a warning, because clients may
  * dial another name that the certificate covers.
  */
-function checkHostName(pair: Pair, { bindAddress, advertised }: NodeConfig): string[] {
+function checkHostName(pair: Pair, config: NodeConfig): string[] {
+  const { bindAddress, advertised } = config;
   const { path, certificate, facts } = pair;
   const { host } = advertised.clients;
-  if (certificate.checkHost(anyServerName, { subject: 'never' }) !== undefined) return [];
+  if (certificate.checkHost(anyServerName, { subject: 'never' }) !== undefined) {
+    if (findUncoveredHost(certificate, config) === undefined) return [];
+    const where = hasCaKey(path) ? '' : ' (needs the CA key)';
+    return [
+      `the certificate ${path} is only valid for localhost, so curl and etcdctl reject it at ${host}: ${renewalHint(pair, [host])}${where}`,
+    ];
+  }
   const matches =
     isIP(host) === 0
       ? certificate.checkHost(host, { subject: 'never' })
@@ -173,6 +190,22 @@ function checkHostName(pair: Pair, { bindAddress, advertised }: NodeConfig): str
   throw new MokvError('CONFIG', `${path} is valid for ${names}, but bind-addr uses ${host}`, {
     hint,
   });
+}
+
+/**
+ * Returns the advertised client host if the node was opened to the network but kept its localhost certificate. A
+ * certificate with any other name was issued for the network on purpose, and its clients may rely on `anyServerName`.
+ */
+export function findUncoveredHost(
+  { subjectAltName = '' }: TlsContent['certificate'],
+  { advertised: { clients } }: NodeConfig,
+): string | undefined {
+  const isLocal = parseSubjectAltNames(subjectAltName).every(
+    ({ value }) => value === anyServerName || isLoopback(value),
+  );
+  return isLocal && !isLoopback(clients.host) && clients.host !== anyServerName
+    ? clients.host
+    : undefined;
 }
 
 function checkPeerNodeName({ path, certificate }: Pair, nodeName: string): string[] {

@@ -32,7 +32,7 @@ function invalidPartOf({ issues: [issue] }: ZodError): string | undefined {
   return typeof found === 'string' ? found : undefined;
 }
 
-function splitList(raw: RawValue): readonly string[] {
+export function splitList(raw: RawValue): readonly string[] {
   if (typeof raw !== 'string') return raw;
   return raw.trim() === '' ? [] : raw.split(',').map((item) => item.trim());
 }

@@ -13,6 +13,7 @@ import { type ConfigValues, isTls13Cipher, type NodeConfig } from './node-config
 const tlsKeys = [
   ...securityKeys,
   'client-auth',
+  'tls-hosts',
   'tls-crl-file',
   'tls-min-version',
   'tls-ciphers',

@@ -6,8 +6,8 @@ import type { ValueRule } from './value-rules.ts';
 /** Inputs for computing a setting's default. */
 export interface DefaultsContext {
   readonly hostname: string;
-  /** True if there is no configuration file and none of start-join-addrs, founders and statefulset is set. */
-  readonly isStandalone: boolean;
+  /** True if nothing suggests that the node belongs to a cluster with other nodes. */
+  readonly mayBootstrap: boolean;
   /** True if the node runs without TLS and gossip-key-file is not set. */
   readonly keyless: boolean;
   readonly memory: MemoryBudget;

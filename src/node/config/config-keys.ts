@@ -5,6 +5,7 @@ import { limitKeys } from './limit-keys.ts';
 import {
   advertisedAddressRule,
   backupIntervalRule,
+  certificateHostsRule,
   choiceRule,
   ciphersRule,
   clientAuthRule,
@@ -96,8 +97,9 @@ export const configKeys = {
   bootstrap: {
     topic: 'cluster',
     rule: switchRule,
-    default: ({ isStandalone }: DefaultsContext) => String(isStandalone),
-    defaultHelp: 'true unless a config file, start-join-addrs, founders or statefulset is set',
+    default: ({ mayBootstrap }: DefaultsContext) => String(mayBootstrap),
+    defaultHelp:
+      'true unless a config file, start-join-addrs, founders or statefulset is set, or the node remembers other members',
     help: 'start a new cluster with this node as its first voter',
   },
   founders: {
@@ -187,6 +189,12 @@ export const configKeys = {
     rule: pathRule,
     default: { inCertDir: 'ca.pem' },
     help: 'CA certificates used to verify other nodes',
+  },
+  'tls-hosts': {
+    topic: 'security',
+    rule: certificateHostsRule,
+    default: '',
+    help: "extra host names and addresses for a managed node's server certificate, e.g. a load balancer's",
   },
   'tls-crl-file': {
     topic: 'security',
@@ -348,6 +356,8 @@ export const securityKeys = [
   'peer-tls-key-file',
   'peer-tls-ca-file',
 ] as const satisfies readonly ConfigKeyName[];
+
+export const tlsFileKeys = securityKeys.filter((key) => key.includes('-tls-'));
 
 /** Whether the setting is a boolean flag, which needs no value. */
 export function isSwitch(key: ConfigKeyName): boolean {

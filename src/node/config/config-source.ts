@@ -68,6 +68,8 @@ export interface ConfigInput {
   /** Undefined if the working directory has been deleted. */
   readonly cwd: string | undefined;
   readonly hostname: string;
+  /** Whether to use managed.yaml. Embedded nodes don't. */
+  readonly canBeManaged?: boolean;
 }
 
 /** A setting's raw value, before validation. */
@@ -76,6 +78,12 @@ export interface RawSetting {
   readonly raw: RawValue;
   readonly source: ConfigSource;
 }
+
+export interface CheckedValue extends Omit<RawSetting, 'key'> {
+  readonly value: unknown;
+}
+
+export type CheckedValues = ReadonlyMap<ConfigKeyName, CheckedValue>;
 
 /** Returns the config file's absolute path, or undefined if none was specified. */
 export function configFilePath({ flags, env, home, cwd }: ConfigInput): string | undefined {

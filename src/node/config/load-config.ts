@@ -2,13 +2,15 @@ import { dirname, join } from 'node:path';
 import { computeBudget, computeStateLimits } from '../memory/budget.ts';
 import { detectMemory } from '../memory/detect-memory.ts';
 import { openFilesMax } from '../runtime/open-files.ts';
-import { advertisedValues } from './advertised-addresses.ts';
+import { advertisedValues, localAddressToward } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
 import { rejectConflicts } from './config-conflicts.ts';
 import { readConfigFile } from './config-file.ts';
 import type { ConfigKey } from './config-key.ts';
 import { type ConfigKeyName, configKeyNames, configKeys, securityKeys } from './config-keys.ts';
 import {
+  type CheckedValue,
+  type CheckedValues,
   type ConfigInput,
   type ConfigSource,
   type ConfigSources,
@@ -19,6 +21,7 @@ import {
   settingsFromFlags,
 } from './config-source.ts';
 import { computeFleetLimits } from './fleet-limits.ts';
+import { isClustered, readManagedLayer, toManagedConfig } from './managed-config.ts';
 import {
   auditFileIn,
   type ConfigValues,
@@ -41,23 +44,25 @@ export interface LoadedConfig {
 }
 
 /**
- * Loads the configuration. Precedence is flags, environment variables, config file, defaults. Relative paths in the
- * file resolve against its directory, others against the working directory. Overridden values are validated too.
- * Rejects with USAGE for an invalid flag, and with CONFIG or FILE_PERMISSION otherwise.
+ * Loads the configuration. Precedence is flags, environment variables, config file, managed.yaml, defaults. Relative
+ * paths in a file resolve against its directory, others against the working directory. Overridden values are validated
+ * too. Rejects with USAGE for an invalid flag, and with CONFIG or FILE_PERMISSION otherwise.
  */
 export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   const file = configFilePath(input);
   const entries = file === undefined ? [] : settingsFromFile(file, await readConfigFile(file));
   const checked = new Map<ConfigKeyName, CheckedValue>();
   const check = (written: RawSetting): void => {
-    const base = written.source.type === 'file' && file !== undefined ? dirname(file) : input.cwd;
+    const base = written.source.type === 'file' ? dirname(written.source.path) : input.cwd;
     const value = checkValue(written, { home: input.home, base });
-    checked.set(written.key, { value, source: written.source });
+    checked.set(written.key, { ...written, value });
   };
-  for (const written of entries) check(written);
-  for (const written of settingsFromEnv(input)) check(written);
-  for (const written of settingsFromFlags(input)) check(written);
-  const isStandalone = file === undefined && !clusterKeys.some((key) => isSet(checked, key));
+  [...entries, ...settingsFromEnv(input), ...settingsFromFlags(input)].forEach(check);
+  const layer = await readManagedLayer(input, checked);
+  layer?.settings.forEach(check);
+  const isAlone = !isClustered(layer?.file) && !clusterKeys.some((key) => isSet(checked, key));
+  const isStandalone = isAlone && file === undefined;
+  const mayBootstrap = layer?.file?.mayBootstrap ? isAlone : isStandalone;
   const keyless = checked.get('insecure')?.value === true && !checked.has('gossip-key-file');
   const { memory, stateLimits } = resolveMemory(checked);
   const fleet = computeFleetLimits(
@@ -65,10 +70,10 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
     (await openFilesMax()).connections,
     checked.get('connections-max')?.value as number | undefined,
   );
-  const situation = { hostname: input.hostname, isStandalone, keyless, memory, stateLimits, fleet };
+  const situation = { hostname: input.hostname, mayBootstrap, keyless, memory, stateLimits, fleet };
   // Without HOME, cert-dir has no default, which is only an error if a file in it is needed.
   if (input.home === undefined && !checked.has('cert-dir') && !usesCertDir(checked)) {
-    checked.set('cert-dir', { value: '', source: defaultSource });
+    checked.set('cert-dir', { raw: '', value: '', source: defaultSource });
   }
   for (const key of configKeyNames.filter((name) => !checked.has(name))) {
     const given: ConfigKey['default'] = configKeys[key].default;
@@ -82,21 +87,19 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
     }
     const directory = String(checked.get('cert-dir')?.value);
     checked.set(key, {
+      raw: given.inCertDir,
       value: directory && join(directory, given.inCertDir),
       source: defaultSource,
     });
   }
-  return assemble(checked, isStandalone, memory);
-}
-
-interface CheckedValue {
-  readonly value: unknown;
-  readonly source: ConfigSource;
+  if (layer === undefined) return assemble(checked, isStandalone, memory, undefined);
+  const routed = await localAddressToward(layer.members.map(({ host }) => host));
+  const loaded = assemble(checked, isStandalone, memory, routed);
+  const managed = toManagedConfig(layer, checked, loaded.config, input.hostname);
+  return { ...loaded, config: { ...loaded.config, managed } };
 }
 
 const defaultSource: ConfigSource = { type: 'default' };
-
-type CheckedValues = ReadonlyMap<ConfigKeyName, CheckedValue>;
 
 /** Settings that imply a multi-node cluster. */
 const clusterKeys = ['start-join-addrs', 'founders', 'statefulset'] as const;
@@ -136,13 +139,18 @@ function assemble(
   checked: CheckedValues,
   isStandalone: boolean,
   memory: NodeConfig['memory'],
+  routedHost: string | undefined,
 ): LoadedConfig {
   const pick = (name: keyof CheckedValue): unknown =>
     Object.fromEntries([...checked].map(([key, one]) => [key, one[name]]));
   // The cast is safe because each value was validated against its setting's schema.
   const written = pick('value') as ParsedValues;
   const auditFile = written['audit-file'] || auditFileIn(written['data-dir']);
-  const values = { ...written, ...advertisedValues(written), 'audit-file': auditFile };
+  const advertised = advertisedValues(
+    written,
+    routedHost === undefined ? undefined : () => routedHost,
+  );
+  const values = { ...written, ...advertised, 'audit-file': auditFile };
   const sources = pick('source') as ConfigSources;
   const config = toNodeConfig(values, sources, memory);
   rejectConflicts(config, values, sources);

@@ -8,6 +8,7 @@ import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { AdvertisedValues } from './advertised-addresses.ts';
 import type { ConfigKeyName, ConfigValue } from './config-keys.ts';
 import type { ConfigSources } from './config-source.ts';
+import type { RememberedSettings } from './managed-file.ts';
 import { parseDurationOrZero } from './value-rules.ts';
 
 export interface TlsFiles {
@@ -35,6 +36,20 @@ export interface BackupSettings {
   readonly keep: number;
   /** Optional shell command to run after each backup. */
   readonly command: string | undefined;
+}
+
+/** What a node needs to renew its certificates and remember its settings, now or once managed.yaml is created. */
+export interface ManagedConfig {
+  /** The cert-dir. */
+  readonly directory: string;
+  /** An explicit TLS file setting, which leaves all certificates to the operator. */
+  readonly exclusion: ConfigKeyName | undefined;
+  /** The settings of this start that belong in managed.yaml. */
+  readonly settings: RememberedSettings;
+  /** The other members' gossip addresses, as remembered at startup. */
+  readonly members: readonly HostPort[];
+  /** Names and addresses for the server certificate, except remembered tls-hosts, which can change at run time. */
+  readonly hosts: readonly string[];
 }
 
 /** A node's validated configuration, with absolute paths. */
@@ -65,6 +80,8 @@ export interface NodeConfig {
   readonly nonVoter: boolean;
   /** Undefined in `insecure` mode (no TLS or authentication). */
   readonly security: NodeSecurity | undefined;
+  /** Undefined if the node cannot become managed. */
+  readonly managed?: ManagedConfig;
   /** Undefined when metrics-port is 0. */
   readonly metricsAddress: HostPort | undefined;
   readonly logLevel: ConfigValue<'log-level'>;
@@ -215,4 +232,12 @@ export function isTls13Cipher(cipher: string): boolean {
 /** Default path for audit-file. */
 export function auditFileIn(dataDir: string): string {
   return join(dataDir, 'audit.log');
+}
+
+/** The gossip addresses to contact at startup: start-join-addrs and the remembered members. */
+export function seedsOf({
+  startJoinAddresses,
+  managed,
+}: Pick<NodeConfig, 'startJoinAddresses' | 'managed'>): readonly HostPort[] {
+  return [...startJoinAddresses, ...(managed?.members ?? [])];
 }

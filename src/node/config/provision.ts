@@ -1,5 +1,5 @@
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
 import { isWildcardAddress } from '../../shared/net/host-port.ts';
@@ -16,7 +16,7 @@ export async function provision(loaded: LoadedConfig, now: Date): Promise<readon
   // Imported lazily so that other nodes don't load the X.509 library.
   const { createIdentitySet } = await import('../../pki/identity-set.ts');
   const { rpc, clients } = config.advertised;
-  const hosts = [config.bindAddress, rpc, clients].map(({ host }) => host);
+  const hosts = config.managed?.hosts ?? [config.bindAddress, rpc, clients].map(({ host }) => host);
   const { made } = await createIdentitySet({
     directory,
     nodeId: config.nodeName,
@@ -27,8 +27,14 @@ export async function provision(loaded: LoadedConfig, now: Date): Promise<readon
   return made;
 }
 
-/** Dry run of `provision`: returns the paths it would create and rejects with the same errors. */
-export async function filesToProvision(loaded: LoadedConfig): Promise<readonly string[]> {
+/**
+ * Dry run of `provision`: returns the paths it would create and rejects with the same errors. `renewed` lists the
+ * certificates that renewal will have written by then.
+ */
+export async function filesToProvision(
+  loaded: LoadedConfig,
+  renewed: readonly string[] = [],
+): Promise<readonly string[]> {
   const { provisionDirectory: directory } = loaded;
   if (directory === undefined) return [];
   const present = await readdir(directory).catch((error: unknown) => {
@@ -40,7 +46,8 @@ export async function filesToProvision(loaded: LoadedConfig): Promise<readonly s
       import('../../pki/identity-set.ts'),
       import('../../pki/certificate-files.ts'),
     ]);
-  const { authority, leaves, files } = planIdentitySet(new Set(present));
+  const pairs = renewed.flatMap((path) => [basename(path), `${basename(path, '.pem')}-key.pem`]);
+  const { authority, leaves, files } = planIdentitySet(new Set([...present, ...pairs]));
   if (authority === 'load') await readAuthority(directory);
   const bases = authority === 'create' ? [authorityBase, ...leaves] : leaves;
   return [

@@ -1,5 +1,7 @@
+import { isIP } from 'node:net';
 import { getCiphers } from 'node:tls';
 import * as z from 'zod';
+import { isHostName } from '../../pki/certificate-names.ts';
 import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { isNodeName, nodeNameRule } from '../../shared/cluster/names.ts';
@@ -100,6 +102,18 @@ export const hostRule: ValueRule<string> = {
   schema: z.string().refine(isHost),
   expected: 'a host name or an address, without a port',
   placeholder: 'HOST',
+};
+
+/** Whether a certificate can contain the host. An IPv6 address must not have a zone. */
+export function isCertificateHost(host: string): boolean {
+  return isIP(host) === 0 ? isHostName(host) : !host.includes('%');
+}
+
+export const certificateHostsRule: ValueRule<readonly string[]> = {
+  form: 'list',
+  schema: z.array(z.string().refine(isCertificateHost)),
+  expected: 'a list of host names or addresses, without ports',
+  placeholder: 'HOST,...',
 };
 
 const hostPort = parsedBy<HostPort>(parseHostPort);

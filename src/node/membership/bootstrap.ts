@@ -2,7 +2,7 @@ import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { majorityOf } from '../../shared/cluster/majority.ts';
 import { formatHostPort, isLoopback } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
-import type { NodeConfig } from '../config/node-config.ts';
+import { type NodeConfig, seedsOf } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import {
   type Configuration,
@@ -42,6 +42,7 @@ export interface BootstrapOptions {
     | 'bootstrap'
     | 'founders'
     | 'startJoinAddresses'
+    | 'managed'
     | 'statefulSet'
     | 'electionTimeoutMs'
   >;
@@ -104,7 +105,8 @@ function awaitCluster(options: BootstrapOptions): () => void {
 }
 
 function notAddedReason(options: BootstrapOptions): Record<'reason' | 'hint', string> {
-  const { nodeName, advertised, startJoinAddresses: seeds } = options.config;
+  const { nodeName, advertised } = options.config;
+  const seeds = seedsOf(options.config);
   if (isClusterKnown(options)) {
     return {
       reason: 'found a cluster through gossip, but no leader has contacted this node',

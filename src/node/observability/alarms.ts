@@ -22,6 +22,7 @@ const severities = {
   'file-hangs': 'warning',
   'log-not-written': 'warning',
   'mended-file': 'warning',
+  'renewal-failed': 'warning',
   'store-full': 'critical',
   'store-nearly-full': 'warning',
 } as const satisfies Record<string, Severity>;

@@ -1,6 +1,7 @@
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Spools } from '../backup/spool.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { ManagedNode } from '../managed/managed-node.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { MemberChanges } from '../membership/member-changes.ts';
 import type { MemoryPool } from '../memory/pool.ts';
@@ -53,6 +54,7 @@ export interface BaseParts extends StartNodeOptions {
   readonly authorization: Authorization;
   /** Undefined without TLS, in which case Raft connections are unauthenticated. */
   readonly certificates: Certificates | undefined;
+  readonly managed: ManagedNode;
   readonly revocations: Revocations | undefined;
   /** File reload callbacks. If one rejects, its previous content stays active. */
   readonly reloads: (() => Promise<void>)[];

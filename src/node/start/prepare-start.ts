@@ -5,12 +5,18 @@ import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { rejectUnusableAuditFile } from '../audit/open-audit.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
-import { type ConfigKeyName, securityKeys } from '../config/config-keys.ts';
+import { type ConfigKeyName, tlsFileKeys } from '../config/config-keys.ts';
 import { withConfigSource } from '../config/error-source.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
 import { advertisedEndpoint } from '../gossip/addresses.ts';
+import {
+  checkRememberedData,
+  markNewAuthority,
+  renewAtStartup,
+  type StartupRenewal,
+} from '../managed/prepare-managed.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { parseAclModel } from '../server/access/acl-model.ts';
 import { policyCopyPath, readRules, readText } from '../server/access/rule-files.ts';
@@ -23,46 +29,53 @@ import { checkGossipKey } from './start-gossip.ts';
 const limits = { backupDirectoryMs: 3000 } as const;
 
 /**
- * Runs the preflight checks, generates the first-start files and resolves with their paths. Errors are prefixed with
- * the offending config file line.
+ * Runs the preflight checks, renews a managed node's certificates and generates the first-start files. Resolves with
+ * the paths of the latter only. Errors are prefixed with the offending config file line.
  */
 export async function prepareStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
   await checkPathsAndAddresses(loaded, log);
+  await markNewAuthority(loaded);
+  const renewal = await renewAtStartup(loaded.config, 'write', log);
+  await checkProvisioning(loaded, []);
   const created = await provision(loaded, new Date());
-  await checkFiles(loaded, log, []);
+  await checkFiles(loaded, log, [], renewal && { ...renewal, files: [] });
   return created;
 }
 
 /**
- * Dry run of `prepareStart` that resolves with the paths it would create. A port or data directory in use is not an
- * error, because the node may be running.
+ * Dry run of `prepareStart` that resolves with the paths it would create and renew. A port or data directory in use
+ * is not an error, because the node may be running.
  */
-export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
-  const missing = await checkPathsAndAddresses(loaded, log);
-  await checkFiles(loaded, log, missing);
+export async function checkStart(
+  loaded: LoadedConfig,
+  log: Logger,
+): Promise<Record<'missing' | 'due', readonly string[]>> {
+  await checkPathsAndAddresses(loaded, log);
+  const renewal = await renewAtStartup(loaded.config, 'dry run', log);
+  const due = renewal?.files ?? [];
+  const missing = await checkProvisioning(loaded, due);
+  await checkFiles(loaded, log, missing, renewal);
   // Also resolve the advertised gossip address. A real startup defers this until health probes are being served,
   // because it may have to wait for DNS.
   const { bindAddress, advertised } = loaded.config;
   await advertisedEndpoint({ bindAddress, advertisedAddress: advertised.gossip, log }).catch(
     withConfigSource(loaded, ['advertise-addr']),
   );
-  return missing;
+  return { missing, due };
 }
 
 /**
- * Checks the directories and listen addresses, and resolves with the paths of the files to generate. Runs first, so
- * that no certificate is issued for a wrong name or address.
+ * Checks the directories and listen addresses. Runs first, so that no certificate is issued for a wrong name or
+ * address.
  */
-async function checkPathsAndAddresses(
-  loaded: LoadedConfig,
-  log: Logger,
-): Promise<readonly string[]> {
+export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger): Promise<void> {
   const { config } = loaded;
   const { dataDir, backup } = config;
   await checkDataDirectory(dataDir).catch(withConfigSource(loaded, ['data-dir']));
   await rejectForeignData(dataDir, config.nodeName).catch(
     withConfigSource(loaded, ['data-dir', 'node-name']),
   );
+  await checkRememberedData(config, log);
   await checkAuditFile(config).catch(withConfigSource(loaded, ['audit-file']));
   if (backup !== undefined) {
     await checkBackupDirectory(backup.directory, log).catch(
@@ -70,18 +83,24 @@ async function checkPathsAndAddresses(
     );
   }
   await checkAddresses(loaded, log);
-  const missing = await filesToProvision(loaded);
+}
+
+/** Resolves with the paths of the first-start files, after checking that they can be created. */
+async function checkProvisioning(
+  loaded: LoadedConfig,
+  renewed: readonly string[],
+): Promise<readonly string[]> {
+  const missing = await filesToProvision(loaded, renewed);
   if (missing[0] !== undefined) await checkDirectory(dirname(missing[0]));
   return missing;
 }
-
-const pairKeys = securityKeys.filter((key) => key.includes('-tls-'));
 
 /** Validates the files by loading them as the node will. Files listed in `missing` are allowed not to exist. */
 async function checkFiles(
   loaded: LoadedConfig,
   log: Logger,
   missing: readonly string[],
+  renewal: StartupRenewal | undefined,
 ): Promise<void> {
   const check = async (keys: readonly ConfigKeyName[], reading: Promise<unknown>) => {
     await reading.catch((error: unknown) => {
@@ -90,7 +109,7 @@ async function checkFiles(
   };
   const { config } = loaded;
   const { security } = config;
-  await check(pairKeys, checkCertificates(config, log));
+  await check(tlsFileKeys, checkCertificates(config, log, renewal));
   await check(['gossip-key-file'], checkGossipKey(config));
   if (security === undefined) return;
   await check(['acl-model-file'], checkModel(security.acl.modelFile));
@@ -98,10 +117,18 @@ async function checkFiles(
   await check(['tls-crl-file'], checkRevocations(security, missing));
 }
 
-async function checkCertificates(config: NodeConfig, log: Logger): Promise<void> {
-  const warnings = await checkTlsFiles(config, new Date()).catch((error: unknown) => {
-    throw withClusterHint(error, config);
+async function checkCertificates(
+  config: NodeConfig,
+  log: Logger,
+  renewal: StartupRenewal | undefined,
+): Promise<void> {
+  const { files, failure } = renewal ?? {};
+  const warnings = await checkTlsFiles(config, new Date(), files).catch((error: unknown) => {
+    if (failure === undefined || !(error instanceof MokvError))
+      throw withClusterHint(error, config);
+    throw withHint(error, `${failure.message}; ${failure.hint}`);
   });
+  if (failure !== undefined) log.warn({ warning: `${failure.message}; ${failure.hint}` }, 'TLS');
   for (const warning of warnings) log.warn({ warning }, 'TLS');
 }
 

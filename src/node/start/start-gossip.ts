@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, isLoopback, isWildcardAddress } from '../../shared/net/host-port.ts';
-import type { NodeConfig } from '../config/node-config.ts';
+import { type NodeConfig, seedsOf } from '../config/node-config.ts';
 import type { GossipEvent } from '../gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
 import { readKeyFile } from '../gossip/key-file.ts';
@@ -63,7 +63,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     name: id,
     tags: buildGossipTags(tags, []),
     keyFile: config.gossipKeyFile,
-    seeds: config.startJoinAddresses,
+    seeds: seedsOf(config),
     probeIntervalMs: config.electionTimeoutMs,
     snapshotFile: join(config.dataDir, 'gossip.snapshot'),
     log,

@@ -11,6 +11,7 @@ import { clientBytesOf } from '../config/fleet-limits.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { memoryWarnings } from '../config/warnings.ts';
 import { Forwarding } from '../forwarding/forwarding.ts';
+import { ManagedNode } from '../managed/managed-node.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
@@ -52,6 +53,7 @@ import { startPeerTransport } from './peer-transport.ts';
 import { createProgressLogger, loadFittingStore, openData, replicaDisk } from './replica-disk.ts';
 import { openBackups, startBackups } from './start-backups.ts';
 import { checkGossipKey, startGossip } from './start-gossip.ts';
+import { startManaged } from './start-managed.ts';
 import { startServices } from './start-services.ts';
 import { openConsistencyCheck, startVerification } from './start-verification.ts';
 import { StopBudget, stopLimits } from './stop-budget.ts';
@@ -169,6 +171,7 @@ async function startParts(
     failure: failure.reason,
   });
   const pod = await startGossip(shutdown, parts);
+  await startManaged(shutdown, parts);
   await startBackups(shutdown, backups, parts);
   startVerification(shutdown, parts);
   // Shutdown hooks run in reverse order. Register the leadership transfer last, so that it runs while all other
@@ -215,7 +218,7 @@ async function openBase(
   const gossip = new GossipAccess(config.nodeName, options.onLeft);
   const spools = new Spools(config.dataDir, options.reserve);
   const base = { ...audited, spools, storage, authorization, certificates, revocations, gossip };
-  return { base, durable };
+  return { base: { ...base, managed: new ManagedNode(base) }, durable };
 }
 
 interface ReplicaParts extends BaseParts, Pick<ReplicaPorts, 'observer'> {

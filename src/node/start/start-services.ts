@@ -104,7 +104,7 @@ export async function startServices(
       ...clusterRpcs({
         ...options,
         leaderCalls: options.forwarding,
-        tls: () => tlsStatusOf(certificates),
+        tls: () => tlsStatusOf(options),
         revocations: () => revocationsOf(options),
         usage,
         ownElectionTimeoutMs: config.electionTimeoutMs,

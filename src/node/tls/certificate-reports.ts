@@ -2,6 +2,8 @@ import type { X509Certificate } from 'node:crypto';
 import type { mokv } from '../../api/gen/messages.js';
 import type { Validity } from '../../shared/net/certificate-validity.ts';
 import { validityOf } from '../../shared/net/certificate-validity.ts';
+import { findUncoveredHost } from '../config/check-tls-files.ts';
+import type { NodeConfig } from '../config/node-config.ts';
 import type { MetricFamily } from '../observability/metric-families.ts';
 import type { TlsStatus } from '../server/administration/cluster-service.ts';
 import type { Certificates } from './certificates.ts';
@@ -25,11 +27,22 @@ function toCertificateInfo(use: string, certificate: X509Certificate): mokv.v1.I
   return { use, subject, ...validityOf(certificate) };
 }
 
-export function tlsStatusOf(certificates: Certificates | undefined): TlsStatus {
-  if (certificates === undefined) return {};
+interface TlsParts {
+  readonly config: NodeConfig;
+  readonly certificates: Certificates | undefined;
+  readonly managed: { readonly isManaged: boolean; manages(use: string): boolean };
+}
+
+export function tlsStatusOf({ config, certificates, managed }: TlsParts): TlsStatus {
+  if (certificates === undefined) return { managed: false };
   return {
+    managed: managed.isManaged,
+    uncoveredHost: findUncoveredHost(certificates.server.content.certificate, config) ?? '',
     certificateExpiryMs: validityOf(certificates.server.content.firstExpiring).expiryMs,
-    certificates: certificateInfos(certificates),
+    certificates: certificateInfos(certificates).map((one) => ({
+      ...one,
+      managed: managed.manages(one.use ?? ''),
+    })),
     tlsFiles: uses.map((use) => {
       const { content, refusal = '' } = certificates[use];
       const issuer = content.trustedChain[0]?.fingerprint256 ?? '';

@@ -40,3 +40,6 @@ export function isUserName(text: string): boolean {
  * never resolves, because .internal is reserved for private use.
  */
 export const anyServerName = 'server.mokv.internal';
+
+/** The file in cert-dir that marks a node as managed, and stores its settings. */
+export const managedFileName = 'managed.yaml';

@@ -40,6 +40,14 @@ export function expiresSoon({ validFromMs, expiryMs }: Validity, nowMs: number):
   return expiryMs - nowMs < Math.min(limits.warningMsMax, shareMs);
 }
 
+/** A certificate is due for renewal when this fraction of its lifetime remains, as in cert-manager and step-ca. */
+const dueShare = 1 / 3;
+
+export function isDue(certificate: X509Certificate, now: Date): boolean {
+  const { validFromMs, expiryMs } = validityOf(certificate);
+  return expiryMs - now.getTime() <= (expiryMs - validFromMs) * dueShare;
+}
+
 /** The remote certificate as reported by TLS. Empty if none was presented. */
 type PresentedCertificate = Partial<
   Pick<PeerCertificate, 'subject' | 'issuer' | 'valid_from' | 'valid_to'>

@@ -14,8 +14,24 @@ export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<
   const { output, quiet } = run.options;
   if (isJson(output)) await write(stdout, `${JSON.stringify(effectiveConfig(loaded))}\n`);
   else if (!quiet) await write(stdout, `${renderEffective(loaded)}\n`);
+  const log = createWarningPrinter(run);
+  for (const warning of memoryWarnings(loaded.config)) log.warn({ warning }, 'memory');
+  const {
+    missing: [missing],
+    due,
+  } = await checkStart(loaded, log);
+  if (!quiet && due.length > 0)
+    await writeLines(stderr, [`would renew at startup: ${due.join(', ')}`]);
+  if (quiet || !stderr.isTTY) return;
+  const creationNote =
+    missing === undefined ? '' : `, and will create its files in ${dirname(missing)}`;
+  await writeLines(stderr, [`OK: the node can start${creationNote}`]);
+}
+
+/** Returns a logger that prints the startup checks' warnings and discards everything else. */
+export function createWarningPrinter({ stderr }: Pick<LocalRun, 'stderr'>): Logger {
   const ignore = (): void => undefined;
-  const log: Logger = {
+  return {
     isLevelEnabled: () => false,
     debug: ignore,
     info: ignore,
@@ -25,10 +41,4 @@ export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<
       stderr.write(`${escapeLine(`warning: ${text}`)}\n`);
     },
   };
-  for (const warning of memoryWarnings(loaded.config)) log.warn({ warning }, 'memory');
-  const [missing] = await checkStart(loaded, log);
-  if (quiet || !stderr.isTTY) return;
-  const creationNote =
-    missing === undefined ? '' : `, and will create its files in ${dirname(missing)}`;
-  await writeLines(stderr, [`OK: the node can start${creationNote}`]);
 }

@@ -15,5 +15,6 @@ export function loadNodeConfig(
     home: environment.home,
     cwd: workingDirectory(),
     hostname: hostname(),
+    canBeManaged: true,
   });
 }

@@ -1,0 +1,100 @@
+import { readdir, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { makePrivateDirectory } from '../../pki/private-file.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import type { LoadedConfig } from '../config/load-config.ts';
+import {
+  isRemembering,
+  type ManagedFile,
+  readManagedFile,
+  writeManagedFile,
+} from '../config/managed-file.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { checkDirectory } from '../storage/check-access.ts';
+import { readDataOwner } from '../storage/node-file.ts';
+import { findOtherDataDir, managesCertificates, renewalFailureHint } from './managed-directory.ts';
+import { planRenewal, type RenewalInput, reissue } from './own-certificates.ts';
+
+export interface StartupRenewal {
+  /** The certificates that were issued, or in a dry run would be. */
+  readonly files: readonly string[];
+  /** Why renewal failed. The node still starts if its current certificates are usable. */
+  readonly failure?: MokvError;
+}
+
+/** Reissues a managed node's certificates before they are checked. Resolves with undefined on an unmanaged node. */
+export async function renewAtStartup(
+  { nodeName, managed }: NodeConfig,
+  mode: 'write' | 'dry run',
+  log: Logger,
+): Promise<StartupRenewal | undefined> {
+  const stored = managed && (await readManagedFile(managed.directory));
+  if (!managed || !stored || !(await managesCertificates(managed, stored))) return undefined;
+  const { directory } = managed;
+  const file = isRemembering(stored)
+    ? { ...stored, settings: { ...stored.settings, ...managed.settings } }
+    : stored;
+  const input: RenewalInput = { nodeName, managed, file, now: new Date() };
+  try {
+    const { due } = await planRenewal(input);
+    if (due.length > 0) await checkDirectory(directory);
+    if (mode === 'write') await reissue(due, input, log);
+    return { files: due.map(({ base }) => join(directory, `${base}.pem`)) };
+  } catch (error) {
+    const code = error instanceof MokvError ? error.code : 'CONFIG';
+    const hint = renewalFailureHint(error, directory);
+    return {
+      files: [],
+      failure: new MokvError(code, `cannot renew certificates: ${messageOf(error)}`, { hint }),
+    };
+  }
+}
+
+/** Marks cert-dir as managed if this start will create a CA. Runs first, so that an interrupted start can resume. */
+export async function markNewAuthority({
+  config,
+  provisionDirectory: directory,
+}: LoadedConfig): Promise<void> {
+  if (config.managed === undefined || directory === undefined) return;
+  const names = await readdir(directory).catch((): string[] => []);
+  if (['ca.pem', 'server.pem', 'peer.pem', 'root-client.pem'].some((name) => names.includes(name)))
+    return;
+  const file = await readManagedFile(directory);
+  const hasKey = names.includes('ca-key.pem');
+  if (file === undefined && !hasKey) {
+    await makePrivateDirectory(directory);
+    await writeManagedFile(directory, { settings: {}, members: [] });
+  } else if (file !== undefined && hasKey && !isRemembering(file)) {
+    // The first start was interrupted between the CA's key and its certificate.
+    await rename(join(directory, 'ca-key.pem'), join(directory, 'ca-key.pem.old'));
+  }
+}
+
+/** Explains an empty data directory on a node that has run before, and rejects a second node in the same cert-dir. */
+export async function checkRememberedData(config: NodeConfig, log: Logger): Promise<void> {
+  const { managed, dataDir, nodeName } = config;
+  const file = managed && (await readManagedFile(managed.directory));
+  if (!managed || !file || (await readDataOwner(dataDir)) !== undefined) return;
+  const other = await findOtherDataDir(config, managed.directory, file);
+  if (other !== undefined) {
+    throw new MokvError(
+      'CONFIG',
+      `${managed.directory} belongs to node ${nodeName}, whose data is in ${other}, not ${dataDir}`,
+      {
+        hint: `to run a second node, give it its own --cert-dir; to change the data directory, move ${other} first`,
+      },
+    );
+  }
+  if (isRemembering(file) && file.endpoint !== undefined && !config.bootstrap) {
+    log.warn({ warning: describeLostData(config, file) }, 'data directory is empty');
+  }
+}
+
+function describeLostData({ dataDir, nodeName }: NodeConfig, file: ManagedFile): string {
+  const members = file.members.length > 0 ? ` (${file.members.join(', ')})` : '';
+  return (
+    `${dataDir} is empty, but ${nodeName} has run before, so it waits to get the data from its cluster${members}; ` +
+    "if that cluster is gone, stop the node and run 'mokv data restore FILE', or start an empty cluster with --bootstrap"
+  );
+}
