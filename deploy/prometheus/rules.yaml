@@ -238,6 +238,16 @@ groups:
           summary: The CRL update on {{ $labels.instance }} is overdue by {{ $value | humanizeDuration }}.
           runbook: docs/running/alerts.md#mokvrevocationlistoverdue
 
+      # Use the minimum, because a disconnected node doesn't learn that a credential was replaced.
+      - alert: MokvUserCredentialsExpiring
+        expr: min by (job, namespace) (sum without (kind, state) (mokv_user_credentials_due)) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Access files or tokens in {{ $labels.job }} expire soon or have expired ({{ $value }} affected).
+          runbook: docs/running/alerts.md#mokvusercredentialsexpiring
+
       - alert: MokvAccessRulesDiffer
         expr: max by (job, namespace) (mokv_acl_rules_hash) != min by (job, namespace) (mokv_acl_rules_hash)
         for: 10m

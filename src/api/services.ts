@@ -116,6 +116,11 @@ export const accessService = {
     mokv.v1.RemoveSubjectRequest,
     mokv.v1.SubjectResponse,
   ),
+  setTokenAuth: method(
+    '/mokv.v1.Access/SetTokenAuth',
+    mokv.v1.SetTokenAuthRequest,
+    mokv.v1.SetTokenAuthResponse,
+  ),
   createToken: method(
     '/mokv.v1.Access/CreateToken',
     mokv.v1.CreateTokenRequest,

@@ -1,6 +1,7 @@
 import type { KvClient } from '../client/kv-client.ts';
 import type { RoutingOptions } from '../client/routing/routed-calls.ts';
 import type { HostPort } from '../shared/net/host-port.ts';
+import { ExpiryWarnings } from './expiry/expiry-warnings.ts';
 
 /** Clients that outlive a command, one for each set of endpoints and certificates. */
 export class ClientPool {
@@ -8,6 +9,7 @@ export class ClientPool {
   readonly home: HostPort | undefined;
   /** Called for every request attempt made by a pooled client. */
   readonly trace: RoutingOptions['trace'];
+  readonly expiry = new ExpiryWarnings();
   readonly #clients = new Map<string, Promise<KvClient>>();
 
   constructor(home?: HostPort, trace?: RoutingOptions['trace']) {
@@ -31,6 +33,7 @@ export class ClientPool {
   async close(): Promise<void> {
     const clients = [...this.#clients.values()];
     this.#clients.clear();
+    this.expiry.clear();
     for (const client of await Promise.allSettled(clients)) {
       if (client.status === 'fulfilled') client.value.close();
     }

@@ -10,6 +10,7 @@ import { partitionArguments } from './arguments/partition-arguments.ts';
 import type { ClientPool } from './client-pool.ts';
 import type { Environment } from './environment.ts';
 import type { CommandKind, ExitCode } from './exit-codes.ts';
+import type { ExpiryWarnings } from './expiry/expiry-warnings.ts';
 import type { SchemaParts } from './output/schema-parts.ts';
 
 type InputStream = Readable & { readonly isTTY?: boolean };
@@ -39,6 +40,8 @@ export interface CommandContext {
   readonly signal: AbortSignal;
   /** Clients that stay open between commands. Set only in the REPL and the dashboard. */
   readonly clients?: ClientPool;
+  /** Set while a command that connects to a cluster runs. */
+  readonly expiry?: ExpiryWarnings;
   /** Prompts the user. Set only in the dashboard, which owns the terminal. */
   readonly ask?: (question: string) => Promise<string>;
   /** Receives the message of each reported error. Set only in the dashboard. */

@@ -310,7 +310,7 @@ export const commandTable: readonly CommandEntry[] = [
     name: 'token',
     summary: 'Create, list and revoke tokens',
     group: 'Cluster',
-    readOnly: ['list'],
+    readOnly: ['list', 'status'],
     load: () => import('./cluster/users/token.ts'),
   },
   {

@@ -8,8 +8,10 @@ import {
   type OutputOptions,
   withOptions,
 } from './command-context.ts';
+import { ExpiryWarnings } from './expiry/expiry-warnings.ts';
 import { helpFooter, helpLayout } from './help/long-help.ts';
 import { shortHelp } from './help/short-help.ts';
+import { formatStderrMessage, isJson } from './output/output.ts';
 import { addOutputOptions } from './output/output-options.ts';
 
 /** A commander command that keeps its declaration, and prints the short help for `-h`. */
@@ -55,7 +57,14 @@ export function declare(
   command.action(() => {
     const timeoutSource = command.getOptionValueSource('timeout');
     const run = withOptions(context, { ...command.opts<OutputOptions>(), timeoutSource });
-    return declaration.action(run, ...command.processedArgs);
+    const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
+    if (declaration.connection === 'none') return act();
+    const expiry = context.clients?.expiry ?? new ExpiryWarnings();
+    Object.assign(run, { expiry });
+    if (run.options.quiet) return act();
+    const warn = (message: string, hint: string): void =>
+      void run.stderr.write(formatStderrMessage(message, hint, run.environment.program));
+    return expiry.during({ isJson: isJson(run.options.output), warn }, act);
   });
 }
 

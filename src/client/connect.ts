@@ -35,7 +35,7 @@ export interface TlsOptions {
 }
 
 /**
- * Options for token authentication, which must be enabled in the nodes' `client-auth` setting. No client certificate is
+ * Options for token authentication, which must be enabled on the cluster (`mokv token enable`). No client certificate is
  * sent.
  */
 export type TokenOptions = {

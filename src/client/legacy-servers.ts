@@ -1,7 +1,10 @@
 import { MokvError } from '../shared/errors.ts';
 import type { Method } from './check-arguments.ts';
 
-const unsupportedMessages: Partial<Record<Method | 'subjects', string>> = {
+type Feature = Method | 'subjects' | 'tokenSwitch';
+
+const unsupportedMessages: Partial<Record<Feature, string>> = {
+  tokenSwitch: 'the server version enables tokens only through the client-auth setting',
   subjects: 'the server version does not support users, roles or tokens',
   sessions: "the leader's version does not support listing sessions",
   increment: 'the server version does not support increments',
@@ -17,10 +20,7 @@ const unknownMethod = /has no (such )?method|not implement|unknown (service|meth
 const unknownOperation = /^an operation of no (known )?kind/;
 
 /** Returns a clearer error if the call failed because the server is too old. Returns any other error unchanged. */
-export function explainUnsupported<Failure>(
-  error: Failure,
-  method: Method | 'subjects',
-): Failure | MokvError {
+export function explainUnsupported<Failure>(error: Failure, method: Feature): Failure | MokvError {
   if (!(error instanceof MokvError)) return error;
   const isUnknown = error.code === 'UNIMPLEMENTED' && unknownMethod.test(error.message);
   const message = unknownOperation.test(error.message)

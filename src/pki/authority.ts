@@ -118,34 +118,46 @@ export async function issueCertificate(
   authority: Authority,
   issue: IssueRequest,
 ): Promise<CertificateWithKey> {
-  if (authority.notAfter <= issue.now) {
+  checkNotExpired(authority, issue.now);
+  return issueFor(await generateKeys(), authority, issue);
+}
+
+function checkNotExpired(authority: Authority, now: Date): void {
+  if (authority.notAfter <= now) {
     throw new MokvError('CONFIG', `the CA expired on ${authority.notAfter.toISOString()}`, {
       hint: "all certificates issued by this CA have also expired: run 'mokv cert rotate-ca trust', then run the next rotation step with --force",
     });
   }
-  return issueFor(await generateKeys(), authority, issue);
 }
 
 async function issueFor(
   pair: webcrypto.CryptoKeyPair,
   authority: Authority,
-  { subject, role, validityMs, now }: IssueRequest,
+  issue: IssueRequest,
 ): Promise<CertificateWithKey> {
+  return {
+    certificatePem: await signKey(pair.publicKey, authority, issue),
+    keyPem: KeyObject.from(pair.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString(),
+  };
+}
+
+async function signKey(
+  publicKey: webcrypto.CryptoKey,
+  authority: Authority,
+  { subject, role, validityMs, now }: IssueRequest,
+): Promise<string> {
   const end = Math.min(now.getTime() + validityMs, authority.notAfter.getTime());
   const der = await signCertificate(authority, {
     subject:
       subject instanceof X509Certificate
         ? signerNameOf(subject.raw).name
         : certificateName(subject),
-    publicKey: pair.publicKey,
+    publicKey,
     role,
     notBefore: new Date(now.getTime() - backdateMsFor(validityMs)),
     notAfter: new Date(end),
   });
-  return {
-    certificatePem: new X509Certificate(der).toString(),
-    keyPem: KeyObject.from(pair.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString(),
-  };
+  return new X509Certificate(der).toString();
 }
 
 async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
@@ -181,15 +193,37 @@ export type Identity =
 export function issueIdentity(
   authority: Authority,
   identity: Identity,
-  { profile, now }: { readonly profile: CertificateProfile; readonly now: Date },
+  options: IdentityOptions,
 ): Promise<CertificateWithKey> {
+  return issueCertificate(authority, requestFor(identity, options));
+}
+
+/** Like `issueIdentity`, but certifies an existing key. Resolves with the certificate in PEM. */
+export async function signIdentity(
+  authority: Authority,
+  identity: Identity,
+  { publicKey, ...options }: IdentityOptions & { readonly publicKey: KeyObject },
+): Promise<string> {
+  checkNotExpired(authority, options.now);
+  const spki = publicKey.export({ type: 'spki', format: 'der' });
+  const algorithm = signingAlgorithmOf(publicKey);
+  const key = await webcrypto.subtle.importKey('spki', spki, algorithm, true, ['verify']);
+  return signKey(key, authority, requestFor(identity, options));
+}
+
+interface IdentityOptions {
+  readonly profile: CertificateProfile;
+  readonly now: Date;
+}
+
+function requestFor(identity: Identity, { profile, now }: IdentityOptions): IssueRequest {
   const { subject, purposes, hosts } = leafOf(identity, profile);
-  return issueCertificate(authority, {
+  return {
     subject,
     role: { type: 'leaf', purposes, names: [...new Set(hosts)].map(toSubjectAltName) },
     validityMs: profile.validityMs,
     now,
-  });
+  };
 }
 
 interface Leaf {

@@ -166,7 +166,8 @@ it('users and tokens survive a restart, and a node with tokens disabled is repor
   // This home directory also contains root's certificate.
   const environment = { home, token };
   expect(await must(`get config/prod/a -e ${off},${on}`, { environment })).toBe('1');
-  expect((await run(`acl whoami -e ${off}`, { environment })).stderr).toContain('client-auth');
+  expect((await run(`acl whoami -e ${off}`, { environment })).stderr).toContain('token enable');
+  expect(await must('token enable')).toContain('enabled, except on n3');
   await until(
     'the finding',
     async () => (await run('doctor')).stdout.includes('disabled on n3') || undefined,

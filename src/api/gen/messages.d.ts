@@ -7910,6 +7910,9 @@ export namespace mokv {
 
             /** WhoAmIResponse takesTokens */
             takesTokens?: (boolean|null);
+
+            /** WhoAmIResponse hasClientAuth */
+            hasClientAuth?: (boolean|null);
         }
 
         /** Represents a WhoAmIResponse. */
@@ -7938,6 +7941,9 @@ export namespace mokv {
 
             /** WhoAmIResponse takesTokens. */
             public takesTokens: boolean;
+
+            /** WhoAmIResponse hasClientAuth. */
+            public hasClientAuth?: (boolean|null);
 
             /**
              * Creates a new WhoAmIResponse instance using the specified properties.
@@ -8654,6 +8660,12 @@ export namespace mokv {
 
             /** IssuedCertificate expiresMs */
             expiresMs?: (number|null);
+
+            /** IssuedCertificate issuedMs */
+            issuedMs?: (number|null);
+
+            /** IssuedCertificate issuer */
+            issuer?: (string|null);
         }
 
         /** Represents an IssuedCertificate. */
@@ -8670,6 +8682,12 @@ export namespace mokv {
 
             /** IssuedCertificate expiresMs. */
             public expiresMs: number;
+
+            /** IssuedCertificate issuedMs. */
+            public issuedMs: number;
+
+            /** IssuedCertificate issuer. */
+            public issuer: string;
 
             /**
              * Creates a new IssuedCertificate instance using the specified properties.
@@ -8974,6 +8992,102 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SubjectResponse;
+        }
+
+        /** Properties of a SetTokenAuthRequest. */
+        interface ISetTokenAuthRequest {
+
+            /** SetTokenAuthRequest enabled */
+            enabled?: (boolean|null);
+
+            /** SetTokenAuthRequest force */
+            force?: (boolean|null);
+        }
+
+        /** Represents a SetTokenAuthRequest. */
+        class SetTokenAuthRequest implements ISetTokenAuthRequest {
+
+            /**
+             * Constructs a new SetTokenAuthRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISetTokenAuthRequest);
+
+            /** SetTokenAuthRequest enabled. */
+            public enabled: boolean;
+
+            /** SetTokenAuthRequest force. */
+            public force: boolean;
+
+            /**
+             * Creates a new SetTokenAuthRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetTokenAuthRequest instance
+             */
+            public static create(properties?: mokv.v1.ISetTokenAuthRequest): mokv.v1.SetTokenAuthRequest;
+
+            /**
+             * Encodes the specified SetTokenAuthRequest message. Does not implicitly {@link mokv.v1.SetTokenAuthRequest.verify|verify} messages.
+             * @param message SetTokenAuthRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISetTokenAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetTokenAuthRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SetTokenAuthRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetTokenAuthRequest;
+        }
+
+        /** Properties of a SetTokenAuthResponse. */
+        interface ISetTokenAuthResponse {
+
+            /** SetTokenAuthResponse warnings */
+            warnings?: (string[]|null);
+        }
+
+        /** Represents a SetTokenAuthResponse. */
+        class SetTokenAuthResponse implements ISetTokenAuthResponse {
+
+            /**
+             * Constructs a new SetTokenAuthResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISetTokenAuthResponse);
+
+            /** SetTokenAuthResponse warnings. */
+            public warnings: string[];
+
+            /**
+             * Creates a new SetTokenAuthResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetTokenAuthResponse instance
+             */
+            public static create(properties?: mokv.v1.ISetTokenAuthResponse): mokv.v1.SetTokenAuthResponse;
+
+            /**
+             * Encodes the specified SetTokenAuthResponse message. Does not implicitly {@link mokv.v1.SetTokenAuthResponse.verify|verify} messages.
+             * @param message SetTokenAuthResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISetTokenAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetTokenAuthResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SetTokenAuthResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetTokenAuthResponse;
         }
 
         /** Properties of a CreateTokenRequest. */

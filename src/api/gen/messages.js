@@ -21033,6 +21033,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [nodeId] WhoAmIResponse nodeId
              * @property {string|null} [tokenId] WhoAmIResponse tokenId
              * @property {boolean|null} [takesTokens] WhoAmIResponse takesTokens
+             * @property {boolean|null} [hasClientAuth] WhoAmIResponse hasClientAuth
              */
 
             /**
@@ -21101,6 +21102,23 @@ export const mokv = $root.mokv = (() => {
             WhoAmIResponse.prototype.takesTokens = false;
 
             /**
+             * WhoAmIResponse hasClientAuth.
+             * @member {boolean|null|undefined} hasClientAuth
+             * @memberof mokv.v1.WhoAmIResponse
+             * @instance
+             */
+            WhoAmIResponse.prototype.hasClientAuth = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(WhoAmIResponse.prototype, "_hasClientAuth", {
+                get: $util.oneOfGetter($oneOfFields = ["hasClientAuth"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new WhoAmIResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.WhoAmIResponse
@@ -21142,6 +21160,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.tokenId);
                 if (message.takesTokens != null && Object.hasOwnProperty.call(message, "takesTokens"))
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.takesTokens);
+                if (message.hasClientAuth != null && Object.hasOwnProperty.call(message, "hasClientAuth"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.hasClientAuth);
                 return writer;
             };
 
@@ -21205,6 +21225,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 6: {
                             message.takesTokens = reader.bool();
+                            break;
+                        }
+                    case 7: {
+                            message.hasClientAuth = reader.bool();
                             break;
                         }
                     default:
@@ -23058,6 +23082,8 @@ export const mokv = $root.mokv = (() => {
              * @interface IIssuedCertificate
              * @property {string|null} [serial] IssuedCertificate serial
              * @property {number|null} [expiresMs] IssuedCertificate expiresMs
+             * @property {number|null} [issuedMs] IssuedCertificate issuedMs
+             * @property {string|null} [issuer] IssuedCertificate issuer
              */
 
             /**
@@ -23092,6 +23118,22 @@ export const mokv = $root.mokv = (() => {
             IssuedCertificate.prototype.expiresMs = 0;
 
             /**
+             * IssuedCertificate issuedMs.
+             * @member {number} issuedMs
+             * @memberof mokv.v1.IssuedCertificate
+             * @instance
+             */
+            IssuedCertificate.prototype.issuedMs = 0;
+
+            /**
+             * IssuedCertificate issuer.
+             * @member {string} issuer
+             * @memberof mokv.v1.IssuedCertificate
+             * @instance
+             */
+            IssuedCertificate.prototype.issuer = "";
+
+            /**
              * Creates a new IssuedCertificate instance using the specified properties.
              * @function create
              * @memberof mokv.v1.IssuedCertificate
@@ -23123,6 +23165,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.serial);
                 if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.expiresMs);
+                if (message.issuedMs != null && Object.hasOwnProperty.call(message, "issuedMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.issuedMs);
+                if (message.issuer != null && Object.hasOwnProperty.call(message, "issuer"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.issuer);
                 return writer;
             };
 
@@ -23166,6 +23212,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 2: {
                             message.expiresMs = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.issuedMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.issuer = reader.string();
                             break;
                         }
                     default:
@@ -23945,6 +23999,263 @@ export const mokv = $root.mokv = (() => {
             };
 
             return SubjectResponse;
+        })();
+
+        v1.SetTokenAuthRequest = (function() {
+
+            /**
+             * Properties of a SetTokenAuthRequest.
+             * @memberof mokv.v1
+             * @interface ISetTokenAuthRequest
+             * @property {boolean|null} [enabled] SetTokenAuthRequest enabled
+             * @property {boolean|null} [force] SetTokenAuthRequest force
+             */
+
+            /**
+             * Constructs a new SetTokenAuthRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a SetTokenAuthRequest.
+             * @implements ISetTokenAuthRequest
+             * @constructor
+             * @param {mokv.v1.ISetTokenAuthRequest=} [properties] Properties to set
+             */
+            function SetTokenAuthRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * SetTokenAuthRequest enabled.
+             * @member {boolean} enabled
+             * @memberof mokv.v1.SetTokenAuthRequest
+             * @instance
+             */
+            SetTokenAuthRequest.prototype.enabled = false;
+
+            /**
+             * SetTokenAuthRequest force.
+             * @member {boolean} force
+             * @memberof mokv.v1.SetTokenAuthRequest
+             * @instance
+             */
+            SetTokenAuthRequest.prototype.force = false;
+
+            /**
+             * Creates a new SetTokenAuthRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SetTokenAuthRequest
+             * @static
+             * @param {mokv.v1.ISetTokenAuthRequest=} [properties] Properties to set
+             * @returns {mokv.v1.SetTokenAuthRequest} SetTokenAuthRequest instance
+             */
+            SetTokenAuthRequest.create = function create(properties) {
+                return new SetTokenAuthRequest(properties);
+            };
+
+            /**
+             * Encodes the specified SetTokenAuthRequest message. Does not implicitly {@link mokv.v1.SetTokenAuthRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SetTokenAuthRequest
+             * @static
+             * @param {mokv.v1.ISetTokenAuthRequest} message SetTokenAuthRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SetTokenAuthRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.enabled != null && Object.hasOwnProperty.call(message, "enabled"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.enabled);
+                if (message.force != null && Object.hasOwnProperty.call(message, "force"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.force);
+                return writer;
+            };
+
+            /**
+             * Decodes a SetTokenAuthRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SetTokenAuthRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SetTokenAuthRequest} SetTokenAuthRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SetTokenAuthRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.SetTokenAuthRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.enabled = reader.bool();
+                            break;
+                        }
+                    case 2: {
+                            message.force = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return SetTokenAuthRequest;
+        })();
+
+        v1.SetTokenAuthResponse = (function() {
+
+            /**
+             * Properties of a SetTokenAuthResponse.
+             * @memberof mokv.v1
+             * @interface ISetTokenAuthResponse
+             * @property {Array.<string>|null} [warnings] SetTokenAuthResponse warnings
+             */
+
+            /**
+             * Constructs a new SetTokenAuthResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a SetTokenAuthResponse.
+             * @implements ISetTokenAuthResponse
+             * @constructor
+             * @param {mokv.v1.ISetTokenAuthResponse=} [properties] Properties to set
+             */
+            function SetTokenAuthResponse(properties) {
+                this.warnings = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * SetTokenAuthResponse warnings.
+             * @member {Array.<string>} warnings
+             * @memberof mokv.v1.SetTokenAuthResponse
+             * @instance
+             */
+            SetTokenAuthResponse.prototype.warnings = $util.emptyArray;
+
+            /**
+             * Creates a new SetTokenAuthResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SetTokenAuthResponse
+             * @static
+             * @param {mokv.v1.ISetTokenAuthResponse=} [properties] Properties to set
+             * @returns {mokv.v1.SetTokenAuthResponse} SetTokenAuthResponse instance
+             */
+            SetTokenAuthResponse.create = function create(properties) {
+                return new SetTokenAuthResponse(properties);
+            };
+
+            /**
+             * Encodes the specified SetTokenAuthResponse message. Does not implicitly {@link mokv.v1.SetTokenAuthResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SetTokenAuthResponse
+             * @static
+             * @param {mokv.v1.ISetTokenAuthResponse} message SetTokenAuthResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SetTokenAuthResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SetTokenAuthResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SetTokenAuthResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SetTokenAuthResponse} SetTokenAuthResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SetTokenAuthResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.SetTokenAuthResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return SetTokenAuthResponse;
         })();
 
         v1.CreateTokenRequest = (function() {

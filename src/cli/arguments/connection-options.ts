@@ -86,30 +86,36 @@ async function withOpenClient<Result>(
   { monitoring = false }: Pick<ClientOptions, 'monitoring'> = {},
 ): Promise<Result> {
   const { environment, clients, options } = run;
+  const key = poolKey(run, monitoring);
+  const expiry = clients?.expiry ?? run.expiry;
   const traceToStderr = (attempt: AttemptTrace): void => {
     clients?.trace?.(attempt);
     run.stderr.write(formatTraceLine(attempt));
   };
   const open = async (): Promise<KvClient> =>
-    openClient(await resolveConnection(environment, options), {
-      // Don't route reads to the REPL's in-process node when flags target another cluster.
-      home: (options.context ?? options.endpoints ?? options.addr) ? undefined : clients?.home,
-      trace: options.verbose ? traceToStderr : clients?.trace,
-      // Disable pipelining when tracing. The trace logs each RPC, and pipelined commands share one streaming RPC, so
-      // only the first would be logged.
-      pipeline: clients?.trace === undefined,
-      monitoring,
-      // If --timeout is longer than the client's default timeout, raise the default too, so that it also covers
-      // internal calls such as those that maintain a lock. Don't do this in the REPL, where later commands reuse the
-      // client.
-      timeoutMs: !clients && options.timeout > callTimeoutMs ? options.timeout : undefined,
-    });
+    openClient(
+      await resolveConnection(environment, options),
+      { key, expiry },
+      {
+        // Don't route reads to the REPL's in-process node when flags target another cluster.
+        home: (options.context ?? options.endpoints ?? options.addr) ? undefined : clients?.home,
+        trace: options.verbose ? traceToStderr : clients?.trace,
+        // Disable pipelining when tracing. The trace logs each RPC, and pipelined commands share one streaming RPC, so
+        // only the first would be logged.
+        pipeline: clients?.trace === undefined,
+        monitoring,
+        // If --timeout is longer than the client's default timeout, raise the default too, so that it also covers
+        // internal calls such as those that maintain a lock. Don't do this in the REPL, where later commands reuse the
+        // client.
+        timeoutMs: !clients && options.timeout > callTimeoutMs ? options.timeout : undefined,
+      },
+    );
   let client: KvClient | undefined;
   try {
-    client = await (clients?.open(poolKey(run, monitoring), open) ?? open());
+    client = await (clients?.open(key, open) ?? open());
     return await use(client);
   } catch (error) {
-    throw await withConnectionHint(error, run);
+    throw expiry?.explain(key, error) ?? (await withConnectionHint(error, run));
   } finally {
     if (clients === undefined) client?.close();
   }
@@ -168,18 +174,26 @@ const flagNames = {
 /** Lazily loads the client library and opens a client. The caller must close it. */
 async function openClient(
   connection: ResolvedConnection,
+  { key, expiry }: { readonly key: string; readonly expiry: Run['expiry'] },
   options: ClientOptions,
 ): Promise<KvClient> {
-  const [{ optionNames }, { readSecurity }, { KvClient }] = await Promise.all([
+  const [{ optionNames }, { readSecurity }, { KvClient }, { HeldCredential }] = await Promise.all([
     import('../../client/option-names.ts'),
     import('../../client/connection/credentials.ts'),
     import('../../client/kv-client.ts'),
+    import('../expiry/held-credential.ts'),
   ]);
   Object.assign(optionNames, flagNames);
   const { endpoints, clusterId } = connection;
   const addresses = endpoints.value.map(parseEndpoint);
   const routing = { ...options, clusterId, failFast: true };
-  return new KvClient(addresses, await readSecurity(connection), routing);
+  const [given, security] = [connection.security, await readSecurity(connection)];
+  if (given.type === 'insecure' || security === 'insecure' || expiry === undefined)
+    return new KvClient(addresses, security, routing);
+  const origin = given.type === 'token' ? given.token : given.cert;
+  const held = new HeldCredential(security, origin, () => expiry.check());
+  expiry.track(key, held);
+  return new KvClient(addresses, held.security, routing);
 }
 
 function formatTraceLine({ server, ms, failure }: AttemptTrace): string {

@@ -69,16 +69,18 @@ async function inspect(
   ]);
   // List users and roles only if the caller has the admin permission. Otherwise, every run by a user with only
   // `observe` would record a denied call in the node's log and audit log.
-  const mayList = identities.some(
-    ({ answer }) =>
-      answer.takesTokens && answer.rules.some((rule) => /, admin(, allow)?$/.test(rule)),
+  const mayList = identities.some(({ answer }) =>
+    answer.rules.some((rule) => /, admin(, allow)?$/.test(rule)),
   );
-  const listed = mayList ? await access.listSubjects(call()).catch(ignoreMokvError) : undefined;
+  const listed =
+    mayList && status.leaderId
+      ? await access.listSubjects(call()).catch(ignoreMokvError)
+      : undefined;
   return {
     ...view,
     hashes: new Map(successesOf(hashes).map(({ id, answer }) => [id, answer.appliedHash])),
     tokenAuth: new Map(identities.map(({ id, answer }) => [id, answer.takesTokens])),
-    tokens: listed?.subjects.flatMap(({ tokens }) => tokens ?? []) ?? [],
+    users: listed?.subjects ?? [],
   };
 }
 

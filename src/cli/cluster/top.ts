@@ -83,6 +83,7 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
     environment: run.environment,
     isTerminal: () => Boolean(run.stdout.isTTY && run.stdin.isTTY),
   });
+  if (mode === 'screen') run.expiry?.defer();
   // Load Ink before polling starts, because loading blocks the event loop. On a busy machine, in-flight polls would
   // time out and show healthy nodes as down.
   if (mode === 'screen') await import('../../tui/run-screen.tsx');

@@ -3,7 +3,11 @@ import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { type Document, parseDocument } from 'yaml';
 import { systemCa } from '../../client/contexts/connection-environment.ts';
-import { contextFilePath, readContextText } from '../../client/contexts/context-file.ts';
+import {
+  contextFilePath,
+  importFolder,
+  readContextText,
+} from '../../client/contexts/context-file.ts';
 import {
   isContextName,
   parseContexts,
@@ -181,7 +185,7 @@ function referencedFiles({ contexts }: SavedContexts): string[] {
 }
 
 export function importDirectory(environment: Environment): string {
-  return resolve(dirname(requiredPath(environment)), 'imported');
+  return resolve(dirname(requiredPath(environment)), importFolder);
 }
 
 function requiredPath(environment: Environment): string {

@@ -11,6 +11,7 @@ import { tokenSuffix } from '../../client/contexts/parse-contexts.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
+import { describeValidityError } from '../../shared/net/certificate-validity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import { flag } from '../arguments/flags.ts';
@@ -18,7 +19,7 @@ import { readDocument } from '../arguments/read-input.ts';
 import type { LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { wrapError } from '../errors.ts';
-import { printNote, printResult } from '../output/output.ts';
+import { printNote, printResult, printWarning } from '../output/output.ts';
 import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
 
 export const importContextFlags = [
@@ -41,7 +42,7 @@ export async function importContext(
     });
   });
   const access = parseAccess(text, from);
-  checkCredential(access, from);
+  const problem = checkCredential(access, from);
   const { user, endpoints } = access;
   const name =
     options.name ??
@@ -68,6 +69,12 @@ export async function importContext(
     lines: [`OK context ${name} is ${user} at ${endpoints.join(',')}`],
     record: { name, user, endpoints, current },
   });
+  if (problem !== undefined)
+    await printWarning(
+      run,
+      problem,
+      `ask an administrator to run 'mokv user issue ${user} --out FILE'`,
+    );
   if (!current)
     await printNote(run, `select it with -c ${name}, or run 'mokv context use ${name}'`);
   else if (
@@ -90,12 +97,22 @@ function hasDefaultCluster(environment: Environment): boolean {
   return hasRoot || readDevCluster(environment) !== undefined;
 }
 
-/** Validates the credential now, instead of letting every later command fail. */
-function checkCredential({ ca: pem, cert = '', key = '', token }: Access, from: string): void {
+/** Validates the credential now, instead of letting every later command fail. Returns a warning if it has expired. */
+function checkCredential(
+  { ca: pem, cert = '', key = '', token }: Access,
+  from: string,
+): string | undefined {
   const names = { cacert: from, cert: from, key: from, token: from };
   const ca = pem === undefined ? systemCa : Buffer.from(pem);
-  if (token !== undefined) createTokenCredentials({ ca, token: Buffer.from(token) }, names);
-  else createCredentials({ ca, cert: Buffer.from(cert), key: Buffer.from(key) }, names);
+  if (token !== undefined) {
+    createTokenCredentials({ ca, token: Buffer.from(token) }, names);
+    return undefined;
+  }
+  const { certificate } = createCredentials(
+    { ca, cert: Buffer.from(cert), key: Buffer.from(key) },
+    names,
+  );
+  return describeValidityError(certificate().toLegacyObject(), Date.now());
 }
 
 /**

@@ -203,7 +203,7 @@ code 5) unless a rule allows them.
 
     mokv user add bob --read config/prod/ --write jobs/ --out bob.mokv
     mokv context import bob.mokv         # on bob's machine; or set MOKV_ACCESS
-    mokv token create bob --ttl 30d      # for MOKV_TOKEN, if client-auth includes token
+    mokv token create bob --ttl 30d      # for MOKV_TOKEN, after 'mokv token enable'
     mokv acl explain bob read config/a
     mokv user remove bob
 

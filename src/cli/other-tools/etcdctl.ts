@@ -8,12 +8,12 @@ import {
   similar,
   type Translation,
   unsupported,
-  usersHint,
   withCaveat,
 } from './foreign-command.ts';
 
 const rangeCaveat = 'etcdctl treats two keys as a range, but mokv treats them as individual keys';
 
+const authCaveat = 'this covers only tokens and passwords; permissions are always enforced';
 const passwordCaveat =
   "passwords cannot be passed as arguments: 'mokv user passwd NAME' prompts or reads stdin";
 
@@ -129,11 +129,9 @@ export const etcdctlCommands: ForeignCommands = {
       caveat: 'specify only permissions that the role has',
     }),
   },
-  ...unsupported(
-    'auth enable, auth disable, auth status',
-    "permissions are always enforced; enable passwords with the node's client-auth setting",
-    usersHint,
-  ),
+  'auth enable': similar('token enable', authCaveat),
+  'auth disable': similar('token disable', authCaveat),
+  'auth status': similar('token status', authCaveat),
   'check perf': similar('bench', 'this puts the cluster under load'),
 };
 

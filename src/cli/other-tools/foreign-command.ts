@@ -88,5 +88,3 @@ export function deleteAllUnder(prefix: string): Translation {
 export function flagWith(flag: string, value: string | undefined): readonly string[] {
   return value === undefined ? [] : [flag, value];
 }
-
-export const usersHint = "see 'mokv help acl' for how to manage users and permissions";

@@ -12,7 +12,6 @@ import {
   similar,
   type Translation,
   unsupported,
-  usersHint,
   withCaveat,
 } from './foreign-command.ts';
 
@@ -118,7 +117,11 @@ export const redisCommands: ForeignCommands = {
     'cannot move a key to another database: mokv has a single keyspace',
     "to rename a key, use 'rename KEY NEW-KEY'",
   ),
-  ...unsupported('auth', 'authenticate with a certificate or a token', usersHint),
+  ...unsupported(
+    'auth',
+    'authenticate with a certificate or a token',
+    "see 'mokv help acl' for how to manage users and permissions",
+  ),
 };
 
 function scan(operands: readonly string[]): Translation {

@@ -38,7 +38,12 @@ export interface SubjectChange {
   /** The password for etcd clients. An empty string removes the password. */
   readonly password?: string;
   /** Records a certificate issued to the user, so that it can be looked up for revocation later. */
-  readonly certificate?: { readonly serial: string; readonly expiresMs: number };
+  readonly certificate?: {
+    readonly serial: string;
+    readonly expiresMs: number;
+    readonly issuedMs?: number;
+    readonly issuer?: string;
+  };
 }
 
 const isRules: Check = (value) =>
@@ -162,6 +167,23 @@ export class AccessClient {
     return this.#calls
       .unary(accessService.removeSubject, subject, callKinds.subjectChange, options)
       .catch(rethrowIfUnsupported);
+  }
+
+  /**
+   * Enables or disables tokens and passwords on all nodes that don't set `client-auth`. A caller who uses a token needs
+   * `force` to disable them.
+   */
+  async setTokenAuth(
+    change: { readonly enabled: boolean; readonly force?: boolean },
+    options: CallOptions = {},
+  ): Promise<mokv.v1.SetTokenAuthResponse> {
+    checkFields('the change', change, { enabled: isBoolean, force: isBoolean });
+    if (change.enabled === undefined) throw mustBe('enabled', 'true or false', undefined);
+    return this.#calls
+      .unary(accessService.setTokenAuth, change, callKinds.subjectChange, options)
+      .catch((error: unknown) => {
+        throw explainUnsupported(error, 'tokenSwitch');
+      });
   }
 
   /**

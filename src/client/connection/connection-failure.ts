@@ -256,13 +256,13 @@ function rejectedCredentialsError(
       return unavailable(
         address,
         reason,
-        "check that the node's client-auth setting allows tokens",
+        'ask an administrator to check that the node accepts tokens: mokv token status',
       );
     // This node does not accept tokens, but other nodes may, so return an error that allows failover.
-    const hint = "set 'client-auth: [certificate, token]' on the node, or use a certificate";
+    const hint = "ask an administrator to run 'mokv token enable', or use a certificate";
     return incompatibleError(
       address,
-      'the server requires a client certificate because its client-auth setting does not allow tokens',
+      'the server requires a client certificate because tokens are disabled',
       hint,
       cause,
     );
@@ -273,7 +273,7 @@ function rejectedCredentialsError(
     hint:
       known === undefined
         ? "the certificate must be valid and signed by a CA that the node trusts; see the node's log for details"
-        : "issue a new certificate with 'mokv cert renew' or 'mokv cert client NAME' on the host that has the CA key",
+        : "get a new access file ('mokv user issue NAME --out FILE'), or run 'mokv cert renew' or 'mokv cert client NAME' on the host that has the CA key",
     cause,
   });
 }

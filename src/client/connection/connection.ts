@@ -3,6 +3,7 @@ import type { OutgoingHttpHeaders } from 'node:http2';
 import { clusterHeader } from '../../api/cluster-header.ts';
 import { keysService, type Method } from '../../api/services.ts';
 import { isFromMokvServer } from '../../api/status.ts';
+import { tokenInfoHeader } from '../../api/token-header.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { type AttemptControl, type CallLimits, pause } from './call-limits.ts';
@@ -231,10 +232,7 @@ export class Connection {
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
     if (this.#isMonitoring) headers['mokv-monitoring'] = 'true';
-    const token = this.#security === 'insecure' ? undefined : this.#security.token?.();
-    // Send the token in a custom header, because nghttp2 never adds `authorization` to the HPACK table. The server
-    // would have to decode that header on every call, adding about 17% to the cost of a Get.
-    if (token !== undefined) headers.token = token;
+    const onTokenInfo = addToken(headers, this.#security);
     const kind = method.path === keysService.watch.path ? 'watch' : 'long-lived';
     const stream = isLongLived
       ? this.#subchannel.openLongLived(headers, kind)
@@ -252,6 +250,11 @@ export class Connection {
       },
     });
     this.#calls.add(call);
+    if (onTokenInfo !== undefined) {
+      stream.prependOnceListener('response', ({ [tokenInfoHeader]: info }) => {
+        if (typeof info === 'string') onTokenInfo(info);
+      });
+    }
     if (clusterId === undefined) {
       // Discard the response if a concurrent call has pinned the client to a different cluster in the meantime.
       stream.prependOnceListener('response', (received) => {
@@ -339,6 +342,21 @@ function callHeaders(
   };
   if (deadline === Number.POSITIVE_INFINITY) return headers;
   return { ...headers, 'grpc-timeout': formatGrpcTimeout(Math.max(deadline - Date.now(), 1)) };
+}
+
+/** Adds the token, if any, to the request headers. Returns a listener if they also ask for `tokenInfoHeader`. */
+function addToken(
+  headers: OutgoingHttpHeaders,
+  security: ClientSecurity,
+): ((info: string) => void) | undefined {
+  if (security === 'insecure' || security.token === undefined) return undefined;
+  const token = security.token();
+  // Send the token in a custom header, because nghttp2 never adds `authorization` to the HPACK table. The server would
+  // have to decode that header on every call, adding about 17% to the cost of a Get.
+  headers.token = token;
+  const listener = security.infoListener?.(token);
+  if (listener !== undefined) headers[tokenInfoHeader] = '?';
+  return listener;
 }
 
 function formatGrpcTimeout(ms: number): string {

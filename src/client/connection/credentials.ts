@@ -55,6 +55,8 @@ export interface Credentials extends Trust {
    * issuer.
    */
   findProblem(): string | undefined;
+  /** Returns the certificate that was loaded last. */
+  certificate(): X509Certificate;
   readonly token?: undefined;
 }
 
@@ -63,6 +65,8 @@ interface TokenCredentials extends Trust {
   readonly files: { readonly cacert: string; readonly token: string };
   /** Returns the current token, reloading its file if needed. */
   readonly token: () => string;
+  /** Returns a listener for `tokenInfoHeader`, if the next call should ask the server about this token. */
+  readonly infoListener?: (token: string) => ((header: string) => void) | undefined;
 }
 
 export type TlsSecurity = Credentials | TokenCredentials;
@@ -162,6 +166,7 @@ export function createCredentials(
     files,
     secureContext,
     serverName,
+    certificate: () => identity.certificate,
     findProblem: () => findCertificateProblem(identity, files),
     caProblem: () => findCaProblem(identity.authorities, files.cacert),
   };

@@ -40,3 +40,6 @@ function unsafeModeError(path: string, mode: number): MokvError {
     hint: `chmod 600 ${path}`,
   });
 }
+
+/** The directory next to the contexts file that holds the credentials from imported access files. */
+export const importFolder = 'imported';

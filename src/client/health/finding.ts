@@ -33,7 +33,7 @@ export interface Observations extends ClusterView {
   readonly hashes?: ReadonlyMap<string, string>;
   /** Whether each node accepts tokens, by node name. */
   readonly tokenAuth?: ReadonlyMap<string, boolean>;
-  readonly tokens?: readonly mokv.v1.IToken[];
+  readonly users?: readonly mokv.v1.ISubject[];
   /**
    * Whether this client trusts the cluster's CA. False if it trusts only a proxy's public CA, in which case direct
    * connections to nodes are expected to fail certificate verification.

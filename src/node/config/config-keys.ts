@@ -206,6 +206,7 @@ export const configKeys = {
     topic: 'security',
     rule: clientAuthRule,
     default: 'certificate',
+    defaultHelp: "certificate, plus token after 'mokv token enable'",
     help: 'client authentication mode; with "certificate,token", clients may use a token or password instead',
   },
   'tls-min-version': {

@@ -52,7 +52,7 @@ describe('loadConfig without a file', () => {
           keyFile: '/home/anna/.mokv/peer-key.pem',
           caFile: '/home/anna/.mokv/ca.pem',
         },
-        acceptsTokens: false,
+        acceptsTokens: undefined,
         tlsProtocol: { minVersion: 'TLSv1.2' },
       },
       metricsAddress: { host: '127.0.0.1', port: 4000 },

@@ -22,8 +22,8 @@ export interface NodeSecurity {
   readonly acl: { readonly modelFile: string; readonly policyFile: string };
   readonly serverTls: TlsFiles;
   readonly peerTls: TlsFiles;
-  /** Whether clients may authenticate with a token or password instead of a certificate. */
-  readonly acceptsTokens: boolean;
+  /** Whether clients may use a token or password instead of a certificate. Undefined follows the cluster. */
+  readonly acceptsTokens: boolean | undefined;
   readonly tlsProtocol: TlsProtocol;
   /** Undefined if no revocation list is configured. */
   readonly crlFile: string | undefined;
@@ -150,7 +150,7 @@ export function toNodeConfig(
     statefulSet: values.statefulset || undefined,
     setAside: values['set-aside'] || undefined,
     nonVoter: values['non-voter'],
-    security: values.insecure ? undefined : securityOf(values),
+    security: values.insecure ? undefined : securityOf(values, sources),
     metricsAddress:
       metricsPort === 0 ? undefined : { host: values['metrics-addr'], port: metricsPort },
     logLevel: values['log-level'],
@@ -196,7 +196,7 @@ function backupOf(values: ConfigValues): BackupSettings {
   };
 }
 
-function securityOf(values: ConfigValues): NodeSecurity {
+function securityOf(values: ConfigValues, sources: ConfigSources): NodeSecurity {
   return {
     acl: { modelFile: values['acl-model-file'], policyFile: values['acl-policy-file'] },
     serverTls: {
@@ -209,7 +209,10 @@ function securityOf(values: ConfigValues): NodeSecurity {
       keyFile: values['peer-tls-key-file'],
       caFile: values['peer-tls-ca-file'],
     },
-    acceptsTokens: values['client-auth'].includes('token'),
+    acceptsTokens:
+      sources['client-auth'].type === 'default'
+        ? undefined
+        : values['client-auth'].includes('token'),
     tlsProtocol: tlsProtocolOf(values),
     crlFile: values['tls-crl-file'] || undefined,
   };

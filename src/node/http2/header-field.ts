@@ -13,6 +13,7 @@ export type FieldKind =
   | 'requiresLeader'
   | 'monitoring'
   | 'token'
+  | 'tokenInfo'
   | 'plain'
   | 'other'
   | 'malformed';
@@ -58,6 +59,7 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   ['hasleader', 'requiresLeader'],
   ['grpc-metadata-hasleader', 'requiresLeader'],
   ['mokv-monitoring', 'monitoring'],
+  ['mokv-token-info', 'tokenInfo'],
   ['authorization', 'token'],
   // etcd clients send their token in one of these two headers.
   ['token', 'token'],

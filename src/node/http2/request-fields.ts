@@ -25,6 +25,7 @@ export class RequestFields {
   asksToForward = false;
   requiresLeader = false;
   isMonitoring = false;
+  asksTokenInfo = false;
   /** Headers specific to non-gRPC requests, or undefined if there are none. */
   plain: Record<string, string> | undefined;
   authority: string | undefined;
@@ -46,6 +47,7 @@ export class RequestFields {
     this.asksToForward = false;
     this.requiresLeader = false;
     this.isMonitoring = false;
+    this.asksTokenInfo = false;
     this.plain = undefined;
     this.authority = undefined;
     this.#hasPseudo = false;
@@ -97,6 +99,9 @@ export class RequestFields {
         break;
       case 'monitoring':
         this.isMonitoring = field.value === 'true';
+        break;
+      case 'tokenInfo':
+        this.asksTokenInfo = true;
         break;
       case 'token':
         this.token ??= field.value;

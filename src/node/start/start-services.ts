@@ -2,6 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { notAfterOf } from '../../shared/net/certificate-validity.ts';
 import type { Backups } from '../backup/backups.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
+import { credentialMetrics } from '../observability/credential-metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
 import { readUsage, usageMetrics } from '../observability/resource-usage.ts';
@@ -88,6 +89,7 @@ export async function startServices(
   shutdown.add(() => store.close());
   const usage = () => readUsage({ node, memory, store });
   options.metrics.register(usageMetrics(usage));
+  if (users) options.metrics.register(credentialMetrics(node, users));
   const batches = { store, statistics: options.statistics };
   const interceptors = createInterceptors(options, { ...access, memory });
   const served = {

@@ -104,6 +104,7 @@ function formatAction(action: AdminAction): string | undefined {
     SetPolicy: object.dry_run ? 'validate an access policy' : 'replace the access policy',
     ChangeSubject: `${isNew ? 'create' : 'change'} ${subject}`,
     RemoveSubject: `remove ${subject}`,
+    SetTokenAuth: `${object.enabled ? 'enable' : 'disable'} tokens`,
     CreateToken: `create a token for ${subject}`,
     RevokeToken: `revoke a token for ${subject}`,
     SaveSnapshot: 'download a snapshot',

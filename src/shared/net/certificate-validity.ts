@@ -34,7 +34,7 @@ export function notAfterOf({ validTo }: X509Certificate): Date {
   return new Date(validTo);
 }
 
-/** Whether a certificate is in its last 14 days or the last fifth of its lifetime, whichever is shorter. */
+/** Whether a certificate or token is in its last 14 days or the last fifth of its lifetime, whichever is shorter. */
 export function expiresSoon({ validFromMs, expiryMs }: Validity, nowMs: number): boolean {
   const shareMs = (expiryMs - validFromMs) * limits.warningShare;
   return expiryMs - nowMs < Math.min(limits.warningMsMax, shareMs);

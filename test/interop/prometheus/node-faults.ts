@@ -157,6 +157,27 @@ export const nodeFaults: readonly Fault[] = [
     ],
   },
   {
+    name: 'one node, whose users have expiring access files',
+    cluster: { size: 1 },
+    stages: [
+      { act: (cluster) => addExpiringUser(cluster, 'guest', 1), minutes: 17, firing: [] },
+      {
+        act: (cluster) => addExpiringUser(cluster, 'bob', 365),
+        minutes: 17,
+        firing: ['MokvUserCredentialsExpiring'],
+      },
+      {
+        act: ({ client }) =>
+          client.access.changeSubject({
+            name: 'bob',
+            certificate: { serial: '02', expiresMs: Date.now() + 365 * dayMs },
+          }),
+        minutes: 1,
+        firing: [],
+      },
+    ],
+  },
+  {
     name: 'one node, whose audit log cannot be written',
     cluster: {
       size: 1,
@@ -341,4 +362,11 @@ function manyConnections(): Fault {
       },
     ],
   };
+}
+
+/** Adds a user whose certificate has an hour left. */
+function addExpiringUser({ client }: WatchedCluster, name: string, lifetimeDays: number) {
+  const expiresMs = Date.now() + dayMs / 24;
+  const certificate = { serial: '01', issuedMs: expiresMs - lifetimeDays * dayMs, expiresMs };
+  return client.access.changeSubject({ name, add: true, certificate });
 }

@@ -121,7 +121,7 @@ export class TestServer {
       limits = {},
       audit,
       pool,
-      takesTokens = false,
+      takesTokens,
     }: TestServerOptions,
   ) {
     this.node = fakeNode;

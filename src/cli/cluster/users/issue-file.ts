@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { generateKeyPairSync } from 'node:crypto';
 import { lstat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { mokv } from '../../../api/gen/messages.js';
@@ -6,8 +6,8 @@ import type { SubjectChange } from '../../../client/administration/access-client
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { type Access, formatAccess } from '../../../client/contexts/access-file.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { type Authority, issueIdentity } from '../../../pki/authority.ts';
-import { builtInProfiles } from '../../../pki/profiles.ts';
+import type { LoadedAuthority } from '../../../pki/authority.ts';
+import { signUserCertificate } from '../../../pki/user-certificate.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { replaceFiles } from '../../../shared/files/replace-files.ts';
 import { isLoopback, parseEndpoint } from '../../../shared/net/host-port.ts';
@@ -114,22 +114,20 @@ function withOutputFile(
 
 async function issueCertificate(
   { client, call, change, options }: IssueRequest,
-  authority: Authority,
+  authority: LoadedAuthority,
 ): Promise<Issued> {
   if (options.ttl === 0) {
     throw new MokvError('USAGE', 'certificates must have an expiry', {
       hint: 'set --ttl to a nonzero duration, or use --credential token to issue a token instead',
     });
   }
-  const { client: defaultProfile } = builtInProfiles;
-  const profile = { ...defaultProfile, validityMs: options.ttl ?? defaultProfile.validityMs };
-  const identity = { type: 'client', user: change.name } as const;
-  const { certificatePem: cert, keyPem: key } = await issueIdentity(authority, identity, {
-    profile,
-    now: new Date(),
+  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+  const { pem: cert, record: certificate } = await signUserCertificate(authority, {
+    user: change.name,
+    publicKey,
+    ttlMs: options.ttl ?? 0,
   });
-  const { serialNumber, validTo } = new X509Certificate(cert);
-  const certificate = { serial: serialNumber, expiresMs: Date.parse(validTo) };
   const { subject, warnings } = await client.access.changeSubject({ ...change, certificate }, call);
   return {
     subject,

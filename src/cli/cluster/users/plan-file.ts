@@ -5,7 +5,7 @@ import { systemCa } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import type { Sourced } from '../../../client/contexts/resolve-security.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import type { Authority } from '../../../pki/authority.ts';
+import type { LoadedAuthority } from '../../../pki/authority.ts';
 import { readAuthority } from '../../../pki/certificate-files.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
@@ -18,7 +18,7 @@ import type { FileOptions } from './credential-flags.ts';
 interface FilePlan {
   readonly connection: Omit<Access, 'user' | 'cert' | 'key' | 'token'>;
   /** The CA that signs the certificate. If undefined, a token is issued instead. */
-  readonly authority: Authority | undefined;
+  readonly authority: LoadedAuthority | undefined;
 }
 
 /** Determines the connection settings and credential type for an access file, without changing anything. */
@@ -66,7 +66,7 @@ export async function planFile(
 }
 
 function noCredentialError(node: string, wantsToken = false): MokvError {
-  const turnOn = "set 'client-auth: [certificate, token]' on the nodes";
+  const turnOn = "run 'mokv token enable'";
   const [also, hint] = wantsToken
     ? ['', turnOn]
     : [
@@ -91,7 +91,7 @@ async function findLocalCa(
   { environment: { home }, options: { dir, credential } }: Run<FileOptions>,
   cacert: Sourced<string>,
   trusted: readonly PemCertificate[] = [],
-): Promise<Authority | undefined> {
+): Promise<LoadedAuthority | undefined> {
   const defaultDirs = [dirname(cacert.value), ...(home ? [join(home, '.mokv')] : [])];
   for (const directory of dir === undefined ? defaultDirs : [dir]) {
     const reading = readAuthority(directory);

@@ -23,15 +23,17 @@ import {
   tokenRecord,
   tokenSchema,
 } from './subject-output.ts';
+import { switchCommands } from './token-switch.ts';
 
 export const command: GroupDeclaration = {
   sentence: 'Manage tokens, an alternative to client certificates.',
   examples: [
+    'mokv token enable',
     'mokv token create bob --ttl 30d',
-    'mokv token list',
     'mokv token revoke 3f9a1c07b2e4',
   ],
   subcommands: {
+    ...switchCommands,
     create: defineCommand({
       sentence: 'Create a token for a user; the secret is shown only once.',
       examples: [
@@ -40,7 +42,7 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 3, 4, 5, 6, 7],
       notes:
-        'Nodes accept tokens with client-auth: [certificate, token]. Commands read the\ntoken from MOKV_TOKEN, --token-file or a context.',
+        "Nodes accept tokens after 'mokv token enable'. Commands read the token from\nMOKV_TOKEN, --token-file or a context.",
       arguments: [argument('<user>', 'user name')],
       flags: tokenFlags,
       schema: (parts) =>

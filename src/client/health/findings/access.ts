@@ -1,17 +1,20 @@
+import {
+  findDueCredentials,
+  isShortLived,
+  type UserCredential,
+} from '../../../shared/cluster/credential-expiry.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import { formatTimeLeft } from '../active-certificates.ts';
 import { type Agreement, computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
 import { type Findings, type HealthContext, idsOf } from '../finding.ts';
 
-const limits = {
-  /** Report a token as expiring in its last week or the last quarter of its lifetime, whichever is shorter. */
-  soonMs: 7 * 86_400_000,
-} as const;
-
 export function* accessFindings(facts: HealthContext): Findings {
   yield* differenceFindings(facts);
   yield* policyFindings(facts);
   yield* tokenFindings(facts);
+  yield* expiryFindings(facts);
   for (const [id, { auditFailure }] of facts.nodes) {
     if (auditFailure === '') continue;
     yield {
@@ -84,7 +87,7 @@ function* policyFindings(facts: HealthContext): Findings {
   };
 }
 
-function* tokenFindings({ tokenAuth, tokens = [], now }: HealthContext): Findings {
+function* tokenFindings({ tokenAuth }: HealthContext): Findings {
   const bySetting = Map.groupBy(tokenAuth?.keys() ?? [], (id) => tokenAuth?.get(id));
   const [on, off] = [bySetting.get(true), bySetting.get(false)];
   if (on && off) {
@@ -93,18 +96,31 @@ function* tokenFindings({ tokenAuth, tokens = [], now }: HealthContext): Finding
       severity: 'warning',
       what: 'only some nodes accept tokens and passwords',
       evidence: `enabled on ${on.join(', ')}; disabled on ${off.join(', ')}`,
-      fix: 'set the same client-auth on all nodes, and restart the ones you change',
+      fix: "run 'mokv token enable' or 'mokv token disable', which lists the nodes whose client-auth setting differs",
     };
   }
-  for (const { id, user, createdMs, expiresMs } of tokens) {
-    if (!expiresMs || expiresMs <= now) continue;
-    if (expiresMs - now > Math.min(limits.soonMs, (expiresMs - (createdMs ?? 0)) / 4)) continue;
+}
+
+function* expiryFindings({ tokenAuth, users = [], now }: HealthContext): Findings {
+  const acceptsTokens = [...(tokenAuth?.values() ?? [])].includes(true);
+  for (const due of findDueCredentials(users, { nowMs: now, acceptsTokens })) {
+    const { user, kind, id, note, state, expiryMs } = due;
+    const [code, noun] =
+      kind === 'token' ? ['token', 'a token'] : ['access-file', 'an access file'];
+    const time = formatTimeLeft(Math.abs(expiryMs - now) || 1);
+    const name = note ? `${id} (${quoted(note)})` : id;
     yield {
-      code: 'token-expiring',
-      severity: 'notice',
-      what: `a token for ${user} expires soon`,
-      evidence: `${id} has ${formatTimeLeft(expiresMs - now)} left`,
-      fix: `mokv token create ${user}; when the new one is in use: mokv token revoke ${id}`,
+      code: `${code}-${state}`,
+      severity: isShortLived(due) ? 'notice' : 'warning',
+      what: `${noun} for ${user} ${state === 'expired' ? 'has expired' : 'expires soon'}`,
+      evidence: state === 'expired' ? `${name} expired ${time} ago` : `${name} has ${time} left`,
+      fix: replacementFix(due),
     };
   }
+}
+
+function replacementFix({ user, kind, id, note }: UserCredential): string {
+  return kind === 'token'
+    ? `mokv token create ${user}${note && ` -m ${shellWord(note)}`} (add --out FILE for an access file); if it is no longer needed: mokv token revoke ${id}`
+    : `mokv user issue ${user} --out FILE, and have ${user} run: mokv context import FILE --force; if it is no longer needed: mokv cert revoke ${id}`;
 }

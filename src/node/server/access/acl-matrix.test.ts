@@ -258,6 +258,7 @@ const matrix = [
   ['get servers', getServers, [unknown, denied, ok, ok, ok, ok, ok, ok]],
   ['list subjects', [accessService.listSubjects, {}], ofAdmin(ok)],
   ['change subject', [accessService.changeSubject, { name: 'eve', add: true }], ofAdmin(ok)],
+  ['set token auth', [accessService.setTokenAuth, { enabled: false }], ofAdmin(ok)],
   ['create token', [accessService.createToken, { user: 'eve' }], ofAdmin(ok)],
   ['revoke token', [accessService.revokeToken, { id: '0123456789ab' }], ofAdmin(absent)],
   ['remove subject', [accessService.removeSubject, { name: 'eve' }], ofAdmin(ok)],

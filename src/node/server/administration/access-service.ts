@@ -52,6 +52,7 @@ export function accessRpcs(
           nodeId: node.id,
           tokenId: identity.auth.token?.id ?? '',
           takesTokens: users?.acceptsTokens ?? false,
+          hasClientAuth: users?.tokenSetting !== undefined,
         };
       },
     }),

@@ -1,4 +1,5 @@
 import type { mokv } from '../../../api/gen/messages.js';
+import { findDueCredentials, isShortLived } from '../../../shared/cluster/credential-expiry.ts';
 import { isUserName, userNameRule } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
@@ -46,9 +47,9 @@ export function applySubjectChange(
   }
   const certificates = [
     ...before.certificates,
-    ...(certificate ? [parseIssuedCertificate(certificate)] : []),
+    ...(certificate ? [parseIssuedCertificate(certificate, state.timeMs)] : []),
   ];
-  return {
+  const after = {
     ...before,
     rules: applyGrants(
       before,
@@ -57,7 +58,21 @@ export function applySubjectChange(
       ruleText,
     ),
     roles: applyGrants(before, before.roles, [grantRoles, revokeRoles], (role) => `role ${role}`),
-    certificates: certificates.filter(({ expiresMs }) => expiresMs > state.timeMs),
+    certificates,
+  };
+  return { ...after, certificates: pruneCredentials(after, state.timeMs).certificates };
+}
+
+/** Drops a user's expired credentials, except for long-lived ones that are still reported to operators. */
+export function pruneCredentials(user: Subject, nowMs: number): Subject {
+  const due = findDueCredentials([user], { nowMs, acceptsTokens: true });
+  const reported = new Set(due.flatMap((one) => (isShortLived(one) ? [] : one.id)));
+  const isKept = (id: string, expiresMs: number): boolean =>
+    expiresMs === 0 || expiresMs > nowMs || reported.has(id);
+  return {
+    ...user,
+    tokens: user.tokens.filter(({ id, expiresMs }) => isKept(id, expiresMs)),
+    certificates: user.certificates.filter(({ serial, expiresMs }) => isKept(serial, expiresMs)),
   };
 }
 
@@ -156,17 +171,24 @@ function parseRule(rule: mokv.v1.IAccessRule): SubjectRule {
   return { action: formatAction(action), object };
 }
 
-function parseIssuedCertificate({
-  serial,
-  expiresMs,
-}: mokv.v1.IIssuedCertificate): Subject['certificates'][number] {
+function parseIssuedCertificate(
+  { serial, expiresMs, issuedMs, issuer }: mokv.v1.IIssuedCertificate,
+  nowMs: number,
+): Subject['certificates'][number] {
+  if (issuer && !/^[0-9A-F]{16}$/.test(issuer))
+    throw invalid('a certificate issuer must be 16 uppercase hexadecimal digits');
   if (
     serial &&
     /^[0-9a-f]{1,40}$/i.test(serial) &&
     expiresMs &&
     !Number.isNaN(new Date(expiresMs).getTime())
   ) {
-    return { serial, expiresMs };
+    return {
+      serial,
+      expiresMs,
+      issuedMs: Math.min(issuedMs || nowMs, expiresMs),
+      ...(issuer && { issuer }),
+    };
   }
   throw invalid(
     'a certificate requires a serial number of up to 40 hexadecimal digits and an expiry date',

@@ -20,9 +20,11 @@ import {
   applySubjectChange,
   checkUnused,
   kindOf,
+  pruneCredentials,
   requireSubject,
   ruleText,
 } from './subject-changes.ts';
+import { setTokenAuth } from './token-switch.ts';
 
 const limits = {
   passwordBytesMax: 256,
@@ -60,6 +62,15 @@ export function subjectRpcs(node: LocalNode, writer: AccessWriter | undefined): 
       method: accessService.removeSubject,
       audit: { type: 'admin', objectOf: auditedName },
       handle: (request, call) => requireService().remove(request, call),
+    }),
+    unary({
+      ...change,
+      method: accessService.setTokenAuth,
+      audit: { type: 'admin', objectOf: ({ enabled }) => ({ enabled }) },
+      handle: (request, call) => {
+        if (writer === undefined) throw insecureModeError();
+        return setTokenAuth(writer, request, call);
+      },
     }),
     unary({
       ...change,
@@ -150,10 +161,9 @@ class SubjectService {
     call.auditDetail = { token: id };
     const { warnings } = await this.#writer.write(call, (state) => {
       const owner = requireSubject(state, { name: user, isRole: false });
-      const valid = owner.tokens.filter(
-        ({ expiresMs }) => expiresMs === 0 || expiresMs > createdMs,
-      );
-      return { subject: { ...owner, tokens: [...valid, token] } };
+      return {
+        subject: pruneCredentials({ ...owner, tokens: [...owner.tokens, token] }, createdMs),
+      };
     });
     return {
       token: toTokenMessage(user, token),
@@ -209,9 +219,11 @@ class SubjectService {
 
   #tokenAuthWarnings(): string[] {
     if (this.#users.acceptsTokens) return [];
-    return [
-      `${this.#node.id} does not accept tokens or passwords: start the nodes with client-auth: [certificate, token]`,
-    ];
+    const fix =
+      this.#users.tokenSetting === undefined
+        ? "run 'mokv token enable'"
+        : 'its client-auth setting excludes them';
+    return [`${this.#node.id} does not accept tokens or passwords: ${fix}`];
   }
 }
 

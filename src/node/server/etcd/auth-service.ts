@@ -18,8 +18,8 @@ const stubMethod = (name: string) => ({
 
 /** The mokv equivalent of each unsupported method, for error hints. */
 const alternatives = {
-  AuthEnable: "client-auth: [certificate, token] in each node's config file",
-  AuthDisable: "client-auth: [certificate] in each node's config file",
+  AuthEnable: "'mokv token enable'",
+  AuthDisable: "'mokv token disable'",
   UserAdd: "'mokv user add NAME'",
   UserGet: "'mokv user show NAME'",
   UserList: "'mokv user list'",
@@ -48,20 +48,24 @@ export const authMethods = {
 
 /** Implements etcd's Auth service for login only. Users are managed through mokv's own API. */
 export function authRpcs({ member, users }: EtcdContext): Rpc[] {
-  const enabled = users?.acceptsTokens === true;
   const requires = { type: 'public' } as const;
   return [
     unary({
       method: authMethods.status,
       requires,
-      handle: () => ({ header: member.header(), enabled, authRevision: 1 }),
+      handle: () => ({
+        header: member.header(),
+        enabled: users?.acceptsTokens === true,
+        authRevision: 1,
+      }),
     }),
     unary({
       method: authMethods.authenticate,
       requires,
       handle: async (request, call) => {
         // On this error, etcd clients configured with a password continue without a token.
-        if (!enabled) throw etcdError('CONDITION_FAILED', 'authentication is not enabled');
+        if (!users?.acceptsTokens)
+          throw etcdError('CONDITION_FAILED', 'authentication is not enabled');
         const login = users.logIn(request, call);
         call.trackLogin(login);
         const token = await login;
@@ -76,7 +80,8 @@ export function authRpcs({ member, users }: EtcdContext): Rpc[] {
         method: stubMethod(name),
         requires: { type: 'authenticated' },
         handle: () => {
-          if (!enabled && noOpMethods.includes(name)) return { header: member.header() };
+          if (!users?.acceptsTokens && noOpMethods.includes(name))
+            return { header: member.header() };
           throw new MokvError(
             'UNIMPLEMENTED',
             "users and roles are not managed through etcd's API",

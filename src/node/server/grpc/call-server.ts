@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { formatTokenInfo, tokenInfoHeader } from '../../../api/token-header.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
@@ -223,10 +224,16 @@ export class CallServer {
   #openHttp2(stream: ServerStream, fields: RequestFields, connection: Connection): void {
     const httpStatus = nonGrpcStatus(fields);
     countIfUnauthenticated(connection, fields.token, httpStatus === undefined ? 'gRPC' : 'HTTP');
-    if (httpStatus === undefined) this.open(new GrpcStream(stream), fields, connection);
+    if (httpStatus === undefined) this.#openGrpc(new GrpcStream(stream), fields, connection);
     else if (this.#methods.has(fields.path ?? ''))
       stream.sendEnd(encodeHeaderBlock([[':status', httpStatus]]));
     else this.#serveHttp(http2Exchange(stream, fields), connection, this);
+  }
+
+  #openGrpc(stream: GrpcStream, fields: RequestFields, connection: Connection): void {
+    const token = fields.asksTokenInfo && this.#users?.findCredential(fields.token ?? '');
+    if (token) stream.addHeader(tokenInfoHeader, formatTokenInfo(token));
+    this.open(stream, fields, connection);
   }
 
   #pollAccess(): void {

@@ -1,4 +1,3 @@
-import { clusterHeader } from '../../../api/cluster-header.ts';
 import type { CallStatus } from '../../../api/error-status.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
@@ -23,8 +22,8 @@ export interface CallStream {
    * Calls the listener once the stream is fully closed, or immediately if it already is. Supports only one listener.
    */
   onClosed(listener: () => void): void;
-  /** Adds the cluster ID to the response headers. Must be called before anything is sent. */
-  sendClusterId?(id: string): void;
+  /** Adds a response header. Must be called before anything is sent. */
+  addHeader?(name: string, value: string): void;
   /** Sends the response headers, unless they were already sent or depend on the first message. */
   sendHead?(): void;
   /** @param sent called once the frames are written to the socket or discarded */
@@ -77,8 +76,8 @@ export class GrpcStream implements CallStream {
     this.#stream.onClosed(listener);
   }
 
-  sendClusterId(id: string): void {
-    this.#fields = [...responseFields, [clusterHeader.name, id]];
+  addHeader(name: string, value: string): void {
+    this.#fields = [...this.#fields, [name, value]];
   }
 
   sendHead(): void {
@@ -99,6 +98,7 @@ export class GrpcStream implements CallStream {
 
   sendEnd(failure: CallStatus | undefined): void {
     if (failure === undefined) {
+      if (this.#fields !== responseFields) this.sendHead();
       this.#stream.sendEnd(this.#hasHead ? succeeded : trailersOnlySuccess);
       return;
     }

@@ -68,9 +68,9 @@ export class ConnectionAccess implements AccessChecks {
 
   poll(nowMs: number): void {
     const { unauthenticated, tokenCalls } = this.#connection;
-    if (unauthenticated !== undefined) unauthenticated.poll(nowMs);
-    else if (this.#isRetired || this.#socket.destroyed) return;
-    else if (this.#users.isAuthenticated) this.#checkCredentials();
+    unauthenticated?.poll(nowMs);
+    if (this.#isRetired || this.#socket.destroyed) return;
+    if (unauthenticated !== undefined || this.#users.isAuthenticated) this.#checkCredentials();
     else if (!tokenCalls?.size) {
       this.#moveMemoryTo(noUser);
       this.#restrict();

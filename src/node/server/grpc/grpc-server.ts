@@ -71,7 +71,6 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   const listening: TlsOptions = {
     ...tlsOptions(options.credentials),
     requestCert: true,
-    rejectUnauthorized: !options.interceptor.users?.acceptsTokens,
     // Capture the client's address and certificate chain from ALPNCallback, the only hook where Node exposes the socket
     // before the handshake completes. Afterwards, a rejected socket no longer has its certificate or remote address,
     // and an accepted socket no longer has its CA chain.
@@ -114,6 +113,8 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
       const name = remoteName(socket);
       handshakes.set(name, { established, refusal });
       socket.on('close', () => handshakes.delete(name));
+      // Node reads this option from the server for each new connection.
+      Object.assign(tls, { rejectUnauthorized: !options.interceptor.users?.acceptsTokens });
       tls.emit('connection', withChunkedHello(socket));
     },
     replaceCredentials: (credentials) => tls.setSecureContext(tlsOptions(credentials)),

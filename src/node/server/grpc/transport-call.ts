@@ -1,3 +1,4 @@
+import { clusterHeader } from '../../../api/cluster-header.ts';
 import { type CallStatus, toCallStatus } from '../../../api/error-status.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -157,7 +158,7 @@ export class TransportCall implements Transfer {
 
   /** Adds the cluster ID to the response headers. Must be called before anything is sent. */
   sendClusterId(id: string): void {
-    this.#stream.sendClusterId?.(id);
+    this.#stream.addHeader?.(clusterHeader.name, id);
   }
 
   /** Sets the call's deadline to `timeoutMs` from now. Must be called at most once. */

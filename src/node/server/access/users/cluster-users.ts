@@ -22,6 +22,7 @@ export interface Credential {
   readonly user: string;
   readonly id: string;
   readonly hash: string;
+  readonly createdMs: number;
   /** Unix milliseconds, or 0 for no expiry. */
   readonly expiresMs: number;
 }
@@ -32,7 +33,8 @@ type UsersNode = Pick<LocalNode, 'id' | 'leader' | 'subjects' | 'freshness' | 'i
  * This node's view of cluster users and roles. Merges their rules with the policy file and verifies their credentials.
  */
 export class ClusterUsers {
-  readonly acceptsTokens: boolean;
+  /** Whether this node's `client-auth` setting allows tokens. Undefined if it has no such setting. */
+  readonly tokenSetting: boolean | undefined;
   readonly passwords = new PasswordQueue();
   readonly #node: UsersNode;
   readonly #files: Pick<Authorization, 'policy'>;
@@ -40,10 +42,18 @@ export class ClusterUsers {
   #merged: { file: Policy; subjects: Subjects; isWhole: boolean; policy: Policy } | undefined;
   #index = { subjects: noSubjects, byHash: new Map<string, Credential>() };
 
-  constructor(node: UsersNode, files: Pick<Authorization, 'policy'>, acceptsTokens: boolean) {
+  constructor(
+    node: UsersNode,
+    files: Pick<Authorization, 'policy'>,
+    tokenSetting: boolean | undefined,
+  ) {
     this.#node = node;
     this.#files = files;
-    this.acceptsTokens = acceptsTokens;
+    this.tokenSetting = tokenSetting;
+  }
+
+  get acceptsTokens(): boolean {
+    return this.tokenSetting ?? this.#node.subjects.trust.acceptsTokens;
   }
 
   /**
@@ -161,9 +171,11 @@ export class ClusterUsers {
 function indexCredentials({ byName }: Subjects): Map<string, Credential> {
   const byHash = new Map<string, Credential>();
   for (const { name: user, tokens, passwordHash } of byName.values()) {
-    const password = passwordHash ? [{ id: passwordId, hash: passwordHash, expiresMs: 0 }] : [];
-    for (const { id, hash, expiresMs } of [...tokens, ...password]) {
-      byHash.set(hash, { user, id, hash, expiresMs });
+    const password = passwordHash
+      ? [{ id: passwordId, hash: passwordHash, createdMs: 0, expiresMs: 0 }]
+      : [];
+    for (const { id, hash, createdMs, expiresMs } of [...tokens, ...password]) {
+      byHash.set(hash, { user, id, hash, createdMs, expiresMs });
     }
   }
   return byHash;

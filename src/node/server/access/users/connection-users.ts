@@ -3,8 +3,12 @@ import type { AuthContext } from '../authentication.ts';
 import { type ClusterUsers, type Credential, credentialReasons } from './cluster-users.ts';
 
 const noCredential = new MokvError('UNAUTHENTICATED', 'no client certificate or token provided', {
-  hint: 'set MOKV_TOKEN, or send the header "Authorization: Bearer TOKEN"',
+  hint: 'send the header "Authorization: Bearer TOKEN", or present a client certificate (curl --cert FILE --key FILE)',
   metadata: { reason: credentialReasons.none },
+});
+const tokensDisabled = new MokvError('UNAUTHENTICATED', 'tokens are disabled', {
+  hint: "ask an administrator to run 'mokv token enable', or use a certificate",
+  metadata: { reason: credentialReasons.invalid },
 });
 const unknownToken = invalidToken('unknown or revoked token');
 const basicScheme = new MokvError('UNAUTHENTICATED', 'HTTP Basic authentication is not supported', {
@@ -39,13 +43,15 @@ export class ConnectionUsers {
   authenticate(header: string | undefined): AuthContext {
     if (this.#handshake.refusal !== undefined) return this.#handshake;
     if (header && this.#users.acceptsTokens) return this.#authenticateToken(header);
+    if (this.#isLockedOut) return unauthenticated(tokensDisabled);
     if (this.#name === undefined) return unauthenticated(noCredential);
     this.#isClusterUser ||= this.#users.has(this.#name);
     return this.#handshake;
   }
 
-  /** Returns why the whole connection must be closed: the node is stale, or the certificate's user was removed. */
+  /** Returns why the whole connection must be closed, e.g. because the node is stale or the user was removed. */
   reasonToClose(): string | undefined {
+    if (this.#isLockedOut) return tokensDisabled.message;
     if (this.#tokens === undefined && !this.#isClusterUser) return undefined;
     const staleError = this.#users.stalenessError();
     if (staleError !== undefined) return staleError.message;
@@ -66,6 +72,11 @@ export class ConnectionUsers {
     }
     if (this.#tokens.size === 0) this.#tokens = undefined;
     return reasons;
+  }
+
+  /** Whether the connection relies on tokens, which have been disabled since its handshake. */
+  get #isLockedOut(): boolean {
+    return (this.#name === undefined || this.#tokens !== undefined) && !this.#users.acceptsTokens;
   }
 
   #authenticateToken(header: string): AuthContext {

@@ -1,0 +1,42 @@
+import { type KeyObject, X509Certificate } from 'node:crypto';
+import { notAfterOf } from '../shared/net/certificate-validity.ts';
+import { type LoadedAuthority, signIdentity } from './authority.ts';
+import { builtInProfiles } from './profiles.ts';
+
+interface UserCertificate {
+  readonly pem: string;
+  /** What the cluster stores about the certificate. */
+  readonly record: {
+    readonly serial: string;
+    readonly issuer: string;
+    readonly issuedMs: number;
+    readonly expiresMs: number;
+  };
+}
+
+/** Signs the certificate for an access file. A `ttlMs` of 0 selects the default lifetime. */
+export async function signUserCertificate(
+  authority: LoadedAuthority,
+  {
+    user,
+    publicKey,
+    ttlMs,
+  }: { readonly user: string; readonly publicKey: KeyObject; readonly ttlMs: number },
+): Promise<UserCertificate> {
+  const profile = { ...builtInProfiles.client, ...(ttlMs > 0 && { validityMs: ttlMs }) };
+  const now = new Date();
+  const pem = await signIdentity(authority, { type: 'client', user }, { profile, now, publicKey });
+  const certificate = new X509Certificate(pem);
+  const record = {
+    serial: certificate.serialNumber,
+    issuer: issuerId(authority.certificate),
+    issuedMs: now.getTime(),
+    expiresMs: notAfterOf(certificate).getTime(),
+  };
+  return { pem, record };
+}
+
+/** Identifies a CA in certificate records. Abbreviated, because the records count toward the size limit for users. */
+function issuerId({ fingerprint256 }: X509Certificate): string {
+  return fingerprint256.replaceAll(':', '').slice(0, 16);
+}
