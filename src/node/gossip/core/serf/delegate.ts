@@ -1,5 +1,5 @@
 import type { UserState } from '../messages.ts';
-import type { Delegate, GossipState } from '../state.ts';
+import type { Delegate, GossipState, MemberState } from '../state.ts';
 import { decodeCoordinate, encodeCoordinate } from './coordinates.ts';
 import { announceJoin, onJoinIntent, onLeaveIntent } from './intents.ts';
 import { memberGone, memberJoined, memberUpdated } from './members.ts';
@@ -25,12 +25,20 @@ function localUserState(state: GossipState): UserState {
   return {
     type: 'userState',
     ltime: state.clocks.member.time,
-    statusLTimes: new Map(members.map(({ name, statusLTime }) => [name, statusLTime])),
+    statusLTimes: new Map(members.map((member) => [member.name, sharedLTime(member)])),
     leftMembers: members.filter(({ status }) => status === 'left').map(({ name }) => name),
     eventLTime: state.clocks.event.time,
     events: recentEvents(state),
     queryLTime: state.clocks.query.time,
   };
+}
+
+/**
+ * Peers treat the status time of a member that has not left as a join. For a leaving member, it must stay below the time
+ * of the leave intent. Otherwise they would ignore that intent, and report the member as failed.
+ */
+function sharedLTime({ status, statusLTime }: MemberState): number {
+  return status === 'leaving' ? Math.max(statusLTime - 1, 0) : statusLTime;
 }
 
 function mergeUserState(

@@ -3,6 +3,8 @@ import {
   alive,
   dead,
   GossipCore,
+  peerEndpoint,
+  pushPull,
   selfName,
   suspect,
 } from '../../../../../test/support/gossip/gossip-core.ts';
@@ -51,6 +53,15 @@ describe('leaving', () => {
     expect(core.sentOf('leaveIntent')[0]?.message).toEqual(intent);
     const own = core.sentOf('dead').find(({ message }) => message.node === selfName);
     expect(own?.message).toEqual(dead(selfName, selfName));
+  });
+
+  it('is not seen as a failure when a push/pull arrives before the leave intent', () => {
+    const core = leaving();
+    const state = core.call((now) => core.gossip.servePushPull(pushPull([]), now));
+    const peer = new GossipCore({ name: 'n4', endpoint: peerEndpoint(4) });
+    peer.call((now) => peer.gossip.servePushPull(state, now));
+    peer.receiveSerf(intent).receive(dead(selfName, selfName, 9));
+    expect(peer.statusOf(selfName)).toBe('left');
   });
 
   it('does not refute messages of others', () => {
