@@ -11,6 +11,7 @@ const protos = [
   'proto/mokv/v1/cluster.proto',
   'proto/mokv/v1/access.proto',
   'proto/mokv/v1/gossip.proto',
+  'proto/mokv/v1/invitations.proto',
   'proto/mokv/v1/log.proto',
   'proto/mokv/v1/forwarding.proto',
   'proto/grpc/health/v1/health.proto',

@@ -191,6 +191,24 @@ export const clusterService = {
   stepDown: method('/mokv.v1.Cluster/StepDown', mokv.v1.StepDownRequest, mokv.v1.StepDownResponse),
 };
 
+export const invitationService = {
+  create: method(
+    '/mokv.v1.Invitations/CreateInvitation',
+    mokv.v1.CreateInvitationRequest,
+    mokv.v1.InvitationResponse,
+  ),
+  list: method(
+    '/mokv.v1.Invitations/ListInvitations',
+    mokv.v1.ListInvitationsRequest,
+    mokv.v1.ListInvitationsResponse,
+  ),
+  revoke: method(
+    '/mokv.v1.Invitations/RevokeInvitation',
+    mokv.v1.RevokeInvitationRequest,
+    mokv.v1.InvitationResponse,
+  ),
+};
+
 /** RPCs for the Serf gossip pool. */
 export const gossipService = {
   members: method('/mokv.v1.Gossip/Members', mokv.v1.MembersRequest, mokv.v1.MembersResponse),

@@ -173,6 +173,8 @@ export function defineCommand(definition: object): object {
 export interface GroupDeclaration {
   readonly sentence: string;
   readonly examples: readonly string[];
+  /** The subcommand that runs if none is given. Only for top-level commands. */
+  readonly defaultSubcommand?: string;
   readonly subcommands: Readonly<Record<string, Declaration | GroupDeclaration>>;
 }
 

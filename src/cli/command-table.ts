@@ -217,6 +217,13 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./cluster/servers.ts'),
   },
   {
+    name: 'invite',
+    summary: 'Invite a machine to join the cluster',
+    group: 'Cluster',
+    readOnly: ['list'],
+    load: () => import('./cluster/invite.ts'),
+  },
+  {
     name: 'member',
     summary: 'Manage cluster membership',
     group: 'Cluster',

@@ -32,6 +32,14 @@ export class DeclaredCommand extends Command {
   }
 }
 
+/** Returns the subcommand that runs, and so takes the flags, if the command line names none. */
+export function defaultSubcommandOf(command: Command | undefined): Command | undefined {
+  if (!(command instanceof DeclaredCommand && 'subcommands' in command.declaration))
+    return undefined;
+  const { defaultSubcommand } = command.declaration;
+  return command.commands.find((one) => one.name() === defaultSubcommand);
+}
+
 /** Registers a declared command, including its help, flags and action, under `parent`. */
 export function declare(
   parent: Command,

@@ -3,6 +3,7 @@ import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/text/quoted.ts';
 import { endOfFlags } from './arguments/argv.ts';
 import { parseDuration, repeatable } from './arguments/flags.ts';
+import { withDefaultSubcommand } from './arguments/subcommands.ts';
 import type { CommandContext, CommandEntry } from './command-context.ts';
 import { declare } from './declare.ts';
 import { type Environment, type VariableKey, variableNames } from './environment.ts';
@@ -11,10 +12,11 @@ import { isOutputFormat, outputFormats } from './output/output.ts';
 /** Parses the arguments of a command and runs it. Returns a USAGE error if they cannot be parsed. */
 export async function runCommand(
   entry: CommandEntry,
-  rest: readonly string[],
+  given: readonly string[],
   context: CommandContext,
 ): Promise<MokvError | undefined> {
   const program = await loadProgram(context, [entry]);
+  const rest = withDefaultSubcommand((await entry.load()).command, given);
   try {
     await program.parseAsync([entry.name, ...rest], { from: 'user' });
     return undefined;

@@ -1,12 +1,13 @@
 import { MokvError } from '../shared/errors.ts';
 import type { Method } from './check-arguments.ts';
 
-type Feature = Method | 'subjects' | 'tokenSwitch';
+type Feature = Method | 'subjects' | 'tokenSwitch' | 'invitations';
 
 const unsupportedMessages: Partial<Record<Feature, string>> = {
   tokenSwitch: 'the server version enables tokens only through the client-auth setting',
   subjects: 'the server version does not support users, roles or tokens',
   sessions: "the leader's version does not support listing sessions",
+  invitations: 'the server version does not support invitations',
   increment: 'the server version does not support increments',
   newChangeset: 'the server version does not support changesets',
   revisionAt: 'the server version does not record timestamps for changes',

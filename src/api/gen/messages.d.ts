@@ -10296,6 +10296,597 @@ export namespace mokv {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.QueryAnswer;
         }
 
+        /** Properties of an Invitation. */
+        interface IInvitation {
+
+            /** Invitation id */
+            id?: (string|null);
+
+            /** Invitation creator */
+            creator?: (string|null);
+
+            /** Invitation createdMs */
+            createdMs?: (number|null);
+
+            /** Invitation expiresMs */
+            expiresMs?: (number|null);
+
+            /** Invitation replaces */
+            replaces?: (string|null);
+
+            /** Invitation usedBy */
+            usedBy?: (string|null);
+
+            /** Invitation usedMs */
+            usedMs?: (number|null);
+        }
+
+        /** Represents an Invitation. */
+        class Invitation implements IInvitation {
+
+            /**
+             * Constructs a new Invitation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IInvitation);
+
+            /** Invitation id. */
+            public id: string;
+
+            /** Invitation creator. */
+            public creator: string;
+
+            /** Invitation createdMs. */
+            public createdMs: number;
+
+            /** Invitation expiresMs. */
+            public expiresMs: number;
+
+            /** Invitation replaces. */
+            public replaces: string;
+
+            /** Invitation usedBy. */
+            public usedBy: string;
+
+            /** Invitation usedMs. */
+            public usedMs: number;
+
+            /**
+             * Creates a new Invitation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Invitation instance
+             */
+            public static create(properties?: mokv.v1.IInvitation): mokv.v1.Invitation;
+
+            /**
+             * Encodes the specified Invitation message. Does not implicitly {@link mokv.v1.Invitation.verify|verify} messages.
+             * @param message Invitation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Invitation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Invitation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Invitation;
+        }
+
+        /** Properties of a CreateInvitationRequest. */
+        interface ICreateInvitationRequest {
+
+            /** CreateInvitationRequest ttlMs */
+            ttlMs?: (number|null);
+
+            /** CreateInvitationRequest addrs */
+            addrs?: (string[]|null);
+
+            /** CreateInvitationRequest replaces */
+            replaces?: (string|null);
+        }
+
+        /** Represents a CreateInvitationRequest. */
+        class CreateInvitationRequest implements ICreateInvitationRequest {
+
+            /**
+             * Constructs a new CreateInvitationRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ICreateInvitationRequest);
+
+            /** CreateInvitationRequest ttlMs. */
+            public ttlMs: number;
+
+            /** CreateInvitationRequest addrs. */
+            public addrs: string[];
+
+            /** CreateInvitationRequest replaces. */
+            public replaces: string;
+
+            /**
+             * Creates a new CreateInvitationRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CreateInvitationRequest instance
+             */
+            public static create(properties?: mokv.v1.ICreateInvitationRequest): mokv.v1.CreateInvitationRequest;
+
+            /**
+             * Encodes the specified CreateInvitationRequest message. Does not implicitly {@link mokv.v1.CreateInvitationRequest.verify|verify} messages.
+             * @param message CreateInvitationRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ICreateInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CreateInvitationRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns CreateInvitationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CreateInvitationRequest;
+        }
+
+        /** Properties of an InvitationResponse. */
+        interface IInvitationResponse {
+
+            /** InvitationResponse invitation */
+            invitation?: (mokv.v1.IInvitation|null);
+
+            /** InvitationResponse warnings */
+            warnings?: (string[]|null);
+
+            /** InvitationResponse token */
+            token?: (string|null);
+
+            /** InvitationResponse addrs */
+            addrs?: (string[]|null);
+
+            /** InvitationResponse certDir */
+            certDir?: (string|null);
+
+            /** InvitationResponse members */
+            members?: (string[]|null);
+        }
+
+        /** Represents an InvitationResponse. */
+        class InvitationResponse implements IInvitationResponse {
+
+            /**
+             * Constructs a new InvitationResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IInvitationResponse);
+
+            /** InvitationResponse invitation. */
+            public invitation?: (mokv.v1.IInvitation|null);
+
+            /** InvitationResponse warnings. */
+            public warnings: string[];
+
+            /** InvitationResponse token. */
+            public token: string;
+
+            /** InvitationResponse addrs. */
+            public addrs: string[];
+
+            /** InvitationResponse certDir. */
+            public certDir: string;
+
+            /** InvitationResponse members. */
+            public members: string[];
+
+            /**
+             * Creates a new InvitationResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns InvitationResponse instance
+             */
+            public static create(properties?: mokv.v1.IInvitationResponse): mokv.v1.InvitationResponse;
+
+            /**
+             * Encodes the specified InvitationResponse message. Does not implicitly {@link mokv.v1.InvitationResponse.verify|verify} messages.
+             * @param message InvitationResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an InvitationResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns InvitationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.InvitationResponse;
+        }
+
+        /** Properties of a ListInvitationsRequest. */
+        interface IListInvitationsRequest {
+        }
+
+        /** Represents a ListInvitationsRequest. */
+        class ListInvitationsRequest implements IListInvitationsRequest {
+
+            /**
+             * Constructs a new ListInvitationsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListInvitationsRequest);
+
+            /**
+             * Creates a new ListInvitationsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListInvitationsRequest instance
+             */
+            public static create(properties?: mokv.v1.IListInvitationsRequest): mokv.v1.ListInvitationsRequest;
+
+            /**
+             * Encodes the specified ListInvitationsRequest message. Does not implicitly {@link mokv.v1.ListInvitationsRequest.verify|verify} messages.
+             * @param message ListInvitationsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IListInvitationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListInvitationsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListInvitationsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListInvitationsRequest;
+        }
+
+        /** Properties of a ListInvitationsResponse. */
+        interface IListInvitationsResponse {
+
+            /** ListInvitationsResponse invitations */
+            invitations?: (mokv.v1.IInvitation[]|null);
+        }
+
+        /** Represents a ListInvitationsResponse. */
+        class ListInvitationsResponse implements IListInvitationsResponse {
+
+            /**
+             * Constructs a new ListInvitationsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListInvitationsResponse);
+
+            /** ListInvitationsResponse invitations. */
+            public invitations: mokv.v1.IInvitation[];
+
+            /**
+             * Creates a new ListInvitationsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListInvitationsResponse instance
+             */
+            public static create(properties?: mokv.v1.IListInvitationsResponse): mokv.v1.ListInvitationsResponse;
+
+            /**
+             * Encodes the specified ListInvitationsResponse message. Does not implicitly {@link mokv.v1.ListInvitationsResponse.verify|verify} messages.
+             * @param message ListInvitationsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IListInvitationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListInvitationsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListInvitationsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListInvitationsResponse;
+        }
+
+        /** Properties of a RevokeInvitationRequest. */
+        interface IRevokeInvitationRequest {
+
+            /** RevokeInvitationRequest id */
+            id?: (string|null);
+        }
+
+        /** Represents a RevokeInvitationRequest. */
+        class RevokeInvitationRequest implements IRevokeInvitationRequest {
+
+            /**
+             * Constructs a new RevokeInvitationRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRevokeInvitationRequest);
+
+            /** RevokeInvitationRequest id. */
+            public id: string;
+
+            /**
+             * Creates a new RevokeInvitationRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevokeInvitationRequest instance
+             */
+            public static create(properties?: mokv.v1.IRevokeInvitationRequest): mokv.v1.RevokeInvitationRequest;
+
+            /**
+             * Encodes the specified RevokeInvitationRequest message. Does not implicitly {@link mokv.v1.RevokeInvitationRequest.verify|verify} messages.
+             * @param message RevokeInvitationRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRevokeInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevokeInvitationRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RevokeInvitationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeInvitationRequest;
+        }
+
+        /** Properties of a RedeemInvitationRequest. */
+        interface IRedeemInvitationRequest {
+
+            /** RedeemInvitationRequest name */
+            name?: (string|null);
+
+            /** RedeemInvitationRequest rpcAddr */
+            rpcAddr?: (string|null);
+
+            /** RedeemInvitationRequest gossipAddr */
+            gossipAddr?: (string|null);
+
+            /** RedeemInvitationRequest nonVoter */
+            nonVoter?: (boolean|null);
+
+            /** RedeemInvitationRequest clusterVersion */
+            clusterVersion?: (number|null);
+
+            /** RedeemInvitationRequest timeMs */
+            timeMs?: (number|null);
+
+            /** RedeemInvitationRequest attempt */
+            attempt?: (string|null);
+        }
+
+        /** Represents a RedeemInvitationRequest. */
+        class RedeemInvitationRequest implements IRedeemInvitationRequest {
+
+            /**
+             * Constructs a new RedeemInvitationRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRedeemInvitationRequest);
+
+            /** RedeemInvitationRequest name. */
+            public name: string;
+
+            /** RedeemInvitationRequest rpcAddr. */
+            public rpcAddr: string;
+
+            /** RedeemInvitationRequest gossipAddr. */
+            public gossipAddr: string;
+
+            /** RedeemInvitationRequest nonVoter. */
+            public nonVoter: boolean;
+
+            /** RedeemInvitationRequest clusterVersion. */
+            public clusterVersion: number;
+
+            /** RedeemInvitationRequest timeMs. */
+            public timeMs: number;
+
+            /** RedeemInvitationRequest attempt. */
+            public attempt: string;
+
+            /**
+             * Creates a new RedeemInvitationRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RedeemInvitationRequest instance
+             */
+            public static create(properties?: mokv.v1.IRedeemInvitationRequest): mokv.v1.RedeemInvitationRequest;
+
+            /**
+             * Encodes the specified RedeemInvitationRequest message. Does not implicitly {@link mokv.v1.RedeemInvitationRequest.verify|verify} messages.
+             * @param message RedeemInvitationRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRedeemInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RedeemInvitationRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RedeemInvitationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RedeemInvitationRequest;
+        }
+
+        /** Properties of a RedeemInvitationResponse. */
+        interface IRedeemInvitationResponse {
+
+            /** RedeemInvitationResponse ca */
+            ca?: (Uint8Array|null);
+
+            /** RedeemInvitationResponse caKey */
+            caKey?: (Uint8Array|null);
+
+            /** RedeemInvitationResponse policy */
+            policy?: (Uint8Array|null);
+
+            /** RedeemInvitationResponse model */
+            model?: (Uint8Array|null);
+
+            /** RedeemInvitationResponse gossipKeys */
+            gossipKeys?: (Uint8Array|null);
+
+            /** RedeemInvitationResponse crl */
+            crl?: (Uint8Array|null);
+
+            /** RedeemInvitationResponse seeds */
+            seeds?: (string[]|null);
+
+            /** RedeemInvitationResponse settings */
+            settings?: ({ [k: string]: string }|null);
+
+            /** RedeemInvitationResponse isMember */
+            isMember?: (boolean|null);
+        }
+
+        /** Represents a RedeemInvitationResponse. */
+        class RedeemInvitationResponse implements IRedeemInvitationResponse {
+
+            /**
+             * Constructs a new RedeemInvitationResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRedeemInvitationResponse);
+
+            /** RedeemInvitationResponse ca. */
+            public ca: Uint8Array;
+
+            /** RedeemInvitationResponse caKey. */
+            public caKey: Uint8Array;
+
+            /** RedeemInvitationResponse policy. */
+            public policy: Uint8Array;
+
+            /** RedeemInvitationResponse model. */
+            public model: Uint8Array;
+
+            /** RedeemInvitationResponse gossipKeys. */
+            public gossipKeys: Uint8Array;
+
+            /** RedeemInvitationResponse crl. */
+            public crl: Uint8Array;
+
+            /** RedeemInvitationResponse seeds. */
+            public seeds: string[];
+
+            /** RedeemInvitationResponse settings. */
+            public settings: { [k: string]: string };
+
+            /** RedeemInvitationResponse isMember. */
+            public isMember: boolean;
+
+            /**
+             * Creates a new RedeemInvitationResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RedeemInvitationResponse instance
+             */
+            public static create(properties?: mokv.v1.IRedeemInvitationResponse): mokv.v1.RedeemInvitationResponse;
+
+            /**
+             * Encodes the specified RedeemInvitationResponse message. Does not implicitly {@link mokv.v1.RedeemInvitationResponse.verify|verify} messages.
+             * @param message RedeemInvitationResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRedeemInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RedeemInvitationResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RedeemInvitationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RedeemInvitationResponse;
+        }
+
+        /** Properties of an InvitationToken. */
+        interface IInvitationToken {
+
+            /** InvitationToken ca */
+            ca?: (Uint8Array|null);
+
+            /** InvitationToken certificate */
+            certificate?: (Uint8Array|null);
+
+            /** InvitationToken key */
+            key?: (Uint8Array|null);
+
+            /** InvitationToken clusterId */
+            clusterId?: (string|null);
+
+            /** InvitationToken addrs */
+            addrs?: (string[]|null);
+
+            /** InvitationToken replaces */
+            replaces?: (string|null);
+        }
+
+        /** Represents an InvitationToken. */
+        class InvitationToken implements IInvitationToken {
+
+            /**
+             * Constructs a new InvitationToken.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IInvitationToken);
+
+            /** InvitationToken ca. */
+            public ca: Uint8Array;
+
+            /** InvitationToken certificate. */
+            public certificate: Uint8Array;
+
+            /** InvitationToken key. */
+            public key: Uint8Array;
+
+            /** InvitationToken clusterId. */
+            public clusterId: string;
+
+            /** InvitationToken addrs. */
+            public addrs: string[];
+
+            /** InvitationToken replaces. */
+            public replaces: string;
+
+            /**
+             * Creates a new InvitationToken instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns InvitationToken instance
+             */
+            public static create(properties?: mokv.v1.IInvitationToken): mokv.v1.InvitationToken;
+
+            /**
+             * Encodes the specified InvitationToken message. Does not implicitly {@link mokv.v1.InvitationToken.verify|verify} messages.
+             * @param message InvitationToken message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IInvitationToken, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an InvitationToken message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns InvitationToken
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.InvitationToken;
+        }
+
         /** Properties of a Round. */
         interface IRound {
 

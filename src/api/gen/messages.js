@@ -27491,6 +27491,1599 @@ export const mokv = $root.mokv = (() => {
             return QueryAnswer;
         })();
 
+        v1.Invitation = (function() {
+
+            /**
+             * Properties of an Invitation.
+             * @memberof mokv.v1
+             * @interface IInvitation
+             * @property {string|null} [id] Invitation id
+             * @property {string|null} [creator] Invitation creator
+             * @property {number|null} [createdMs] Invitation createdMs
+             * @property {number|null} [expiresMs] Invitation expiresMs
+             * @property {string|null} [replaces] Invitation replaces
+             * @property {string|null} [usedBy] Invitation usedBy
+             * @property {number|null} [usedMs] Invitation usedMs
+             */
+
+            /**
+             * Constructs a new Invitation.
+             * @memberof mokv.v1
+             * @classdesc Represents an Invitation.
+             * @implements IInvitation
+             * @constructor
+             * @param {mokv.v1.IInvitation=} [properties] Properties to set
+             */
+            function Invitation(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Invitation id.
+             * @member {string} id
+             * @memberof mokv.v1.Invitation
+             * @instance
+             */
+            Invitation.prototype.id = "";
+
+            /**
+             * Invitation creator.
+             * @member {string} creator
+             * @memberof mokv.v1.Invitation
+             * @instance
+             */
+            Invitation.prototype.creator = "";
+
+            /**
+             * Invitation createdMs.
+             * @member {number} createdMs
+             * @memberof mokv.v1.Invitation
+             * @instance
+             */
+            Invitation.prototype.createdMs = 0;
+
+            /**
+             * Invitation expiresMs.
+             * @member {number} expiresMs
+             * @memberof mokv.v1.Invitation
+             * @instance
+             */
+            Invitation.prototype.expiresMs = 0;
+
+            /**
+             * Invitation replaces.
+             * @member {string} replaces
+             * @memberof mokv.v1.Invitation
+             * @instance
+             */
+            Invitation.prototype.replaces = "";
+
+            /**
+             * Invitation usedBy.
+             * @member {string} usedBy
+             * @memberof mokv.v1.Invitation
+             * @instance
+             */
+            Invitation.prototype.usedBy = "";
+
+            /**
+             * Invitation usedMs.
+             * @member {number} usedMs
+             * @memberof mokv.v1.Invitation
+             * @instance
+             */
+            Invitation.prototype.usedMs = 0;
+
+            /**
+             * Creates a new Invitation instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Invitation
+             * @static
+             * @param {mokv.v1.IInvitation=} [properties] Properties to set
+             * @returns {mokv.v1.Invitation} Invitation instance
+             */
+            Invitation.create = function create(properties) {
+                return new Invitation(properties);
+            };
+
+            /**
+             * Encodes the specified Invitation message. Does not implicitly {@link mokv.v1.Invitation.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Invitation
+             * @static
+             * @param {mokv.v1.IInvitation} message Invitation message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Invitation.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.creator != null && Object.hasOwnProperty.call(message, "creator"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.creator);
+                if (message.createdMs != null && Object.hasOwnProperty.call(message, "createdMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.createdMs);
+                if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresMs);
+                if (message.replaces != null && Object.hasOwnProperty.call(message, "replaces"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.replaces);
+                if (message.usedBy != null && Object.hasOwnProperty.call(message, "usedBy"))
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.usedBy);
+                if (message.usedMs != null && Object.hasOwnProperty.call(message, "usedMs"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.usedMs);
+                return writer;
+            };
+
+            /**
+             * Decodes an Invitation message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Invitation
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Invitation} Invitation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Invitation.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.Invitation();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.id = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.creator = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.createdMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.expiresMs = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.replaces = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            message.usedBy = reader.string();
+                            break;
+                        }
+                    case 7: {
+                            message.usedMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Invitation;
+        })();
+
+        v1.CreateInvitationRequest = (function() {
+
+            /**
+             * Properties of a CreateInvitationRequest.
+             * @memberof mokv.v1
+             * @interface ICreateInvitationRequest
+             * @property {number|null} [ttlMs] CreateInvitationRequest ttlMs
+             * @property {Array.<string>|null} [addrs] CreateInvitationRequest addrs
+             * @property {string|null} [replaces] CreateInvitationRequest replaces
+             */
+
+            /**
+             * Constructs a new CreateInvitationRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a CreateInvitationRequest.
+             * @implements ICreateInvitationRequest
+             * @constructor
+             * @param {mokv.v1.ICreateInvitationRequest=} [properties] Properties to set
+             */
+            function CreateInvitationRequest(properties) {
+                this.addrs = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * CreateInvitationRequest ttlMs.
+             * @member {number} ttlMs
+             * @memberof mokv.v1.CreateInvitationRequest
+             * @instance
+             */
+            CreateInvitationRequest.prototype.ttlMs = 0;
+
+            /**
+             * CreateInvitationRequest addrs.
+             * @member {Array.<string>} addrs
+             * @memberof mokv.v1.CreateInvitationRequest
+             * @instance
+             */
+            CreateInvitationRequest.prototype.addrs = $util.emptyArray;
+
+            /**
+             * CreateInvitationRequest replaces.
+             * @member {string} replaces
+             * @memberof mokv.v1.CreateInvitationRequest
+             * @instance
+             */
+            CreateInvitationRequest.prototype.replaces = "";
+
+            /**
+             * Creates a new CreateInvitationRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.CreateInvitationRequest
+             * @static
+             * @param {mokv.v1.ICreateInvitationRequest=} [properties] Properties to set
+             * @returns {mokv.v1.CreateInvitationRequest} CreateInvitationRequest instance
+             */
+            CreateInvitationRequest.create = function create(properties) {
+                return new CreateInvitationRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CreateInvitationRequest message. Does not implicitly {@link mokv.v1.CreateInvitationRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.CreateInvitationRequest
+             * @static
+             * @param {mokv.v1.ICreateInvitationRequest} message CreateInvitationRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CreateInvitationRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.ttlMs != null && Object.hasOwnProperty.call(message, "ttlMs"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.ttlMs);
+                if (message.addrs != null && message.addrs.length)
+                    for (let i = 0; i < message.addrs.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.addrs[i]);
+                if (message.replaces != null && Object.hasOwnProperty.call(message, "replaces"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.replaces);
+                return writer;
+            };
+
+            /**
+             * Decodes a CreateInvitationRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.CreateInvitationRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.CreateInvitationRequest} CreateInvitationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CreateInvitationRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.CreateInvitationRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.ttlMs = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.addrs && message.addrs.length))
+                                message.addrs = [];
+                            message.addrs.push(reader.string());
+                            break;
+                        }
+                    case 3: {
+                            message.replaces = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return CreateInvitationRequest;
+        })();
+
+        v1.InvitationResponse = (function() {
+
+            /**
+             * Properties of an InvitationResponse.
+             * @memberof mokv.v1
+             * @interface IInvitationResponse
+             * @property {mokv.v1.IInvitation|null} [invitation] InvitationResponse invitation
+             * @property {Array.<string>|null} [warnings] InvitationResponse warnings
+             * @property {string|null} [token] InvitationResponse token
+             * @property {Array.<string>|null} [addrs] InvitationResponse addrs
+             * @property {string|null} [certDir] InvitationResponse certDir
+             * @property {Array.<string>|null} [members] InvitationResponse members
+             */
+
+            /**
+             * Constructs a new InvitationResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents an InvitationResponse.
+             * @implements IInvitationResponse
+             * @constructor
+             * @param {mokv.v1.IInvitationResponse=} [properties] Properties to set
+             */
+            function InvitationResponse(properties) {
+                this.warnings = [];
+                this.addrs = [];
+                this.members = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * InvitationResponse invitation.
+             * @member {mokv.v1.IInvitation|null|undefined} invitation
+             * @memberof mokv.v1.InvitationResponse
+             * @instance
+             */
+            InvitationResponse.prototype.invitation = null;
+
+            /**
+             * InvitationResponse warnings.
+             * @member {Array.<string>} warnings
+             * @memberof mokv.v1.InvitationResponse
+             * @instance
+             */
+            InvitationResponse.prototype.warnings = $util.emptyArray;
+
+            /**
+             * InvitationResponse token.
+             * @member {string} token
+             * @memberof mokv.v1.InvitationResponse
+             * @instance
+             */
+            InvitationResponse.prototype.token = "";
+
+            /**
+             * InvitationResponse addrs.
+             * @member {Array.<string>} addrs
+             * @memberof mokv.v1.InvitationResponse
+             * @instance
+             */
+            InvitationResponse.prototype.addrs = $util.emptyArray;
+
+            /**
+             * InvitationResponse certDir.
+             * @member {string} certDir
+             * @memberof mokv.v1.InvitationResponse
+             * @instance
+             */
+            InvitationResponse.prototype.certDir = "";
+
+            /**
+             * InvitationResponse members.
+             * @member {Array.<string>} members
+             * @memberof mokv.v1.InvitationResponse
+             * @instance
+             */
+            InvitationResponse.prototype.members = $util.emptyArray;
+
+            /**
+             * Creates a new InvitationResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.InvitationResponse
+             * @static
+             * @param {mokv.v1.IInvitationResponse=} [properties] Properties to set
+             * @returns {mokv.v1.InvitationResponse} InvitationResponse instance
+             */
+            InvitationResponse.create = function create(properties) {
+                return new InvitationResponse(properties);
+            };
+
+            /**
+             * Encodes the specified InvitationResponse message. Does not implicitly {@link mokv.v1.InvitationResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.InvitationResponse
+             * @static
+             * @param {mokv.v1.IInvitationResponse} message InvitationResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            InvitationResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.invitation != null && Object.hasOwnProperty.call(message, "invitation"))
+                    $root.mokv.v1.Invitation.encode(message.invitation, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
+                if (message.token != null && Object.hasOwnProperty.call(message, "token"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.token);
+                if (message.addrs != null && message.addrs.length)
+                    for (let i = 0; i < message.addrs.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.addrs[i]);
+                if (message.certDir != null && Object.hasOwnProperty.call(message, "certDir"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.certDir);
+                if (message.members != null && message.members.length)
+                    for (let i = 0; i < message.members.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.members[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an InvitationResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.InvitationResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.InvitationResponse} InvitationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            InvitationResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.InvitationResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.invitation = $root.mokv.v1.Invitation.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.string());
+                            break;
+                        }
+                    case 3: {
+                            message.token = reader.string();
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.addrs && message.addrs.length))
+                                message.addrs = [];
+                            message.addrs.push(reader.string());
+                            break;
+                        }
+                    case 5: {
+                            message.certDir = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return InvitationResponse;
+        })();
+
+        v1.ListInvitationsRequest = (function() {
+
+            /**
+             * Properties of a ListInvitationsRequest.
+             * @memberof mokv.v1
+             * @interface IListInvitationsRequest
+             */
+
+            /**
+             * Constructs a new ListInvitationsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListInvitationsRequest.
+             * @implements IListInvitationsRequest
+             * @constructor
+             * @param {mokv.v1.IListInvitationsRequest=} [properties] Properties to set
+             */
+            function ListInvitationsRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new ListInvitationsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListInvitationsRequest
+             * @static
+             * @param {mokv.v1.IListInvitationsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.ListInvitationsRequest} ListInvitationsRequest instance
+             */
+            ListInvitationsRequest.create = function create(properties) {
+                return new ListInvitationsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ListInvitationsRequest message. Does not implicitly {@link mokv.v1.ListInvitationsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListInvitationsRequest
+             * @static
+             * @param {mokv.v1.IListInvitationsRequest} message ListInvitationsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListInvitationsRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a ListInvitationsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListInvitationsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListInvitationsRequest} ListInvitationsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListInvitationsRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ListInvitationsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ListInvitationsRequest;
+        })();
+
+        v1.ListInvitationsResponse = (function() {
+
+            /**
+             * Properties of a ListInvitationsResponse.
+             * @memberof mokv.v1
+             * @interface IListInvitationsResponse
+             * @property {Array.<mokv.v1.IInvitation>|null} [invitations] ListInvitationsResponse invitations
+             */
+
+            /**
+             * Constructs a new ListInvitationsResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListInvitationsResponse.
+             * @implements IListInvitationsResponse
+             * @constructor
+             * @param {mokv.v1.IListInvitationsResponse=} [properties] Properties to set
+             */
+            function ListInvitationsResponse(properties) {
+                this.invitations = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ListInvitationsResponse invitations.
+             * @member {Array.<mokv.v1.IInvitation>} invitations
+             * @memberof mokv.v1.ListInvitationsResponse
+             * @instance
+             */
+            ListInvitationsResponse.prototype.invitations = $util.emptyArray;
+
+            /**
+             * Creates a new ListInvitationsResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListInvitationsResponse
+             * @static
+             * @param {mokv.v1.IListInvitationsResponse=} [properties] Properties to set
+             * @returns {mokv.v1.ListInvitationsResponse} ListInvitationsResponse instance
+             */
+            ListInvitationsResponse.create = function create(properties) {
+                return new ListInvitationsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ListInvitationsResponse message. Does not implicitly {@link mokv.v1.ListInvitationsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListInvitationsResponse
+             * @static
+             * @param {mokv.v1.IListInvitationsResponse} message ListInvitationsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListInvitationsResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.invitations != null && message.invitations.length)
+                    for (let i = 0; i < message.invitations.length; ++i)
+                        $root.mokv.v1.Invitation.encode(message.invitations[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a ListInvitationsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListInvitationsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListInvitationsResponse} ListInvitationsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListInvitationsResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ListInvitationsResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.invitations && message.invitations.length))
+                                message.invitations = [];
+                            message.invitations.push($root.mokv.v1.Invitation.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ListInvitationsResponse;
+        })();
+
+        v1.RevokeInvitationRequest = (function() {
+
+            /**
+             * Properties of a RevokeInvitationRequest.
+             * @memberof mokv.v1
+             * @interface IRevokeInvitationRequest
+             * @property {string|null} [id] RevokeInvitationRequest id
+             */
+
+            /**
+             * Constructs a new RevokeInvitationRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a RevokeInvitationRequest.
+             * @implements IRevokeInvitationRequest
+             * @constructor
+             * @param {mokv.v1.IRevokeInvitationRequest=} [properties] Properties to set
+             */
+            function RevokeInvitationRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RevokeInvitationRequest id.
+             * @member {string} id
+             * @memberof mokv.v1.RevokeInvitationRequest
+             * @instance
+             */
+            RevokeInvitationRequest.prototype.id = "";
+
+            /**
+             * Creates a new RevokeInvitationRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RevokeInvitationRequest
+             * @static
+             * @param {mokv.v1.IRevokeInvitationRequest=} [properties] Properties to set
+             * @returns {mokv.v1.RevokeInvitationRequest} RevokeInvitationRequest instance
+             */
+            RevokeInvitationRequest.create = function create(properties) {
+                return new RevokeInvitationRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RevokeInvitationRequest message. Does not implicitly {@link mokv.v1.RevokeInvitationRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RevokeInvitationRequest
+             * @static
+             * @param {mokv.v1.IRevokeInvitationRequest} message RevokeInvitationRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevokeInvitationRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevokeInvitationRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RevokeInvitationRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RevokeInvitationRequest} RevokeInvitationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevokeInvitationRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RevokeInvitationRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.id = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RevokeInvitationRequest;
+        })();
+
+        v1.RedeemInvitationRequest = (function() {
+
+            /**
+             * Properties of a RedeemInvitationRequest.
+             * @memberof mokv.v1
+             * @interface IRedeemInvitationRequest
+             * @property {string|null} [name] RedeemInvitationRequest name
+             * @property {string|null} [rpcAddr] RedeemInvitationRequest rpcAddr
+             * @property {string|null} [gossipAddr] RedeemInvitationRequest gossipAddr
+             * @property {boolean|null} [nonVoter] RedeemInvitationRequest nonVoter
+             * @property {number|null} [clusterVersion] RedeemInvitationRequest clusterVersion
+             * @property {number|null} [timeMs] RedeemInvitationRequest timeMs
+             * @property {string|null} [attempt] RedeemInvitationRequest attempt
+             */
+
+            /**
+             * Constructs a new RedeemInvitationRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a RedeemInvitationRequest.
+             * @implements IRedeemInvitationRequest
+             * @constructor
+             * @param {mokv.v1.IRedeemInvitationRequest=} [properties] Properties to set
+             */
+            function RedeemInvitationRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RedeemInvitationRequest name.
+             * @member {string} name
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @instance
+             */
+            RedeemInvitationRequest.prototype.name = "";
+
+            /**
+             * RedeemInvitationRequest rpcAddr.
+             * @member {string} rpcAddr
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @instance
+             */
+            RedeemInvitationRequest.prototype.rpcAddr = "";
+
+            /**
+             * RedeemInvitationRequest gossipAddr.
+             * @member {string} gossipAddr
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @instance
+             */
+            RedeemInvitationRequest.prototype.gossipAddr = "";
+
+            /**
+             * RedeemInvitationRequest nonVoter.
+             * @member {boolean} nonVoter
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @instance
+             */
+            RedeemInvitationRequest.prototype.nonVoter = false;
+
+            /**
+             * RedeemInvitationRequest clusterVersion.
+             * @member {number} clusterVersion
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @instance
+             */
+            RedeemInvitationRequest.prototype.clusterVersion = 0;
+
+            /**
+             * RedeemInvitationRequest timeMs.
+             * @member {number} timeMs
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @instance
+             */
+            RedeemInvitationRequest.prototype.timeMs = 0;
+
+            /**
+             * RedeemInvitationRequest attempt.
+             * @member {string} attempt
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @instance
+             */
+            RedeemInvitationRequest.prototype.attempt = "";
+
+            /**
+             * Creates a new RedeemInvitationRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @static
+             * @param {mokv.v1.IRedeemInvitationRequest=} [properties] Properties to set
+             * @returns {mokv.v1.RedeemInvitationRequest} RedeemInvitationRequest instance
+             */
+            RedeemInvitationRequest.create = function create(properties) {
+                return new RedeemInvitationRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RedeemInvitationRequest message. Does not implicitly {@link mokv.v1.RedeemInvitationRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @static
+             * @param {mokv.v1.IRedeemInvitationRequest} message RedeemInvitationRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RedeemInvitationRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.rpcAddr != null && Object.hasOwnProperty.call(message, "rpcAddr"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.rpcAddr);
+                if (message.gossipAddr != null && Object.hasOwnProperty.call(message, "gossipAddr"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.gossipAddr);
+                if (message.nonVoter != null && Object.hasOwnProperty.call(message, "nonVoter"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.nonVoter);
+                if (message.clusterVersion != null && Object.hasOwnProperty.call(message, "clusterVersion"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.clusterVersion);
+                if (message.timeMs != null && Object.hasOwnProperty.call(message, "timeMs"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.timeMs);
+                if (message.attempt != null && Object.hasOwnProperty.call(message, "attempt"))
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.attempt);
+                return writer;
+            };
+
+            /**
+             * Decodes a RedeemInvitationRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RedeemInvitationRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RedeemInvitationRequest} RedeemInvitationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RedeemInvitationRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RedeemInvitationRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.rpcAddr = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.gossipAddr = reader.string();
+                            break;
+                        }
+                    case 4: {
+                            message.nonVoter = reader.bool();
+                            break;
+                        }
+                    case 5: {
+                            message.clusterVersion = reader.uint32();
+                            break;
+                        }
+                    case 6: {
+                            message.timeMs = reader.uint64();
+                            break;
+                        }
+                    case 7: {
+                            message.attempt = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RedeemInvitationRequest;
+        })();
+
+        v1.RedeemInvitationResponse = (function() {
+
+            /**
+             * Properties of a RedeemInvitationResponse.
+             * @memberof mokv.v1
+             * @interface IRedeemInvitationResponse
+             * @property {Uint8Array|null} [ca] RedeemInvitationResponse ca
+             * @property {Uint8Array|null} [caKey] RedeemInvitationResponse caKey
+             * @property {Uint8Array|null} [policy] RedeemInvitationResponse policy
+             * @property {Uint8Array|null} [model] RedeemInvitationResponse model
+             * @property {Uint8Array|null} [gossipKeys] RedeemInvitationResponse gossipKeys
+             * @property {Uint8Array|null} [crl] RedeemInvitationResponse crl
+             * @property {Array.<string>|null} [seeds] RedeemInvitationResponse seeds
+             * @property {Object.<string,string>|null} [settings] RedeemInvitationResponse settings
+             * @property {boolean|null} [isMember] RedeemInvitationResponse isMember
+             */
+
+            /**
+             * Constructs a new RedeemInvitationResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a RedeemInvitationResponse.
+             * @implements IRedeemInvitationResponse
+             * @constructor
+             * @param {mokv.v1.IRedeemInvitationResponse=} [properties] Properties to set
+             */
+            function RedeemInvitationResponse(properties) {
+                this.seeds = [];
+                this.settings = {};
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RedeemInvitationResponse ca.
+             * @member {Uint8Array} ca
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.ca = $util.newBuffer([]);
+
+            /**
+             * RedeemInvitationResponse caKey.
+             * @member {Uint8Array} caKey
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.caKey = $util.newBuffer([]);
+
+            /**
+             * RedeemInvitationResponse policy.
+             * @member {Uint8Array} policy
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.policy = $util.newBuffer([]);
+
+            /**
+             * RedeemInvitationResponse model.
+             * @member {Uint8Array} model
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.model = $util.newBuffer([]);
+
+            /**
+             * RedeemInvitationResponse gossipKeys.
+             * @member {Uint8Array} gossipKeys
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.gossipKeys = $util.newBuffer([]);
+
+            /**
+             * RedeemInvitationResponse crl.
+             * @member {Uint8Array} crl
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.crl = $util.newBuffer([]);
+
+            /**
+             * RedeemInvitationResponse seeds.
+             * @member {Array.<string>} seeds
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.seeds = $util.emptyArray;
+
+            /**
+             * RedeemInvitationResponse settings.
+             * @member {Object.<string,string>} settings
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.settings = $util.emptyObject;
+
+            /**
+             * RedeemInvitationResponse isMember.
+             * @member {boolean} isMember
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.isMember = false;
+
+            /**
+             * Creates a new RedeemInvitationResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @static
+             * @param {mokv.v1.IRedeemInvitationResponse=} [properties] Properties to set
+             * @returns {mokv.v1.RedeemInvitationResponse} RedeemInvitationResponse instance
+             */
+            RedeemInvitationResponse.create = function create(properties) {
+                return new RedeemInvitationResponse(properties);
+            };
+
+            /**
+             * Encodes the specified RedeemInvitationResponse message. Does not implicitly {@link mokv.v1.RedeemInvitationResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @static
+             * @param {mokv.v1.IRedeemInvitationResponse} message RedeemInvitationResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RedeemInvitationResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.ca != null && Object.hasOwnProperty.call(message, "ca"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.ca);
+                if (message.caKey != null && Object.hasOwnProperty.call(message, "caKey"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.caKey);
+                if (message.policy != null && Object.hasOwnProperty.call(message, "policy"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.policy);
+                if (message.model != null && Object.hasOwnProperty.call(message, "model"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.model);
+                if (message.gossipKeys != null && Object.hasOwnProperty.call(message, "gossipKeys"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.gossipKeys);
+                if (message.crl != null && Object.hasOwnProperty.call(message, "crl"))
+                    writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.crl);
+                if (message.seeds != null && message.seeds.length)
+                    for (let i = 0; i < message.seeds.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.seeds[i]);
+                if (message.settings != null && Object.hasOwnProperty.call(message, "settings"))
+                    for (let keys = Object.keys(message.settings), i = 0; i < keys.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).fork().uint32(/* id 1, wireType 2 =*/10).string(keys[i]).uint32(/* id 2, wireType 2 =*/18).string(message.settings[keys[i]]).ldelim();
+                if (message.isMember != null && Object.hasOwnProperty.call(message, "isMember"))
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.isMember);
+                return writer;
+            };
+
+            /**
+             * Decodes a RedeemInvitationResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RedeemInvitationResponse} RedeemInvitationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RedeemInvitationResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message, key, value;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RedeemInvitationResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.ca = reader.bytes();
+                            break;
+                        }
+                    case 2: {
+                            message.caKey = reader.bytes();
+                            break;
+                        }
+                    case 3: {
+                            message.policy = reader.bytes();
+                            break;
+                        }
+                    case 4: {
+                            message.model = reader.bytes();
+                            break;
+                        }
+                    case 5: {
+                            message.gossipKeys = reader.bytes();
+                            break;
+                        }
+                    case 6: {
+                            message.crl = reader.bytes();
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.seeds && message.seeds.length))
+                                message.seeds = [];
+                            message.seeds.push(reader.string());
+                            break;
+                        }
+                    case 8: {
+                            if (message.settings === $util.emptyObject)
+                                message.settings = {};
+                            let end2 = reader.uint32() + reader.pos;
+                            if (end2 > reader.len)
+                                throw RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.uint32();
+                                switch (tag2 >>> 3) {
+                                case 1:
+                                    key = reader.string();
+                                    break;
+                                case 2:
+                                    value = reader.string();
+                                    break;
+                                default:
+                                    reader.skipType(tag2 & 7, long);
+                                    break;
+                                }
+                            }
+                            if (reader.pos !== end2)
+                                throw RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.settings, key);
+                            message.settings[key] = value;
+                            break;
+                        }
+                    case 9: {
+                            message.isMember = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RedeemInvitationResponse;
+        })();
+
+        v1.InvitationToken = (function() {
+
+            /**
+             * Properties of an InvitationToken.
+             * @memberof mokv.v1
+             * @interface IInvitationToken
+             * @property {Uint8Array|null} [ca] InvitationToken ca
+             * @property {Uint8Array|null} [certificate] InvitationToken certificate
+             * @property {Uint8Array|null} [key] InvitationToken key
+             * @property {string|null} [clusterId] InvitationToken clusterId
+             * @property {Array.<string>|null} [addrs] InvitationToken addrs
+             * @property {string|null} [replaces] InvitationToken replaces
+             */
+
+            /**
+             * Constructs a new InvitationToken.
+             * @memberof mokv.v1
+             * @classdesc Represents an InvitationToken.
+             * @implements IInvitationToken
+             * @constructor
+             * @param {mokv.v1.IInvitationToken=} [properties] Properties to set
+             */
+            function InvitationToken(properties) {
+                this.addrs = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * InvitationToken ca.
+             * @member {Uint8Array} ca
+             * @memberof mokv.v1.InvitationToken
+             * @instance
+             */
+            InvitationToken.prototype.ca = $util.newBuffer([]);
+
+            /**
+             * InvitationToken certificate.
+             * @member {Uint8Array} certificate
+             * @memberof mokv.v1.InvitationToken
+             * @instance
+             */
+            InvitationToken.prototype.certificate = $util.newBuffer([]);
+
+            /**
+             * InvitationToken key.
+             * @member {Uint8Array} key
+             * @memberof mokv.v1.InvitationToken
+             * @instance
+             */
+            InvitationToken.prototype.key = $util.newBuffer([]);
+
+            /**
+             * InvitationToken clusterId.
+             * @member {string} clusterId
+             * @memberof mokv.v1.InvitationToken
+             * @instance
+             */
+            InvitationToken.prototype.clusterId = "";
+
+            /**
+             * InvitationToken addrs.
+             * @member {Array.<string>} addrs
+             * @memberof mokv.v1.InvitationToken
+             * @instance
+             */
+            InvitationToken.prototype.addrs = $util.emptyArray;
+
+            /**
+             * InvitationToken replaces.
+             * @member {string} replaces
+             * @memberof mokv.v1.InvitationToken
+             * @instance
+             */
+            InvitationToken.prototype.replaces = "";
+
+            /**
+             * Creates a new InvitationToken instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.InvitationToken
+             * @static
+             * @param {mokv.v1.IInvitationToken=} [properties] Properties to set
+             * @returns {mokv.v1.InvitationToken} InvitationToken instance
+             */
+            InvitationToken.create = function create(properties) {
+                return new InvitationToken(properties);
+            };
+
+            /**
+             * Encodes the specified InvitationToken message. Does not implicitly {@link mokv.v1.InvitationToken.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.InvitationToken
+             * @static
+             * @param {mokv.v1.IInvitationToken} message InvitationToken message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            InvitationToken.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.ca != null && Object.hasOwnProperty.call(message, "ca"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.ca);
+                if (message.certificate != null && Object.hasOwnProperty.call(message, "certificate"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.certificate);
+                if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.key);
+                if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.clusterId);
+                if (message.addrs != null && message.addrs.length)
+                    for (let i = 0; i < message.addrs.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.addrs[i]);
+                if (message.replaces != null && Object.hasOwnProperty.call(message, "replaces"))
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.replaces);
+                return writer;
+            };
+
+            /**
+             * Decodes an InvitationToken message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.InvitationToken
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.InvitationToken} InvitationToken
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            InvitationToken.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.InvitationToken();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.ca = reader.bytes();
+                            break;
+                        }
+                    case 2: {
+                            message.certificate = reader.bytes();
+                            break;
+                        }
+                    case 3: {
+                            message.key = reader.bytes();
+                            break;
+                        }
+                    case 4: {
+                            message.clusterId = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            if (!(message.addrs && message.addrs.length))
+                                message.addrs = [];
+                            message.addrs.push(reader.string());
+                            break;
+                        }
+                    case 6: {
+                            message.replaces = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return InvitationToken;
+        })();
+
         v1.Round = (function() {
 
             /**

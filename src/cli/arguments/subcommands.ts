@@ -1,11 +1,28 @@
 import type { Command } from 'commander';
 import { closest, distance } from 'fastest-levenshtein';
 import { quoted } from '../../shared/text/quoted.ts';
-import { type CommandContext, visibleCommands } from '../command-context.ts';
+import {
+  type CommandContext,
+  type Declaration,
+  type GroupDeclaration,
+  visibleCommands,
+} from '../command-context.ts';
 
 /** Reports a missing or unknown subcommand as an error that lists or suggests valid subcommands. */
 export function rejectUnknownSubcommand(group: Command): void {
   group.allowExcessArguments().action(() => group.error(unknownSubcommand(group).join('\n')));
+}
+
+/** Unlike commander's `isDefault`, this leaves a mistyped subcommand to be reported as one. */
+export function withDefaultSubcommand(
+  command: Declaration | GroupDeclaration,
+  rest: readonly string[],
+): readonly string[] {
+  const name = 'subcommands' in command ? command.defaultSubcommand : undefined;
+  const [first = '-'] = rest;
+  const isImplied =
+    name !== undefined && first.startsWith('-') && !['-h', '--help'].includes(first);
+  return isImplied ? [name, ...rest] : rest;
 }
 
 function unknownSubcommand(group: Command): readonly [message: string, hint: string] {

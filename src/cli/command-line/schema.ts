@@ -1,6 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { argument, flag } from '../arguments/flags.ts';
+import { withDefaultSubcommand } from '../arguments/subcommands.ts';
 import {
   type CommandContext,
   type CommandEntry,
@@ -83,7 +84,8 @@ export async function findSchema(
   const [name = '', ...rest] = words;
   const entry = findCommand(context, name);
   if (entry === undefined) return undefined;
-  const line = [entry.name, ...rest, ''].join(' ');
+  const { command } = await entry.load();
+  const line = [entry.name, ...withDefaultSubcommand(command, rest), ''].join(' ');
   return (await loadSchemas(entry)).find(({ path }) => line.startsWith(`${path} `));
 }
 

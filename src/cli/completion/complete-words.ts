@@ -2,6 +2,7 @@ import { Command, type Option } from 'commander';
 import { addConnectionFlags } from '../arguments/connection-options.ts';
 import { placeholderOf } from '../arguments/flags.ts';
 import { type CommandContext, findCommand, visibleCommands } from '../command-context.ts';
+import { defaultSubcommandOf } from '../declare.ts';
 import { topics } from '../help-topics.ts';
 import { outputFormats } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
@@ -15,7 +16,11 @@ export async function completeWords(
 ): Promise<Completion> {
   const current = words.at(-1) ?? '';
   const position = await positionAfter(context, words.slice(0, -1));
-  const { candidates, next } = await candidatesAt(context, position, current);
+  const { candidates, next } = await candidatesAt(
+    context,
+    current.startsWith('-') ? inDefaultSubcommand(position) : position,
+    current,
+  );
   const matching = candidates.filter(({ word }) => word.startsWith(current));
   return { candidates: matching, next };
 }
@@ -65,7 +70,7 @@ async function advance(
   if (position.isLiteral) return { ...position, argumentCount: position.argumentCount + 1 };
   if (word === '--') return { ...position, pending: undefined, isLiteral: true };
   if (word.startsWith('-') && word !== '-') {
-    return advanceByFlag({ ...position, pending: undefined }, word);
+    return advanceByFlag({ ...inDefaultSubcommand(position), pending: undefined }, word);
   }
   const child = command === undefined ? undefined : await childOf(context, command, word);
   if (child !== undefined) return { ...position, command: child, argumentCount: 0 };
@@ -75,6 +80,10 @@ async function advance(
     command: isUnknownCommand ? undefined : command,
     argumentCount: position.argumentCount + 1,
   };
+}
+
+function inDefaultSubcommand(position: Position): Position {
+  return { ...position, command: defaultSubcommandOf(position.command) ?? position.command };
 }
 
 /** Whether `word` is the option's value. An option with an optional value doesn't consume a following flag. */

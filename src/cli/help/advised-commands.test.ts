@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { pages } from '../../../test/support/manual/samples.ts';
 import { visibleCommands } from '../command-context.ts';
+import { defaultSubcommandOf } from '../declare.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -34,7 +35,10 @@ function validateCommand(advised: string): string | undefined {
   const flags = words
     .filter((word) => word.startsWith('--'))
     .map((word) => word.replace(/=.*/, ''));
-  const known = ['--help', ...command.options.map(({ long }) => long)];
+  const known = [
+    '--help',
+    ...(defaultSubcommandOf(command) ?? command).options.map(({ long }) => long),
+  ];
   const unknown = flags.find((flag) => !known.includes(flag));
   return unknown === undefined ? undefined : `mokv ${path} has no ${unknown}`;
 }

@@ -4,15 +4,23 @@ import { formatHostPort } from '../../shared/net/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { type CommandContext, type LocalRun, withOptions } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
+import { printNote } from '../output/output.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
 import type { NodeFlags } from './child-node.ts';
 import { runEmbeddedNode } from './embedded-node.ts';
 import { openDashboard, openRepl, requireTerminal } from './foreground.ts';
+import type { JoinOption } from './serve/join.ts';
+import { joinIfInvited } from './serve/join-option.ts';
 import type { StartedNode } from './serve/node-report.ts';
 
 const limits = { probeMs: 2000 } as const;
 
-export function serveWithRepl(run: LocalRun, flags: NodeFlags): Promise<void> {
+export async function serveWithRepl(
+  run: LocalRun,
+  given: NodeFlags,
+  invitation: JoinOption | undefined,
+): Promise<void> {
+  const flags = await joinFirst(run, given, invitation);
   return runEmbeddedNode(run, flags, async (outer, node) => {
     // Open the REPL even without valid credentials, because the user can switch contexts with `.use`.
     const context = (await withCredentials(outer, node)) ?? outer;
@@ -20,8 +28,13 @@ export function serveWithRepl(run: LocalRun, flags: NodeFlags): Promise<void> {
   });
 }
 
-export function serveWithDashboard(run: LocalRun, flags: NodeFlags): Promise<void> {
+export async function serveWithDashboard(
+  run: LocalRun,
+  given: NodeFlags,
+  invitation: JoinOption | undefined,
+): Promise<void> {
   requireTerminal(run, 'serve');
+  const flags = await joinFirst(run, given, invitation);
   return runEmbeddedNode(run, flags, async (outer, node) => {
     const context = await withCredentials(outer, node);
     if (context === undefined) {
@@ -31,6 +44,26 @@ export function serveWithDashboard(run: LocalRun, flags: NodeFlags): Promise<voi
     }
     return openDashboard(context, run.options, { type: 'serve', welcome: welcome(node) });
   });
+}
+
+/** Joins in this process, so that the node's process never sees the invitation. */
+async function joinFirst(
+  run: LocalRun,
+  given: NodeFlags,
+  invitation: JoinOption | undefined,
+): Promise<NodeFlags> {
+  if (invitation?.value === '-') {
+    throw new MokvError(
+      'USAGE',
+      '--join - cannot be used with --top or --repl, which also read stdin',
+      {
+        hint: 'use --join @FILE or MOKV_JOIN',
+      },
+    );
+  }
+  const { flags, notes } = await joinIfInvited(run, given, invitation);
+  for (const note of notes) await printNote(run, note);
+  return flags;
 }
 
 function welcome({ name, address, logFile }: StartedNode): readonly string[] {

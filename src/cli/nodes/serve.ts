@@ -5,7 +5,6 @@ import {
   defaultHelpOf,
   isSwitch,
 } from '../../node/config/config-keys.ts';
-import type { ConfigInput } from '../../node/config/config-source.ts';
 import { reloadNode } from '../../node/start/reload-node.ts';
 import { flag } from '../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../command-context.ts';
@@ -14,6 +13,8 @@ import type { NodeFlags } from './child-node.ts';
 import { abandonThreadsAtExit } from './serve/abandon-threads.ts';
 import { logFileOf, reportFailure, reportStart, stopRequested } from './serve/attached.ts';
 import { checkConfig } from './serve/check-config.ts';
+import type { JoinOption } from './serve/join.ts';
+import { joinFlag, joinIfInvited, takeJoinOption } from './serve/join-option.ts';
 import { loadNodeConfig } from './serve/node-config.ts';
 import { raceStop, runNode } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
@@ -43,6 +44,7 @@ const configFlags = [
 ];
 
 const serveFlags = [
+  joinFlag,
   flag('--check-config', 'validate the configuration, print each value and its source, and exit'),
   flag('--top', 'open the dashboard; the node stops when you quit').conflicts('repl'),
   flag('--repl', 'open the REPL; the node stops when you quit'),
@@ -55,6 +57,7 @@ export const command = defineCommand({
   examples: [
     'mokv serve',
     'mokv serve --top',
+    'mokv serve --join @invitation',
     'mokv serve --config-file example/config.yaml',
     'mokv serve --config-file example/config.yaml --check-config',
   ],
@@ -87,13 +90,17 @@ async function serve(run: LocalRun<typeof serveFlags>): Promise<void> {
   const flags = Object.fromEntries(
     configFlags.map((one) => [one.name(), values[one.attributeName()]]),
   );
-  if (run.options.checkConfig) return checkConfig(run, await loadNodeConfig(run, flags));
+  const invitation = takeJoinOption(run.options.join);
+  if (run.options.checkConfig) {
+    if (invitation === undefined) return checkConfig(run, await loadNodeConfig(run, flags));
+    return (await import('./serve/join.ts')).checkJoinConfig(run, flags, invitation);
+  }
   const { repl, top, attached } = run.options;
   if (repl || top) {
     const { serveWithDashboard, serveWithRepl } = await import('./serve-foreground.ts');
-    return top ? serveWithDashboard(run, flags) : serveWithRepl(run, flags);
+    return top ? serveWithDashboard(run, flags, invitation) : serveWithRepl(run, flags, invitation);
   }
-  if (attached === undefined) return serveUntilStopped(run, flags);
+  if (attached === undefined) return serveUntilStopped(run, flags, invitation);
   const signal = AbortSignal.any([run.signal, stopRequested()]);
   try {
     await serveUntilStopped({ ...run, signal }, flags);
@@ -105,17 +112,20 @@ async function serve(run: LocalRun<typeof serveFlags>): Promise<void> {
 
 async function serveUntilStopped(
   run: LocalRun<typeof serveFlags>,
-  flags: ConfigInput['flags'],
+  given: NodeFlags,
+  invitation?: JoinOption,
 ): Promise<void> {
   // Install the handler before reading any file, so that a SIGHUP during startup is not lost.
   const sighup = new SighupHandler();
   abandonThreadsAtExit();
+  const { flags, notes } = await raceStop(run.signal, joinIfInvited(run, given, invitation));
   const loaded = await raceStop(run.signal, loadNodeConfig(run, flags));
   const { attached } = run.options;
   const logFile = attached === undefined ? undefined : logFileOf(loaded, attached);
   const exit = await runNode(run, loaded, {
     logFile,
     onStarted: (node, logger) => {
+      for (const note of notes) logger.log.info({ note }, 'invitation redeemed');
       sighup.follow(() =>
         reloadNode({ loaded, load: () => loadNodeConfig(run, flags), node, logger }),
       );

@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { accessService } from '../../api/services.ts';
+import { accessService, invitationService } from '../../api/services.ts';
 import {
   type Check,
   checkFields,
@@ -141,6 +141,41 @@ export class AccessClient {
     return this.#calls.unary(accessService.setPolicy, request, callKinds.change, options);
   }
 
+  /** Creates a single-use invitation for `mokv serve --join`. Whoever redeems its `token` receives the CA key. */
+  async createInvitation(
+    invitation: {
+      readonly ttlMs?: number;
+      readonly addrs?: string[];
+      readonly replaces?: string;
+    } = {},
+    options: CallOptions = {},
+  ): Promise<mokv.v1.InvitationResponse> {
+    checkFields('the invitation', invitation, {
+      ttlMs: isWholeNumber,
+      addrs: isNames,
+      replaces: isText,
+    });
+    return this.#calls
+      .unary(invitationService.create, invitation, callKinds.leaderChange, options)
+      .catch(rethrowInvitationError);
+  }
+
+  listInvitations(options: CallOptions = {}): Promise<mokv.v1.ListInvitationsResponse> {
+    return this.#calls
+      .unary(invitationService.list, {}, callKinds.leaderQuery, options)
+      .catch(rethrowInvitationError);
+  }
+
+  async revokeInvitation(
+    id: string,
+    options: CallOptions = {},
+  ): Promise<mokv.v1.InvitationResponse> {
+    if (typeof id !== 'string') throw mustBe('the ID', 'a string', id);
+    return this.#calls
+      .unary(invitationService.revoke, { id }, callKinds.leaderChange, options)
+      .catch(rethrowInvitationError);
+  }
+
   /** Lists the cluster's users and roles. */
   listSubjects(options: NodeCallOptions = {}): Promise<mokv.v1.ListSubjectsResponse> {
     return this.#calls
@@ -214,6 +249,10 @@ export class AccessClient {
 
 function rethrowIfUnsupported(error: unknown): never {
   throw explainUnsupported(error, 'subjects');
+}
+
+function rethrowInvitationError(error: unknown): never {
+  throw explainUnsupported(error, 'invitations');
 }
 
 const legacyActions = new Map([

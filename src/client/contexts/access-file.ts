@@ -4,7 +4,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { isPlainObject } from '../../shared/formats/check-fields.ts';
 import { tryParseJson } from '../../shared/formats/json.ts';
 import { isHost, parseHostPort } from '../../shared/net/host-port.ts';
-import { sha256Of } from '../../shared/sha256.ts';
+import { formatEnvelope, parseEnvelope } from '../../shared/text/envelope.ts';
 import { accessPrefix } from '../../shared/text/secret-text.ts';
 
 /**
@@ -27,43 +27,32 @@ export interface Access {
   readonly token?: string | undefined;
 }
 
-/**
- * Encodes an access file as a single word, because CI systems only mask secrets without whitespace. The checksum
- * detects truncation and modification.
- */
 export function formatAccess(access: Access): string {
-  const body = Buffer.from(JSON.stringify(access)).toString('base64url');
-  return `${accessPrefix}1.${body}.${checksumOf(body)}\n`;
+  return `${formatEnvelope(accessPrefix, Buffer.from(JSON.stringify(access)))}\n`;
 }
 
 /** Parses an access file, tolerating email line wrapping and quoting. Throws CONFIG without revealing the contents. */
 export function parseAccess(text: string, name: string): Access {
   const configError = (what: string, hint: string) =>
     new MokvError('CONFIG', `${name} ${what}`, { hint });
-  const [, first, second] = text.replace(/[\s>\u00AD\u200B]/g, '').split(accessPrefix);
-  if (first === undefined) {
+  const content = parseEnvelope(accessPrefix, text);
+  if (content === 'missing') {
     throw configError(
       'is not an access file',
       `an access file starts with ${accessPrefix}; create one with 'mokv user add NAME --out FILE'`,
     );
   }
-  if (second !== undefined)
+  if (content === 'multiple')
     throw configError('contains multiple access files', 'provide one access file at a time');
-  if (/^[2-9]\./.test(first))
+  if (content === 'newer')
     throw configError('was created by a newer version of mokv', 'upgrade mokv');
-  const [, body = '', checksum] = /^1\.([\w-]+)\.([0-9a-f]{8})/.exec(first) ?? [];
-  const json = Buffer.from(body, 'base64url').toString();
   // Suppress JSON syntax errors, which would quote the secret.
-  const access = checksum === checksumOf(body) ? tryParseJson(json) : undefined;
+  const access = content === 'corrupt' ? undefined : tryParseJson(content.toString());
   if (isAccess(access)) return access;
   throw configError(
     'is truncated or corrupt',
     'copy the entire access file again, or ask for a new one',
   );
-}
-
-function checksumOf(body: string): string {
-  return sha256Of(body).slice(0, 8);
 }
 
 function isAccess(value: unknown): value is Access {

@@ -10,6 +10,7 @@ import {
   flagNameOf,
 } from './config-keys.ts';
 import { expandPath } from './expand-path.ts';
+import type { ManagedFile } from './managed-file.ts';
 
 /** Where a setting's value came from. */
 export type ConfigSource =
@@ -70,6 +71,8 @@ export interface ConfigInput {
   readonly hostname: string;
   /** Whether to use managed.yaml. Embedded nodes don't. */
   readonly canBeManaged?: boolean;
+  /** Used instead of managed.yaml, by a joining node that has not written the file yet. */
+  readonly managedFile?: ManagedFile | undefined;
 }
 
 /** A setting's raw value, before validation. */

@@ -56,7 +56,7 @@ export interface ManagedLayer {
  * cert-dir, as when several nodes share one directory.
  */
 export async function readManagedLayer(
-  { canBeManaged, home }: ConfigInput,
+  { canBeManaged, home, managedFile }: ConfigInput,
   given: CheckedValues,
 ): Promise<ManagedLayer | undefined> {
   const others = ['insecure', 'statefulset', 'peer-tls-cert-file'] as const;
@@ -67,9 +67,15 @@ export async function readManagedLayer(
     : expandPath(certDir, { home, base: undefined });
   if (!('path' in expanded)) return undefined;
   const directory = expanded.path;
-  const entries = await readManagedEntries(directory);
+  const entries = managedFile
+    ? Object.entries(managedFile.settings).map(([key, value], index) => ({
+        key,
+        value,
+        line: index + 1,
+      }))
+    : await readManagedEntries(directory);
   if (entries === undefined) return { directory, file: undefined, settings: [], members: [] };
-  const file = toManagedFile(entries);
+  const file = managedFile ?? toManagedFile(entries);
   const [owner, name] = [file.settings['node-name'], given.get('node-name')?.value];
   if (owner !== undefined && name !== undefined && owner !== name) return undefined;
   const path = managedFileIn(directory);

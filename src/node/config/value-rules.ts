@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { getCiphers } from 'node:tls';
 import * as z from 'zod';
 import { isHostName } from '../../pki/certificate-names.ts';
-import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
+import { isClusterId, unusedCluster } from '../../shared/cluster/cluster-identity.ts';
 import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { isNodeName, nodeNameRule } from '../../shared/cluster/names.ts';
 import {
@@ -93,7 +93,7 @@ export const nodeNamesRule: ValueRule<readonly string[]> = {
 
 /** A cluster ID, or an empty string for none. */
 export const clusterIdRule: ValueRule<string> = {
-  schema: z.string().refine((text) => text === '' || isClusterId(text)),
+  schema: z.string().refine((text) => text === '' || text === unusedCluster || isClusterId(text)),
   expected: 'a cluster ID (16 hexadecimal digits)',
   placeholder: 'CLUSTER',
 };

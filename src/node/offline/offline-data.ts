@@ -89,12 +89,20 @@ export function withStorage<Result>(
 function openIfNotInUse(dir: string, nodeId: string): Promise<OpenedStorage> {
   const onFailure = (): void => undefined; // ignored: the failing storage call also rejects
   return openStorage({ dir, nodeId, onFailure }).catch((error: unknown) => {
-    if (!(error instanceof MokvError) || errnoCodeOf(error.cause) !== 'LEVEL_LOCKED') throw error;
+    if (!isInUseError(error)) throw error;
     throw new MokvError('CONFIG', `${dir} is in use by a running node`, {
       hint: "stop the node first, or query it with 'mokv status' or 'mokv snapshot save'",
       cause: error,
     });
   });
+}
+
+/** Whether `withStorage` failed because a node is using the directory. */
+export function isInUseError(error: unknown): boolean {
+  return (
+    error instanceof MokvError &&
+    (errnoCodeOf(error.cause) === 'LEVEL_LOCKED' || isInUseError(error.cause))
+  );
 }
 
 export function lastLogPosition({ entries, snapshot }: DurableState): LogPosition {

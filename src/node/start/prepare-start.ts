@@ -11,6 +11,7 @@ import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
 import { advertisedEndpoint } from '../gossip/addresses.ts';
+import { rejectUnfinishedJoin } from '../invitations/join-file.ts';
 import {
   checkRememberedData,
   markNewAuthority,
@@ -71,6 +72,7 @@ export async function checkStart(
 export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger): Promise<void> {
   const { config } = loaded;
   const { dataDir, backup } = config;
+  await rejectUnfinishedJoin(config);
   await checkDataDirectory(dataDir).catch(withConfigSource(loaded, ['data-dir']));
   await rejectForeignData(dataDir, config.nodeName).catch(
     withConfigSource(loaded, ['data-dir', 'node-name']),

@@ -2,6 +2,8 @@ import type { mokv } from '../../api/gen/messages.js';
 import { notAfterOf } from '../../shared/net/certificate-validity.ts';
 import type { Backups } from '../backup/backups.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
+import { invitationRpcs } from '../invitations/invitation-rpcs.ts';
+import { readMemberFiles } from '../invitations/member-files.ts';
 import { credentialMetrics } from '../observability/credential-metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
@@ -122,6 +124,10 @@ export async function startServices(
       ...accessRpcs(node, authorization, users),
       ...subjectRpcs(node, accessWriter),
       ...gossipRpcs(gossip),
+      ...invitationRpcs(
+        { ...options, readMemberFiles: () => readMemberFiles(options) },
+        accessWriter,
+      ),
     ],
     probes: probeRpcs({ ...options, store }),
     gateway: lazyGateway(log),

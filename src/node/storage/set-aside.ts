@@ -9,36 +9,35 @@ import { diskError } from './disk-error.ts';
 export const dataParts = ['node.json', 'log', 'high-water', 'snapshots'] as const;
 
 /**
- * Moves the cluster data into a subdirectory of the data directory, so that it stays on the same volume. The node is
- * left with no state.
+ * Moves the cluster data, or the given files, into a subdirectory, so that they stay on the same volume. Resumes an
+ * interrupted move.
  * @returns the path of the new directory
  */
-export async function setAside(dir: string, clusterId: string): Promise<string> {
-  const unfinished = pathOf(dir, clusterId, '.tmp');
+export async function setAside(
+  dir: string,
+  label: string,
+  names: readonly string[] = [...dataParts, 'gossip.snapshot'],
+): Promise<string> {
+  const final = asidePath(dir, label);
+  const unfinished = `${final}.tmp`;
   await mkdir(unfinished, { recursive: true, mode: 0o700 });
-  return moveInto(dir, clusterId, unfinished);
-}
-
-/** Completes a move that was interrupted by a crash, since partially moved data cannot be opened. */
-export async function finishSettingAside(dir: string, clusterId: string): Promise<void> {
-  const unfinished = pathOf(dir, clusterId, '.tmp');
-  if (await exists(unfinished)) await moveInto(dir, clusterId, unfinished);
-}
-
-async function moveInto(dir: string, clusterId: string, unfinished: string): Promise<string> {
   const present = new Set(await readdir(dir));
-  for (const part of dataParts) {
-    if (present.has(part)) await rename(join(dir, part), join(unfinished, part));
+  for (const name of names) {
+    if (present.has(name)) await rename(join(dir, name), join(unfinished, name));
   }
   await syncPath(unfinished);
-  const final = pathOf(dir, clusterId, '');
   await rename(unfinished, final);
   await syncPath(dir);
   return final;
 }
 
-function pathOf(dir: string, clusterId: string, suffix: string): string {
-  return join(dir, `aside-${clusterId}${suffix}`);
+/** Completes a move that was interrupted by a crash, since partially moved data cannot be opened. */
+export async function finishSettingAside(dir: string, clusterId: string): Promise<void> {
+  if (await exists(`${asidePath(dir, clusterId)}.tmp`)) await setAside(dir, clusterId);
+}
+
+export function asidePath(dir: string, label: string): string {
+  return join(dir, `aside-${label}`);
 }
 
 /**
@@ -47,7 +46,7 @@ function pathOf(dir: string, clusterId: string, suffix: string): string {
  * @returns the path of the copy
  */
 export async function copyAside(dir: string, name: string): Promise<string> {
-  const final = join(dir, `aside-${name}`);
+  const final = asidePath(dir, name);
   if (await exists(final)) return final;
   const unfinished = `${final}.tmp`;
   const discard = (): Promise<void> => rm(unfinished, { recursive: true, force: true });

@@ -46,6 +46,9 @@ export const clusterVersions = {
   current: 12,
 } as const;
 
+/** Stands in for the ID in `set-aside`, because a standalone node has no cluster ID before its first write. */
+export const unusedCluster = 'unused';
+
 const idLength = 16;
 const idPattern = /^[0-9a-f]{16}$/;
 

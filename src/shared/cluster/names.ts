@@ -43,3 +43,6 @@ export const anyServerName = 'server.mokv.internal';
 
 /** The file in cert-dir that marks a node as managed, and stores its settings. */
 export const managedFileName = 'managed.yaml';
+
+/** The CN of an invitation's certificate. It is not a valid user name, so older nodes reject every call. */
+export const invitationName = 'mokv invitation';

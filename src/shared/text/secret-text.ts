@@ -3,10 +3,12 @@ import { MokvError } from '../errors.ts';
 /** Prefix of an access file's contents. */
 export const accessPrefix = 'mokv-access-';
 
-/** The first capture group is safe to show: the token ID or the access file version. */
-const secrets = /(mokv_[0-9a-f]{8,}_|mokv-access-\d+\.)[\w.-]{16,}/g;
+export const invitationPrefix = 'mokv-join-';
 
-/** Redacts tokens and access file contents, which users sometimes paste in place of a name or path. */
+/** The first capture group is safe to show: the token ID or the format version. */
+const secrets = /(mokv_[0-9a-f]{8,}_|mokv-(?:access|join)-\d+\.)[\w.-]{16,}/g;
+
+/** Redacts tokens, invitations and access file contents, which users sometimes paste in place of a name or path. */
 export function redactSecrets(text: string): string {
   return text.replace(secrets, '$1…');
 }

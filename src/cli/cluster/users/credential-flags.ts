@@ -2,16 +2,18 @@ import { InvalidArgumentError } from 'commander';
 import { parseHostPort, splitEndpoints } from '../../../shared/net/host-port.ts';
 import { flag, type OptionsOf, parseTtl } from '../../arguments/flags.ts';
 
+export function parseAddresses(text: string): string[] {
+  const addresses = splitEndpoints(text);
+  if (addresses.every(parseHostPort)) return addresses;
+  throw new InvalidArgumentError('Expected a comma-separated list of host:port addresses.');
+}
+
 const fileFlags = [
   flag(
     '--out <file>',
     'write the endpoints, CA and credential to a new access file (- for stdout)',
   ),
-  flag('--address <list>', 'endpoints to put in the access file, such as a proxy', (text) => {
-    const addresses = splitEndpoints(text);
-    if (addresses.every(parseHostPort)) return addresses;
-    throw new InvalidArgumentError('Expected a comma-separated list of host:port addresses.');
-  }),
+  flag('--address <list>', 'endpoints to put in the access file, such as a proxy', parseAddresses),
   flag('--public-ca', 'the proxy at --address uses a certificate from a public CA'),
 ];
 

@@ -10,10 +10,9 @@ import { isJson, write, writeLines } from '../../output/output.ts';
 
 /** Implements `mokv serve --check-config`. Prints the values first, because they often explain a validation error. */
 export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<void> {
-  const { stdout, stderr } = run;
-  const { output, quiet } = run.options;
-  if (isJson(output)) await write(stdout, `${JSON.stringify(effectiveConfig(loaded))}\n`);
-  else if (!quiet) await write(stdout, `${renderEffective(loaded)}\n`);
+  const { stderr } = run;
+  const { quiet } = run.options;
+  await printConfig(run, loaded);
   const log = createWarningPrinter(run);
   for (const warning of memoryWarnings(loaded.config)) log.warn({ warning }, 'memory');
   const {
@@ -26,6 +25,15 @@ export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<
   const creationNote =
     missing === undefined ? '' : `, and will create its files in ${dirname(missing)}`;
   await writeLines(stderr, [`OK: the node can start${creationNote}`]);
+}
+
+export async function printConfig(
+  { stdout, options }: LocalRun,
+  loaded: LoadedConfig,
+): Promise<void> {
+  const { output, quiet } = options;
+  if (isJson(output)) await write(stdout, `${JSON.stringify(effectiveConfig(loaded))}\n`);
+  else if (!quiet) await write(stdout, `${renderEffective(loaded)}\n`);
 }
 
 /** Returns a logger that prints the startup checks' warnings and discards everything else. */

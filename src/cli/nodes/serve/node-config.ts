@@ -8,6 +8,7 @@ import { configVariables, workingDirectory } from '../../environment.ts';
 export function loadNodeConfig(
   { environment }: CommandContext,
   flags: ConfigInput['flags'],
+  managedFile?: ConfigInput['managedFile'],
 ): Promise<LoadedConfig> {
   return loadConfig({
     flags,
@@ -16,5 +17,6 @@ export function loadNodeConfig(
     cwd: workingDirectory(),
     hostname: hostname(),
     canBeManaged: true,
+    managedFile,
   });
 }

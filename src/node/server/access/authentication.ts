@@ -18,6 +18,8 @@ export interface AuthContext {
    * no authentication.
    */
   readonly isUnauthenticated?: true;
+  /** Set if the error in `refusal` is due to an invitation's certificate, which can only be redeemed. */
+  readonly isInvitation?: true;
   /** If set, the call fails with this error regardless of its certificate. */
   readonly refusal?: MokvError | undefined;
   /** The caller as authenticated by the node that forwarded the call. Never set on client connections. */

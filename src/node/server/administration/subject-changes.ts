@@ -21,7 +21,7 @@ type Named = Pick<Subject, 'name' | 'isRole'>;
 /** The current state against which a change is validated. */
 export interface AccessState {
   readonly subjects: Subjects;
-  readonly policy: Pick<Policy, 'isInFile'>;
+  readonly policy: Pick<Policy, 'isInFile' | 'allowsCluster'>;
   /** The current time in Unix milliseconds. */
   readonly timeMs: number;
 }

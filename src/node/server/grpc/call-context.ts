@@ -46,6 +46,8 @@ export type UserRequirement =
   | { readonly type: 'anyGrant' }
   /** Allows any user with a valid certificate or token, even if not listed in the policy. */
   | { readonly type: 'authenticated' }
+  /** Allows only an invitation's certificate. The handler must check that the invitation is on record. */
+  | { readonly type: 'invitation' }
   /** Also allows unauthenticated clients when token auth is enabled. */
   | { readonly type: 'public' };
 
@@ -287,6 +289,7 @@ export class CallContext {
 
   #authenticate(subject: Requirement<never>['type']): string {
     if (subject === 'public' && this.#call.getAuthContext().isUnauthenticated) return '';
+    if (subject === 'invitation' && this.#call.getAuthContext().isInvitation) return '';
     this.#user = this.#interceptor.authentication.userOf(this.#call);
     checkCluster(this.#interceptor.node, this.#call, subject);
     if (subject !== 'public' && subject !== 'authenticated')
@@ -384,6 +387,9 @@ function checkUser(
         );
       }
       return;
+    case 'invitation':
+      if (user === '') return;
+      throw new MokvError('PERMISSION_DENIED', 'this method requires an invitation, not a user');
     case 'authenticated':
     case 'public':
       return;

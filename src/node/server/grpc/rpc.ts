@@ -79,7 +79,7 @@ interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
 export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc {
   return defineRpc(rpc, (interceptor, audit) => {
     const served = servedUnary(interceptor, rpc, audit);
-    const allowsUnauthenticated = rpc.requires.type === 'public';
+    const allowsUnauthenticated = ['public', 'invitation'].includes(rpc.requires.type);
     return {
       type: 'unary',
       allowsUnauthenticated,

@@ -1,3 +1,4 @@
+import { invitationName } from '../../../../shared/cluster/names.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { AuthContext } from '../authentication.ts';
 import { type ClusterUsers, type Credential, credentialReasons } from './cluster-users.ts';
@@ -15,6 +16,13 @@ const basicScheme = new MokvError('UNAUTHENTICATED', 'HTTP Basic authentication 
   hint: 'send "Authorization: Bearer TOKEN"; POST /v3/auth/authenticate exchanges a password for a token',
   metadata: { reason: credentialReasons.invalid },
 });
+const invitationOnly = new MokvError(
+  'UNAUTHENTICATED',
+  'an invitation can only be used to join a node',
+  {
+    hint: "run 'mokv serve --join TOKEN' on the new machine",
+  },
+);
 
 /** Tracks the users on one connection. Behind a proxy, each call may carry a different user's token. */
 export class ConnectionUsers {
@@ -30,8 +38,13 @@ export class ConnectionUsers {
 
   constructor(users: ClusterUsers, handshake: AuthContext) {
     this.#users = users;
-    this.#handshake = handshake;
-    this.#name = handshake.sslPeerCertificate && `${handshake.sslPeerCertificate.subject.CN}`;
+    const name = handshake.sslPeerCertificate && `${handshake.sslPeerCertificate.subject.CN}`;
+    // An invitation identifies no user, so its connection has the limits of an unauthenticated client.
+    const isInvitation = name === invitationName && handshake.refusal === undefined;
+    this.#handshake = isInvitation
+      ? { ...handshake, refusal: invitationOnly, isInvitation }
+      : handshake;
+    this.#name = isInvitation ? undefined : name;
   }
 
   /** Whether the client presented a certificate, or a token that was still valid at the last `takeInvalidTokens`. */

@@ -1,0 +1,32 @@
+import { flag } from '../../arguments/flags.ts';
+import type { LocalRun } from '../../command-context.ts';
+import { takeVariable } from '../../environment.ts';
+import type { NodeFlags } from '../child-node.ts';
+import type { JoinOption } from './join.ts';
+
+const variable = 'MOKV_JOIN';
+
+/** Not a setting, because settings are logged and shown to operators. */
+export const joinFlag = flag(
+  '--join <invitation>',
+  `join a cluster with a token from 'mokv invite'; @FILE reads a file and - reads stdin (also ${variable})`,
+);
+
+/** Also unsets the variable, so that backup-command and other child processes do not inherit the secret. */
+export function takeJoinOption(flagValue: string | undefined): JoinOption | undefined {
+  const value = takeVariable(variable);
+  if (flagValue !== undefined) return { name: '--join', value: flagValue };
+  return value === undefined ? undefined : { name: variable, value };
+}
+
+/** Redeems the invitation, if any. Resolves with the flags to start the node with, and notes for the operator. */
+export async function joinIfInvited(
+  run: LocalRun,
+  flags: NodeFlags,
+  option: JoinOption | undefined,
+): Promise<{ readonly flags: NodeFlags; readonly notes: readonly string[] }> {
+  if (option === undefined) return { flags, notes: [] };
+  const { join } = await import('./join.ts');
+  // The join handles set-aside. On a cloned member, that ID would otherwise match the new data at every restart.
+  return { notes: await join(run, flags, option), flags: { ...flags, 'set-aside': '' } };
+}

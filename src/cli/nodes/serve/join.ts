@@ -1,0 +1,122 @@
+import { existsSync } from 'node:fs';
+import { type InvitationToken, parseInvitation } from '../../../api/invitation-token.ts';
+import { readContexts } from '../../../client/contexts/context-file.ts';
+import type { SavedContexts } from '../../../client/contexts/parse-contexts.ts';
+import type { ConfigInput } from '../../../node/config/config-source.ts';
+import { readManagedFile } from '../../../node/config/managed-file.ts';
+import { checkJoin, type JoinInput, joinCluster } from '../../../node/invitations/join-cluster.ts';
+import { type ConfigLoader, loadExplicitConfig } from '../../../node/invitations/joiner-config.ts';
+import { parseEnvelope } from '../../../shared/text/envelope.ts';
+import { invitationPrefix } from '../../../shared/text/secret-text.ts';
+import { readDocument, readLineBatches } from '../../arguments/read-input.ts';
+import type { LocalRun } from '../../command-context.ts';
+import { printWarning, writeLines } from '../../output/output.ts';
+import { withStatusLine } from '../../output/progress.ts';
+import { checkConfig, printConfig } from './check-config.ts';
+import { loadNodeConfig } from './node-config.ts';
+
+export interface JoinOption {
+  /** The flag or variable, for messages. */
+  readonly name: string;
+  readonly value: string;
+}
+
+type Flags = ConfigInput['flags'];
+
+/** Implements --join, up to the point where the node can start normally. Resolves with notes for the operator. */
+export async function join(run: LocalRun, flags: Flags, option: JoinOption): Promise<string[]> {
+  const input = await readInput(run, flags, option);
+  const moved =
+    input && (await withStatusLine(run, 'redeeming the invitation', () => joinCluster(input)));
+  if (!input || !moved) return [];
+  const { clusterId } = input.token;
+  const { current, contexts } = await readSavedContexts(run);
+  const notes = [
+    `received the files of cluster ${clusterId}; later starts do not need ${option.name}`,
+  ];
+  if (moved.length > 0) notes.push(`the previous files were moved to ${moved.join(' and ')}`);
+  if (current !== undefined && contexts[current]?.cluster !== clusterId)
+    notes.push(
+      `mokv commands on this machine still use the saved context "${current}", not this node`,
+    );
+  return notes;
+}
+
+/** Implements --check-config with --join. */
+export async function checkJoinConfig(
+  run: LocalRun,
+  flags: Flags,
+  option: JoinOption,
+): Promise<void> {
+  const input = await readInput(run, flags, option);
+  const loaded = input && (await checkJoin(input));
+  if (!input || !loaded) return checkConfig(run, await loadNodeConfig(run, flags));
+  await printConfig(run, loaded);
+  if (run.options.quiet) return;
+  await writeLines(run.stderr, [
+    `would join cluster ${input.token.clusterId} at startup; no member was contacted`,
+  ]);
+}
+
+/** Resolves with undefined if the invitation's file was deleted after the node joined. */
+async function readInput(
+  run: LocalRun,
+  flags: Flags,
+  option: JoinOption,
+): Promise<JoinInput | undefined> {
+  const load: ConfigLoader = (managedFile) => loadNodeConfig(run, flags, managedFile);
+  const file = fileOf(run, option);
+  if (file !== undefined && !existsSync(file)) {
+    const { values } = await loadExplicitConfig(load);
+    if ((await readManagedFile(values['cert-dir']))?.invitation !== undefined) {
+      await printWarning(
+        run,
+        `${file} does not exist; ignoring ${option.name}, because this node has joined before`,
+      );
+      return undefined;
+    }
+  }
+  const token = await readToken(run, option, file);
+  const uses = Object.entries((await readSavedContexts(run)).contexts).flatMap(
+    ([name, { cacert, cert, key }]) =>
+      [cacert, cert, key].flatMap((path) => (path === undefined ? [] : [[path, name] as const])),
+  );
+  return { token, load, signal: run.signal, contextsByFile: new Map(uses) };
+}
+
+/** Expands ~ as well, which shells leave alone after an @. */
+function fileOf(
+  { environment: { home = '~' } }: LocalRun,
+  { value }: JoinOption,
+): string | undefined {
+  return value.startsWith('@') ? value.slice(1).replace(/^~(?=\/)/, () => home) : undefined;
+}
+
+async function readToken(
+  run: LocalRun,
+  { name, value }: JoinOption,
+  file: string | undefined,
+): Promise<InvitationToken> {
+  if (file !== undefined) return parseInvitation(await readDocument(run, file), file);
+  if (value !== '-') return parseInvitation(value, `the value of ${name}`);
+  return parseInvitation(
+    await (run.stdin.isTTY ? readPasted(run) : readDocument(run, '-')),
+    'the input',
+  );
+}
+
+/** Reads until the token is complete or a line is empty, so that the user need not press Ctrl-D. */
+async function readPasted(run: LocalRun): Promise<string> {
+  await writeLines(run.stderr, ['Paste the invitation, and press Enter:']);
+  let text = '';
+  for await (const lines of readLineBatches(run, '-')) {
+    text += lines.join('');
+    if (/\n\s*\n$/.test(text) || parseEnvelope(invitationPrefix, text) !== 'corrupt') break;
+  }
+  return text;
+}
+
+/** An unusable contexts file must not keep a node from joining. */
+function readSavedContexts({ environment }: LocalRun): Promise<SavedContexts> {
+  return readContexts(environment).catch(() => ({ contexts: {} }));
+}

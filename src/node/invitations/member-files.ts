@@ -1,0 +1,63 @@
+import { join } from 'node:path';
+import type { mokv } from '../../api/gen/messages.js';
+import { readSmallFile } from '../../shared/files/small-file.ts';
+import { configKeys } from '../config/config-keys.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import { withConfigurationFile } from '../runtime/spare-threads.ts';
+import type { Authorization } from '../server/access/authorization.ts';
+
+/** The files that an invited node receives, by their field in the response. */
+export const memberFileNames = {
+  ca: 'ca.pem',
+  caKey: 'ca-key.pem',
+  policy: 'policy.csv',
+  model: 'model.conf',
+  gossipKeys: 'gossip.key',
+  crl: 'crl.pem',
+} as const;
+
+/** Settings that a new node takes from the leader, unless it has its own values. */
+export const sharedKeys = [
+  'election-timeout',
+  'verify-every',
+  'client-auth',
+  'tls-min-version',
+  'tls-ciphers',
+] as const;
+
+interface MemberFileSources {
+  readonly config: NodeConfig;
+  readonly configuration: Readonly<Record<string, string>>;
+  readonly authorization: Pick<Authorization, 'files'>;
+  readonly managed: { readonly directory: string };
+}
+
+/** Reads this node's copy of the secrets and settings that every member needs. */
+export async function readMemberFiles({
+  config: { gossipKeyFile, security },
+  configuration,
+  authorization,
+  managed: { directory },
+}: MemberFileSources): Promise<mokv.v1.IRedeemInvitationResponse> {
+  const { policy, model } = await authorization.files();
+  // An explicit client-auth overrides `mokv token enable` even at its default value.
+  const changed = sharedKeys.filter((key) =>
+    key === 'client-auth'
+      ? security?.acceptsTokens !== undefined
+      : configuration[key] !== configKeys[key].default,
+  );
+  return {
+    ca: await read(join(directory, memberFileNames.ca)),
+    caKey: await read(join(directory, memberFileNames.caKey)),
+    policy: Buffer.from(policy),
+    model: Buffer.from(model),
+    gossipKeys: await read(gossipKeyFile),
+    crl: await read(security?.crlFile),
+    settings: Object.fromEntries(changed.map((key) => [key, configuration[key] ?? ''])),
+  };
+}
+
+async function read(path: string | undefined): Promise<Buffer | null> {
+  if (path === undefined) return null;
+  return (await withConfigurationFile(path, () => readSmallFile(path))).bytes;
+}
