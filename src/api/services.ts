@@ -111,6 +111,11 @@ export const accessService = {
     mokv.v1.ChangeSubjectRequest,
     mokv.v1.SubjectResponse,
   ),
+  issueCertificate: method(
+    '/mokv.v1.Access/IssueCertificate',
+    mokv.v1.IssueCertificateRequest,
+    mokv.v1.IssueCertificateResponse,
+  ),
   removeSubject: method(
     '/mokv.v1.Access/RemoveSubject',
     mokv.v1.RemoveSubjectRequest,

@@ -3,7 +3,10 @@ import { notAfterOf } from '../shared/net/certificate-validity.ts';
 import { type LoadedAuthority, signIdentity } from './authority.ts';
 import { builtInProfiles } from './profiles.ts';
 
-interface UserCertificate {
+/** The `reason` in the error metadata when the leader cannot sign certificates. */
+export const noAuthorityReason = 'no-authority';
+
+export interface UserCertificate {
   readonly pem: string;
   /** What the cluster stores about the certificate. */
   readonly record: {

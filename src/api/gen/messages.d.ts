@@ -8892,6 +8892,126 @@ export namespace mokv {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ChangeSubjectRequest;
         }
 
+        /** Properties of an IssueCertificateRequest. */
+        interface IIssueCertificateRequest {
+
+            /** IssueCertificateRequest change */
+            change?: (mokv.v1.IChangeSubjectRequest|null);
+
+            /** IssueCertificateRequest publicKey */
+            publicKey?: (Uint8Array|null);
+
+            /** IssueCertificateRequest ttlMs */
+            ttlMs?: (number|null);
+        }
+
+        /** Represents an IssueCertificateRequest. */
+        class IssueCertificateRequest implements IIssueCertificateRequest {
+
+            /**
+             * Constructs a new IssueCertificateRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IIssueCertificateRequest);
+
+            /** IssueCertificateRequest change. */
+            public change?: (mokv.v1.IChangeSubjectRequest|null);
+
+            /** IssueCertificateRequest publicKey. */
+            public publicKey: Uint8Array;
+
+            /** IssueCertificateRequest ttlMs. */
+            public ttlMs: number;
+
+            /**
+             * Creates a new IssueCertificateRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssueCertificateRequest instance
+             */
+            public static create(properties?: mokv.v1.IIssueCertificateRequest): mokv.v1.IssueCertificateRequest;
+
+            /**
+             * Encodes the specified IssueCertificateRequest message. Does not implicitly {@link mokv.v1.IssueCertificateRequest.verify|verify} messages.
+             * @param message IssueCertificateRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IIssueCertificateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssueCertificateRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns IssueCertificateRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssueCertificateRequest;
+        }
+
+        /** Properties of an IssueCertificateResponse. */
+        interface IIssueCertificateResponse {
+
+            /** IssueCertificateResponse subject */
+            subject?: (mokv.v1.ISubject|null);
+
+            /** IssueCertificateResponse certificate */
+            certificate?: (string|null);
+
+            /** IssueCertificateResponse ca */
+            ca?: (string|null);
+
+            /** IssueCertificateResponse warnings */
+            warnings?: (string[]|null);
+        }
+
+        /** Represents an IssueCertificateResponse. */
+        class IssueCertificateResponse implements IIssueCertificateResponse {
+
+            /**
+             * Constructs a new IssueCertificateResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IIssueCertificateResponse);
+
+            /** IssueCertificateResponse subject. */
+            public subject?: (mokv.v1.ISubject|null);
+
+            /** IssueCertificateResponse certificate. */
+            public certificate: string;
+
+            /** IssueCertificateResponse ca. */
+            public ca: string;
+
+            /** IssueCertificateResponse warnings. */
+            public warnings: string[];
+
+            /**
+             * Creates a new IssueCertificateResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssueCertificateResponse instance
+             */
+            public static create(properties?: mokv.v1.IIssueCertificateResponse): mokv.v1.IssueCertificateResponse;
+
+            /**
+             * Encodes the specified IssueCertificateResponse message. Does not implicitly {@link mokv.v1.IssueCertificateResponse.verify|verify} messages.
+             * @param message IssueCertificateResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IIssueCertificateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssueCertificateResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns IssueCertificateResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssueCertificateResponse;
+        }
+
         /** Properties of a RemoveSubjectRequest. */
         interface IRemoveSubjectRequest {
 

@@ -23729,6 +23729,323 @@ export const mokv = $root.mokv = (() => {
             return ChangeSubjectRequest;
         })();
 
+        v1.IssueCertificateRequest = (function() {
+
+            /**
+             * Properties of an IssueCertificateRequest.
+             * @memberof mokv.v1
+             * @interface IIssueCertificateRequest
+             * @property {mokv.v1.IChangeSubjectRequest|null} [change] IssueCertificateRequest change
+             * @property {Uint8Array|null} [publicKey] IssueCertificateRequest publicKey
+             * @property {number|null} [ttlMs] IssueCertificateRequest ttlMs
+             */
+
+            /**
+             * Constructs a new IssueCertificateRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents an IssueCertificateRequest.
+             * @implements IIssueCertificateRequest
+             * @constructor
+             * @param {mokv.v1.IIssueCertificateRequest=} [properties] Properties to set
+             */
+            function IssueCertificateRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * IssueCertificateRequest change.
+             * @member {mokv.v1.IChangeSubjectRequest|null|undefined} change
+             * @memberof mokv.v1.IssueCertificateRequest
+             * @instance
+             */
+            IssueCertificateRequest.prototype.change = null;
+
+            /**
+             * IssueCertificateRequest publicKey.
+             * @member {Uint8Array} publicKey
+             * @memberof mokv.v1.IssueCertificateRequest
+             * @instance
+             */
+            IssueCertificateRequest.prototype.publicKey = $util.newBuffer([]);
+
+            /**
+             * IssueCertificateRequest ttlMs.
+             * @member {number} ttlMs
+             * @memberof mokv.v1.IssueCertificateRequest
+             * @instance
+             */
+            IssueCertificateRequest.prototype.ttlMs = 0;
+
+            /**
+             * Creates a new IssueCertificateRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.IssueCertificateRequest
+             * @static
+             * @param {mokv.v1.IIssueCertificateRequest=} [properties] Properties to set
+             * @returns {mokv.v1.IssueCertificateRequest} IssueCertificateRequest instance
+             */
+            IssueCertificateRequest.create = function create(properties) {
+                return new IssueCertificateRequest(properties);
+            };
+
+            /**
+             * Encodes the specified IssueCertificateRequest message. Does not implicitly {@link mokv.v1.IssueCertificateRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.IssueCertificateRequest
+             * @static
+             * @param {mokv.v1.IIssueCertificateRequest} message IssueCertificateRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            IssueCertificateRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.change != null && Object.hasOwnProperty.call(message, "change"))
+                    $root.mokv.v1.ChangeSubjectRequest.encode(message.change, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.publicKey != null && Object.hasOwnProperty.call(message, "publicKey"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.publicKey);
+                if (message.ttlMs != null && Object.hasOwnProperty.call(message, "ttlMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.ttlMs);
+                return writer;
+            };
+
+            /**
+             * Decodes an IssueCertificateRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.IssueCertificateRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.IssueCertificateRequest} IssueCertificateRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            IssueCertificateRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.IssueCertificateRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.change = $root.mokv.v1.ChangeSubjectRequest.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.publicKey = reader.bytes();
+                            break;
+                        }
+                    case 3: {
+                            message.ttlMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return IssueCertificateRequest;
+        })();
+
+        v1.IssueCertificateResponse = (function() {
+
+            /**
+             * Properties of an IssueCertificateResponse.
+             * @memberof mokv.v1
+             * @interface IIssueCertificateResponse
+             * @property {mokv.v1.ISubject|null} [subject] IssueCertificateResponse subject
+             * @property {string|null} [certificate] IssueCertificateResponse certificate
+             * @property {string|null} [ca] IssueCertificateResponse ca
+             * @property {Array.<string>|null} [warnings] IssueCertificateResponse warnings
+             */
+
+            /**
+             * Constructs a new IssueCertificateResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents an IssueCertificateResponse.
+             * @implements IIssueCertificateResponse
+             * @constructor
+             * @param {mokv.v1.IIssueCertificateResponse=} [properties] Properties to set
+             */
+            function IssueCertificateResponse(properties) {
+                this.warnings = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * IssueCertificateResponse subject.
+             * @member {mokv.v1.ISubject|null|undefined} subject
+             * @memberof mokv.v1.IssueCertificateResponse
+             * @instance
+             */
+            IssueCertificateResponse.prototype.subject = null;
+
+            /**
+             * IssueCertificateResponse certificate.
+             * @member {string} certificate
+             * @memberof mokv.v1.IssueCertificateResponse
+             * @instance
+             */
+            IssueCertificateResponse.prototype.certificate = "";
+
+            /**
+             * IssueCertificateResponse ca.
+             * @member {string} ca
+             * @memberof mokv.v1.IssueCertificateResponse
+             * @instance
+             */
+            IssueCertificateResponse.prototype.ca = "";
+
+            /**
+             * IssueCertificateResponse warnings.
+             * @member {Array.<string>} warnings
+             * @memberof mokv.v1.IssueCertificateResponse
+             * @instance
+             */
+            IssueCertificateResponse.prototype.warnings = $util.emptyArray;
+
+            /**
+             * Creates a new IssueCertificateResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.IssueCertificateResponse
+             * @static
+             * @param {mokv.v1.IIssueCertificateResponse=} [properties] Properties to set
+             * @returns {mokv.v1.IssueCertificateResponse} IssueCertificateResponse instance
+             */
+            IssueCertificateResponse.create = function create(properties) {
+                return new IssueCertificateResponse(properties);
+            };
+
+            /**
+             * Encodes the specified IssueCertificateResponse message. Does not implicitly {@link mokv.v1.IssueCertificateResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.IssueCertificateResponse
+             * @static
+             * @param {mokv.v1.IIssueCertificateResponse} message IssueCertificateResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            IssueCertificateResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.subject != null && Object.hasOwnProperty.call(message, "subject"))
+                    $root.mokv.v1.Subject.encode(message.subject, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.certificate != null && Object.hasOwnProperty.call(message, "certificate"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.certificate);
+                if (message.ca != null && Object.hasOwnProperty.call(message, "ca"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.ca);
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.warnings[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an IssueCertificateResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.IssueCertificateResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.IssueCertificateResponse} IssueCertificateResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            IssueCertificateResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.IssueCertificateResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.subject = $root.mokv.v1.Subject.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.certificate = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.ca = reader.string();
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return IssueCertificateResponse;
+        })();
+
         v1.RemoveSubjectRequest = (function() {
 
             /**

@@ -14,6 +14,7 @@ import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { callEach, successesOf } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
+import { mayListUsers } from '../expiry/due-credentials.ts';
 import { printResult } from '../output/output.ts';
 
 const limits = { responseTimeoutMs: 1000 } as const;
@@ -67,11 +68,7 @@ async function inspect(
     callEach(withData, ({ at }) => cluster.hash({ index: status.appliedIndex }, { ...call(), at })),
     callEach(targets, ({ at }) => access.whoAmI({ ...call(), at })).then(successesOf),
   ]);
-  // List users and roles only if the caller has the admin permission. Otherwise, every run by a user with only
-  // `observe` would record a denied call in the node's log and audit log.
-  const mayList = identities.some(({ answer }) =>
-    answer.rules.some((rule) => /, admin(, allow)?$/.test(rule)),
-  );
+  const mayList = identities.some(({ answer }) => mayListUsers(answer));
   const listed =
     mayList && status.leaderId
       ? await access.listSubjects(call()).catch(ignoreMokvError)

@@ -193,6 +193,32 @@ export class AccessClient {
       .catch(rethrowIfUnsupported);
   }
 
+  /**
+   * Applies a change to a user, and has the leader sign a certificate for `publicKey` (ECDSA P-256, SPKI in DER). Rejects
+   * with CONDITION_FAILED unless the leader is a managed node.
+   */
+  async issueCertificate(
+    request: {
+      readonly change: SubjectChange;
+      readonly publicKey: Uint8Array;
+      readonly ttlMs?: number;
+    },
+    options: CallOptions = {},
+  ): Promise<mokv.v1.IssueCertificateResponse> {
+    checkFields('the request', request, {
+      change: (value) => (isPlainObject(value) ? undefined : 'an object'),
+      publicKey: (value) => (value instanceof Uint8Array ? undefined : 'bytes'),
+      ttlMs: isWholeNumber,
+    });
+    checkFields('the change', request.change, changeChecks);
+    return this.#calls.unary(
+      accessService.issueCertificate,
+      request,
+      callKinds.subjectChange,
+      options,
+    );
+  }
+
   /** Removes a user or role and resolves with its last state. */
   async removeSubject(
     subject: Pick<SubjectChange, 'name' | 'isRole'>,

@@ -256,7 +256,7 @@ function rejectedCredentialsError(
       return unavailable(
         address,
         reason,
-        'ask an administrator to check that the node accepts tokens: mokv token status',
+        "tokens may be disabled; ask an administrator to run 'mokv token enable'",
       );
     // This node does not accept tokens, but other nodes may, so return an error that allows failover.
     const hint = "ask an administrator to run 'mokv token enable', or use a certificate";

@@ -26,6 +26,7 @@ import { observationRpcs } from '../server/administration/observation-service.ts
 import { restoreStepRpc } from '../server/administration/restore-steps.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { subjectRpcs } from '../server/administration/subject-service.ts';
+import type { UserSigner } from '../server/administration/user-certificates.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
@@ -122,7 +123,7 @@ export async function startServices(
       ...administrationRpcs(options.administration),
       ...snapshotRpcs(options),
       ...accessRpcs(node, authorization, users),
-      ...subjectRpcs(node, accessWriter),
+      ...subjectRpcs(node, accessWriter, userSignerOf(options)),
       ...gossipRpcs(gossip),
       ...invitationRpcs(
         { ...options, readMemberFiles: () => readMemberFiles(options) },
@@ -170,6 +171,13 @@ function startGrpc(
       : startTlsGrpcServer(served, certificates.server, revocations);
   shutdown.add(() => grpc.close({ ...grace, idleMs: limits.drainIdleMs }));
   return certificates === undefined ? { http: grpc.accept } : { tls: grpc.accept };
+}
+
+function userSignerOf({ managed, certificates }: NodeParts): UserSigner {
+  return {
+    requireAuthority: () => managed.requireAuthority(),
+    caBundle: () => certificates?.server.content.authorities.join('') ?? '',
+  };
 }
 
 function revocationsOf({ revocations }: NodeParts): mokv.v1.IRevocationLists | undefined {

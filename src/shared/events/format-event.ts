@@ -83,7 +83,7 @@ function formatAction(action: AdminAction): string | undefined {
     name,
     ...others
   } = object;
-  const subject = role ? `role ${role}` : user ? `user ${user}` : 'an unknown user';
+  const subject = formatSubject(user, role);
   // Each phrase starts with a regular verb, whose past tense is derived below.
   const phrases: Readonly<Record<string, string>> = {
     AddMember: `add ${member} to the cluster`,
@@ -106,8 +106,9 @@ function formatAction(action: AdminAction): string | undefined {
     ReloadRevocations: 'reload the revocation list',
     SetPolicy: object.dry_run ? 'validate an access policy' : 'replace the access policy',
     ChangeSubject: `${isNew ? 'create' : 'change'} ${subject}`,
+    IssueCertificate: `issue a certificate for ${isNew ? 'the new ' : ''}${subject}`,
     RemoveSubject: `remove ${subject}`,
-    SetTokenAuth: `${object.enabled ? 'enable' : 'disable'} tokens`,
+    SetTokenAuth: `${operation ?? 'switch'} tokens`,
     CreateToken: `create a token for ${subject}`,
     RevokeToken: `revoke a token for ${subject}`,
     SaveSnapshot: 'download a snapshot',
@@ -134,6 +135,11 @@ function formatAction(action: AdminAction): string | undefined {
     .filter(([, value]) => value !== 'false' && value !== '')
     .map(([field, value]) => field.replaceAll('_', ' ') + (value === 'true' ? '' : `: ${value}`));
   return withDetails(`${actor} ${result}`, [...details, origin && `from ${origin}`]);
+}
+
+function formatSubject(user: string | undefined, role: string | undefined): string {
+  if (role) return `role ${role}`;
+  return user ? `user ${user}` : 'an unknown user';
 }
 
 const keyPhrases: Readonly<Record<string, string>> = {

@@ -174,7 +174,7 @@ export class TestServer {
       ...administrationRpcs(this.administration),
       ...snapshotRpcs(operators),
       ...accessRpcs(node, this.#access, this.users),
-      ...subjectRpcs(node, this.users && new AccessWriter(node, this.users)),
+      ...subjectRpcs(node, this.users && new AccessWriter(node, this.users), authority.userSigner),
       ...gossipRpcs(this.gossip),
       ...moreRpcs,
     ];

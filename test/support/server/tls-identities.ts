@@ -1,4 +1,6 @@
+import { X509Certificate } from 'node:crypto';
 import type { TlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
+import type { UserSigner } from '../../../src/node/server/administration/user-certificates.ts';
 import {
   type CertificateWithKey,
   createAuthority,
@@ -42,6 +44,17 @@ export class TestAuthority {
 
   get certificatePem(): string {
     return this.#made.certificatePem;
+  }
+
+  get userSigner(): UserSigner {
+    const { authority, certificatePem } = this.#made;
+    return {
+      requireAuthority: async () => ({
+        ...authority,
+        certificate: new X509Certificate(certificatePem),
+      }),
+      caBundle: () => certificatePem,
+    };
   }
 
   /** The CA's own certificate and key, misused by a client. */

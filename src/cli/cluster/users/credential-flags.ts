@@ -30,7 +30,7 @@ export const issueFlags = [
   ...fileFlags,
   flag(
     '--credential <kind>',
-    'credential type (defaults to certificate, if the CA key is available)',
+    'credential type (defaults to certificate, if you or the cluster have the CA key)',
   ).choices(['certificate', 'token']),
   ttlFlag('365d for a certificate, 30d for a token'),
   flag('--dir <dir>', 'directory containing the CA key (defaults to the directory of --cacert)'),

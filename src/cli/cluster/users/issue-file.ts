@@ -1,4 +1,4 @@
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
 import { lstat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { mokv } from '../../../api/gen/messages.js';
@@ -7,10 +7,11 @@ import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { type Access, formatAccess } from '../../../client/contexts/access-file.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import type { LoadedAuthority } from '../../../pki/authority.ts';
-import { signUserCertificate } from '../../../pki/user-certificate.ts';
+import { noAuthorityReason, signUserCertificate } from '../../../pki/user-certificate.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { replaceFiles } from '../../../shared/files/replace-files.ts';
-import { isLoopback, parseEndpoint } from '../../../shared/net/host-port.ts';
+import { parseCertificates } from '../../../shared/formats/pem.ts';
+import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -19,7 +20,7 @@ import type { Run } from '../../command-context.ts';
 import { orFailure, wrapError } from '../../errors.ts';
 import { isJson, printResult, write } from '../../output/output.ts';
 import type { FileOptions } from './credential-flags.ts';
-import { planFile } from './plan-file.ts';
+import { type FilePlan, isLocalOnly, planFile } from './plan-file.ts';
 import { expiryText, printWarnings } from './subject-output.ts';
 
 export function tokenRequest(user: string, { ttl = parseTtl('30d'), note = '' }: FileOptions) {
@@ -43,7 +44,7 @@ export function rejectAccessFileFlags(
 interface Issued {
   readonly subject: mokv.v1.ISubject | null | undefined;
   readonly token?: mokv.v1.IToken | null | undefined;
-  readonly secrets: Pick<Access, 'cert' | 'key' | 'token'>;
+  readonly secrets: Pick<Access, 'ca' | 'cert' | 'key' | 'token'>;
   /** A human-readable description of the credential. */
   readonly summary: string;
   readonly warnings: readonly string[];
@@ -67,17 +68,16 @@ export async function issueFile(
 ): Promise<Issued> {
   await checkOutputPath(run, out);
   return withClient(run, async (client, call) => {
-    const { connection, authority } = await planFile(run, client, call);
+    const plan = await planFile(run, client, call);
+    const { connection } = plan;
     const issue = { client, call, change, options: run.options };
     const issued = await withOutputFile(run, out, async (put) => {
-      const credential = await (authority ? issueCertificate(issue, authority) : issueToken(issue));
+      const credential = await issueCredential(issue, plan);
       await put(formatAccess({ user: change.name, ...connection, ...credential.secrets }));
       return credential;
     });
-    const isLocal =
-      !run.options.address &&
-      connection.endpoints.every((one) => isLoopback(parseEndpoint(one).host));
-    const local = `${connection.endpoints[0]} is only reachable from this machine; use --address to issue a file for remote use`;
+    const isLocal = !run.options.address && connection.endpoints.every(isLocalOnly);
+    const local = `${connection.endpoints[0]} is only reachable from this machine; for remote use, start the node with --bind-addr 0.0.0.0:8401 or pass --address, and issue another file`;
     return isLocal ? { ...issued, warnings: [...issued.warnings, local] } : issued;
   });
 }
@@ -112,10 +112,28 @@ function withOutputFile(
   }).then(() => issued);
 }
 
-async function issueCertificate(
-  { client, call, change, options }: IssueRequest,
-  authority: LoadedAuthority,
+async function issueCredential(
+  request: IssueRequest,
+  { signer, allowsToken, connection }: FilePlan,
 ): Promise<Issued> {
+  if (signer === undefined) return issueToken(request);
+  const issued = await orFailure(issueCertificate(request, signer, connection.ca));
+  if (!(issued instanceof MokvError)) return issued;
+  // The leader may be older than the node that reported being managed, or unmanaged.
+  if (issued.code !== 'UNIMPLEMENTED' && issued.metadata.reason !== noAuthorityReason) throw issued;
+  if (allowsToken) return issueToken(request);
+  throw wrapError(issued, {
+    message: `the leader cannot issue certificates: ${issued.message}`,
+    hint: "use --dir to specify the directory containing ca-key.pem, or run 'mokv token enable' and pass --credential token",
+  });
+}
+
+async function issueCertificate(
+  request: IssueRequest,
+  signer: LoadedAuthority | 'cluster',
+  ownCa = '',
+): Promise<Issued> {
+  const { options } = request;
   if (options.ttl === 0) {
     throw new MokvError('USAGE', 'certificates must have an expiry', {
       hint: 'set --ttl to a nonzero duration, or use --credential token to issue a token instead',
@@ -123,18 +141,37 @@ async function issueCertificate(
   }
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
-  const { pem: cert, record: certificate } = await signUserCertificate(authority, {
-    user: change.name,
-    publicKey,
-    ttlMs: options.ttl ?? 0,
-  });
-  const { subject, warnings } = await client.access.changeSubject({ ...change, certificate }, call);
+  const { subject, warnings, certificate, ca } = await signAndRecord(request, signer, publicKey);
+  // During a CA rotation, the cluster may trust a CA that this client doesn't know yet.
+  const trusted = parseCertificates({ name: 'the CA', content: Buffer.from(ownCa + ca) });
+  const bundle = [...new Set(trusted.map((one) => one.certificate.toString()))].join('');
   return {
     subject,
     warnings,
-    secrets: { cert, key },
-    summary: `a certificate that ${expiryText(certificate.expiresMs)}`,
+    secrets: { ca: bundle, cert: certificate, key },
+    summary: `a certificate that ${expiryText(notAfterOf(new X509Certificate(certificate)).getTime())}`,
   };
+}
+
+async function signAndRecord(
+  { client: { access }, call, change, options: { ttl: ttlMs = 0 } }: IssueRequest,
+  signer: LoadedAuthority | 'cluster',
+  publicKey: KeyObject,
+): Promise<Pick<mokv.v1.IssueCertificateResponse, 'subject' | 'certificate' | 'ca' | 'warnings'>> {
+  if (signer === 'cluster') {
+    const der = publicKey.export({ type: 'spki', format: 'der' });
+    return access.issueCertificate({ change, publicKey: der, ttlMs }, call);
+  }
+  const { pem, record } = await signUserCertificate(signer, {
+    user: change.name,
+    publicKey,
+    ttlMs,
+  });
+  const { subject = null, warnings } = await access.changeSubject(
+    { ...change, certificate: record },
+    call,
+  );
+  return { subject, warnings, certificate: pem, ca: '' };
 }
 
 async function issueToken({

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import type { mokv } from '../../../api/gen/messages.js';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { Access } from '../../../client/contexts/access-file.ts';
 import { systemCa } from '../../../client/contexts/connection-environment.ts';
@@ -10,15 +11,22 @@ import { readAuthority } from '../../../pki/certificate-files.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
 import { type PemCertificate, parseCertificates } from '../../../shared/formats/pem.ts';
-import { isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
+import {
+  isLoopback,
+  isWildcardAddress,
+  parseEndpoint,
+  parseHostPort,
+} from '../../../shared/net/host-port.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import type { FileOptions } from './credential-flags.ts';
 
-interface FilePlan {
+export interface FilePlan {
   readonly connection: Omit<Access, 'user' | 'cert' | 'key' | 'token'>;
-  /** The CA that signs the certificate. If undefined, a token is issued instead. */
-  readonly authority: LoadedAuthority | undefined;
+  /** Who signs the certificate. If undefined, a token is issued instead. */
+  readonly signer: LoadedAuthority | 'cluster' | undefined;
+  /** Whether to issue a token if the cluster turns out to be unable to sign. */
+  readonly allowsToken: boolean;
 }
 
 /** Determines the connection settings and credential type for an access file, without changing anything. */
@@ -40,15 +48,23 @@ export async function planFile(
     );
   }
 
-  const [{ clusterId }, servers, { takesTokens, nodeId }] = await Promise.all([
+  const [status, servers, caller] = await Promise.all([
     client.cluster.status(call),
     client.getServers(call),
     client.access.whoAmI(call),
   ]);
   const trusted = publicCa ? undefined : await readTrustedCertificates(security.cacert);
   const wantsToken = credential === 'token' || publicCa;
-  const authority = wantsToken ? undefined : await findLocalCa(run, security.cacert, trusted);
-  if (authority === undefined && !takesTokens) throw noCredentialError(nodeId, wantsToken);
+  if (wantsToken && !caller.takesTokens)
+    throw new MokvError('CONDITION_FAILED', `${caller.nodeId} does not accept tokens`, {
+      hint: "run 'mokv token enable'",
+    });
+  const choice = wantsToken
+    ? { signer: undefined, allowsToken: true }
+    : chooseSigner(run.options, caller, {
+        local: await findLocalCa(run, security.cacert, acceptedBy(status, trusted)),
+        clusterSigns: status.managed === true && trusted !== undefined,
+      });
   const connection = {
     endpoints:
       address ??
@@ -56,24 +72,54 @@ export async function planFile(
         endpoints.value,
         servers.map((one) => one.address),
       ),
-    cluster: clusterId || undefined,
+    cluster: status.clusterId || undefined,
     serverName: publicCa ? undefined : security.serverName.value,
     production,
     // Copy only the certificates, because the CA file may also contain the private key.
     ca: trusted?.map(({ pem }) => pem).join(''),
   };
-  return { connection, authority };
+  return { connection, ...choice };
 }
 
-function noCredentialError(node: string, wantsToken = false): MokvError {
-  const turnOn = "run 'mokv token enable'";
-  const [also, hint] = wantsToken
-    ? ['', turnOn]
-    : [
-        ', and its CA key was not found',
-        `use --dir to specify the directory containing ca-key.pem, or ${turnOn}`,
-      ];
-  return new MokvError('CONDITION_FAILED', `${node} does not accept tokens${also}`, { hint });
+function chooseSigner(
+  { credential, ttl }: FileOptions,
+  { takesTokens, tokenId, nodeId }: mokv.v1.WhoAmIResponse,
+  {
+    local,
+    clusterSigns,
+  }: { readonly local: LoadedAuthority | undefined; readonly clusterSigns: boolean },
+): Omit<FilePlan, 'connection'> {
+  const allowsToken = takesTokens && credential === undefined;
+  if (local !== undefined) return { signer: local, allowsToken };
+  // A caller with a token may be behind a TLS proxy, which client certificates cannot pass.
+  if (allowsToken && (!clusterSigns || tokenId !== '' || ttl === 0))
+    return { signer: undefined, allowsToken };
+  if (clusterSigns) return { signer: 'cluster', allowsToken };
+  if (credential !== undefined) throw noCaKeyError('on this machine');
+  throw new MokvError(
+    'CONDITION_FAILED',
+    `${nodeId} does not accept tokens, and its CA key was not found`,
+    {
+      hint: "use --dir to specify the directory containing ca-key.pem, or run 'mokv token enable'",
+    },
+  );
+}
+
+function noCaKeyError(where: string): MokvError {
+  return new MokvError('CONFIG', `CA key for this cluster not found ${where}`, {
+    hint: 'use --dir to specify the directory containing ca-key.pem, or pass --credential token',
+  });
+}
+
+/** Drops the CAs that the node doesn't accept for clients, since a CA file may cover several clusters. */
+function acceptedBy(
+  { tlsFiles }: mokv.v1.StatusResponse,
+  trusted: readonly PemCertificate[] = [],
+): readonly PemCertificate[] {
+  const accepted = tlsFiles.find(({ use }) => use === 'server')?.authorities;
+  const both = trusted.filter(({ certificate }) => accepted?.includes(certificate.fingerprint256));
+  // Nothing matches if the node is too old to report its CAs, or the CA was reissued with the same key.
+  return both.length > 0 ? both : trusted;
 }
 
 async function readTrustedCertificates({
@@ -86,11 +132,11 @@ async function readTrustedCertificates({
   );
 }
 
-/** Finds the CA on disk. Only accepts a CA that this client trusts, because ~/.mokv may belong to another cluster. */
+/** Finds the CA on disk. Only accepts a CA in `trusted`, because ~/.mokv may belong to another cluster. */
 async function findLocalCa(
-  { environment: { home }, options: { dir, credential } }: Run<FileOptions>,
+  { environment: { home }, options: { dir } }: Run<FileOptions>,
   cacert: Sourced<string>,
-  trusted: readonly PemCertificate[] = [],
+  trusted: readonly PemCertificate[],
 ): Promise<LoadedAuthority | undefined> {
   const defaultDirs = [dirname(cacert.value), ...(home ? [join(home, '.mokv')] : [])];
   for (const directory of dir === undefined ? defaultDirs : [dir]) {
@@ -100,10 +146,8 @@ async function findLocalCa(
     if (trusted.some(({ certificate }) => certificate.raw.equals(found.certificate.raw)))
       return found;
   }
-  if (dir === undefined && credential === undefined) return undefined;
-  throw new MokvError('CONFIG', `CA key for this cluster not found in ${dir ?? defaultDirs[0]}`, {
-    hint: 'use --dir to specify the directory containing ca-key.pem, or pass --credential token',
-  });
+  if (dir === undefined) return undefined;
+  throw noCaKeyError(`in ${dir}`);
 }
 
 /**
@@ -112,6 +156,11 @@ async function findLocalCa(
  */
 function chooseEndpoints(own: readonly string[], advertised: readonly string[]): string[] {
   const all = [...new Set([...own, ...advertised])].filter(parseHostPort);
-  const remote = all.filter((one) => !isLoopback(parseHostPort(one)?.host ?? ''));
+  const remote = all.filter((one) => !isLocalOnly(one));
   return remote.length > 0 ? remote : all;
+}
+
+export function isLocalOnly(endpoint: string): boolean {
+  const { host } = parseEndpoint(endpoint);
+  return isLoopback(host) || isWildcardAddress(host);
 }

@@ -11,6 +11,7 @@ import {
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
+import { noteDueCredentials } from '../../expiry/due-credentials.ts';
 import { listFormats, printData, printListing, printResult } from '../../output/output.ts';
 import {
   formatPermissions,
@@ -168,6 +169,7 @@ async function listSubjects(run: Run, kind: Kind): Promise<void> {
     record: (one) => one,
     document: (records) => ({ [`${kind}s`]: records }),
   });
+  if (isUser) await noteDueCredentials(run);
 }
 
 function isValid({ expires_ms }: { readonly expires_ms: number | null }): boolean {

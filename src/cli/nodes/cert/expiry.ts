@@ -9,6 +9,7 @@ import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { flag, parseTtl } from '../../arguments/flags.ts';
 import { callEveryNode, successesOf, throwFailure } from '../../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
+import { noteDueCredentials } from '../../expiry/due-credentials.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 
 const flags = [
@@ -63,6 +64,7 @@ async function printExpiry(run: Run<typeof flags>): Promise<void> {
     record: ({ node, use, subject, expiryMs }) => ({ node, use, subject, expiry_ms: expiryMs }),
     document: (records) => ({ certificates: records }),
   });
+  await noteDueCredentials(run);
   throwFailure(outcomes);
   const { warn } = run.options;
   const expiring = certificates.filter((one) =>

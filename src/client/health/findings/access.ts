@@ -1,3 +1,4 @@
+import type { mokv } from '../../../api/gen/messages.js';
 import {
   findDueCredentials,
   isShortLived,
@@ -14,7 +15,8 @@ export function* accessFindings(facts: HealthContext): Findings {
   yield* differenceFindings(facts);
   yield* policyFindings(facts);
   yield* tokenFindings(facts);
-  yield* expiryFindings(facts);
+  const acceptsTokens = [...(facts.tokenAuth?.values() ?? [])].includes(true);
+  yield* expiryFindings(facts.users ?? [], { nowMs: facts.now, acceptsTokens });
   for (const [id, { auditFailure }] of facts.nodes) {
     if (auditFailure === '') continue;
     yield {
@@ -101,13 +103,15 @@ function* tokenFindings({ tokenAuth }: HealthContext): Findings {
   }
 }
 
-function* expiryFindings({ tokenAuth, users = [], now }: HealthContext): Findings {
-  const acceptsTokens = [...(tokenAuth?.values() ?? [])].includes(true);
-  for (const due of findDueCredentials(users, { nowMs: now, acceptsTokens })) {
+export function* expiryFindings(
+  users: readonly mokv.v1.ISubject[],
+  { nowMs, acceptsTokens }: { readonly nowMs: number; readonly acceptsTokens: boolean },
+): Findings {
+  for (const due of findDueCredentials(users, { nowMs, acceptsTokens })) {
     const { user, kind, id, note, state, expiryMs } = due;
     const [code, noun] =
       kind === 'token' ? ['token', 'a token'] : ['access-file', 'an access file'];
-    const time = formatTimeLeft(Math.abs(expiryMs - now) || 1);
+    const time = formatTimeLeft(Math.abs(expiryMs - nowMs) || 1);
     const name = note ? `${id} (${quoted(note)})` : id;
     yield {
       code: `${code}-${state}`,

@@ -259,6 +259,7 @@ const matrix = [
   ['list subjects', [accessService.listSubjects, {}], ofAdmin(ok)],
   ['change subject', [accessService.changeSubject, { name: 'eve', add: true }], ofAdmin(ok)],
   ['set token auth', [accessService.setTokenAuth, { enabled: false }], ofAdmin(ok)],
+  ['issue certificate', [accessService.issueCertificate, {}], ofAdmin('INVALID_ARGUMENT')],
   ['create token', [accessService.createToken, { user: 'eve' }], ofAdmin(ok)],
   ['revoke token', [accessService.revokeToken, { id: '0123456789ab' }], ofAdmin(absent)],
   ['remove subject', [accessService.removeSubject, { name: 'eve' }], ofAdmin(ok)],

@@ -130,7 +130,7 @@ function newSubject(state: AccessState, { name, isRole }: Named): Subject {
 }
 
 /** Validates a user or role name. The error omits the name, in case it is a token pasted by mistake. */
-function checkName(named: Named): void {
+export function checkName(named: Named): void {
   if (!isUserName(named.name))
     throw invalid(`invalid ${kindOf(named)} name: expected ${userNameRule}`);
 }

@@ -1,5 +1,6 @@
-import type { mokv } from '../../../api/gen/messages.js';
+import { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
+import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
@@ -13,6 +14,7 @@ import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { isTokenId, newToken } from '../access/users/secrets.ts';
 import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';
+import { isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { AccessWriter } from './access-writer.ts';
@@ -25,6 +27,7 @@ import {
   ruleText,
 } from './subject-changes.ts';
 import { setTokenAuth } from './token-switch.ts';
+import { signForUser, type UserSigner } from './user-certificates.ts';
 
 const limits = {
   passwordBytesMax: 256,
@@ -35,7 +38,11 @@ const limits = {
 } as const;
 
 /** The mokv.v1.Access methods that manage cluster users and roles. `writer` is undefined on a node without TLS. */
-export function subjectRpcs(node: LocalNode, writer: AccessWriter | undefined): Rpc[] {
+export function subjectRpcs(
+  node: LocalNode,
+  writer: AccessWriter | undefined,
+  signer: UserSigner,
+): Rpc[] {
   const service = writer && new SubjectService(node, writer);
   const requireService = (): SubjectService => {
     if (service === undefined) throw insecureModeError();
@@ -59,6 +66,16 @@ export function subjectRpcs(node: LocalNode, writer: AccessWriter | undefined): 
     }),
     unary({
       ...change,
+      method: accessService.issueCertificate,
+      audit: {
+        type: 'admin',
+        objectOf: (request) =>
+          auditedChange(new mokv.v1.ChangeSubjectRequest(request.change ?? {})),
+      },
+      handle: (request, call) => requireService().issue(request, signer, call),
+    }),
+    unary({
+      ...change,
       method: accessService.removeSubject,
       audit: { type: 'admin', objectOf: auditedName },
       handle: (request, call) => requireService().remove(request, call),
@@ -66,7 +83,10 @@ export function subjectRpcs(node: LocalNode, writer: AccessWriter | undefined): 
     unary({
       ...change,
       method: accessService.setTokenAuth,
-      audit: { type: 'admin', objectOf: ({ enabled }) => ({ enabled }) },
+      audit: {
+        type: 'admin',
+        objectOf: ({ enabled }) => ({ operation: enabled ? 'enable' : 'disable' }),
+      },
       handle: (request, call) => {
         if (writer === undefined) throw insecureModeError();
         return setTokenAuth(writer, request, call);
@@ -131,6 +151,19 @@ class SubjectService {
       );
     }
     return { subject: this.#toMessage(subject), warnings: [...new Set(warnings)] };
+  }
+
+  async issue(
+    request: mokv.v1.IssueCertificateRequest,
+    signer: UserSigner,
+    call: ServedCall,
+  ): Promise<mokv.v1.IIssueCertificateResponse> {
+    if (!isLeader(this.#node)) throw notLeaderError(this.#node.leader);
+    const { pem, record } = await signForUser(signer, request);
+    const change = new mokv.v1.ChangeSubjectRequest({ ...request.change, certificate: record });
+    const response = await this.change(change, call);
+    call.auditDetail = { ...call.auditDetail, serial: record.serial };
+    return { ...response, certificate: pem, ca: signer.caBundle() };
   }
 
   async remove(
