@@ -183,5 +183,16 @@ export function readSubject(message: mokv.v1.IStoredSubject): Subject {
 
 /** Encoded size of the users and roles in a backup. */
 export function encodedSubjectsBytes({ byName }: Pick<Subjects, 'byName'>): number {
-  return mokv.v1.StoredSubjects.encode({ subjects: [...byName.values()] }).finish().length;
+  let total = 0;
+  for (const subject of byName.values()) total += encodedSizes.get(subject) ?? measure(subject);
+  return total;
+}
+
+/** Every user change checks the total size, and encoding all users again would dominate its cost. */
+const encodedSizes = new WeakMap<Subject, number>();
+
+function measure(subject: Subject): number {
+  const { length } = mokv.v1.StoredSubjects.encode({ subjects: [subject] }).finish();
+  encodedSizes.set(subject, length);
+  return length;
 }

@@ -10,7 +10,7 @@ import {
   rangeOfKey,
   rangeOfPrefix,
 } from '../../kv/key-range.ts';
-import type { Subjects } from '../../kv/subjects.ts';
+import type { Subject, Subjects } from '../../kv/subjects.ts';
 import { type AclModel, parseAclModel } from './acl-model.ts';
 import {
   type Action,
@@ -46,7 +46,7 @@ export async function compilePolicy(text: PolicyText): Promise<Policy> {
   await enforcer.buildRoleLinks();
   const names = new Set([...rules.map(({ subject }) => subject), ...grouping.flat()]);
   const rulesOf = Map.groupBy(rules, (rule) => rule.subject);
-  return new Policy({ enforcer, model, file, names, rulesOf }, new Map());
+  return new Policy({ enforcer, model, file, names, rulesOf, indexes: new Map() }, new Map());
 }
 
 /** A compiled policy file. */
@@ -57,6 +57,8 @@ interface Compiled {
   /** All users and roles mentioned in the file. */
   readonly names: ReadonlySet<string>;
   readonly rulesOf: ReadonlyMap<string, readonly Rule[]>;
+  /** The indexes of recent users, shared by all policies for this file so that they outlive changes to other users. */
+  readonly indexes: Map<string, UserIndexes>;
 }
 
 /**
@@ -71,7 +73,8 @@ export class Policy {
   readonly #compiled: Compiled;
   readonly #fullPolicy: Policy | undefined;
   readonly #casbinRules: Assertion;
-  readonly #indexCache = new RuleIndexCache((user) => this.rulesOf(user));
+  /** The shared indexes that are known to be valid for this policy. */
+  readonly #indexes = new Map<string, UserIndexes>();
   #digest: string | undefined;
 
   constructor(compiled: Compiled, subjects: Subjects['byName'], fullPolicy?: Policy) {
@@ -145,26 +148,51 @@ export class Policy {
 
   /** Whether at least one key might be allowed. If not, List is rejected instead of filtered. */
   allowsAnyKey(user: string, action: KeyAction): boolean {
-    return this.#indexCache.of(user, action).some((rule) => rule.effect === 'allow');
+    return this.#indexOf(user, action).some((rule) => rule.effect === 'allow');
   }
 
   /** Whether a single rule allows every key in the range, as whole-range operations require. */
   allowsRange(user: string, action: KeyAction, range: KeyRange): boolean {
-    return this.#indexCache.of(user, action).ranges.allowsAllOf(range);
+    return this.#indexOf(user, action).ranges.allowsAllOf(range);
   }
 
   /** Whether at least one key in the range might be allowed. If not, a range read is rejected instead of filtered. */
   allowsAnyInRange(user: string, action: KeyAction, range: KeyRange): boolean {
-    return this.#indexCache.of(user, action).ranges.allowsSomeOf(range);
+    return this.#indexOf(user, action).ranges.allowsSomeOf(range);
   }
 
   /** Whether the policy grants the user anything. */
   hasGrant(user: string): boolean {
-    return this.#indexCache.allows(user);
+    return this.rulesOf(user).some((rule) => rule.effect === 'allow');
+  }
+
+  #indexOf(user: string, action: Action): RuleIndex {
+    const { byAction } = this.#indexes.get(user) ?? this.#loadIndexes(user);
+    return byAction.get(action) ?? this.#buildIndex(byAction, user, action);
+  }
+
+  #buildIndex(byAction: UserIndexes['byAction'], user: string, action: Action): RuleIndex {
+    const index = new RuleIndex(this.rulesOf(user).filter((rule) => rule.action === action));
+    byAction.set(action, index);
+    return index;
+  }
+
+  #loadIndexes(user: string): UserIndexes {
+    const sources = [user, ...this.rolesOf(user)].map((name) => this.subjects.get(name));
+    const known = this.#compiled.indexes.get(user);
+    const isValid =
+      known?.sources.length === sources.length &&
+      known.sources.every((one, at) => one === sources[at]);
+    const indexes = isValid ? known : { sources, byAction: new Map() };
+    for (const cache of [this.#indexes, this.#compiled.indexes]) {
+      if (cache.size >= limits.usersCachedMax) cache.clear();
+      cache.set(user, indexes);
+    }
+    return indexes;
   }
 
   #decide(user: string, action: Action, object: string): boolean {
-    const found = this.#indexCache.of(user, action).matching(object);
+    const found = this.#indexOf(user, action).matching(object);
     if (found.rules.length === 0) return false;
     found.allowed ??= this.#enforce(found.rules, user, action, object);
     return found.allowed;
@@ -192,29 +220,11 @@ function rulesDigest({ rules, roles }: PolicyFile, model: AclModel): string {
   return sha256Of(JSON.stringify([model.roles, model.denies, ...lines.sort()]));
 }
 
-/** Caches rule indexes for recent users. */
-class RuleIndexCache {
-  readonly #rules: (user: string) => Rule[];
-  readonly #indexes = new Map<string, Map<Action, RuleIndex>>();
-
-  constructor(rulesOf: (user: string) => Rule[]) {
-    this.#rules = rulesOf;
-  }
-
-  of(user: string, action: Action): RuleIndex {
-    return this.#indexes.get(user)?.get(action) ?? this.#index(user, action);
-  }
-
-  allows(user: string): boolean {
-    return this.#rules(user).some((rule) => rule.effect === 'allow');
-  }
-
-  #index(user: string, action: Action): RuleIndex {
-    const index = new RuleIndex(this.#rules(user).filter((rule) => rule.action === action));
-    if (this.#indexes.size >= limits.usersCachedMax) this.#indexes.clear();
-    this.#indexes.set(user, new Map(this.#indexes.get(user)).set(action, index));
-    return index;
-  }
+/** One user's rule indexes. They remain valid for as long as the user and the user's roles are unchanged. */
+interface UserIndexes {
+  /** The cluster's records for the user and each role. Undefined for a name that the cluster doesn't define. */
+  readonly sources: readonly (Subject | undefined)[];
+  readonly byAction: Map<Action, RuleIndex>;
 }
 
 /** The rules that match an object, with Casbin's cached decision. */
@@ -327,7 +337,7 @@ class RuleRanges {
   }
 }
 
-function rangeOfRule({ object }: Rule): KeyRange {
+export function rangeOfRule({ object }: Pick<Rule, 'object'>): KeyRange {
   return object.endsWith('*')
     ? rangeOfPrefix(byteStringOfText(object.slice(0, -1)))
     : rangeOfKey(byteStringOfText(object));

@@ -1,9 +1,10 @@
 import { MokvError } from '../../../../shared/errors.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
-import { noSubjects, type Subjects } from '../../../kv/subjects.ts';
+import type { Subjects } from '../../../kv/subjects.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Authorization } from '../authorization.ts';
 import type { Policy } from '../policy.ts';
+import { type Credential, CredentialIndex, passwordId } from './credential-index.ts';
 import { type PasswordCaller, PasswordQueue } from './passwords.ts';
 import { createLoginToken, verifyLoginToken } from './secrets.ts';
 
@@ -13,19 +14,6 @@ export const credentialReasons = {
   invalid: 'invalid-token',
   password: 'wrong-password',
 } as const;
-
-/** Used as the token ID for password logins. */
-const passwordId = 'password';
-
-/** A token or a password. */
-export interface Credential {
-  readonly user: string;
-  readonly id: string;
-  readonly hash: string;
-  readonly createdMs: number;
-  /** Unix milliseconds, or 0 for no expiry. */
-  readonly expiresMs: number;
-}
 
 type UsersNode = Pick<LocalNode, 'id' | 'leader' | 'subjects' | 'freshness' | 'isDiverged'>;
 
@@ -39,8 +27,10 @@ export class ClusterUsers {
   readonly #node: UsersNode;
   readonly #files: Pick<Authorization, 'policy'>;
   #wasFresh = false;
-  #merged: { file: Policy; subjects: Subjects; isWhole: boolean; policy: Policy } | undefined;
-  #index = { subjects: noSubjects, byHash: new Map<string, Credential>() };
+  #merged:
+    | { file: Policy; byName: Subjects['byName']; isWhole: boolean; policy: Policy }
+    | undefined;
+  readonly #credentials = new CredentialIndex();
 
   constructor(
     node: UsersNode,
@@ -63,15 +53,17 @@ export class ClusterUsers {
    */
   get policy(): Policy {
     const file = this.#files.policy;
-    const { subjects } = this.#node;
-    if (subjects.byName.size === 0) return file;
+    const { byName } = this.#node.subjects;
+    if (byName.size === 0) return file;
     const isWhole = this.#wasFresh || this.#checkFreshness();
     const last = this.#merged;
-    if (last?.file === file && last.subjects === subjects && last.isWhole === isWhole)
+    if (last?.file === file && last.byName === byName && last.isWhole === isWhole)
       return last.policy;
-    const trusted = [...subjects.byName].filter(([name]) => isWhole || !file.isInFile(name));
-    const policy = file.with(new Map(trusted), isWhole ? undefined : file.with(subjects.byName));
-    this.#merged = { file, subjects, isWhole, policy };
+    const whole = file.with(byName);
+    const policy = isWhole
+      ? whole
+      : file.with(new Map([...byName].filter(([name]) => !file.isInFile(name))), whole);
+    this.#merged = { file, byName, isWhole, policy };
     return policy;
   }
 
@@ -116,14 +108,15 @@ export class ClusterUsers {
   /** Looks up the credential for an authorization header value. Does not check expiry. */
   findCredential(header: string): Credential | undefined {
     const text = header.trim().replace(/^Bearer +/i, '');
-    return this.#byHash.get(
+    return this.#credentials.find(
+      this.#node.subjects,
       verifyLoginToken(this.#node.subjects, text)?.passwordHash ?? sha256Of(text),
     );
   }
 
   /** Whether any user has a token or password with this hash. */
   hasCredential(hash: string): boolean {
-    return this.#byHash.has(hash);
+    return this.#credentials.find(this.#node.subjects, hash) !== undefined;
   }
 
   /** Returns why a credential is no longer valid, or undefined if it still is. */
@@ -159,24 +152,4 @@ export class ClusterUsers {
     this.#wasFresh = lagMs !== undefined && !isStale && !this.#node.isDiverged;
     return this.#wasFresh;
   }
-
-  get #byHash(): ReadonlyMap<string, Credential> {
-    const { subjects } = this.#node;
-    if (this.#index.subjects !== subjects)
-      this.#index = { subjects, byHash: indexCredentials(subjects) };
-    return this.#index.byHash;
-  }
-}
-
-function indexCredentials({ byName }: Subjects): Map<string, Credential> {
-  const byHash = new Map<string, Credential>();
-  for (const { name: user, tokens, passwordHash } of byName.values()) {
-    const password = passwordHash
-      ? [{ id: passwordId, hash: passwordHash, createdMs: 0, expiresMs: 0 }]
-      : [];
-    for (const { id, hash, createdMs, expiresMs } of [...tokens, ...password]) {
-      byHash.set(hash, { user, id, hash, createdMs, expiresMs });
-    }
-  }
-  return byHash;
 }

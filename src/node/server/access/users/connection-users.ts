@@ -1,7 +1,8 @@
 import { invitationName } from '../../../../shared/cluster/names.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { AuthContext } from '../authentication.ts';
-import { type ClusterUsers, type Credential, credentialReasons } from './cluster-users.ts';
+import { type ClusterUsers, credentialReasons } from './cluster-users.ts';
+import type { Credential } from './credential-index.ts';
 
 const noCredential = new MokvError('UNAUTHENTICATED', 'no client certificate or token provided', {
   hint: 'send the header "Authorization: Bearer TOKEN", or present a client certificate (curl --cert FILE --key FILE)',
