@@ -106,7 +106,10 @@ export class AccessClient {
     return (await this.whoCanAndWhy(question, options)).users;
   }
 
-  /** Like `whoCan`, but also reports whether each user's rules come from the policy file or the cluster. */
+  /**
+   * Like `whoCan`, but also reports whether each user's rules come from the policy file or the cluster and, for a
+   * prefix such as `hr/`, who has access to only part of it.
+   */
   whoCanAndWhy(question: Rule, options: NodeCallOptions = {}): Promise<mokv.v1.WhoCanResponse> {
     return this.#calls.unary(
       accessService.whoCan,

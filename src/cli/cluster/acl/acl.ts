@@ -1,3 +1,4 @@
+import type { mokv } from '../../../api/gen/messages.js';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -5,13 +6,21 @@ import { redactSecrets } from '../../../shared/text/secret-text.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../../command-context.ts';
-import { fieldLines, isJson, listFormats, printListing, printResult } from '../../output/output.ts';
+import {
+  fieldLines,
+  isJson,
+  listFormats,
+  printListing,
+  printNote,
+  printResult,
+  printWarning,
+} from '../../output/output.ts';
 import { policyCommand } from './policy.ts';
 
 const userArgument = argument('<who>', 'user name');
 const accessArguments = [
   argument('<action>', 'read (or consume), write (or produce), admin, observe or peer'),
-  argument('[key]', 'key to check; omit for the cluster-wide actions admin, observe and peer'),
+  argument('[key]', 'key, or prefix ending in / or *; omit for admin, observe and peer'),
 ];
 
 export const command: GroupDeclaration = {
@@ -70,12 +79,20 @@ export const command: GroupDeclaration = {
             .string()
             .nullable()
             .describe('policy line that would grant access; null if already allowed'),
+          partial_rules: z
+            .array(z.string())
+            .optional()
+            .describe('the rules that apply, if the user has access to only part of the prefix'),
         }),
       action: explainAccess,
     }),
     'who-can': defineCommand({
       sentence: 'List the users who are allowed to perform an action.',
-      examples: ['mokv acl who-can write cfg/a', 'mokv acl who-can admin'],
+      examples: [
+        'mokv acl who-can write cfg/a',
+        'mokv acl who-can read hr/',
+        'mokv acl who-can admin',
+      ],
       exitCodes: [0, 2, 5, 6],
       arguments: accessArguments,
       formats: listFormats,
@@ -87,6 +104,10 @@ export const command: GroupDeclaration = {
             origin: z
               .string()
               .describe('where the matching rules are defined: "file", "cluster" or "both"'),
+            partial: z
+              .object({ allowed: z.array(z.string()), denied: z.array(z.string()) })
+              .optional()
+              .describe('the keys and prefixes, if the user has access to only part of the prefix'),
           }),
         ),
       action: listWhoCan,
@@ -126,22 +147,29 @@ async function printWhoAmI(run: Run): Promise<void> {
  */
 async function testAccess(run: Run, user: string, action: string, object = ''): Promise<void> {
   const query = { user, action, object };
-  const { allowed, rules } = await withClient(run, ({ access }, call) =>
+  const { allowed, rules, partialRules } = await withClient(run, ({ access }, call) =>
     access.explain(query, call),
   );
+  const hint = "run 'mokv acl explain' with the same arguments to see why";
   if (allowed || isJson(run.options.output)) {
     await printResult(run, { text: 'allowed', record: { allowed, rules } });
   }
+  if (allowed && partialRules.length > 0)
+    await printWarning(run, formatPartialVerdict(query), hint);
   if (allowed) return;
-  throw new MokvError('CONDITION_FAILED', formatVerdict(query, 'may not'), {
-    hint: "run 'mokv acl explain' with the same arguments to see why",
-  });
+  const verdict =
+    partialRules.length > 0 ? formatPartialVerdict(query) : formatVerdict(query, 'may not');
+  throw new MokvError('CONDITION_FAILED', verdict, { hint });
 }
 
 async function explainAccess(run: Run, user: string, action: string, object = ''): Promise<void> {
   const query = { user, action, object };
   const response = await withClient(run, ({ access }, call) => access.explain(query, call));
-  const { allowed, roles, rules, nearest, grant, grantCommand } = response;
+  const { allowed, roles, rules, nearest, grant, grantCommand, partialRules } = response;
+  const isPartial = partialRules.length > 0;
+  const verdict = isPartial
+    ? formatPartialVerdict(query)
+    : formatVerdict(query, allowed ? 'may' : 'may not');
   const origins = rules.map((_, index) => response.origins[index] ?? 'file');
   // When piped, rules from the policy file are printed verbatim, without their origin.
   const rule = rules.map((line, index) =>
@@ -150,8 +178,12 @@ async function explainAccess(run: Run, user: string, action: string, object = ''
   const rolesSuffix = roles.length === 0 ? '' : `, with the roles ${roles.join(', ')}`;
   await printResult(run, {
     lines: [
-      `${formatVerdict(query, allowed ? 'may' : 'may not')}${rolesSuffix}`,
-      ...fieldLines({ rule, nearest: nearest || [], grant: allowed ? [] : grantCommand || grant }),
+      `${verdict}${rolesSuffix}`,
+      ...fieldLines({
+        rule,
+        ...(isPartial ? { partial: partialRules } : { nearest: nearest || [] }),
+        grant: allowed ? [] : grantCommand || grant,
+      }),
     ],
     record: {
       allowed,
@@ -161,23 +193,68 @@ async function explainAccess(run: Run, user: string, action: string, object = ''
       grant: allowed ? null : grant,
       origins,
       grant_command: (!allowed && grantCommand) || null,
+      ...(isPartial && { partial_rules: partialRules }),
     },
   });
 }
 
+interface AllowedUser {
+  readonly user: string;
+  readonly origin: string;
+  readonly partial?: { readonly allowed: readonly string[]; readonly denied: readonly string[] };
+}
+
 async function listWhoCan(run: Run, action: string, object = ''): Promise<void> {
-  const { users, origins } = await withClient(run, ({ access }, call) =>
+  const response = await withClient(run, ({ access }, call) =>
     access.whoCanAndWhy({ action, object }, call),
   );
+  const items = allowedUsers(response);
+  const partial = items.filter((one) => one.partial).map(({ user }) => user);
+  const columns = ['USER', 'RULES IN', ...(partial.length > 0 ? ['KEYS'] : [])];
   // When piped, print only the user names.
   const isTable = (run.options.output ?? (run.stdout.isTTY && 'table')) === 'table';
   await printListing(run, {
-    items: users.map((user, index) => ({ user, origin: origins[index] ?? 'file' })),
-    columns: ['USER', 'RULES IN'],
-    cells: ({ user, origin }) => (isTable ? [user, origin] : [user]),
+    items,
+    columns,
+    cells: (one) =>
+      [one.user, one.origin, describeKeys(one)].slice(0, isTable ? columns.length : 1),
     record: (one) => one,
     document: (records) => ({ users: records }),
   });
+  if (!isTable && partial.length > 0) {
+    const note = formatPartialVerdict({ user: partial.join(', '), action, object });
+    await printNote(run, note, 'add -o table to see which keys');
+  }
+  if (/[/*]$/.test(object) && !response.isPrefix)
+    await printWarning(
+      run,
+      `the server is too old to list users with access to only part of ${quoted(object)}`,
+    );
+}
+
+function allowedUsers({ users, origins, partial }: mokv.v1.WhoCanResponse): AllowedUser[] {
+  const all: AllowedUser[] = [
+    ...users.map((user, index) => ({ user, origin: origins[index] ?? 'file' })),
+    ...partial.map(({ user, origin, allowed, denied }) => ({
+      user: user ?? '',
+      origin: origin ?? '',
+      partial: { allowed: allowed ?? [], denied: denied ?? [] },
+    })),
+  ];
+  const byName = new Map(all.map((one) => [one.user, one]));
+  return [...byName.values()].sort((a, b) => (a.user < b.user ? -1 : 1));
+}
+
+function describeKeys({ partial }: AllowedUser): string {
+  if (partial === undefined) return 'all';
+  const allowed = partial.allowed.join(', ');
+  return partial.denied.length > 0
+    ? `${allowed} except ${partial.denied.join(', ')}`
+    : `only ${allowed}`;
+}
+
+function formatPartialVerdict({ user, action, object }: AccessQuery): string {
+  return `${redactSecrets(user)} may ${action} only part of ${quoted(object)}`;
 }
 
 function formatVerdict({ user, action, object }: AccessQuery, may: string): string {

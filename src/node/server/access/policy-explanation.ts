@@ -1,4 +1,5 @@
-import type { Policy } from './policy.ts';
+import { intersection } from '../../kv/key-range.ts';
+import { type Policy, rangeOfRule } from './policy.ts';
 import { type Action, clusterActions, type KeyAction, type Rule } from './policy-file.ts';
 
 /** An access check: may this user perform this action on a key or the cluster? */
@@ -19,6 +20,16 @@ export interface Explanation {
   readonly origins: Origin[];
   /** The most similar policy line if none matches. */
   readonly nearest: string | undefined;
+  /** The policy lines that give the user only part of a prefix. */
+  readonly partialRules: string[];
+}
+
+/** A user's access to part of a prefix. See PartialAccess in access.proto. */
+interface PartialAccess {
+  readonly user: string;
+  readonly origin: Origin | 'both';
+  readonly allowed: string[];
+  readonly denied: string[];
 }
 
 export function explain(policy: Policy, query: AccessQuery): Explanation {
@@ -30,11 +41,51 @@ export function explain(policy: Policy, query: AccessQuery): Explanation {
     rules: matching.map(formatRule),
     origins: matching.map(originOf),
     nearest: matching.length > 0 ? undefined : nearestLine(own, query),
+    partialRules: partialRulesFor(policy, query).map(formatRule),
   };
 }
 
 /** Returns all users, from the policy file or the cluster, who have the permission. */
 export function whoCan(policy: Policy, { action, object }: Omit<AccessQuery, 'user'>): string[] {
+  return allUsers(policy).filter((user) => isAllowed(policy, { user, action, object }));
+}
+
+/** Returns the users who have the permission on some, but not all, keys with a prefix. */
+export function whoCanPartly(policy: Policy, query: Omit<AccessQuery, 'user'>): PartialAccess[] {
+  return allUsers(policy).flatMap((user) => {
+    const rules = partialRulesFor(policy, { ...query, user });
+    if (rules.length === 0) return [];
+    const objects = (effect: Rule['effect']): string[] => [
+      ...new Set(rules.filter((rule) => rule.effect === effect).map(({ object }) => object)),
+    ];
+    return {
+      user,
+      origin: combinedOrigin(rules),
+      allowed: objects('allow'),
+      denied: objects('deny'),
+    };
+  });
+}
+
+/** Returns the rule object for a query about a prefix (`hr/` or `hr*`), or undefined for any other query. */
+export function prefixPatternOf(object: string): string | undefined {
+  if (object.endsWith('*')) return object;
+  return object.endsWith('/') ? `${object}*` : undefined;
+}
+
+/** Returns the user's rules that overlap the queried prefix, or none if they allow all or none of its keys. */
+function partialRulesFor(policy: Policy, { user, action, object }: AccessQuery): Rule[] {
+  const pattern = prefixPatternOf(object);
+  if (pattern === undefined || (action !== 'consume' && action !== 'produce')) return [];
+  const range = rangeOfRule({ object: pattern });
+  if (policy.allowsRange(user, action, range) || !policy.allowsAnyInRange(user, action, range))
+    return [];
+  return policy
+    .rulesOf(user)
+    .filter((rule) => rule.action === action && intersection(rangeOfRule(rule), range));
+}
+
+function allUsers(policy: Policy): string[] {
   const { file, subjects } = policy;
   const roleNames = new Set(assignedRoles(policy));
   const isRole = (name: string): boolean => subjects.get(name)?.isRole ?? roleNames.has(name);
@@ -43,15 +94,16 @@ export function whoCan(policy: Policy, { action, object }: Omit<AccessQuery, 'us
     ...file.roles.keys(),
     ...subjects.keys(),
   ];
-  return [...new Set(names)]
-    .filter((user) => !isRole(user) && isAllowed(policy, { user, action, object }))
-    .sort();
+  return [...new Set(names)].filter((user) => !isRole(user)).sort();
 }
 
 /** Returns where the rules that grant the permission are defined. */
 export function permissionOrigin(policy: Policy, query: AccessQuery): Origin | 'both' {
-  const matching = policy.rulesOf(query.user).filter((rule) => matchesQuery(rule, query));
-  const [origin = 'file', other] = new Set(matching.map(originOf));
+  return combinedOrigin(policy.rulesOf(query.user).filter((rule) => matchesQuery(rule, query)));
+}
+
+function combinedOrigin(rules: readonly Rule[]): Origin | 'both' {
+  const [origin = 'file', other] = new Set(rules.map(originOf));
   return other === undefined ? origin : 'both';
 }
 
@@ -126,7 +178,7 @@ function commonPrefixLength(a: string, b: string): number {
   return length;
 }
 
-function formatRule({ subject, object, action, effect }: Rule): string {
+export function formatRule({ subject, object, action, effect }: Rule): string {
   const fields = ['p', subject, object, action, ...(effect === 'deny' ? ['deny'] : [])];
   return fields.map((field) => (/[",]/.test(field) ? quotedField(field) : field)).join(', ');
 }

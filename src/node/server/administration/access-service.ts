@@ -10,10 +10,13 @@ import type { Policy } from '../access/policy.ts';
 import {
   type AccessQuery,
   explain,
+  formatRule,
   hasAdmin,
   permissionOrigin,
   policyLinesFor,
+  prefixPatternOf,
   whoCan,
+  whoCanPartly,
 } from '../access/policy-explanation.ts';
 import {
   actions,
@@ -22,6 +25,7 @@ import {
   formatAction,
   parseAction,
   policyChange,
+  validateRuleObject,
 } from '../access/policy-file.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { invalid } from '../errors.ts';
@@ -97,15 +101,31 @@ export function accessRpcs(
 
 function usersWhoCan(policy: Policy, query: Omit<AccessQuery, 'user'>): mokv.v1.IWhoCanResponse {
   const users = whoCan(policy, query);
-  return { users, origins: users.map((user) => permissionOrigin(policy, { ...query, user })) };
+  return {
+    users,
+    origins: users.map((user) => permissionOrigin(policy, { ...query, user })),
+    isPrefix: prefixPatternOf(query.object) !== undefined,
+    partial: whoCanPartly(policy, query),
+  };
 }
 
 function explainAccess(policy: Policy, request: mokv.v1.ExplainRequest): mokv.v1.IExplainResponse {
   if (request.user === '') throw invalid('a user name is required');
   const query = { ...parseAccessQuery(request), user: redactSecrets(request.user) };
   const { nearest = '', ...verdict } = explain(policy, query);
-  const grant = policyLine(query.user, query.action, query.object);
-  return { ...verdict, nearest, grant, grantCommand: grantCommand(policy, query) ?? '' };
+  const { user, action } = query;
+  const pattern = prefixPatternOf(query.object);
+  const object = pattern ?? query.object;
+  const grant =
+    pattern && !validateRuleObject(pattern, action)
+      ? formatRule({ subject: user, object, action, effect: 'allow' })
+      : policyLine(user, action, object);
+  return {
+    ...verdict,
+    nearest,
+    grant,
+    grantCommand: grantCommand(policy, { user, action, object }) ?? '',
+  };
 }
 
 function parseAccessQuery(request: mokv.v1.WhoCanRequest): Omit<AccessQuery, 'user'> {
