@@ -1,8 +1,13 @@
 import type { ItemRead, KeyRange, MatchOptions, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
+import type { PastTime } from '../../shared/time/past-time.ts';
 import { singleKeyRange } from '../arguments/key-argument.ts';
 
-const limits = { concurrentReads: 32 } as const;
+const limits = {
+  concurrentReads: 32,
+  /** Resolving a time counts toward the user's limit on concurrent lists. */
+  concurrentTimeQueries: 4,
+} as const;
 
 /**
  * Reads the given keys at a single revision, which is determined by the first key's response. Missing keys are returned
@@ -23,6 +28,29 @@ export async function readKeys(
   const items: (ItemRead | undefined)[] = first ? [first] : [];
   const rest = keys.slice(items.length);
   for await (const item of findEach(client, rest, { ...read, revision })) items.push(item);
+  return items;
+}
+
+/**
+ * Reads the given keys as they were at a past time. The time is resolved for each key, so that permission checks, audit
+ * records and retention rules concern only these keys. The highest resulting revision is valid for all of them.
+ */
+export async function readKeysAt(
+  client: KvClient,
+  keys: readonly string[],
+  time: PastTime,
+  read: ReadOptions,
+): Promise<(ItemRead | undefined)[]> {
+  let revision = 0;
+  for (let start = 0; start < keys.length; start += limits.concurrentTimeQueries) {
+    const queries = keys
+      .slice(start, start + limits.concurrentTimeQueries)
+      .map((key) => client.revisionAt(singleKeyRange(key), time, read));
+    revision = Math.max(revision, ...(await Promise.all(queries)));
+  }
+  const items: (ItemRead | undefined)[] = [];
+  for await (const item of findEach(client, keys, { ...read, revision, kept: true }))
+    items.push(item);
   return items;
 }
 

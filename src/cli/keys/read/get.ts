@@ -7,9 +7,7 @@ import { textOf } from '../../../terminal/styled-text.ts';
 import { asOfFlags, readAsOf } from '../../arguments/as-of-options.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
-import { singleKeyRange } from '../../arguments/key-argument.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { isJson, writeLines } from '../../output/output.ts';
 import { expiryText, printValue } from '../../output/value-output.ts';
 import { folderHint } from '../folder-hint.ts';
@@ -21,7 +19,7 @@ import {
   selectionFlags,
   watchedRange,
 } from '../key-selection.ts';
-import { readKeys } from '../read-keys.ts';
+import { readKeys, readKeysAt } from '../read-keys.ts';
 import { isHumanOutput, recordFlags, recordFormats } from '../record-printer.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { type Entries, printEntries } from './entry-output.ts';
@@ -111,15 +109,8 @@ async function readKeysAsOf(
   { rev, at }: OptionsOf<typeof asOfFlags>,
   read: ReadOptions,
 ): Promise<(ItemRead | undefined)[]> {
-  const sharedRead = await orFailure(readAsOf(client, {}, rev ?? at, read), ['COMPACTED']);
-  if (!(sharedRead instanceof MokvError)) return readKeys(client, keys, sharedRead);
-  // The store's history for the --at time has been compacted, but retention rules may have kept versions of individual
-  // keys. Resolve the time to a revision separately for each key.
-  const items: (ItemRead | undefined)[] = [];
-  for (const key of keys) {
-    items.push(await client.find(key, await readAsOf(client, singleKeyRange(key), at, read)));
-  }
-  return items;
+  if (at === undefined) return readKeys(client, keys, await readAsOf(client, {}, rev, read));
+  return readKeysAt(client, keys, at, read);
 }
 
 function printWithValues(run: Run<typeof flags>, entries: Entries): Promise<number> {

@@ -12,6 +12,7 @@ import {
   type KeyAccess,
   keyAccessesOf,
   namedRange,
+  rangeAccessOf,
   readAccessOf,
 } from '../store/key-access.ts';
 import type { KeyCommand, StoreService } from '../store/store-service.ts';
@@ -77,7 +78,11 @@ export function rangeRules(
     requires: { type: 'checkedByStore' },
     audit: {
       type: 'keys',
-      usesOf: (request) => (request ? [readAccessOf(operation, namedRange(request.range))] : []),
+      usesOf: (request) => {
+        if (request === undefined) return [];
+        const range = namedRange(request.range);
+        return [operation === 'list' ? rangeAccessOf(range) : readAccessOf(operation, range)];
+      },
     },
   };
 }

@@ -55,11 +55,7 @@ export function keyAccessesOf(
     case 'get':
       return [{ ...readAccessOf('get', operation.key), result }];
     case 'range':
-      return [
-        isOneKey(operation)
-          ? readAccessOf('get', operation.start)
-          : readAccessOf('list', operation),
-      ];
+      return [rangeAccessOf(operation)];
     case 'txn':
       return txnKeyAccesses(operation, result?.type === 'txn' ? result : undefined);
     default: {
@@ -72,6 +68,11 @@ export function keyAccessesOf(
 
 export function readAccessOf(operation: string, keys: ByteString | NamedRange): KeyAccess {
   return { operation, keys, writes: false, reads: true };
+}
+
+/** Reading the range of a single key counts as a get of that key. */
+export function rangeAccessOf(range: NamedRange): KeyAccess {
+  return isOneKey(range) ? readAccessOf('get', range.start) : readAccessOf('list', range);
 }
 
 /** Returns a transaction's key accesses. If it has not run yet, includes both the success and failure branches. */

@@ -17,7 +17,13 @@ import type { LocalNode } from '../local-node.ts';
 import type { ClientMemory } from '../memory/client-memory.ts';
 import { UserSemaphore } from '../memory/user-semaphore.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
-import { type Caller, keyAccessesOf, type NamedRange, readAccessOf } from './key-access.ts';
+import {
+  type Caller,
+  keyAccessesOf,
+  type NamedRange,
+  rangeAccessOf,
+  readAccessOf,
+} from './key-access.ts';
 import { type AccessResult, auditAccesses, auditsKeys } from './key-audit.ts';
 import { checkAccesses, type ForbiddenKeys, ReadPermission } from './key-permissions.ts';
 import { LeasePermissions } from './lease-permissions.ts';
@@ -186,7 +192,7 @@ export class StoreService {
     { range, consistency = {}, reader }: ListRequest,
     send: (listing: Listing) => Promise<Result>,
   ): Promise<Result> {
-    const uses = [readAccessOf('list', range)];
+    const uses = [rangeAccessOf(range)];
     try {
       const permission = new ReadPermission(this.#authorization, caller.user, range, 'omit');
       permission.check();
