@@ -105,8 +105,8 @@ export class AuditLog implements AuditRecorder {
 const policyRuleFields = new Set(['added', 'removed']);
 
 /**
- * Builds the `mokv events` entry for an admin action. Omits key names, because anyone with the observe permission can
- * read events. Returns undefined for other records and for denied calls, which already have an event.
+ * Builds the `mokv events` entry for an admin action. Returns undefined for other records and for denied calls, which
+ * already have an event.
  */
 function toAdminEvent(record: AuditRecord): AdminAction | undefined {
   const { kind, method, object, outcome, actor } = record;

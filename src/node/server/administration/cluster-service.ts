@@ -17,6 +17,7 @@ import type { Authorization } from '../access/authorization.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
+import { hideRules } from './hide-key-names.ts';
 
 const limits = {
   /** Timeout for fetching the leader's status, in case the leader is unresponsive. */
@@ -33,7 +34,7 @@ export interface ClusterServiceOptions {
   readonly alarms: Alarms;
   readonly gossip: { keyFingerprints(): string[] };
   readonly ownElectionTimeoutMs: number;
-  readonly authorization: Pick<Authorization, 'activeRules'>;
+  readonly authorization: Pick<Authorization, 'activeRules' | 'policy'>;
   readonly tls: () => TlsStatus;
   readonly usage: () => ResourceUsage;
   /** Returns the status of the node's CRLs, or undefined if it has none. */
@@ -59,7 +60,7 @@ export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
       requires: { type: 'cluster', actions: ['observe', 'admin'] },
       handle: async (request, call) =>
         (await relayedStatus(options, request, call).catch(ignoreMokvError)) ??
-        statusResponse(options, performance.now() - startedMs),
+        statusResponse(options, performance.now() - startedMs, call.user),
     }),
     ...membershipRpcs(options),
   ];
@@ -168,10 +169,20 @@ export async function transferLeadership(
   return leaderId;
 }
 
-function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.v1.IStatusResponse {
+function accessRulesFor({ authorization, node }: ClusterServiceOptions, user: string) {
+  const { refusal = '', ...rules } = authorization.activeRules;
+  const isHidden =
+    refusal !== '' && !authorization.policy.with(node.subjects.byName).allowsCluster(user, 'admin');
+  return { ...rules, refusal: isHidden ? hideRules(refusal) : refusal };
+}
+
+function statusResponse(
+  options: ClusterServiceOptions,
+  uptimeMs: number,
+  user: string,
+): mokv.v1.IStatusResponse {
   const { node, readiness, statistics } = options;
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
-  const { refusal = '', ...rules } = options.authorization.activeRules;
   const state = readiness.state();
   return {
     nodeId: node.id,
@@ -225,7 +236,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     blank: raft.isBlank,
     electionTimeoutMs: raft.electionTimeoutMs,
     ownElectionTimeoutMs: options.ownElectionTimeoutMs,
-    accessRules: { ...rules, refusal },
+    accessRules: accessRulesFor(options, user),
     auditFailure: options.auditFailure() ?? '',
     backup: options.backups?.status() ?? null,
     alarms: options.alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),

@@ -12,6 +12,7 @@ import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { ClusterMembership, NodeAdministration } from './cluster-service.ts';
+import { hideKeysInEvent, hideKeysInLog, hideKeysInSettings } from './hide-key-names.ts';
 
 const limits = {
   logEntriesMax: 1000,
@@ -38,13 +39,13 @@ const requires = { type: 'cluster', actions: ['observe', 'admin'] } as const;
 
 /** The read-only methods of mokv.v1.Cluster. */
 export function observationRpcs(options: ObservationOptions): Rpc[] {
-  const { node, inspection, membership, journal, statistics } = options;
+  const { node, inspection, membership, statistics } = options;
   return [
     serverStream({
       method: clusterService.events,
       isEndless: true,
       requires,
-      handle: (request, stream) => streamEvents(node.id, journal, request, stream),
+      handle: (request, stream, { user }) => streamEvents(options, user, request, stream),
     }),
     serverStream({
       method: clusterService.stats,
@@ -65,7 +66,7 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
     unary({
       method: clusterService.nodeInfo,
       requires,
-      handle: ({ logLines }, { user }) => nodeInfo(options, logLinesFor(options, user, logLines)),
+      handle: ({ logLines }, { user }) => nodeInfo(options, user, logLines),
     }),
     unary({
       method: clusterService.okToStop,
@@ -81,8 +82,8 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
 }
 
 function streamEvents(
-  nodeId: string,
-  journal: Journal,
+  { node, journal, authorization }: ObservationOptions,
+  user: string,
   { after, follow, last }: mokv.v1.ClusterEventsRequest,
   stream: ResponseStream<mokv.v1.IClusterEvent>,
 ): Promise<void> {
@@ -91,12 +92,10 @@ function streamEvents(
     past: last === 0 ? past : past.slice(-last),
     follow,
     subscribe: (listener: (event: JournalEvent) => void) => journal.follow(listener),
-    toResponse: ({ cause, fields, ...event }: JournalEvent): mokv.v1.IClusterEvent => ({
-      ...event,
-      nodeId,
-      cause: cause ?? '',
-      fields: { ...fields },
-    }),
+    toResponse: (event: JournalEvent): mokv.v1.IClusterEvent => {
+      const { text, cause = '', fields } = hideKeysInEvent(event, authorization.policy, user);
+      return { ...event, nodeId: node.id, text, cause, fields: { ...fields } };
+    },
     responseBytes: limits.eventBytes,
   };
   return sendFeed(feed, stream);
@@ -172,23 +171,15 @@ function raftLog(
   };
 }
 
-/** Returns recent log lines. Debug lines can contain key names, so only admins see them. */
-function logLinesFor(
-  { administration, authorization }: ObservationOptions,
-  user: string,
-  count: number,
-): readonly string[] {
-  const isAdmin = authorization.policy.allowsCluster(user, 'admin');
-  const lines = administration.logLines(limits.logLinesMax);
-  const shown = lines.filter((line) => isAdmin || !line.startsWith('{"level":"debug"'));
-  return shown.slice(Math.max(0, shown.length - count));
-}
-
 async function nodeInfo(
-  { node, administration, statistics }: ObservationOptions,
-  log: readonly string[],
+  { node, administration, statistics, authorization }: ObservationOptions,
+  user: string,
+  logLines: number,
 ): Promise<mokv.v1.INodeInfoResponse> {
   const { configuration, certificates, connected = [] } = await administration.facts();
+  const isAdmin = authorization.policy.allowsCluster(user, 'admin');
+  const lines = logLines === 0 ? [] : administration.logLines(limits.logLinesMax);
+  const log = isAdmin ? lines : hideKeysInLog(lines, configuration['acl-policy-file']);
   const { rss, heapUsed } = process.memoryUsage();
   const [last] = statistics.last(1);
   return {
@@ -197,9 +188,9 @@ async function nodeInfo(
     commit,
     nodeVersion: process.version,
     pid: process.pid,
-    configuration: { ...configuration },
+    configuration: isAdmin ? { ...configuration } : hideKeysInSettings(configuration),
     connected: [...connected],
-    log: [...log],
+    log: log.slice(Math.max(0, log.length - logLines)),
     loopDelayP99Us: last?.loopDelayUs ?? 0,
     heapBytes: heapUsed,
     rssBytes: rss,

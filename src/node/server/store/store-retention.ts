@@ -25,15 +25,18 @@ export class StoreRetention {
     this.#deps = deps;
   }
 
-  /** Returns the rules that cover keys the caller may read. Observers and admins see all rules. */
+  /** Returns the rules that cover keys the caller may read. Admins see all rules. */
   async rules({ user }: Caller): Promise<(Rule & { readonly bytes: number })[]> {
     const { node, authorization, reads } = this.#deps;
     await reads.barrier();
     const [{ rules, kept }, { policy }] = [node.retention, authorization];
-    const seesAll = policy.allowsCluster(user, 'observe') || policy.allowsCluster(user, 'admin');
+    const seesAll = policy.allowsCluster(user, 'admin');
     return rules
       .filter(
-        ({ prefix }) => seesAll || policy.allowsAnyInRange(user, 'consume', rangeOfPrefix(prefix)),
+        ({ prefix }) =>
+          seesAll ||
+          prefix === '' ||
+          policy.allowsAnyInRange(user, 'consume', rangeOfPrefix(prefix)),
       )
       .map((rule) => ({ ...rule, bytes: kept.bytesIn(rangeOfPrefix(rule.prefix)) }));
   }
