@@ -50,6 +50,16 @@ describe('Route', () => {
     expect(route.next(notLeader('a:1')).type).toBe('wait');
   });
 
+  it('reports a connection error once for all servers that have it', () => {
+    const route = routeOver(['a:1', 'b:1', 'c:1']);
+    route.next();
+    for (const text of ['a:1: unknown CA', 'b:1: timed out', 'c:1: unknown CA'])
+      route.next(failed('UNAVAILABLE', `cannot connect to ${text}`));
+    expect(route.summary().message).toBe(
+      'cannot connect to a:1, c:1: unknown CA; cannot connect to b:1: timed out',
+    );
+  });
+
   it('reports why the leader was unreachable if the follower does not forward', () => {
     const route = routeOver(['a:1']);
     route.next();

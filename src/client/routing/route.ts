@@ -109,10 +109,11 @@ export class Route {
     if (response !== undefined) return response;
     if (first === undefined) return new MokvError('USAGE', 'no endpoints to connect to');
     if (others.length === 0) return first;
-    const reasons = failures.map((failure) => failure.message).join('; ');
+    const reasons = joinMessages(failures);
     const refused = failures.flatMap(({ metadata }) => metadata.refused ?? []).join();
     const metadata = refused ? { refused } : undefined;
-    return new MokvError('UNAVAILABLE', reasons, { hint: first.hint, cause: first, metadata });
+    const { hint } = failures.find(isWrongCluster) ?? first;
+    return new MokvError('UNAVAILABLE', reasons, { hint, cause: first, metadata });
   }
 
   get #lastResponse(): MokvError | undefined {
@@ -151,6 +152,21 @@ export class Route {
       this.#failures.delete(oldest);
     }
   }
+}
+
+/** Joins the failures' messages, listing together the servers that were unreachable for the same reason. */
+function joinMessages(failures: readonly MokvError[]): string {
+  const parts = failures.map(({ message }) => {
+    const [, address, reason = message] = /^cannot connect to (\S+)(: .*)/s.exec(message) ?? [];
+    return { address, reason };
+  });
+  return Array.from(
+    Map.groupBy(parts, ({ reason }) => reason),
+    ([reason, group]) => {
+      const addresses = group.map(({ address }) => address).join(', ');
+      return addresses ? `cannot connect to ${addresses}${reason}` : reason;
+    },
+  ).join('; ');
 }
 
 /** Returns the leader's address if the failure is a redirect from a follower. */

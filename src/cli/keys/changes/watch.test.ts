@@ -86,3 +86,9 @@ describe('--idle', () => {
     expect(exit).toBe(6);
   });
 });
+
+it('announces the revision that --from-rev names', async () => {
+  await cluster.run('set w/a 1');
+  const { stderr } = await cluster.run('watch w/ --from-rev 1 --count 1');
+  expect(stderr).toBe('watching "w/" from revision 1\n');
+});

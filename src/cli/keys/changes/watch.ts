@@ -131,16 +131,9 @@ async function follow(
     ...connectionListeners(run),
   });
   const isSelected = createKeyFilter(selection);
-  const { range, matching } = selection;
-  const subject =
-    matching.match === undefined
-      ? quoted(range.prefix ?? '')
-      : `keys ${describeSelection(selection)}`;
   let remaining = options.count ?? Number.POSITIVE_INFINITY;
   for await (const message of messages) {
-    if (message.type === 'created' && !options.quiet) {
-      await write(run.stderr, `watching ${subject} from revision ${message.revision}\n`);
-    }
+    if (message.type === 'created') await announce(run, selection, message.revision);
     for (const change of extractChanges(message).filter((one) => isSelected(one.key))) {
       idle.stop();
       await handleChange(run, change, printer, launcher);
@@ -150,6 +143,20 @@ async function follow(
     }
     if (!hasPendingInitialItems(message, options)) idle.reached(message.revision);
   }
+}
+
+async function announce(
+  { options, stderr }: Run<typeof flags>,
+  selection: WatchState['selection'],
+  revision: number,
+): Promise<void> {
+  if (options.quiet) return;
+  const { range, matching } = selection;
+  const subject =
+    matching.match === undefined
+      ? quoted(range.prefix ?? '')
+      : `keys ${describeSelection(selection)}`;
+  await write(stderr, `watching ${subject} from revision ${options.fromRev || revision}\n`);
 }
 
 function hasPendingInitialItems(
