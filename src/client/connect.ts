@@ -18,6 +18,7 @@ import {
   createTokenCredentials,
   readSecurity,
 } from './connection/credentials.ts';
+import { savedPinOptions } from './contexts/saved-pin.ts';
 import { type ClientOptions, KvClient } from './kv-client.ts';
 
 /** The path to a PEM file, or its contents as bytes. A file is reloaded when it changes. */
@@ -103,6 +104,7 @@ const known: Readonly<
   monitoring: isBoolean,
   pipeline: isBoolean,
   onState: isFunction,
+  onRecovered: isFunction,
   trace: isFunction,
 };
 
@@ -156,10 +158,14 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   }
   const security = identity ?? (await readSecurity(resolved));
   const servers = resolved.endpoints.value.map(toEndpoint);
-  return new KvClient(servers, security, {
-    ...rest,
-    clusterId: rest.clusterId ?? resolved.clusterId,
-  });
+  const saved = savedPinOptions(resolved, (message, detail) =>
+    process.emitWarning(message, { code: 'MOKV_CLUSTER_RECOVERED', detail }),
+  );
+  return new KvClient(
+    servers,
+    security,
+    rest.clusterId === undefined ? { ...saved, ...rest } : rest,
+  );
 }
 
 function toEndpoint(text: string): HostPort {

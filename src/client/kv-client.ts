@@ -54,6 +54,7 @@ import type {
 } from './kv-api.ts';
 import { callKinds } from './routing/call-kinds.ts';
 import type { ClientState } from './routing/client-state.ts';
+import type { PinSource } from './routing/cluster-succession.ts';
 import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
 
 export interface ClientOptions extends RoutingOptions {
@@ -82,7 +83,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   constructor(
     endpoints: readonly HostPort[],
     security: ClientSecurity,
-    { clientId, pipeline = true, ...options }: ClientOptions = {},
+    { clientId, pipeline = true, ...options }: ClientOptions & PinSource = {},
   ) {
     const calls = new RoutedCalls(endpoints, security, options);
     const writes = new Writes(calls, clientId);
@@ -95,6 +96,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     this.gossip = new GossipClient(nodeCalls);
     this.cluster = new ClusterClient(nodeCalls, this.gossip);
     this.access = new AccessClient(nodeCalls);
+  }
+
+  /** The ID of the cluster that this client is pinned to. Undefined until it is known. */
+  get clusterId(): string | undefined {
+    return this.#calls.clusterId;
   }
 
   /** The connection state, based on this client's recent calls and its watches. */

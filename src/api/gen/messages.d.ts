@@ -8051,6 +8051,9 @@ export namespace mokv {
 
             /** ExplainResponse grantCommand */
             grantCommand?: (string|null);
+
+            /** ExplainResponse partialRules */
+            partialRules?: (string[]|null);
         }
 
         /** Represents an ExplainResponse. */
@@ -8082,6 +8085,9 @@ export namespace mokv {
 
             /** ExplainResponse grantCommand. */
             public grantCommand: string;
+
+            /** ExplainResponse partialRules. */
+            public partialRules: string[];
 
             /**
              * Creates a new ExplainResponse instance using the specified properties.
@@ -8168,6 +8174,12 @@ export namespace mokv {
 
             /** WhoCanResponse origins */
             origins?: (string[]|null);
+
+            /** WhoCanResponse isPrefix */
+            isPrefix?: (boolean|null);
+
+            /** WhoCanResponse partial */
+            partial?: (mokv.v1.IPartialAccess[]|null);
         }
 
         /** Represents a WhoCanResponse. */
@@ -8184,6 +8196,12 @@ export namespace mokv {
 
             /** WhoCanResponse origins. */
             public origins: string[];
+
+            /** WhoCanResponse isPrefix. */
+            public isPrefix: boolean;
+
+            /** WhoCanResponse partial. */
+            public partial: mokv.v1.IPartialAccess[];
 
             /**
              * Creates a new WhoCanResponse instance using the specified properties.
@@ -8209,6 +8227,69 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoCanResponse;
+        }
+
+        /** Properties of a PartialAccess. */
+        interface IPartialAccess {
+
+            /** PartialAccess user */
+            user?: (string|null);
+
+            /** PartialAccess origin */
+            origin?: (string|null);
+
+            /** PartialAccess allowed */
+            allowed?: (string[]|null);
+
+            /** PartialAccess denied */
+            denied?: (string[]|null);
+        }
+
+        /** Represents a PartialAccess. */
+        class PartialAccess implements IPartialAccess {
+
+            /**
+             * Constructs a new PartialAccess.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IPartialAccess);
+
+            /** PartialAccess user. */
+            public user: string;
+
+            /** PartialAccess origin. */
+            public origin: string;
+
+            /** PartialAccess allowed. */
+            public allowed: string[];
+
+            /** PartialAccess denied. */
+            public denied: string[];
+
+            /**
+             * Creates a new PartialAccess instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PartialAccess instance
+             */
+            public static create(properties?: mokv.v1.IPartialAccess): mokv.v1.PartialAccess;
+
+            /**
+             * Encodes the specified PartialAccess message. Does not implicitly {@link mokv.v1.PartialAccess.verify|verify} messages.
+             * @param message PartialAccess message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IPartialAccess, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PartialAccess message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns PartialAccess
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PartialAccess;
         }
 
         /** Properties of a GetPolicyRequest. */

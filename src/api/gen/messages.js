@@ -21409,6 +21409,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<string>|null} [roles] ExplainResponse roles
              * @property {Array.<string>|null} [origins] ExplainResponse origins
              * @property {string|null} [grantCommand] ExplainResponse grantCommand
+             * @property {Array.<string>|null} [partialRules] ExplainResponse partialRules
              */
 
             /**
@@ -21423,6 +21424,7 @@ export const mokv = $root.mokv = (() => {
                 this.rules = [];
                 this.roles = [];
                 this.origins = [];
+                this.partialRules = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -21486,6 +21488,14 @@ export const mokv = $root.mokv = (() => {
             ExplainResponse.prototype.grantCommand = "";
 
             /**
+             * ExplainResponse partialRules.
+             * @member {Array.<string>} partialRules
+             * @memberof mokv.v1.ExplainResponse
+             * @instance
+             */
+            ExplainResponse.prototype.partialRules = $util.emptyArray;
+
+            /**
              * Creates a new ExplainResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ExplainResponse
@@ -21530,6 +21540,9 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.origins[i]);
                 if (message.grantCommand != null && Object.hasOwnProperty.call(message, "grantCommand"))
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.grantCommand);
+                if (message.partialRules != null && message.partialRules.length)
+                    for (let i = 0; i < message.partialRules.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.partialRules[i]);
                 return writer;
             };
 
@@ -21599,6 +21612,12 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 7: {
                             message.grantCommand = reader.string();
+                            break;
+                        }
+                    case 8: {
+                            if (!(message.partialRules && message.partialRules.length))
+                                message.partialRules = [];
+                            message.partialRules.push(reader.string());
                             break;
                         }
                     default:
@@ -21759,6 +21778,8 @@ export const mokv = $root.mokv = (() => {
              * @interface IWhoCanResponse
              * @property {Array.<string>|null} [users] WhoCanResponse users
              * @property {Array.<string>|null} [origins] WhoCanResponse origins
+             * @property {boolean|null} [isPrefix] WhoCanResponse isPrefix
+             * @property {Array.<mokv.v1.IPartialAccess>|null} [partial] WhoCanResponse partial
              */
 
             /**
@@ -21772,6 +21793,7 @@ export const mokv = $root.mokv = (() => {
             function WhoCanResponse(properties) {
                 this.users = [];
                 this.origins = [];
+                this.partial = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -21793,6 +21815,22 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             WhoCanResponse.prototype.origins = $util.emptyArray;
+
+            /**
+             * WhoCanResponse isPrefix.
+             * @member {boolean} isPrefix
+             * @memberof mokv.v1.WhoCanResponse
+             * @instance
+             */
+            WhoCanResponse.prototype.isPrefix = false;
+
+            /**
+             * WhoCanResponse partial.
+             * @member {Array.<mokv.v1.IPartialAccess>} partial
+             * @memberof mokv.v1.WhoCanResponse
+             * @instance
+             */
+            WhoCanResponse.prototype.partial = $util.emptyArray;
 
             /**
              * Creates a new WhoCanResponse instance using the specified properties.
@@ -21828,6 +21866,11 @@ export const mokv = $root.mokv = (() => {
                 if (message.origins != null && message.origins.length)
                     for (let i = 0; i < message.origins.length; ++i)
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.origins[i]);
+                if (message.isPrefix != null && Object.hasOwnProperty.call(message, "isPrefix"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isPrefix);
+                if (message.partial != null && message.partial.length)
+                    for (let i = 0; i < message.partial.length; ++i)
+                        $root.mokv.v1.PartialAccess.encode(message.partial[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -21877,6 +21920,16 @@ export const mokv = $root.mokv = (() => {
                             message.origins.push(reader.string());
                             break;
                         }
+                    case 3: {
+                            message.isPrefix = reader.bool();
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.partial && message.partial.length))
+                                message.partial = [];
+                            message.partial.push($root.mokv.v1.PartialAccess.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -21891,6 +21944,178 @@ export const mokv = $root.mokv = (() => {
             };
 
             return WhoCanResponse;
+        })();
+
+        v1.PartialAccess = (function() {
+
+            /**
+             * Properties of a PartialAccess.
+             * @memberof mokv.v1
+             * @interface IPartialAccess
+             * @property {string|null} [user] PartialAccess user
+             * @property {string|null} [origin] PartialAccess origin
+             * @property {Array.<string>|null} [allowed] PartialAccess allowed
+             * @property {Array.<string>|null} [denied] PartialAccess denied
+             */
+
+            /**
+             * Constructs a new PartialAccess.
+             * @memberof mokv.v1
+             * @classdesc Represents a PartialAccess.
+             * @implements IPartialAccess
+             * @constructor
+             * @param {mokv.v1.IPartialAccess=} [properties] Properties to set
+             */
+            function PartialAccess(properties) {
+                this.allowed = [];
+                this.denied = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * PartialAccess user.
+             * @member {string} user
+             * @memberof mokv.v1.PartialAccess
+             * @instance
+             */
+            PartialAccess.prototype.user = "";
+
+            /**
+             * PartialAccess origin.
+             * @member {string} origin
+             * @memberof mokv.v1.PartialAccess
+             * @instance
+             */
+            PartialAccess.prototype.origin = "";
+
+            /**
+             * PartialAccess allowed.
+             * @member {Array.<string>} allowed
+             * @memberof mokv.v1.PartialAccess
+             * @instance
+             */
+            PartialAccess.prototype.allowed = $util.emptyArray;
+
+            /**
+             * PartialAccess denied.
+             * @member {Array.<string>} denied
+             * @memberof mokv.v1.PartialAccess
+             * @instance
+             */
+            PartialAccess.prototype.denied = $util.emptyArray;
+
+            /**
+             * Creates a new PartialAccess instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.PartialAccess
+             * @static
+             * @param {mokv.v1.IPartialAccess=} [properties] Properties to set
+             * @returns {mokv.v1.PartialAccess} PartialAccess instance
+             */
+            PartialAccess.create = function create(properties) {
+                return new PartialAccess(properties);
+            };
+
+            /**
+             * Encodes the specified PartialAccess message. Does not implicitly {@link mokv.v1.PartialAccess.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.PartialAccess
+             * @static
+             * @param {mokv.v1.IPartialAccess} message PartialAccess message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            PartialAccess.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.user);
+                if (message.origin != null && Object.hasOwnProperty.call(message, "origin"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.origin);
+                if (message.allowed != null && message.allowed.length)
+                    for (let i = 0; i < message.allowed.length; ++i)
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.allowed[i]);
+                if (message.denied != null && message.denied.length)
+                    for (let i = 0; i < message.denied.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.denied[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a PartialAccess message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.PartialAccess
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.PartialAccess} PartialAccess
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            PartialAccess.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.PartialAccess();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.user = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.origin = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.allowed && message.allowed.length))
+                                message.allowed = [];
+                            message.allowed.push(reader.string());
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.denied && message.denied.length))
+                                message.denied = [];
+                            message.denied.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return PartialAccess;
         })();
 
         v1.GetPolicyRequest = (function() {

@@ -1,11 +1,11 @@
 import { type Command, Option } from 'commander';
-import { clusterReasons } from '../../api/cluster-header.ts';
 import { type CallLimits, callTimeoutMs } from '../../client/connection/call-limits.ts';
 import {
   defaultEndpoints,
   type ResolvedConnection,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
+import { savedPinOptions } from '../../client/contexts/saved-pin.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
 import type { ClientOptions, KvClient } from '../../client/kv-client.ts';
 import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
@@ -122,7 +122,7 @@ async function withOpenClient<Result>(
 }
 
 /**
- * Adds a hint that names the flag, variable or context pointing at a wrong or unreachable cluster. The client library
+ * Adds a hint that names the flag, variable or context pointing at an unreachable cluster. The client library
  * doesn't have this information.
  */
 async function withConnectionHint(
@@ -130,18 +130,13 @@ async function withConnectionHint(
   { environment, options, clients }: Run,
 ): Promise<unknown> {
   if (!(error instanceof MokvError)) return error;
-  const isOtherCluster = error.metadata.reason === clusterReasons.other;
-  if (!isOtherCluster && error.code !== 'CONFIG' && error.code !== 'UNAVAILABLE') return error;
+  if (error.code !== 'CONFIG' && error.code !== 'UNAVAILABLE') return error;
   const connection = await resolveConnection(environment, options);
-  const { context, clusterId } = connection;
   // Skip the hint in the REPL. The REPL passes its connection flags to commands as environment variables, so the hint
   // would mention variables that the user never set.
-  if (!isOtherCluster && clients !== undefined && environment.endpoints !== undefined) return error;
+  if (clients !== undefined && environment.endpoints !== undefined) return error;
   const { noClusterHint } = await import('./connection-hints.ts');
-  const hint =
-    isOtherCluster && clusterId !== undefined
-      ? `fix the context's endpoints, or pin it to this cluster: mokv context test ${context.value} --pin`
-      : noClusterHint(error, connection, environment);
+  const hint = noClusterHint(error, connection, environment);
   return hint === undefined ? error : wrapError(error, { hint });
 }
 
@@ -184,9 +179,9 @@ async function openClient(
     import('../expiry/held-credential.ts'),
   ]);
   Object.assign(optionNames, flagNames);
-  const { endpoints, clusterId } = connection;
-  const addresses = endpoints.value.map(parseEndpoint);
-  const routing = { ...options, clusterId, failFast: true };
+  const addresses = connection.endpoints.value.map(parseEndpoint);
+  const pin = savedPinOptions(connection, (message, hint) => expiry?.add(message, hint));
+  const routing = { ...options, ...pin, failFast: true };
   const [given, security] = [connection.security, await readSecurity(connection)];
   if (given.type === 'insecure' || security === 'insecure' || expiry === undefined)
     return new KvClient(addresses, security, routing);

@@ -229,7 +229,10 @@ export async function printRestored(
   if (!withUsers) {
     await printResult(run, result);
     if (hasUsers(contents))
-      await printNote(run, `the backup contains ${users}; pass --with-users to restore them`);
+      await printNote(
+        run,
+        `the backup contains ${users}; pass --with-users to restore them and accept their access files`,
+      );
     return;
   }
   const [first = '', ...others] = result.lines;
@@ -239,6 +242,11 @@ export async function printRestored(
     record: { ...result.record, ...usersRecord(contents) },
   });
   await printWarning(run, restoredCredentialsWarning);
+  if (!dryRun)
+    await printNote(
+      run,
+      "the restored users' access files and contexts work if the CA and an endpoint are unchanged; if this is a new cluster, restart running clients",
+    );
 }
 
 function hasUsers({ users, roles }: SnapshotContents): boolean {

@@ -102,10 +102,12 @@ export async function testContext(given: Run, name?: string): Promise<void> {
   const { options } = run;
   const { context: used, production } = await resolveConnection(run.environment, options);
   const status = await withClient(run, (client, call) =>
-    client.cluster.status(call).catch((error: unknown) => {
-      if (options.pin || !hasCode(error, 'PERMISSION_DENIED')) throw error;
-      return unprivilegedStatus(client, call);
-    }),
+    (options.pin ? statusToPin(client, call) : client.cluster.status(call)).catch(
+      (error: unknown) => {
+        if (!hasCode(error, 'PERMISSION_DENIED')) throw error;
+        return unprivilegedStatus(client, call);
+      },
+    ),
   );
   const { clusterId } = status;
   if (options.pin) await pinContext(run, used.value, clusterId);
@@ -124,11 +126,21 @@ export async function testContext(given: Run, name?: string): Promise<void> {
   });
 }
 
-/** Builds a partial status for users without the observe permission. The version and cluster ID are left empty. */
+/** Prefers an endpoint with a leader, so that a survivor of a lost cluster doesn't pin the context to the old ID. */
+async function statusToPin({ cluster }: KvClient, call: CallOptions) {
+  const first = await cluster.status(call);
+  if (first.leaderId !== '') return first;
+  const all = await Promise.all(
+    cluster.endpoints.map((at) => cluster.status({ ...call, at }).catch(() => first)),
+  );
+  return all.find(({ leaderId }) => leaderId !== '') ?? first;
+}
+
+/** Builds a partial status for users without the observe permission. The version is left empty. */
 async function unprivilegedStatus(client: KvClient, call: CallOptions) {
   const leaderId = (await client.getServers(call)).find(({ isLeader }) => isLeader)?.id ?? '';
   const { nodeId } = await client.access.whoAmI(call);
-  return { nodeId, leaderId, version: '', clusterId: '' };
+  return { nodeId, leaderId, version: '', clusterId: client.clusterId ?? '' };
 }
 
 function toContextRecord(name: string, saved: SavedContext, current: string | undefined) {

@@ -18,6 +18,7 @@ interface Output {
  */
 export class ExpiryWarnings {
   readonly #held = new Map<string, HeldCredential>();
+  readonly #queued: { id: string; message: string; hint: string }[] = [];
   readonly #warned = new Set<string>();
   #printing: Output | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -28,9 +29,16 @@ export class ExpiryWarnings {
     this.check();
   }
 
+  /** Prints another warning about an outdated access file or context, under the same rules. */
+  add(message: string, hint: string): void {
+    this.#queued.push({ id: message, message, hint });
+    this.check();
+  }
+
   /** Forgets the credentials of closed clients, which may have been replaced. */
   clear(): void {
     this.#held.clear();
+    this.#queued.length = 0;
   }
 
   /** If a client failed because its credential has expired, returns the error with a hint on how to replace it. */
@@ -66,8 +74,8 @@ export class ExpiryWarnings {
   }
 
   #print(output: Output): void {
-    for (const credential of this.#held.values()) {
-      const warning = credential.warning();
+    const expiring = Array.from(this.#held.values(), (credential) => credential.warning());
+    for (const warning of [...this.#queued.splice(0), ...expiring]) {
       if (warning === undefined || this.#warned.has(warning.id)) continue;
       this.#warned.add(warning.id);
       output.warn(warning.message, warning.hint);

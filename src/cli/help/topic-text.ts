@@ -147,7 +147,8 @@ endpoints, CA, certificate and key.
 
 'mokv context test prod --pin' saves the cluster's ID in the context, as
 cluster: 0123456789abcdef. If the endpoints later point to a different cluster,
-commands fail until you pin the context again.
+commands fail until you pin the context again. If that cluster was recovered
+from the pinned one, or restored with its users, they only print a warning.
 
     mokv context add prod -e 10.0.0.1:8400 --production
     mokv context import bob.mokv

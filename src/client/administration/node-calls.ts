@@ -10,6 +10,7 @@ import {
   withSharedDeadline,
 } from '../connection/call-limits.ts';
 import { FailedCall } from '../connection/call-status.ts';
+import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
@@ -163,7 +164,7 @@ export class NodeCalls {
  */
 function withDirectConnectionHint(error: unknown): unknown {
   if (!(error instanceof MokvError) || error.code !== 'UNAVAILABLE') return error;
-  if (isIncompatible(error)) return error;
+  if (isIncompatible(error) || isWrongCluster(error)) return error;
   return new MokvError(error.code, error.message, {
     hint:
       'this call needs a direct connection to the node and cannot be forwarded; ' +

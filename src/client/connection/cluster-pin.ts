@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http2';
 import { clusterHeader, clusterReasons } from '../../api/cluster-header.ts';
+import { clusterService, kvService } from '../../api/services.ts';
 import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
 
@@ -10,6 +11,8 @@ import type { MokvError } from '../../shared/errors.ts';
 export class ClusterPin {
   /** Undefined until a response includes a cluster ID. */
   id: string | undefined;
+  /** Whether the client has used the pinned cluster. From then on, it never follows a recovery to a new ID. */
+  isConfirmed = false;
 
   constructor(id?: string) {
     this.id = id;
@@ -23,6 +26,17 @@ export class ClusterPin {
     if (typeof id !== 'string' || !isClusterId(id)) return true;
     this.id ??= id;
     return this.id === id;
+  }
+
+  /**
+   * Records a successful response. Server lists, health checks and statuses without a leader don't count, because empty
+   * nodes and the survivors of a lost cluster also send them.
+   */
+  confirm(path: string, response: unknown): void {
+    if (this.isConfirmed || path === kvService.getServers.path || path.startsWith('/grpc.health.'))
+      return;
+    this.isConfirmed =
+      path !== clusterService.status.path || (response as { leaderId: string }).leaderId !== '';
   }
 }
 

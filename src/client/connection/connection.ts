@@ -241,6 +241,8 @@ export class Connection {
     const call = new OpenCall<RequestShape, Response>(stream, method, callLimits, {
       message: (response) => {
         this.#isMokv ||= isMokvResponse(method.path, response);
+        // A pipeline response may hold only rejections, so the client's `ready` state confirms the pin instead.
+        if (!method.requestStream) this.#pin.confirm(method.path, response);
         listener.message(response);
       },
       ended: (failure) => {

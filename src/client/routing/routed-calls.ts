@@ -25,6 +25,7 @@ import {
 } from './call-errors.ts';
 import type { CallKind } from './call-kinds.ts';
 import { type ClientState, StateTracker } from './client-state.ts';
+import { ClusterSuccession, type PinOptions, type PinSource } from './cluster-succession.ts';
 import { Route, redirectTarget, type Step } from './route.ts';
 import { ServerDiscovery } from './server-discovery.ts';
 import { ServerTable, serversInOrder } from './server-table.ts';
@@ -45,11 +46,9 @@ const limits = {
   redial: { initialMs: 50, maxMs: 5000 },
 } as const;
 
-export interface RoutingOptions {
+export interface RoutingOptions extends PinOptions {
   /** The address of a node embedded in this process. Calls that do not need the leader try this node first. */
   readonly home?: HostPort | undefined;
-  /** The expected cluster ID. Defaults to the ID of the first cluster that responds. */
-  readonly clusterId?: string | undefined;
   /** The default timeout for calls, in milliseconds. */
   readonly timeoutMs?: number | undefined;
   /**
@@ -112,6 +111,7 @@ export class RoutedCalls {
   readonly #table: ServerTable;
   readonly #discovery: ServerDiscovery;
   readonly #stalls: StallMonitor;
+  readonly #succession: ClusterSuccession;
   readonly #options: RoutingOptions;
   readonly #closing = new AbortController();
   #redials = 0;
@@ -121,13 +121,17 @@ export class RoutedCalls {
   constructor(
     endpoints: readonly HostPort[],
     security: ClientSecurity,
-    options: RoutingOptions = {},
+    options: RoutingOptions & PinSource = {},
   ) {
-    this.state = new StateTracker(options.onState);
+    this.state = new StateTracker((state) => {
+      this.#connections.pin.isConfirmed ||= state === 'ready';
+      options.onState?.(state);
+    });
     this.#connections = new ConnectionPool(security, options.clusterId, options.monitoring);
     this.#table = new ServerTable(endpoints, Date.now);
     this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state);
     this.#stalls = new StallMonitor(this.#table, this.#connections, this.#discovery);
+    this.#succession = new ClusterSuccession(endpoints, this.#connections, options);
     this.#options = options;
     setMaxListeners(0, this.#closing.signal);
   }
@@ -196,8 +200,14 @@ export class RoutedCalls {
   }
 
   /** Connects to a specific server, for calls that cannot fail over. */
-  open(endpoint: HostPort, call: CallLimits): Promise<Connection> {
-    return this.#connections.open(endpoint, call);
+  async open(endpoint: HostPort, call: CallLimits): Promise<Connection> {
+    const connection = await this.#connections.open(endpoint, call);
+    await this.#succession.verify(connection, call);
+    return connection;
+  }
+
+  get clusterId(): string | undefined {
+    return this.#connections.pin.id;
   }
 
   /** Reports a finished attempt. `started` is a `performance.now()` timestamp. */
@@ -270,12 +280,10 @@ export class RoutedCalls {
       try {
         return await this.#attempt({ address, wait }, routed, call);
       } catch (error) {
-        const failure = toCallError(error, kind.errorOf);
-        step = this.#stepAfter(failover, {
-          server: address,
-          ms: performance.now() - started,
-          failure,
-        });
+        const failure = this.#succession.explain(toCallError(error, kind.errorOf));
+        const ms = performance.now() - started;
+        if (isWrongCluster(failure) && (await this.#succession.follow(failure, call))) continue;
+        step = this.#stepAfter(failover, { server: address, ms, failure });
       }
     }
   }

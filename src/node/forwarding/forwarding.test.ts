@@ -6,6 +6,7 @@ import { FakeAudit } from '../../../test/support/server/fake-ports.ts';
 import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { kvService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { noSubjects } from '../kv/subjects.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
 import { allowAll } from '../server/access/insecure-access.ts';
@@ -236,6 +237,7 @@ function write(node: TestNode, timeoutMs = 10_000) {
 }
 
 class TestNode {
+  readonly subjects = noSubjects;
   readonly pacer = new Pacer();
   readonly isTooSlowForReads = false;
   readonly electionTimeoutMs = 1000;

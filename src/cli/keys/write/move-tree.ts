@@ -117,7 +117,17 @@ async function isSameCluster(first: Run, second: Run): Promise<boolean> {
   const a = await resolveConnection(first.environment, first.options);
   const b = await resolveConnection(second.environment, second.options);
   if (a.clusterId !== undefined && a.clusterId === b.clusterId) return true;
-  return a.endpoints.value.some((endpoint) => b.endpoints.value.includes(endpoint));
+  if (a.endpoints.value.some((endpoint) => b.endpoints.value.includes(endpoint))) return true;
+  if (a.clusterId === undefined || b.clusterId === undefined) return false;
+  // Contexts with different IDs reach the same cluster if one of them predates a recovery.
+  return (await fetchClusterId(first)) === (await fetchClusterId(second));
+}
+
+function fetchClusterId(run: Run): Promise<string | undefined> {
+  return withTransferClient(run, async (client, call) => {
+    await client.getServers(call);
+    return client.clusterId;
+  });
 }
 
 /** Returns the source keys to transfer and the plan for the destination. */

@@ -9,7 +9,7 @@ import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
-import { printResult, writeLines } from '../../output/output.ts';
+import { printNote, printResult, writeLines } from '../../output/output.ts';
 import {
   clusterRecord,
   clusterSchema,
@@ -76,6 +76,10 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
       aside,
     },
   });
+  await printNote(
+    run,
+    'access files and contexts remain valid, but running clients must be restarted',
+  );
 }
 
 /** Describes what the recovery keeps and loses, for the confirmation prompt. */

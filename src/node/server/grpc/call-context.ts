@@ -73,7 +73,14 @@ export interface CallRecord {
 export interface Interceptor {
   readonly node: Pick<
     LocalNode,
-    'id' | 'pacer' | 'clusterId' | 'leader' | 'isTooSlowForReads' | 'status' | 'electionTimeoutMs'
+    | 'id'
+    | 'pacer'
+    | 'clusterId'
+    | 'subjects'
+    | 'leader'
+    | 'isTooSlowForReads'
+    | 'status'
+    | 'electionTimeoutMs'
   > &
     ClientAddresses;
   /** When the node started serving, from performance.now(). */
@@ -333,10 +340,11 @@ export class CallContext {
  * clients that request it.
  */
 function checkCluster(
-  { id, clusterId }: Interceptor['node'],
+  node: Interceptor['node'],
   call: Call,
   subject: Requirement<never>['type'],
 ): void {
+  const { id, clusterId } = node;
   const expected = call.clusterId;
   if (expected === undefined || expected === clusterId) return;
   if (expected === clusterHeader.unknown) {
@@ -344,12 +352,18 @@ function checkCluster(
   } else if (!isClusterId(expected)) {
     throw new MokvError('INVALID_ARGUMENT', `invalid cluster ID ${quoted(expected)}`);
   } else if (clusterId !== undefined) {
+    const isFormer = node.subjects.trust.formerClusterIds.includes(expected);
+    const relation = isFormer ? ', from which it was recovered or restored' : '';
     throw new MokvError(
       'UNAVAILABLE',
-      `${id} belongs to cluster ${clusterId}, but the client expects cluster ${expected}`,
+      `${id} belongs to cluster ${clusterId}, but the client expects cluster ${expected}${relation}`,
       {
         hint: 'correct the endpoints, or restart the client to use this cluster',
-        metadata: { reason: clusterReasons.other, cluster_id: clusterId },
+        metadata: {
+          reason: clusterReasons.other,
+          cluster_id: clusterId,
+          ...(isFormer && { recovered_from: expected }),
+        },
       },
     );
   } else if (subject === 'checkedByStore' || subject === 'someKey') {
