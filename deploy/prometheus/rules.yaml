@@ -276,7 +276,7 @@ groups:
 
       # The severity label is inherited from the alarm.
       - alert: MokvFileFails
-        expr: mokv_alarms{kind=~"file-hangs|log-not-written"} > 0
+        expr: mokv_alarms{kind=~"file-hangs|log-not-written|renewal-failed"} > 0
         for: 5m
         annotations:
           summary: "{{ $labels.instance }} in {{ $labels.job }} has raised the {{ $labels.kind }} alarm."

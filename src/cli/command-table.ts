@@ -19,6 +19,13 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./nodes/dev.ts'),
   },
   {
+    name: 'init',
+    summary: "Prepare a node's certificates and settings without starting it",
+    group: 'Node',
+    ownsTerminal: true,
+    load: () => import('./nodes/serve/init.ts'),
+  },
+  {
     name: 'repl',
     summary: 'Run commands interactively over a persistent connection',
     group: 'Command line',

@@ -34,7 +34,7 @@ function factsOf(pem: string) {
 
 const validForAYear = {
   issuer: 'CN=mokv CA',
-  notBefore: new Date('2026-03-01T11:55:00Z'),
+  notBefore: new Date('2026-03-01T11:00:00Z'),
   notAfter: new Date('2027-03-01T12:00:00Z'),
   daysLeft: 365,
 };
@@ -54,7 +54,7 @@ describe('createAuthority', () => {
       issuer: 'CN=mokv CA',
       names: [],
       purposes: [],
-      notBefore: new Date('2026-03-01T11:55:00Z'),
+      notBefore: new Date('2026-03-01T11:00:00Z'),
       notAfter: new Date('2036-02-27T12:00:00Z'),
       daysLeft: 3650,
     });

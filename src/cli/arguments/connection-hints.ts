@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { unreachableHint } from '../../client/connection/connection-failure.ts';
 import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
+import { defaultCertDir, systemCertDir } from '../../client/contexts/local-node.ts';
 import { devSource, type ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
@@ -69,5 +71,13 @@ function connectionHint(
       .map((key) => variableNames[key]);
     return `${check} in ${name}, or if that cluster no longer exists: unset ${names.join(' ')}`;
   }
-  return what === 'address' ? "start your node with 'mokv serve'" : undefined;
+  if (what === 'path') return serviceCredentialsHint();
+  const isService = defaultCertDir(environment) === systemCertDir;
+  return `start your node with '${isService ? 'systemctl start mokv' : 'mokv serve'}'`;
+}
+
+function serviceCredentialsHint(): string | undefined {
+  const isEnabled = existsSync('/etc/systemd/system/multi-user.target.wants/mokv.service');
+  if (!isEnabled || process.getuid?.() === 0) return undefined;
+  return `run 'mokv context import FILE' with an access file; on a managed node, sudo also works (it uses ${systemCertDir})`;
 }

@@ -79,6 +79,7 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   historyFile: 'REPL history file; /dev/null disables history',
   stateHome: 'base directory for mokv/history (default: ~/.local/state)',
   output: 'same as --output, for commands that support the format',
+  certDir: 'cert-dir of a managed node on this machine',
   configHome: 'base directory for mokv/config.yaml (default: ~/.config)',
   mokvNoColor: 'if set, disables colors in mokv',
   noColor: 'if set, disables colors in mokv and other programs',

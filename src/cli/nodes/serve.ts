@@ -1,10 +1,3 @@
-import {
-  configFileKey,
-  configKeyNames,
-  configKeys,
-  defaultHelpOf,
-  isSwitch,
-} from '../../node/config/config-keys.ts';
 import { reloadNode } from '../../node/start/reload-node.ts';
 import { flag } from '../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../command-context.ts';
@@ -13,35 +6,12 @@ import type { NodeFlags } from './child-node.ts';
 import { abandonThreadsAtExit } from './serve/abandon-threads.ts';
 import { logFileOf, reportFailure, reportStart, stopRequested } from './serve/attached.ts';
 import { checkConfig } from './serve/check-config.ts';
+import { configFlags, settingsOf } from './serve/config-flags.ts';
 import type { JoinOption } from './serve/join.ts';
 import { joinFlag, joinIfInvited, takeJoinOption } from './serve/join-option.ts';
 import { loadNodeConfig } from './serve/node-config.ts';
 import { raceStop, runNode } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
-
-/** The most commonly used settings, listed first in the help. */
-const commonKeys: readonly (typeof configKeyNames)[number][] = [
-  'data-dir',
-  'node-name',
-  'bind-addr',
-  'rpc-port',
-  'start-join-addrs',
-  'insecure',
-  'cert-dir',
-  'log-level',
-];
-
-const configFlags = [
-  ...[
-    flag(`--${configFileKey} <path>`, 'path to the YAML config file'),
-    ...commonKeys.map(configFlag),
-  ].map((one) =>
-    one.helpGroup('Common settings (also read from MOKV_* variables and the config file):'),
-  ),
-  ...configKeyNames
-    .filter((key) => !commonKeys.includes(key))
-    .map((key) => configFlag(key).helpGroup('Other configuration:')),
-];
 
 const serveFlags = [
   joinFlag,
@@ -77,19 +47,8 @@ Under systemd, use Type=notify and NotifyAccess=all.`,
   action: serve,
 });
 
-function configFlag(key: (typeof configKeyNames)[number]) {
-  const { help, default: value } = configKeys[key];
-  const shown = defaultHelpOf(key);
-  const note = shown === value ? `default: ${shown}` : `by default ${shown}`;
-  const description = shown === undefined ? help : `${help} (${note})`;
-  return flag(`--${key} ${isSwitch(key) ? '[true|false]' : '<value>'}`, description);
-}
-
 async function serve(run: LocalRun<typeof serveFlags>): Promise<void> {
-  const values: NodeFlags = { ...run.options };
-  const flags = Object.fromEntries(
-    configFlags.map((one) => [one.name(), values[one.attributeName()]]),
-  );
+  const flags = settingsOf(run.options);
   const invitation = takeJoinOption(run.options.join);
   if (run.options.checkConfig) {
     if (invitation === undefined) return checkConfig(run, await loadNodeConfig(run, flags));

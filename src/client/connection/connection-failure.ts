@@ -169,7 +169,7 @@ function explainError(
   }
   if (isVerificationError(code)) {
     const hint = isValidityError(code)
-      ? "renew the certificate with 'mokv cert renew' or through its CA, or check the system clocks"
+      ? "check the system clocks and the node's log; unless the node is managed, renew the certificate with 'mokv cert renew' or through its CA"
       : caHint(credentials.files.cacert);
     const defect =
       credentials.caProblem() ?? describeVerifyError(peerCertificate, code, Date.now());

@@ -12,6 +12,7 @@ export const variableNames = {
   access: 'MOKV_ACCESS',
   serverName: 'MOKV_SERVER_NAME',
   insecure: 'MOKV_INSECURE',
+  certDir: 'MOKV_CERT_DIR',
   configHome: 'XDG_CONFIG_HOME',
 } as const;
 
@@ -43,6 +44,7 @@ export function readConnectionEnvironment(): ConnectionEnvironment {
     tokenFile: readVariable(variableNames.tokenFile),
     serverName: readVariable(variableNames.serverName),
     insecure: readVariable(variableNames.insecure),
+    certDir: readVariable(variableNames.certDir),
     configHome: readVariable(variableNames.configHome),
   };
 }

@@ -8,6 +8,7 @@ import type { Access } from './access-file.ts';
 import { type ConnectionEnvironment, systemCa, variableNames } from './connection-environment.ts';
 import { readContexts } from './context-file.ts';
 import { readDevCluster } from './dev-cluster-file.ts';
+import { defaultCertDir, readManagedValue } from './local-node.ts';
 import type { SavedContext, SavedContexts } from './parse-contexts.ts';
 import {
   credentialOf,
@@ -90,11 +91,12 @@ export async function resolveConnection(
   const hasOwn = options.hasIdentity || access || context.value !== undefined;
   const all = hasOwn ? named : [...named, layerFromDevCluster(environment, flags, variables)];
   const layers = options.hasIdentity ? all : restrictTokenScope(all, contextLayer);
+  const directory = defaultCertDir(environment);
+  const security = resolveSecurity(directory, layers);
   const { value, source } = findSetting(layers, 'endpoints') ?? {
-    value: defaultEndpoints,
+    value: localEndpoints(directory, security, Boolean(hasOwn)),
     source: 'default',
   };
-  const security = resolveSecurity(environment, layers);
   const hasOtherEndpoints = source !== 'default' && source !== contextLayer.given.endpoints?.source;
   return {
     context,
@@ -103,6 +105,19 @@ export async function resolveConnection(
     clusterId: options.pin || hasOtherEndpoints ? undefined : (access ?? fields).cluster,
     security,
   };
+}
+
+/** Returns the endpoint of the managed node in `directory` if the client uses its CA, and the usual one otherwise. */
+function localEndpoints(
+  directory: string | undefined,
+  security: ResolvedSecurity,
+  hasOwnCluster: boolean,
+): string {
+  const isLocal =
+    !hasOwnCluster &&
+    security.type !== 'insecure' &&
+    security.cacert.value === `${directory}/ca.pem`;
+  return (isLocal && readManagedValue(directory, 'endpoint')) || defaultEndpoints;
 }
 
 /**
@@ -258,12 +273,12 @@ function layerFromDevCluster(
   flags: Layer,
   variables: Layer,
 ): Layer {
-  const { home } = environment;
+  const directory = defaultCertDir(environment);
   const hasOwn =
     variables.insecure !== undefined ||
     Object.keys(variables.given).some((setting) => setting !== 'tokenFile') ||
     (flags.insecure ?? flags.given.cacert) !== undefined ||
-    ['ca.pem', 'data'].some((name) => home !== undefined && existsSync(join(home, '.mokv', name)));
+    ['ca.pem', 'data'].some((name) => directory && existsSync(join(directory, name)));
   const cluster = hasOwn ? undefined : readDevCluster(environment);
   const chosen = flags.given.endpoints ? splitEndpoints(flags.given.endpoints.value) : [];
   const targetsDevCluster = chosen.every((one) =>

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { type ConnectionEnvironment, systemCa } from './connection-environment.ts';
+import { systemCa } from './connection-environment.ts';
 
 /** A setting's value and its source, e.g. `flag --cert`, `env MOKV_CERT`, `context prod` or `default`. */
 export interface Sourced<Value> {
@@ -58,7 +58,7 @@ export function credentialOf({ given }: Layer): Sourced<string> | undefined {
  * the caller as the certificate's user.
  */
 export function resolveSecurity(
-  { home }: ConnectionEnvironment,
+  directory: string | undefined,
   layers: readonly Layer[],
 ): ResolvedSecurity {
   const source = findInsecureSource(layers);
@@ -67,14 +67,14 @@ export function resolveSecurity(
   const { tokenFile: token, cert, key } = layers.find(credentialOf)?.given ?? {};
   if (token !== undefined) {
     rejectConflictingCredentials(token.source, (cert ?? key)?.source);
-    const own = home && defaultFilePath(home, 'ca.pem', 'cacert');
+    const own = directory && defaultFilePath(directory, 'ca.pem', 'cacert');
     const value = own && existsSync(own) ? own : systemCa;
     const cacert = findSetting(layers, 'cacert') ?? { value, source: 'default' };
     return { type: 'token', cacert, token, serverName };
   }
   const file = (setting: 'cacert' | 'cert' | 'key', name: string): Sourced<string> =>
     findSetting(layers, setting) ?? {
-      value: defaultFilePath(home, name, setting),
+      value: defaultFilePath(directory, name, setting),
       source: 'default',
     };
   return {
@@ -122,8 +122,8 @@ function findInsecureSource(layers: readonly Layer[]): string | undefined {
   return undefined;
 }
 
-function defaultFilePath(home: string | undefined, name: string, flag: string): string {
-  if (home !== undefined) return join(home, '.mokv', name);
+function defaultFilePath(directory: string | undefined, name: string, flag: string): string {
+  if (directory !== undefined) return join(directory, name);
   throw new MokvError('CONFIG', `cannot locate ${name}: no home directory`, {
     hint: `specify the file with --${flag}`,
   });

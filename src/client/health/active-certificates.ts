@@ -6,6 +6,8 @@ export interface ActiveCertificate extends Validity {
   /** "server", "peer", "ca" or "peer-ca". */
   readonly use: string;
   readonly subject: string;
+  /** Whether the node renews the certificate itself or, for a CA, holds its key. */
+  readonly isManaged: boolean;
 }
 
 type Reported = Pick<mokv.v1.IStatusResponse, 'certificates' | 'certificateExpiryMs'>;
@@ -18,11 +20,12 @@ export function activeCertificates({
   const older = certificateExpiryMs ? [{ use: 'server', expiryMs: certificateExpiryMs }] : [];
   const reported: readonly mokv.v1.ICertificateInfo[] = certificates?.length ? certificates : older;
   return reported
-    .map(({ use, subject, validFromMs, expiryMs }) => ({
+    .map(({ use, subject, validFromMs, expiryMs, managed }) => ({
       use: use ?? '',
       subject: subject ?? '',
       validFromMs: validFromMs ?? 0,
       expiryMs: expiryMs ?? 0,
+      isManaged: managed === true,
     }))
     .toSorted((a, b) => a.expiryMs - b.expiryMs);
 }
@@ -51,8 +54,12 @@ export function formatTimeLeft(ms: number): string {
 }
 
 /** Returns the suggested fix for an expiring certificate. */
-export function renewalFix(certificate: Pick<ActiveCertificate, 'use'>, node: string): string {
-  return isCaCertificate(certificate)
-    ? 'rotate the CA: mokv cert rotate-ca'
+export function renewalFix(
+  certificate: Pick<ActiveCertificate, 'use' | 'isManaged'>,
+  node: string,
+): string {
+  if (isCaCertificate(certificate)) return 'rotate the CA: mokv cert rotate-ca';
+  return certificate.isManaged
+    ? `${node} renews it automatically, up to the CA's expiry: check the clock on ${node}, and its log for a renewal-failed alarm`
     : `on the host with the CA key: mokv cert renew; then copy the new files to ${node} (no restart needed)`;
 }

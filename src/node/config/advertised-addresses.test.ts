@@ -104,8 +104,8 @@ it('prefers the interface with the lowest-metric default route', () => {
   expect(chooseAddress(interfaces, { ipv4: '', ipv6 }, '::')).toBe('fd00::2');
 });
 
-it('picks the first reachable address if there is no default route', () => {
-  expect(chooseAddress(interfaces, none, '0.0.0.0')).toBe('172.17.0.1');
+it('skips container bridges and link-local addresses if there is no default route', () => {
+  expect(chooseAddress(interfaces, none, '0.0.0.0')).toBe('192.0.2.2');
   expect(chooseAddress({ lo, eth1: interfaces.eth1 }, none, '0.0.0.0')).toBe('198.51.100.9');
 });
 

@@ -161,7 +161,7 @@ describe('checkTlsFiles', () => {
   it('rejects a certificate that is not valid yet and reports both dates', async () => {
     await expect(check(undefined, new Date('2026-05-01T00:00:00Z'))).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('server.pem')} is not valid before 2026-05-31T23:55:00.000Z (current time: 2026-05-01T00:00:00.000Z)`,
+      message: `${path('server.pem')} is not valid before 2026-05-31T23:00:00.000Z (current time: 2026-05-01T00:00:00.000Z)`,
     });
   });
 

@@ -35,6 +35,7 @@ it('shows every key with its value and its source', async () => {
     'peer-tls-cert-file        /h/.mokv/peer.pem        default',
     'peer-tls-key-file         /h/.mokv/peer-key.pem    default',
     'peer-tls-ca-file          /h/.mokv/ca.pem          default',
+    'tls-hosts                 -                        default',
     'tls-crl-file              -                        default',
     'client-auth               certificate              default',
     'tls-min-version           1.2                      default',

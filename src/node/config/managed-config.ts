@@ -123,6 +123,7 @@ export function toManagedConfig(
     directory,
     members,
     exclusion: tlsFileKeys.find((key) => explicit.has(key)),
+    isAlone: config.startJoinAddresses.length === 0 && config.founders.length === 0,
     settings: settingsToRemember(checked, directory),
     hosts: [...ownHosts(config, hostname), ...tlsHosts],
   };

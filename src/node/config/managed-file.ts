@@ -19,14 +19,23 @@ export interface ManagedFile {
   readonly invitation?: string | undefined;
   /** Set by `mokv init` on an empty first node, and cleared once the node belongs to a cluster. */
   readonly mayBootstrap?: boolean | undefined;
-  /** Where the CLI on this machine reaches the node. Written when the node starts. */
+  /** Set once the node has had a cluster's data. */
+  readonly hadData?: boolean | undefined;
+  /** The default for --endpoints on this machine. */
   readonly endpoint?: string | undefined;
   /** The names that the node added to its server certificate. It never removes any other name. */
   readonly addedHosts?: readonly string[] | undefined;
 }
 
 /** Keys that hold the node's state rather than a setting. */
-const stateKeys = ['members', 'invitation', 'may-bootstrap', 'endpoint', 'added-hosts'] as const;
+const stateKeys = [
+  'members',
+  'invitation',
+  'may-bootstrap',
+  'had-data',
+  'endpoint',
+  'added-hosts',
+] as const;
 
 type StateKey = (typeof stateKeys)[number];
 
@@ -69,6 +78,7 @@ export function toManagedFile(entries: readonly ConfigEntry[]): ManagedFile {
     members: list('members'),
     invitation: list('invitation')[0],
     mayBootstrap: list('may-bootstrap')[0] === 'true',
+    hadData: list('had-data')[0] === 'true',
     endpoint: list('endpoint')[0],
     addedHosts: list('added-hosts'),
   };
@@ -80,6 +90,7 @@ export function writeManagedFile(certDir: string, file: ManagedFile): Promise<vo
     members: file.members,
     invitation: file.invitation,
     'may-bootstrap': file.mayBootstrap ? 'true' : undefined,
+    'had-data': file.hadData ? 'true' : undefined,
     endpoint: file.endpoint,
     'added-hosts': file.addedHosts,
   };

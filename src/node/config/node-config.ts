@@ -44,6 +44,8 @@ export interface ManagedConfig {
   readonly directory: string;
   /** An explicit TLS file setting, which leaves all certificates to the operator. */
   readonly exclusion: ConfigKeyName | undefined;
+  /** Whether the node has neither start-join-addrs nor founders. */
+  readonly isAlone: boolean;
   /** The settings of this start that belong in managed.yaml. */
   readonly settings: RememberedSettings;
   /** The other members' gossip addresses, as remembered at startup. */

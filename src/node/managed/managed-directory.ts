@@ -1,20 +1,34 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
+import {
+  defaultPort,
+  formatHostPort,
+  isLoopback,
+  isWildcardAddress,
+} from '../../shared/net/host-port.ts';
 import { isRemembering, type ManagedFile } from '../config/managed-file.ts';
 import type { ManagedConfig, NodeConfig } from '../config/node-config.ts';
+import { checkDirectory } from '../storage/check-access.ts';
 import { readDataOwner } from '../storage/node-file.ts';
 import { readSigner } from './own-certificates.ts';
 
 /**
- * Whether the node is responsible for the certificates in cert-dir. A trial node's directory is not managed once the
- * operator has removed the CA key or installed another cluster's files.
+ * Whether the node is responsible for the certificates in cert-dir. Until settings are remembered, that ends when the
+ * operator takes over: by forming a cluster by hand, removing or replacing the CA, or making the directory read-only.
  */
 export async function managesCertificates(
-  { directory, exclusion }: ManagedConfig,
+  { directory, exclusion, isAlone }: ManagedConfig,
   file: ManagedFile,
 ): Promise<boolean> {
   if (exclusion !== undefined) return false;
-  return isRemembering(file) || (await readSigner(directory).catch(() => undefined)) !== undefined;
+  if (isRemembering(file)) return true;
+  if (!isAlone) return false;
+  return checkDirectory(directory)
+    .then(() => readSigner(directory))
+    .then(
+      () => true,
+      () => false,
+    );
 }
 
 /** Returns the remembered data directory if it is not this node's and still holds data. */
@@ -27,6 +41,25 @@ export async function findOtherDataDir(
   if (remembered === dataDir) return undefined;
   const owner = await readDataOwner(remembered).catch(() => undefined);
   return owner !== undefined && owner === settings['node-name'] ? remembered : undefined;
+}
+
+/** The address at which a client on the same machine reaches the node. */
+export function localEndpoint({ rpcAddress: { host, port } }: NodeConfig): string {
+  return formatHostPort({ host: isWildcardAddress(host) ? '127.0.0.1' : host, port });
+}
+
+/**
+ * Until settings are remembered, several nodes may share cert-dir. The CLI therefore still tries its usual endpoint
+ * first, and then only a node that is open to the network and uses the default port or data directory.
+ */
+export function trialEndpoint(
+  config: NodeConfig,
+  { directory }: ManagedConfig,
+): Partial<ManagedFile> {
+  const { host, port } = config.rpcAddress;
+  if (port !== defaultPort && config.dataDir !== join(directory, 'data')) return {};
+  const [usual, own] = [`127.0.0.1:${defaultPort}`, localEndpoint(config)];
+  return { endpoint: isLoopback(host) || own === usual ? undefined : `${usual},${own}` };
 }
 
 /** The fix for a failed renewal. */

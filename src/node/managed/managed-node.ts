@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { LoadedAuthority } from '../../pki/authority.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { formatHostPort, isLoopback, isWildcardAddress } from '../../shared/net/host-port.ts';
 import {
   isRemembering,
   type ManagedFile,
@@ -17,8 +16,10 @@ import { exists } from '../storage/directory.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import {
   findOtherDataDir,
+  localEndpoint,
   managesCertificates,
   renewalFailureHint,
+  trialEndpoint,
   unmanagedError,
 } from './managed-directory.ts';
 import { planRenewal, type RenewalInput, reissue } from './own-certificates.ts';
@@ -101,9 +102,6 @@ export class ManagedNode {
   /** Updates managed.yaml and the certificates. Never rejects: a failure raises an alarm. */
   async check(): Promise<void> {
     const { log, alarms } = this.#options;
-    await this.#withFile((managed, file) => this.#save(managed, isRemembering(file))).catch(
-      (error: unknown) => log.warn({ reason: messageOf(error) }, 'settings not remembered'),
-    );
     try {
       if (await this.#withFile((managed, file) => this.#reissue(managed, file)))
         await this.#reload();
@@ -115,6 +113,10 @@ export class ManagedNode {
         remedy: renewalFailureHint(error, this.directory),
       });
     }
+    // Last, because `mokv init` takes this write to mean that the node is ready.
+    await this.#withFile((managed, file) => this.#save(managed, isRemembering(file))).catch(
+      (error: unknown) => log.warn({ reason: messageOf(error) }, 'settings not remembered'),
+    );
   }
 
   /** Rereads managed.yaml, and runs `work` unless the file is missing or belongs to another node. */
@@ -148,12 +150,14 @@ export class ManagedNode {
     const { config } = this.#options;
     if (this.#cluster === undefined) return;
     const { members, isComplete, hasCluster } = this.#cluster();
+    const isStart = this.#wasRemembering === undefined;
     await updateManagedFile(managed.directory, (file) => {
-      if (!remembers) return this.#isManaged ? trialEndpoint(config, managed) : {};
+      if (!remembers) return isStart && this.#isManaged ? trialEndpoint(config, managed) : {};
       return {
         settings: this.#mergeSettings(managed, file),
         members: [...new Set([...members, ...(isComplete ? [] : file.members)])],
         mayBootstrap: file.mayBootstrap && !hasCluster,
+        hadData: file.hadData || hasCluster,
         endpoint: localEndpoint(config),
       };
     });
@@ -178,7 +182,7 @@ export class ManagedNode {
       ...this.#cluster?.(),
       nodeName: config.nodeName,
       managed,
-      file,
+      file: isRemembering(file) ? { ...file, settings: this.#mergeSettings(managed, file) } : file,
       now: new Date(),
     };
     const { due, foreign } = await planRenewal(input);
@@ -199,19 +203,6 @@ export class ManagedNode {
     await this.#options.certificates?.server.reload();
     await this.#options.certificates?.peer.reload();
   }
-}
-
-function localEndpoint({ rpcAddress: { host, port } }: NodeConfig): string {
-  return formatHostPort({ host: isWildcardAddress(host) ? '127.0.0.1' : host, port });
-}
-
-/**
- * Before settings are remembered, several nodes may share cert-dir. The CLI is then only pointed at the node whose data
- * is in that directory, and only once it is opened to the network.
- */
-function trialEndpoint(config: NodeConfig, { directory }: ManagedConfig): Partial<ManagedFile> {
-  if (config.dataDir !== join(directory, 'data')) return {};
-  return { endpoint: isLoopback(config.rpcAddress.host) ? undefined : localEndpoint(config) };
 }
 
 function offlineAuthorityError({ nodeName }: NodeConfig, directory: string): MokvError {

@@ -74,6 +74,9 @@ export async function planRenewal(input: RenewalInput): Promise<RenewalPlan> {
     if (certificate === undefined) due.push({ base, reason: 'it is missing', keptHosts: [] });
     else if (await isOwn({ base, certificate, signer }, input)) {
       due.push(...(await checkPair({ base, certificate, signer }, input)));
+    } else if (base === 'peer' && nodeIdOfCertificate(certificate) !== input.nodeName) {
+      // The directory is another node's, so this node's names don't belong in the server certificate either.
+      return { due: [], foreign: ownPairs };
     } else foreign.push(base);
   }
   if (due.length > 0) requireValidSigner(signer, input.now);
@@ -110,7 +113,7 @@ export async function reissue(
 }
 
 /** The names that the server certificate needs, apart from the loopback names that every certificate has. */
-function wantedHosts({ managed, file }: RenewalInput): string[] {
+export function wantedHosts({ managed, file }: Pick<RenewalInput, 'managed' | 'file'>): string[] {
   const hosts = [...managed.hosts, ...splitList(file.settings['tls-hosts'] ?? [])];
   const canonical = new Set(hosts.map((host) => toSubjectAltName(host).value));
   return [...canonical].filter((host) => !builtInProfiles.server.hosts.includes(host));

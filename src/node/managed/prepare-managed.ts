@@ -86,7 +86,7 @@ export async function checkRememberedData(config: NodeConfig, log: Logger): Prom
       },
     );
   }
-  if (isRemembering(file) && file.endpoint !== undefined && !config.bootstrap) {
+  if (file.hadData && !config.bootstrap) {
     log.warn({ warning: describeLostData(config, file) }, 'data directory is empty');
   }
 }
@@ -95,6 +95,6 @@ function describeLostData({ dataDir, nodeName }: NodeConfig, file: ManagedFile):
   const members = file.members.length > 0 ? ` (${file.members.join(', ')})` : '';
   return (
     `${dataDir} is empty, but ${nodeName} has run before, so it waits to get the data from its cluster${members}; ` +
-    "if that cluster is gone, stop the node and run 'mokv data restore FILE', or start an empty cluster with --bootstrap"
+    "if that cluster is gone, restart with --bootstrap to create an empty one, then run 'mokv snapshot restore FILE' if you have a backup"
   );
 }

@@ -72,10 +72,10 @@ export class Administration implements NodeAdministration {
   }
 
   async facts(): Promise<NodeFacts> {
-    const { configuration, certificates } = this.#parts;
+    const { configuration, certificates, managed } = this.#parts;
     if (certificates === undefined) return { configuration, certificates: [] };
     const { connected } = certificates.server;
-    return { configuration, certificates: certificateInfos(certificates), connected };
+    return { configuration, certificates: certificateInfos(certificates, managed), connected };
   }
 
   logLines(count: number): readonly string[] {

@@ -11,14 +11,17 @@ import type { Certificates } from './certificates.ts';
 const uses = ['server', 'peer'] as const;
 
 /** Lists the active certificates. The peer CA is included only if it differs from the client CA. */
-export function certificateInfos({ server, peer }: Certificates): mokv.v1.ICertificateInfo[] {
+export function certificateInfos(
+  { server, peer }: Certificates,
+  managed: TlsParts['managed'],
+): mokv.v1.ICertificateInfo[] {
   const [serverCa, peerCa] = [server.content.authority, peer.content.authority];
   return [
     toCertificateInfo('server', server.content.firstExpiring),
     toCertificateInfo('peer', peer.content.firstExpiring),
     toCertificateInfo('ca', serverCa),
     ...(peerCa.raw.equals(serverCa.raw) ? [] : [toCertificateInfo('peer-ca', peerCa)]),
-  ];
+  ].map((one) => ({ ...one, managed: managed.manages(one.use ?? '') }));
 }
 
 function toCertificateInfo(use: string, certificate: X509Certificate): mokv.v1.ICertificateInfo {
@@ -39,10 +42,7 @@ export function tlsStatusOf({ config, certificates, managed }: TlsParts): TlsSta
     managed: managed.isManaged,
     uncoveredHost: findUncoveredHost(certificates.server.content.certificate, config) ?? '',
     certificateExpiryMs: validityOf(certificates.server.content.firstExpiring).expiryMs,
-    certificates: certificateInfos(certificates).map((one) => ({
-      ...one,
-      managed: managed.manages(one.use ?? ''),
-    })),
+    certificates: certificateInfos(certificates, managed),
     tlsFiles: uses.map((use) => {
       const { content, refusal = '' } = certificates[use];
       const issuer = content.trustedChain[0]?.fingerprint256 ?? '';

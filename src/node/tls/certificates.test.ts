@@ -144,7 +144,8 @@ it('reports the issuing CA from a bundle', async () => {
     join(home, 'ca.pem'),
     [stale, ca, await otherCa()].map((one) => one.certificatePem).join(''),
   );
-  const reported = certificateInfos(await follow()).find(({ use }) => use === 'ca');
+  const unmanaged = { isManaged: false, manages: () => false };
+  const reported = certificateInfos(await follow(), unmanaged).find(({ use }) => use === 'ca');
   expect(reported?.expiryMs).toBe(Math.floor(ca.authority.notAfter.getTime() / 1000) * 1000);
 });
 

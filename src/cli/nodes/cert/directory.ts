@@ -1,5 +1,6 @@
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
+import { defaultCertDir } from '../../../client/contexts/local-node.ts';
 import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { durationToMs } from '../../../shared/text/quantity.ts';
@@ -51,7 +52,8 @@ export function resolveCertDir({
   options: { dir },
 }: LocalRun<typeof dirFlag>): string {
   if (dir !== undefined) return resolve(dir);
-  if (environment.home !== undefined) return join(environment.home, '.mokv');
+  const directory = defaultCertDir(environment);
+  if (directory !== undefined) return directory;
   throw new MokvError('CONFIG', 'cannot locate ~/.mokv: HOME is not set', {
     hint: 'specify the directory with --dir',
   });

@@ -15,7 +15,7 @@ const flags = [
 export const renewCommand = defineCommand({
   sentence: 'Rekey and renew certificates in the last third of their lifetime.',
   examples: [
-    'mokv cert renew -q     # run daily from cron',
+    'mokv cert renew -q     # daily from cron, unless the nodes are managed',
     'mokv cert renew --force ~/.mokv/nodes/n1/peer.pem',
   ],
   exitCodes: [0, 2],

@@ -1,3 +1,4 @@
+import { managedFileIn } from '../../../node/config/managed-file.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import { limitHeapGrowth } from '../../../node/memory/heap-growth.ts';
 import {
@@ -37,10 +38,18 @@ export function tuneGc({ memory }: NodeConfig): void {
 export async function resolveLocation(
   run: LocalRun<DataOptions>,
 ): Promise<DataLocation & { readonly config: NodeConfig }> {
-  const { dataDir, nodeName, configFile } = run.options;
-  const flags = { 'data-dir': dataDir, 'node-name': nodeName, 'config-file': configFile };
-  const { config, sources } = await loadNodeConfig(run, flags);
-  const isNamed = sources['node-name'].type !== 'default';
+  const { dataDir, nodeName, configFile, certDir } = run.options;
+  const flags = {
+    'data-dir': dataDir,
+    'node-name': nodeName,
+    'config-file': configFile,
+    'cert-dir': certDir,
+  };
+  const { config, values, sources } = await loadNodeConfig(run, flags);
+  const source = sources['node-name'];
+  // A remembered name must not keep --data-dir from reading another node's data.
+  const isRemembered = source.type === 'file' && source.path === managedFileIn(values['cert-dir']);
+  const isNamed = source.type !== 'default' && !isRemembered;
   return {
     dataDir: config.dataDir,
     nodeName: isNamed ? config.nodeName : undefined,
@@ -53,6 +62,7 @@ export function locationFlags(nameHelp = 'fail if the data belongs to a differen
     flag('--data-dir <dir>', 'directory for the Raft log and snapshots (default: ~/.mokv/data)'),
     flag('--node-name <value>', nameHelp),
     flag('--config-file <file>', 'YAML config file'),
+    flag('--cert-dir <dir>', "directory with the node's remembered settings (default: ~/.mokv)"),
   ].map((one) =>
     one.helpGroup("Location (also read from MOKV_* and the config file, as in 'mokv serve'):"),
   );

@@ -38,6 +38,7 @@ export async function printConfig(
 
 /** Returns a logger that prints the startup checks' warnings and discards everything else. */
 export function createWarningPrinter({ stderr }: Pick<LocalRun, 'stderr'>): Logger {
+  const printed = new Set<unknown>();
   const ignore = (): void => undefined;
   return {
     isLevelEnabled: () => false,
@@ -46,6 +47,8 @@ export function createWarningPrinter({ stderr }: Pick<LocalRun, 'stderr'>): Logg
     error: ignore,
     warn: (facts, message) => {
       const text = 'warning' in facts ? facts.warning : `${message} ${JSON.stringify(facts)}`;
+      if (printed.has(text)) return;
+      printed.add(text);
       stderr.write(`${escapeLine(`warning: ${text}`)}\n`);
     },
   };

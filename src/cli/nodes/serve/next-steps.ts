@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import { localEndpoint } from '../../../node/managed/managed-directory.ts';
 import type { NodeLogger } from '../../../node/observability/logger.ts';
 import type { RunningNode } from '../../../node/start/start-node.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
@@ -78,8 +79,9 @@ function statusCommand(loaded: LoadedConfig): string {
 async function formatSteps(loaded: LoadedConfig, environment: Environment): Promise<string> {
   const settings = settingsOf(loaded);
   const inUse = await settingsInUse(environment);
+  const isFound = inUse.endpoints?.split(',').includes(localEndpoint(loaded.config));
   const exports = settings
-    .filter(([name, value]) => inUse[name] !== value)
+    .filter(([name, value]) => inUse[name] !== value && !(name === 'endpoints' && isFound))
     .map(([name, value]) => `export ${variableNames[name]}=${shellWord(value)}`);
   const mokv =
     configVariables().npm_command === 'exec'

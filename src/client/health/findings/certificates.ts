@@ -17,6 +17,13 @@ import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
 import { type Findings, type HealthContext, idsOf } from '../finding.ts';
 
+const limits = {
+  /** A rotation needs new access files for every user, so announce it early. */
+  authorityWarningMs: 365 * 86_400_000,
+  /** Shortens that period for a CA that is short-lived on purpose. */
+  authorityWarningShare: 1 / 5,
+} as const;
+
 /** Uses handshake errors to distinguish a member with a bad certificate from one that is down. */
 export function* handshakeFindings({ status, failures, trustsClusterCa }: HealthContext): Findings {
   for (const [id, failure] of failures ?? []) {
@@ -30,14 +37,22 @@ export function* handshakeFindings({ status, failures, trustsClusterCa }: Health
       what: `${id} is running, but its certificate was rejected`,
       evidence: failure.message,
       fix: isValidityError(code)
-        ? renewalFix({ use: 'server' }, id)
-        : `install certificates from this cluster's CA on ${id}, or update this client's ca.pem`,
+        ? renewalFix({ use: 'server', isManaged: status.managed === true }, id)
+        : `${replacementFix(id, status.managed === true)}, or update this client's ca.pem`,
     };
   }
 }
 
+function replacementFix(id: string, isManaged: boolean): string {
+  return isManaged
+    ? `stop ${id} and add it again with: mokv invite --replace ${id}`
+    : `install certificates from this cluster's CA on ${id}`;
+}
+
 export function* certificateFindings(facts: HealthContext): Findings {
   yield* expiryFindings(facts);
+  yield* authorityFindings(facts);
+  yield* hostFindings(facts);
   for (const [id, node] of memberStatuses(facts)) {
     for (const { use, reason } of rejectedTlsFiles(node)) {
       yield {
@@ -74,7 +89,7 @@ function* expiryFindings(facts: HealthContext): Findings {
     isCaCertificate(one) ? `${one.use} ${one.expiryMs} ${one.subject}` : one,
   );
   for (const group of groups.values()) {
-    const { use = '', expiryMs = 0 } = group[0] ?? {};
+    const { use = '', expiryMs = 0, isManaged = false } = group[0] ?? {};
     const subjects = idsOf(group);
     const hasExpired = expiryMs <= now;
     const when = hasExpired ? 'has expired' : `expires in ${formatTimeLeft(expiryMs - now)}`;
@@ -84,8 +99,43 @@ function* expiryFindings(facts: HealthContext): Findings {
       subjects,
       what: `the ${describeCertificateUse(use)} of ${subjects.join(', ')} ${when}`,
       evidence: `valid until ${formatDate(expiryMs)}`,
-      fix: renewalFix({ use }, subjects.join(', ')),
+      fix: renewalFix({ use, isManaged }, subjects.join(', ')),
       check: 'certificate',
+    };
+  }
+}
+
+/** Announces a CA's last year. Only a notice for an unmanaged CA, whose operator may already have a schedule. */
+function* authorityFindings(facts: HealthContext): Findings {
+  const { now } = facts;
+  const ending = memberCertificates(facts).filter((one) => {
+    const shareMs = (one.expiryMs - one.validFromMs) * limits.authorityWarningShare;
+    const isNear = one.expiryMs - now < Math.min(limits.authorityWarningMs, shareMs);
+    return isCaCertificate(one) && isNear && !one.isExpiring;
+  });
+  for (const [expiryMs, group] of Map.groupBy(ending, (one) => one.expiryMs)) {
+    const isManaged = group.some((one) => one.isManaged);
+    yield {
+      code: 'ca-expiring',
+      severity: isManaged ? 'warning' : 'notice',
+      what: `the CA expires in ${formatTimeLeft(expiryMs - now)}`,
+      evidence: `valid until ${formatDate(expiryMs)}; no certificate or access file can outlive it`,
+      fix: renewalFix({ use: 'ca', isManaged }, ''),
+    };
+  }
+}
+
+/** Only a notice, because mokv's own clients verify `server.mokv.internal` and are not affected. */
+function* hostFindings(facts: HealthContext): Findings {
+  for (const [id, { uncoveredHost: host }] of memberStatuses(facts)) {
+    if (!host) continue;
+    yield {
+      code: 'certificate-localhost-only',
+      severity: 'notice',
+      subjects: [id],
+      what: `the server certificate of ${id} is only valid for localhost`,
+      evidence: `curl and etcdctl reject it at ${host}`,
+      fix: `on ${id}: mokv cert server --host ${host} --force; if the CA key is on another host, run it there with --name ${id}, and install the result as server.pem and server-key.pem`,
     };
   }
 }

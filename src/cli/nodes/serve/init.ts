@@ -1,0 +1,146 @@
+import { existsSync, statSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { defaultCertDir, systemCertDir } from '../../../client/contexts/local-node.ts';
+import {
+  configFileKey,
+  configKeyNames,
+  environmentNameOf,
+} from '../../../node/config/config-keys.ts';
+import type { ConfigInput } from '../../../node/config/config-source.ts';
+import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import { managedFileIn, readManagedFile } from '../../../node/config/managed-file.ts';
+import { findExistingName, type InitResult, initNode } from '../../../node/start/init-node.ts';
+import { formatHostPort } from '../../../shared/net/host-port.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
+import { defineCommand, type LocalRun } from '../../command-context.ts';
+import { configVariables } from '../../environment.ts';
+import { printResult, printWarning } from '../../output/output.ts';
+import { createWarningPrinter } from './check-config.ts';
+import { configFlags, settingsOf } from './config-flags.ts';
+import { loadNodeConfig } from './node-config.ts';
+
+const limits = {
+  /** How long to wait for a running node to notice managed.yaml, which takes up to two seconds. */
+  noticeMs: 3000,
+  pollMs: 100,
+} as const;
+
+const systemConfigFile = '/etc/mokv/mokv.yaml';
+
+type Flags = ConfigInput['flags'];
+
+const initFlags = [...configFlags];
+
+export const command = defineCommand({
+  sentence: 'Set up a node that renews its certificates and remembers its settings.',
+  examples: ['mokv init --bind-addr 0.0.0.0:8401', 'mokv init --tls-hosts kv.example.com'],
+  exitCodes: [0, 2],
+  notes: `Prepares cert-dir and exits; 'mokv serve' then needs no flags. Creates a CA if there is none.
+To convert an existing node, put its CA's ca-key.pem in cert-dir first. The node may be running.
+As root, reads ${systemConfigFile} if it exists, and acts as the owner of cert-dir.`,
+  flags: initFlags,
+  formats: ['plain', 'json'],
+  connection: 'none',
+  schema: ({ z }) =>
+    z.object({
+      node: z.string(),
+      cert_dir: z.string(),
+      data_dir: z.string(),
+      new_ca: z.boolean().describe('whether a CA was created'),
+    }),
+  action: init,
+});
+
+async function init(run: LocalRun<typeof initFlags>): Promise<void> {
+  const flags = withSystemConfig(settingsOf(run.options));
+  const directory = (await loadNodeConfig(run, flags)).values['cert-dir'];
+  const cliDirectory = defaultCertDir(run.environment);
+  const hasOtherDefault = cliDirectory !== directory && existsSync(`${cliDirectory}/ca.pem`);
+  becomeOwnerOf(directory);
+  const loaded = await loadWithExistingName(run, flags);
+  const result = await initNode(loaded, createWarningPrinter(run));
+  const isRunning = await awaitConversion(directory, result);
+  const { nodeName, dataDir } = loaded.config;
+  await printResult(run, {
+    lines: [
+      `OK ${nodeName} manages its certificates in ${directory}${result.hasNewAuthority ? ', with a new CA' : ''}`,
+      `its settings are in ${managedFileIn(directory)}`,
+      isRunning
+        ? 'the running node is now managed; only changed settings need a restart'
+        : formatNextStep(loaded, flags, result),
+    ],
+    record: {
+      node: nodeName,
+      cert_dir: directory,
+      data_dir: dataDir,
+      new_ca: result.hasNewAuthority,
+    },
+  });
+  if (
+    hasOtherDefault ||
+    (directory !== cliDirectory && directory !== systemCertDir && !run.environment.certDir)
+  ) {
+    await printWarning(
+      run,
+      `other mokv commands look for certificates in ${cliDirectory}`,
+      `export MOKV_CERT_DIR=${shellWord(directory)}`,
+    );
+  }
+}
+
+/** As root, defaults to the systemd service's config file. */
+function withSystemConfig(flags: Flags): Flags {
+  const isChosen = ([configFileKey, 'cert-dir'] as const).some(
+    (key) => flags[key] !== undefined || configVariables()[environmentNameOf(key)],
+  );
+  const isSystem = !isChosen && process.getuid?.() === 0 && existsSync(systemConfigFile);
+  return isSystem ? { ...flags, [configFileKey]: systemConfigFile } : flags;
+}
+
+/** Drops root privileges for good, so that the node's user owns the new files and the checks use its permissions. */
+function becomeOwnerOf(directory: string): void {
+  if (process.getuid?.() !== 0 || !existsSync(directory)) return;
+  const { uid, gid } = statSync(directory);
+  if (uid === 0) return;
+  process.setgroups?.([]);
+  process.setgid?.(gid);
+  process.setuid?.(uid);
+}
+
+async function loadWithExistingName(run: LocalRun, flags: Flags): Promise<LoadedConfig> {
+  const loaded = await loadNodeConfig(run, flags);
+  if (loaded.sources['node-name'].type !== 'default') return loaded;
+  return loadNodeConfig(run, { ...flags, 'node-name': await findExistingName(loaded) });
+}
+
+/** Resolves with whether a running node has just become managed, so that a following `mokv invite` finds it ready. */
+async function awaitConversion(
+  directory: string,
+  { hasData, hasNewAuthority, file }: InitResult,
+): Promise<boolean> {
+  if (!hasData || hasNewAuthority || file.hadData) return false;
+  for (let waitedMs = 0; waitedMs < limits.noticeMs; waitedMs += limits.pollMs) {
+    await delay(limits.pollMs);
+    if ((await readManagedFile(directory))?.hadData) return true;
+  }
+  return false;
+}
+
+function formatNextStep(
+  { config }: LoadedConfig,
+  flags: Flags,
+  { hasData, file }: InitResult,
+): string {
+  const needed = ([configFileKey, ...configKeyNames] as const)
+    .filter(
+      (key) => flags[key] !== undefined && !(key in file.settings) && key !== 'start-join-addrs',
+    )
+    .map((key) => ` --${key} ${shellWord(String(flags[key]))}`);
+  const isSystem = flags[configFileKey] === systemConfigFile;
+  const service = hasData ? 'sudo systemctl restart mokv' : 'sudo systemctl enable --now mokv';
+  const start = isSystem ? service : `mokv serve${needed.join('')}`;
+  const when = hasData
+    ? 'changed settings other than tls-hosts apply at the next start'
+    : 'start the node';
+  return `${when} (on ${formatHostPort(config.rpcAddress)}): ${start}`;
+}

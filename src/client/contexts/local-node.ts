@@ -1,0 +1,30 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { managedFileName } from '../../shared/cluster/names.ts';
+import type { ConnectionEnvironment } from './connection-environment.ts';
+
+/** The cert-dir of the systemd service. Only root and the service's user can read it. */
+export const systemCertDir = '/etc/mokv/certs';
+
+/**
+ * Returns the directory of the default certificates: MOKV_CERT_DIR if a node remembers its settings there, else ~/.mokv
+ * if it has a CA, else that of a managed node on this machine.
+ */
+export function defaultCertDir({ home, certDir }: ConnectionEnvironment): string | undefined {
+  const [own, named] = [home && join(home, '.mokv'), certDir && resolve(certDir)];
+  if (readManagedValue(named, 'node-name')) return named;
+  const has = (directory: string | undefined, name: string) =>
+    directory && existsSync(join(directory, name));
+  if (has(own, 'ca.pem')) return own;
+  return [named, systemCertDir].find((one) => has(one, managedFileName)) ?? own;
+}
+
+/** Reads one line of managed.yaml. Loading the YAML parser would slow down every command. */
+export function readManagedValue(directory: string | undefined, key: string): string | undefined {
+  try {
+    const text = directory ? readFileSync(join(directory, managedFileName), 'utf8') : '';
+    return new RegExp(`^${key}: "?([^"\\s]+)`, 'm').exec(text)?.[1];
+  } catch {
+    return undefined; // There is no managed node, or it belongs to another user.
+  }
+}

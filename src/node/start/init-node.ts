@@ -1,0 +1,125 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
+import { readChain } from '../../pki/inspect-certificate.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
+import { tlsFileKeys } from '../config/config-keys.ts';
+import { describeSource } from '../config/config-source.ts';
+import type { LoadedConfig } from '../config/load-config.ts';
+import { isClustered } from '../config/managed-config.ts';
+import {
+  type ManagedFile,
+  managedFileIn,
+  readManagedFile,
+  writeManagedFile,
+} from '../config/managed-file.ts';
+import type { ManagedConfig } from '../config/node-config.ts';
+import { localEndpoint } from '../managed/managed-directory.ts';
+import { readSigner, wantedHosts } from '../managed/own-certificates.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { exists } from '../storage/directory.ts';
+import { readDataOwner } from '../storage/node-file.ts';
+import { checkPathsAndAddresses, prepareStart } from './prepare-start.ts';
+
+export interface InitResult {
+  readonly hasNewAuthority: boolean;
+  readonly hasData: boolean;
+  readonly file: ManagedFile;
+}
+
+/** Implements `mokv init`: prepares a managed node's cert-dir. Safe to repeat, and to run while the node is running. */
+export async function initNode(loaded: LoadedConfig, log: Logger): Promise<InitResult> {
+  const { config } = loaded;
+  const managed = await requireManageable(loaded);
+  const { directory } = managed;
+  const before = await readManagedFile(directory);
+  const isFirstNode = !isClustered(before) && !joinsOthers(loaded);
+  // Unlike `mokv serve`, also generate the files for a node with a config file.
+  const prepared = { ...loaded, provisionDirectory: isFirstNode ? directory : undefined };
+  const hasNewAuthority = !(await exists(join(directory, 'ca.pem')));
+  await checkPathsAndAddresses(loaded, log);
+  if (!hasNewAuthority) await requireSigner(directory);
+  else if (isFirstNode) await prepareStart(prepared, log);
+  else throw missingAuthorityError(directory);
+  const hasData = (await readDataOwner(config.dataDir)) !== undefined;
+  const seeds = loaded.sources['start-join-addrs'].type === 'file' ? [] : config.startJoinAddresses;
+  const file: ManagedFile = {
+    ...before,
+    settings: { ...before?.settings, ...managed.settings },
+    members: [...new Set([...managed.members, ...seeds].map(formatHostPort))],
+    mayBootstrap: isFirstNode && !hasData,
+    // A running node keeps its address until it restarts.
+    endpoint: (hasData && before?.endpoint) || localEndpoint(config),
+  };
+  await writeManagedFile(
+    directory,
+    hasNewAuthority ? { ...file, addedHosts: wantedHosts({ managed, file }) } : file,
+  );
+  await prepareStart(prepared, log).catch(async (error: unknown) => {
+    await (before ? writeManagedFile(directory, before) : rm(managedFileIn(directory)));
+    throw error;
+  });
+  return { hasNewAuthority, hasData, file };
+}
+
+/** Returns the name that an existing node was started with, according to its data or its peer certificate. */
+export async function findExistingName({ values }: LoadedConfig): Promise<string | undefined> {
+  return (await readDataOwner(values['data-dir'])) ?? readPeerName(values['cert-dir']);
+}
+
+async function readPeerName(directory: string): Promise<string | undefined> {
+  const [certificate] = await readChain(join(directory, 'peer.pem')).catch(() => []);
+  return certificate && nodeIdOfCertificate(certificate);
+}
+
+function joinsOthers({ config }: LoadedConfig): boolean {
+  const { founders, nodeName, startJoinAddresses, nonVoter } = config;
+  if (founders.length > 0) return founders.some((name) => name !== nodeName);
+  return startJoinAddresses.length > 0 || nonVoter;
+}
+
+async function requireManageable({
+  config,
+  values,
+  sources,
+}: LoadedConfig): Promise<ManagedConfig> {
+  const excluding = ['insecure', 'statefulset', ...tlsFileKeys] as const;
+  const key = excluding.find((one) => sources[one].type !== 'default' && values[one]);
+  if (key !== undefined) {
+    throw new MokvError(
+      'CONFIG',
+      `a node with ${key} cannot manage its own certificates (${describeSource(sources[key], key)})`,
+      {
+        hint: `remove ${key}, or run 'mokv serve' without 'mokv init'`,
+      },
+    );
+  }
+  const { managed, nodeName } = config;
+  const directory = values['cert-dir'];
+  const remembered = (await readManagedFile(directory))?.settings['node-name'];
+  const owner = remembered ?? (await readPeerName(directory)) ?? nodeName;
+  if (managed !== undefined && owner === nodeName) return managed;
+  throw new MokvError('CONFIG', `${directory} belongs to node ${owner}, not ${nodeName}`, {
+    hint: `give each node its own --cert-dir; to rename a node that has never started, delete peer.pem and managed.yaml`,
+  });
+}
+
+async function requireSigner(directory: string): Promise<void> {
+  await readSigner(directory).catch((cause: unknown) => {
+    throw new MokvError('CONFIG', `a managed node needs the CA key: ${messageOf(cause)}`, {
+      hint: `copy this cluster's ca-key.pem to ${directory}, readable only by the node's user; anyone who can read it controls the cluster`,
+      cause,
+    });
+  });
+}
+
+function missingAuthorityError(directory: string): MokvError {
+  return new MokvError(
+    'CONFIG',
+    `this node is set up to join other nodes, but ${directory} does not contain their CA`,
+    {
+      hint: "run 'mokv invite' on a member and pass its --join flag; for a first node, remove founders, start-join-addrs and non-voter",
+    },
+  );
+}
