@@ -1,8 +1,9 @@
 import 'reflect-metadata';
-import { randomBytes, type webcrypto } from 'node:crypto';
+import type { webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import type { SubjectAltName } from './certificate-names.ts';
 import type { NamePart } from './profiles.ts';
+import { newSerial } from './serial-number.ts';
 
 /** Determines a certificate's key usages and names. */
 export type CertificateRole =
@@ -44,7 +45,7 @@ export async function signCertificate(
   content: CertificateContent,
 ): Promise<Uint8Array> {
   const certificate = await x509.X509CertificateGenerator.create({
-    serialNumber: randomSerial(),
+    serialNumber: newSerial(),
     subject: content.subject,
     issuer: signer.name,
     notBefore: content.notBefore,
@@ -114,10 +115,3 @@ function identityExtensions(role: Exclude<CertificateRole, { type: 'ca' }>): x50
 }
 
 const generalNameType = { dns: 'dns', ip: 'ip', uri: 'url' } as const;
-
-/** Generates a serial with 158 random bits. RFC 5280 §4.1.2.2 requires a positive number of at most 20 bytes. */
-function randomSerial(): string {
-  const serial = randomBytes(20);
-  serial[0] = ((serial[0] ?? 0) & 0x7f) | 0x40;
-  return serial.toString('hex');
-}

@@ -4,6 +4,7 @@ import type { LineWriter } from '../observability/line-writer.ts';
 import type { AuditedAction, AuditedCaller, AuditObject, AuditRecorder } from '../server/audit.ts';
 import { KeyScope } from '../server/audit.ts';
 import { type Actor, type AuditRecord, formatAuditLine } from './audit-record.ts';
+import { FailedAttempts } from './failed-attempts.ts';
 
 export interface AuditLogOptions {
   readonly nodeName: string;
@@ -21,6 +22,7 @@ export class AuditLog implements AuditRecorder {
   readonly #options: AuditLogOptions;
   /** Caches the actor per connection, since all calls on a connection share it. */
   readonly #actors = new WeakMap<AuditedCaller['auth'], Actor>();
+  readonly #failedAttempts = new FailedAttempts((attempt) => this.#recordCall(attempt));
   #timeMs = 0;
   #timeText = '';
 
@@ -35,7 +37,12 @@ export class AuditLog implements AuditRecorder {
     return this.#options.writer.failure;
   }
 
-  record({ caller, ...act }: AuditedAction): void {
+  record(act: AuditedAction): void {
+    if (act.kind === 'auth' && act.outcome !== 'OK') this.#failedAttempts.add(act);
+    else this.#recordCall(act);
+  }
+
+  #recordCall({ caller, ...act }: AuditedAction): void {
     this.add(this.#buildRecord(act, this.#actorOf(caller)));
   }
 
@@ -46,6 +53,7 @@ export class AuditLog implements AuditRecorder {
 
   /** Records node startup or shutdown. */
   recordLifecycle(method: 'Start' | 'Stop', object: AuditObject): void {
+    this.#failedAttempts.flush();
     this.add(this.#ownRecord('node', method, object));
   }
 

@@ -19,7 +19,7 @@ export interface AuditedCaller {
 
 /** An audited action, whether or not it succeeded. */
 export interface AuditedAction {
-  readonly kind: 'admin' | 'write' | 'read';
+  readonly kind: 'admin' | 'auth' | 'write' | 'read';
   readonly caller: AuditedCaller;
   readonly method: string;
   /** The operation on the key, for methods that support several. */

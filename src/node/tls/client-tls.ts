@@ -1,6 +1,7 @@
 import type { TLSSocket } from 'node:tls';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { RejectedCredential } from '../server/access/rejected-credential.ts';
 import {
   type GrpcServer,
   type PlainGrpcServerOptions,
@@ -43,7 +44,9 @@ function revokedCertificateError(
 ): MokvError | undefined {
   const revocation = revocations?.checkConnection(socket);
   if (revocation === undefined) return undefined;
-  return new MokvError('UNAUTHENTICATED', revocation, {
+  const { subject, serialNumber: serial } = socket.getPeerCertificate();
+  const attempt = { reason: 'revoked-certificate', user: `${subject.CN}`, serial } as const;
+  return new RejectedCredential(revocation, attempt, {
     hint: 'ask your cluster administrator for a new certificate',
   });
 }

@@ -3,6 +3,7 @@ import { isUserName, userNameRule } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { AuditedCaller } from '../audit.ts';
+import { RejectedCredential } from './rejected-credential.ts';
 
 /** The certificate fields that identify the caller. TLS has already verified the chain. */
 export type CallerCertificate = Pick<PeerCertificate, 'ca' | 'subject' | 'valid_from' | 'valid_to'>;
@@ -84,7 +85,12 @@ export function userOfCertificate(certificate: CallerCertificate, nowMs: number)
 function requireUser(identity: Identity, nowMs: number): string {
   if (identity.type === 'refused') throw identity.error;
   if (nowMs > identity.validToMs) {
-    throw unauthenticatedError(`the certificate of "${identity.user}" has expired`);
+    const { user } = identity;
+    throw new RejectedCredential(
+      `the certificate of "${user}" has expired`,
+      { reason: 'expired-certificate', user },
+      { hint: 'ask your cluster administrator for a new certificate' },
+    );
   }
   if (nowMs < identity.validFromMs) {
     throw unauthenticatedError(`the certificate of "${identity.user}" is not valid yet`);

@@ -271,10 +271,12 @@ function auditedName(named: Pick<Subject, 'name' | 'isRole'>): AuditObject {
 
 function auditedChange(request: mokv.v1.ChangeSubjectRequest): AuditObject {
   const { add, grant, revoke, grantRoles, revokeRoles, password } = request;
+  const serial = request.certificate?.serial ?? '';
   const roles = (names: readonly string[]): string[] => names.map((name) => `role ${name}`);
   return {
     ...auditedName(request),
     ...(add && { new: true }),
+    ...(/^[0-9a-f]{1,40}$/i.test(serial) && { serial }),
     ...listedRules('added', [...grant.map(ruleText), ...roles(grantRoles)]),
     ...listedRules('removed', [...revoke.map(ruleText), ...roles(revokeRoles)]),
     ...(typeof password === 'string' && { password: password ? 'set' : 'removed' }),

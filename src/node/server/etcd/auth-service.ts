@@ -1,6 +1,5 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError } from '../../../shared/errors.ts';
-import { credentialReasons } from '../access/users/cluster-users.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import { etcdError } from './errors.ts';
 import type { EtcdContext } from './member.ts';
@@ -69,10 +68,9 @@ export function authRpcs({ member, users }: EtcdContext): Rpc[] {
         const login = users.logIn(request, call);
         call.trackLogin(login);
         const token = await login;
-        if (token !== undefined) return { header: member.header(), token };
-        throw new MokvError('UNAUTHENTICATED', 'login failed: invalid user name or password', {
-          metadata: { reason: credentialReasons.password },
-        });
+        if (token === undefined) throw users.loginError(request.name);
+        call.auditAuthentication(request.name, { user: request.name });
+        return { header: member.header(), token };
       },
     }),
     ...Object.entries(alternatives).map(([name, alternative]) =>

@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { RejectedCredential } from '../access/rejected-credential.ts';
 import type { AuditObject, AuditRecorder } from '../audit.ts';
 import { outcomeOf } from '../audit.ts';
 import type { KeyAccess } from '../store/key-access.ts';
@@ -39,7 +40,7 @@ export type CallAudit<Request> = (
 
 /**
  * Creates the function that audits a method's calls. Returns undefined if the method is never audited, which avoids any
- * per-call overhead.
+ * per-call overhead. `CallContext` audits calls with a rejected credential instead, subject to a rate limit.
  */
 export function callAudit<Request>(
   audit: AuditRecorder,
@@ -50,7 +51,7 @@ export function callAudit<Request>(
   if (rule.type === 'admin') {
     return (context, request, { response, error }) => {
       const known = isDecoded(request) && rule.objectOf ? rule.objectOf(request) : {};
-      if (known === undefined) return;
+      if (known === undefined || error instanceof RejectedCredential) return;
       const object = { ...known, ...context.auditDetail };
       const end = { outcome: outcomeOf(error), revision: revisionOf(response) };
       audit.record({ kind: 'admin', caller: context.identity, method, object, ...end });
@@ -58,7 +59,7 @@ export function callAudit<Request>(
   }
   if (!auditsKeys(audit)) return undefined;
   return (context, request, { error }) => {
-    if (context.isAdmitted) return;
+    if (context.isAdmitted || error instanceof RejectedCredential) return;
     auditAccesses(
       audit,
       context,

@@ -15,6 +15,7 @@ import {
   permissionDenied,
 } from '../access/authorization.ts';
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
+import { RejectedCredential } from '../access/rejected-credential.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -222,6 +223,13 @@ export class CallContext {
     this.#call.trackLogin?.(login);
   }
 
+  /** Audits a login as `user`, or a failed authentication if it is undefined. */
+  auditAuthentication(user: string | undefined, object: AuditObject): void {
+    const outcome = user === undefined ? 'UNAUTHENTICATED' : 'OK';
+    const caller = { ...this.identity, user };
+    this.#interceptor.audit.record({ kind: 'auth', caller, method: this.method, object, outcome });
+  }
+
   get memory(): ConnectionMemory {
     return this.#call.memory;
   }
@@ -288,6 +296,11 @@ export class CallContext {
   /** Records the failure and returns the status to send. */
   failed(error: unknown): ReturnType<typeof toCallStatus> {
     if (error instanceof InvariantViolation) throw error;
+    if (error instanceof RejectedCredential) {
+      // A failed login must not be attributed to the user of the connection's certificate.
+      this.#user = undefined;
+      this.auditAuthentication(undefined, error.attempt);
+    }
     const { node } = this.#interceptor;
     const status = toCallStatus(notJoinedError(error, node) ?? withClientAddress(error, node));
     this.#record(status.code, error);

@@ -1,11 +1,14 @@
 import { constants } from 'node:crypto';
 import { Socket } from 'node:net';
 import { createServer, type TLSSocket, type TlsOptions } from 'node:tls';
+import { isUserName } from '../../../shared/cluster/names.ts';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import { describeVerifyError } from '../../../shared/net/certificate-validity.ts';
 import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
+import type { FailedAttempt } from '../access/rejected-credential.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
+import type { AuditRecorder } from '../audit.ts';
 import type { Interceptor } from './call-context.ts';
 import { CallServer, type ServeHttp } from './call-server.ts';
 import { drain, type GracePeriod } from './drain.ts';
@@ -60,7 +63,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   const { log } = options;
   const server = createCallServer(options);
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
-  const reject = certificateRejecter(log);
+  const reject = certificateRejecter(log, options.interceptor.audit);
   const sockets = new Set<TLSSocket>();
   const handshakes = new Map<string, { established(): void; refusal: MokvError | undefined }>();
   const certificates = new ClientChainCache();
@@ -127,6 +130,7 @@ const handshakeRefusedMessage = 'TLS handshake refused';
 /** Rejects a certificate. The warning has its own rate limit, so that port scans cannot suppress it. */
 function certificateRejecter(
   log: Logger,
+  audit: AuditRecorder,
 ): (socket: TLSSocket, peer?: string, presented?: ClientChain) => void {
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
   return (socket, peer, presented) => {
@@ -141,8 +145,24 @@ function certificateRejecter(
       },
       handshakeRefusedMessage,
     );
+    if (presented && `${socket.authorizationError}` === 'CERT_HAS_EXPIRED') {
+      audit.record({
+        kind: 'auth',
+        caller: { user: undefined, peer: peer ?? '', auth: {} },
+        method: 'tls/Handshake',
+        object: describeExpired(presented),
+        outcome: 'UNAUTHENTICATED',
+      });
+    }
     socket.destroy();
   };
+}
+
+/** TLS reports only the last verification error, so the certificate may be forged and its fields of any size. */
+function describeExpired({ fields }: ClientChain): FailedAttempt {
+  const user = `${fields.subject?.CN ?? ''}`;
+  const serial = fields.serialNumber.slice(0, 40);
+  return { reason: 'expired-certificate', ...(isUserName(user) && { user }), serial };
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Subjects } from '../../../kv/subjects.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Authorization } from '../authorization.ts';
 import type { Policy } from '../policy.ts';
+import { RejectedCredential } from '../rejected-credential.ts';
 import { type Credential, CredentialIndex, passwordId } from './credential-index.ts';
 import { type PasswordCaller, PasswordQueue } from './passwords.ts';
 import { createLoginToken, verifyLoginToken } from './secrets.ts';
@@ -145,6 +146,16 @@ export class ClusterUsers {
     const user = subjects.byName.get(attempt.name);
     const isValid = await this.passwords.verify(attempt, user?.passwordHash ?? '', caller);
     return isValid && user ? createLoginToken(subjects, user) : undefined;
+  }
+
+  /** The error for a failed `logIn`. An unknown name is not audited, in case it is a misplaced password. */
+  loginError(user: string): MokvError {
+    const isKnown = this.#node.subjects.byName.has(user) || this.#files.policy.isInFile(user);
+    return new RejectedCredential(
+      'login failed: invalid user name or password',
+      isKnown ? { reason: 'wrong-password', user } : { reason: 'unknown-user' },
+      { metadata: { reason: credentialReasons.password } },
+    );
   }
 
   #checkFreshness(): boolean {

@@ -1,8 +1,10 @@
 import { invitationName } from '../../../../shared/cluster/names.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { AuthContext } from '../authentication.ts';
+import { type FailedAttempt, RejectedCredential } from '../rejected-credential.ts';
 import { type ClusterUsers, credentialReasons } from './cluster-users.ts';
 import type { Credential } from './credential-index.ts';
+import { identifyToken } from './secrets.ts';
 
 const noCredential = new MokvError('UNAUTHENTICATED', 'no client certificate or token provided', {
   hint: 'send the header "Authorization: Bearer TOKEN", or present a client certificate (curl --cert FILE --key FILE)',
@@ -12,7 +14,6 @@ const tokensDisabled = new MokvError('UNAUTHENTICATED', 'tokens are disabled', {
   hint: "ask an administrator to run 'mokv token enable', or use a certificate",
   metadata: { reason: credentialReasons.invalid },
 });
-const unknownToken = invalidToken('unknown or revoked token');
 const basicScheme = new MokvError('UNAUTHENTICATED', 'HTTP Basic authentication is not supported', {
   hint: 'send "Authorization: Bearer TOKEN"; POST /v3/auth/authenticate exchanges a password for a token',
   metadata: { reason: credentialReasons.invalid },
@@ -99,9 +100,13 @@ export class ConnectionUsers {
     const known = this.#last?.header === header ? this.#last : undefined;
     const credential = known?.credential ?? this.#users.findCredential(header);
     if (credential === undefined)
-      return unauthenticated(/^basic /i.test(header) ? basicScheme : unknownToken);
+      return unauthenticated(/^basic /i.test(header) ? basicScheme : unknownToken(header));
     const invalidReason = this.#users.invalidReason(credential);
-    if (invalidReason !== undefined) return unauthenticated(invalidToken(invalidReason));
+    if (invalidReason !== undefined) {
+      const { user, id: token, hash } = credential;
+      const reason = this.#users.hasCredential(hash) ? 'expired-token' : 'invalid-token';
+      return unauthenticated(invalidToken(invalidReason, { reason, user, token }));
+    }
     if (known !== undefined) return known.auth;
     this.#tokens = (this.#tokens ?? new Map()).set(credential.hash, credential);
     this.#last = { header, credential, auth: { ...this.#handshake, token: credential } };
@@ -113,8 +118,15 @@ function unauthenticated(refusal: MokvError): AuthContext {
   return { refusal, isUnauthenticated: true };
 }
 
-function invalidToken(reason: string): MokvError {
-  return new MokvError('UNAUTHENTICATED', reason, {
+function unknownToken(header: string): MokvError {
+  return invalidToken('unknown or revoked token', {
+    reason: 'invalid-token',
+    ...identifyToken(header),
+  });
+}
+
+function invalidToken(message: string, attempt: FailedAttempt): MokvError {
+  return new RejectedCredential(message, attempt, {
     hint: "ask an administrator to create a new token with 'mokv token create USER'",
     metadata: { reason: credentialReasons.invalid },
   });

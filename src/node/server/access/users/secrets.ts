@@ -1,4 +1,5 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { isUserName } from '../../../../shared/cluster/names.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
 import type { Subject, Subjects } from '../../../kv/subjects.ts';
 import { scrypt } from './scrypt-thread.ts';
@@ -19,6 +20,12 @@ export function newToken(): {
 
 export function isTokenId(text: string): boolean {
   return /^[0-9a-f]{12}$/.test(text);
+}
+
+/** Extracts the public part of an unverified token: its ID or, for a login token, its user. */
+export function identifyToken(text: string): { readonly token?: string; readonly user?: string } {
+  const [, token, user = ''] = /mokv_([0-9a-f]{12})_|mokv-login:([^:]+):/.exec(text) ?? [];
+  return { ...(token && { token }), ...(isUserName(user) && { user }) };
 }
 
 /** Hashes a password with the salt from `stored`, for comparison, or with a new salt if `stored` is empty. */
