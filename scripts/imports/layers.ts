@@ -54,7 +54,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'shared/**',
     ...belowServer,
     '{api,node/http2}/**',
-    'pki/default-acl.ts',
+    'pki/{certificate-chain,default-acl,inspect-certificate}.ts',
     'node:*',
     'npm:{casbin,prom-client,protobufjs}',
   ],

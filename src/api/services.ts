@@ -131,6 +131,16 @@ export const accessService = {
     mokv.v1.CreateTokenRequest,
     mokv.v1.TokenResponse,
   ),
+  revokeCertificates: method(
+    '/mokv.v1.Access/RevokeCertificates',
+    mokv.v1.RevokeCertificatesRequest,
+    mokv.v1.RevokeCertificatesResponse,
+  ),
+  listRevocations: method(
+    '/mokv.v1.Access/ListRevocations',
+    mokv.v1.ListRevocationsRequest,
+    mokv.v1.ListRevocationsResponse,
+  ),
   revokeToken: method(
     '/mokv.v1.Access/RevokeToken',
     mokv.v1.RevokeTokenRequest,

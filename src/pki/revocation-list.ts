@@ -2,6 +2,7 @@ import { constants, type KeyObject, verify, type X509Certificate } from 'node:cr
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { readSmallFile } from '../shared/files/small-file.ts';
 import { decodePemBlock, isDer, type PemBlock, parsePem } from '../shared/formats/pem.ts';
+import { normalizeSerial } from '../shared/formats/serial-number.ts';
 import { contentOf, type DerValue, decodeOid, decodeTime, derTags, derValues } from './der.ts';
 
 const limits = {
@@ -97,12 +98,6 @@ export function isRevokedBy({ authority, revoked }: RevocationList, one: X509Cer
   // Serial numbers are only unique within a CA, so also check the issuer. Verify the signature instead of comparing
   // issuer names, because two CAs can have the same name.
   return revoked.has(normalizeSerial(one.serialNumber)) && one.verify(authority.publicKey);
-}
-
-/** Formats a serial number as Node.js and OpenSSL do: uppercase, whole bytes, no leading zero bytes. */
-export function normalizeSerial(hex: string): string {
-  const bytes = hex.length % 2 === 0 ? hex : `0${hex}`;
-  return bytes.toUpperCase().replace(/^(00)+(?=.)/, '');
 }
 
 function parseContents(fields: readonly DerValue[]): Omit<RevocationList, 'authority' | 'der'> {

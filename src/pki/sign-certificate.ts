@@ -1,9 +1,9 @@
 import 'reflect-metadata';
-import type { webcrypto } from 'node:crypto';
+import { randomBytes, type webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
+import { newSerial } from '../shared/formats/serial-number.ts';
 import type { SubjectAltName } from './certificate-names.ts';
 import type { NamePart } from './profiles.ts';
-import { newSerial } from './serial-number.ts';
 
 /** Determines a certificate's key usages and names. */
 export type CertificateRole =
@@ -45,7 +45,7 @@ export async function signCertificate(
   content: CertificateContent,
 ): Promise<Uint8Array> {
   const certificate = await x509.X509CertificateGenerator.create({
-    serialNumber: newSerial(),
+    serialNumber: newSerial(randomBytes, Date.now()),
     subject: content.subject,
     issuer: signer.name,
     notBefore: content.notBefore,

@@ -89,7 +89,11 @@ export const etcdctlCommands: ForeignCommands = {
     "to compact a node's log immediately, run 'mokv raft compact'",
   ),
   'user get': { ...renamed('user show', '<user>'), flags: ['--detail'] },
-  'user delete': withCaveat('user remove', '<user>', "this also revokes the user's tokens"),
+  'user delete': withCaveat(
+    'user remove',
+    '<user>',
+    "this also revokes the user's certificates and tokens",
+  ),
   'user grant-role': roleChange('grant'),
   'user revoke-role': roleChange('revoke'),
   'user add': {

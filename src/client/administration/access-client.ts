@@ -266,6 +266,22 @@ export class AccessClient {
       .catch(rethrowIfUnsupported);
   }
 
+  /** Atomically revokes client certificates on every node. */
+  revokeCertificates(
+    request: mokv.v1.IRevokeCertificatesRequest,
+    options: CallOptions = {},
+  ): Promise<mokv.v1.RevokeCertificatesResponse> {
+    return this.#calls
+      .unary(accessService.revokeCertificates, request, callKinds.subjectChange, options)
+      .catch(rethrowIfNoRevocation);
+  }
+
+  listRevocations(options: NodeCallOptions = {}): Promise<mokv.v1.ListRevocationsResponse> {
+    return this.#calls
+      .unary(accessService.listRevocations, {}, callKinds.leaderQuery, options)
+      .catch(rethrowIfNoRevocation);
+  }
+
   /** Revokes a token by ID. Also accepts a full token, in which case only its ID is sent. */
   async revokeToken(id: string, options: CallOptions = {}): Promise<mokv.v1.TokenResponse> {
     if (typeof id !== 'string') throw mustBe('the ID', 'a string', id);
@@ -282,6 +298,10 @@ function rethrowIfUnsupported(error: unknown): never {
 
 function rethrowInvitationError(error: unknown): never {
   throw explainUnsupported(error, 'invitations');
+}
+
+function rethrowIfNoRevocation(error: unknown): never {
+  throw explainUnsupported(error, 'revocation');
 }
 
 const legacyActions = new Map([

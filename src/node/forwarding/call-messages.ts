@@ -24,6 +24,7 @@ export function encodeCall(
     peer: caller.peer,
     certificateSerial: serialNumber,
     certificateSha256: fingerprint256,
+    certificateValidFrom: caller.auth.sslPeerCertificate?.valid_from ?? null,
     tokenId: caller.auth.token?.id ?? null,
     tokenHash: caller.auth.token?.hash ?? null,
     clusterId: clusterId ?? '',
@@ -36,8 +37,9 @@ export function encodeCall(
 export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedCall {
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
+  const validity = call.certificateValidFrom && { valid_from: call.certificateValidFrom };
   const auth = {
-    ...(fingerprint256 && { sslPeerCertificate: { serialNumber, fingerprint256 } }),
+    ...(fingerprint256 && { sslPeerCertificate: { serialNumber, fingerprint256, ...validity } }),
     ...(call.tokenId && { token: { id: call.tokenId, hash: call.tokenHash } }),
   };
   return {

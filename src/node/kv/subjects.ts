@@ -1,7 +1,9 @@
 import { mokv } from '../../api/gen/messages.js';
+import { normalizeSerial } from '../../shared/formats/serial-number.ts';
 import {
   noTrust,
   readTrust,
+  revocationKey,
   type Trust,
   type TrustChange,
   toTrustMessage,
@@ -76,12 +78,29 @@ export interface SubjectChange {
 }
 
 export function withSubjectChange(before: Subjects, change: SubjectChange): Subjects {
-  return {
+  const after = {
     version: before.version + 1,
     loginKey: before.loginKey || change.loginKey,
     byName: change.name === '' ? before.byName : withSubject(before, change),
     trust: withTrustChange(before.trust, change.trust),
   };
+  return change.trust?.revocations?.length ? withoutRevokedRecords(after) : after;
+}
+
+/** Drops the records of revoked certificates, so that they are not listed or reported as expiring. */
+function withoutRevokedRecords(state: Subjects): Subjects {
+  const { revocations } = state.trust;
+  let byName: Map<string, Subject> | undefined;
+  for (const [name, subject] of state.byName) {
+    const certificates = subject.certificates.filter(({ serial }) =>
+      [name, ''].every(
+        (user) => !revocations.has(revocationKey({ serial: normalizeSerial(serial), user })),
+      ),
+    );
+    if (certificates.length === subject.certificates.length) continue;
+    byName = (byName ?? new Map(state.byName)).set(name, { ...subject, certificates });
+  }
+  return byName ? { ...state, byName } : state;
 }
 
 function withSubject(before: Subjects, { name, subject }: SubjectChange): Subjects['byName'] {
@@ -109,12 +128,16 @@ export function withRestoredAccess(
   { subjects, trust }: RestoredAccess,
 ): Subjects {
   if (subjects === undefined && trust === undefined) return before;
-  return {
+  // A user's entry covers what was issued before it, so an older one from the backup must not replace it.
+  const revocations = (trust?.revocations ?? []).filter(
+    (one) => one.revokedMs >= (before.trust.revocations.get(revocationKey(one))?.revokedMs ?? 0),
+  );
+  return withoutRevokedRecords({
     version: before.version + 1,
     loginKey: (subjects ?? before).loginKey,
     byName: subjects ? indexByName(subjects.subjects) : before.byName,
-    trust: withTrustChange(before.trust, trust),
-  };
+    trust: withTrustChange(before.trust, trust && { ...trust, revocations }),
+  });
 }
 
 export function indexByName(subjects: readonly Subject[]): Subjects['byName'] {

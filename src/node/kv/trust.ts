@@ -19,9 +19,9 @@ export interface Trust {
   readonly formerClusterIds: readonly string[];
 }
 
+/** See Revocation in access.proto. */
 export interface RevokedCertificate {
   readonly serial: string;
-  readonly issuer: string;
   readonly user: string;
   readonly revokedMs: number;
   readonly expiresMs: number;
@@ -63,10 +63,9 @@ export const noTrust: Trust = {
 
 export function revocationKey({
   serial,
-  issuer,
   user,
-}: Pick<RevokedCertificate, 'serial' | 'issuer' | 'user'>): string {
-  return `${serial} ${issuer} ${user}`;
+}: Pick<RevokedCertificate, 'serial' | 'user'>): string {
+  return `${serial} ${user}`;
 }
 
 export function withTrustChange(before: Trust, change: TrustChange | undefined): Trust {
@@ -176,7 +175,6 @@ export function readTrustChange(message: mokv.v1.IStoredTrust): TrustChange {
 function readRevocation(message: mokv.v1.StoredTrust.IRevocation): RevokedCertificate {
   return {
     serial: message.serial ?? '',
-    issuer: message.issuer ?? '',
     user: message.user ?? '',
     revokedMs: message.revokedMs ?? 0,
     expiresMs: message.expiresMs ?? 0,

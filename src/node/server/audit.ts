@@ -13,7 +13,9 @@ export interface AuditedCaller {
   /** The caller's credentials. Calls on the same connection with the same token (or no token) share this object. */
   readonly auth: {
     readonly token?: { readonly id: string; readonly hash: string };
-    readonly sslPeerCertificate?: Pick<PeerCertificate, 'serialNumber' | 'fingerprint256'>;
+    readonly sslPeerCertificate?: Pick<PeerCertificate, 'serialNumber' | 'fingerprint256'> & {
+      readonly valid_from?: string;
+    };
   };
 }
 

@@ -1,3 +1,4 @@
+import { type RevokedCertificate } from '../kv/trust.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Spools } from '../backup/spool.ts';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -56,6 +57,8 @@ export interface BaseParts extends StartNodeOptions {
   readonly certificates: Certificates | undefined;
   readonly managed: ManagedNode;
   readonly revocations: Revocations | undefined;
+  /** The revocations in the Raft log at startup, whether or not they have been applied. */
+  readonly loggedRevocations: RevokedCertificate[];
   /** File reload callbacks. If one rejects, its previous content stays active. */
   readonly reloads: (() => Promise<void>)[];
   /** The gossip pool. Unavailable until gossip has started. */

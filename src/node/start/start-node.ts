@@ -12,6 +12,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { memoryWarnings } from '../config/warnings.ts';
 import { Forwarding } from '../forwarding/forwarding.ts';
 import { ManagedNode } from '../managed/managed-node.ts';
+import { decodeRevocations } from '../kv/commands/command-codec.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
@@ -29,6 +30,7 @@ import { logCatchUp, Readiness, type ReadinessState } from '../observability/rea
 import { createReplicaObserver, type ForeignCluster } from '../observability/replica-observer.ts';
 import { storeAlarms } from '../observability/store-alarms.ts';
 import { Pacer } from '../pacer/pacer.ts';
+import { entryTypes } from '../raft/entry.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { Raft } from '../raft/raft.ts';
 import { defaultRaftSettings, withElectionTimeout, withLogBytes } from '../raft/settings.ts';
@@ -218,7 +220,10 @@ async function openBase(
   const gossip = new GossipAccess(config.nodeName, options.onLeft);
   const spools = new Spools(config.dataDir, options.reserve);
   const base = { ...audited, spools, storage, authorization, certificates, revocations, gossip };
-  return { base: { ...base, managed: new ManagedNode(base) }, durable };
+  const loggedRevocations = durable.entries.flatMap(({ type, data }) =>
+    type === entryTypes.command ? decodeRevocations(data) : [],
+  );
+  return { base: { ...base, loggedRevocations, managed: new ManagedNode(base) }, durable };
 }
 
 interface ReplicaParts extends BaseParts, Pick<ReplicaPorts, 'observer'> {

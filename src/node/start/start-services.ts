@@ -24,6 +24,7 @@ import {
 import { gossipRpcs } from '../server/administration/gossip-service.ts';
 import { observationRpcs } from '../server/administration/observation-service.ts';
 import { restoreStepRpc } from '../server/administration/restore-steps.ts';
+import { revocationRpcs } from '../server/administration/revocation-service.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { subjectRpcs } from '../server/administration/subject-service.ts';
 import type { UserSigner } from '../server/administration/user-certificates.ts';
@@ -75,6 +76,7 @@ export async function startServices(
   observeNode(options);
   const users =
     config.security && new ClusterUsers(node, authorization, config.security.acceptsTokens);
+  users?.revoked.enforceLogged(options.loggedRevocations, () => readiness.hasCaughtUp);
   // Client calls are authorized against both the rules stored in the cluster and the policy file. Peers are authorized
   // against the policy file only.
   const access = { users, authorization: users ?? authorization };
@@ -123,7 +125,8 @@ export async function startServices(
       ...administrationRpcs(options.administration),
       ...snapshotRpcs(options),
       ...accessRpcs(node, authorization, users),
-      ...subjectRpcs(node, accessWriter, userSignerOf(options)),
+      ...subjectRpcs(node, accessWriter, userSignerOf(options), options.journal),
+      ...revocationRpcs(node, accessWriter, () => certificates?.server.content.authorities ?? []),
       ...gossipRpcs(gossip),
       ...invitationRpcs(
         { ...options, readMemberFiles: () => readMemberFiles(options) },

@@ -110,6 +110,7 @@ function formatAction(action: AdminAction): string | undefined {
     RemoveSubject: `remove ${subject}`,
     SetTokenAuth: `${operation ?? 'switch'} tokens`,
     CreateToken: `create a token for ${subject}`,
+    RevokeCertificates: 'request certificate revocation',
     RevokeToken: `revoke a token for ${subject}`,
     SaveSnapshot: 'download a snapshot',
     RestoreSnapshot: `${object.dry_run ? 'validate' : 'restore'} a snapshot`,

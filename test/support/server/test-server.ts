@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { promises } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,6 +26,7 @@ import {
 } from '../../../src/node/server/administration/cluster-service.ts';
 import { gossipRpcs } from '../../../src/node/server/administration/gossip-service.ts';
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
+import { revocationRpcs } from '../../../src/node/server/administration/revocation-service.ts';
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
 import { subjectRpcs } from '../../../src/node/server/administration/subject-service.ts';
 import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
@@ -147,6 +149,7 @@ export class TestServer {
       ...{ node, membership, administration, inspection, journal, statistics, readiness },
       alarms: this.alarms,
     };
+    const writer = new AccessWriter(node, this.users);
     const rpcs = [
       ...kvRpcs(store),
       ...keysRpcs({ store, statistics }),
@@ -174,7 +177,8 @@ export class TestServer {
       ...administrationRpcs(this.administration),
       ...snapshotRpcs(operators),
       ...accessRpcs(node, this.#access, this.users),
-      ...subjectRpcs(node, this.users && new AccessWriter(node, this.users), authority.userSigner),
+      ...subjectRpcs(node, writer, authority.userSigner, journal),
+      ...revocationRpcs(node, writer, () => [new X509Certificate(authority.certificatePem)]),
       ...gossipRpcs(this.gossip),
       ...moreRpcs,
     ];

@@ -2,17 +2,13 @@ import type { SubjectChange } from '../../../client/administration/access-client
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
-import {
-  type ConfirmOptions,
-  confirm,
-  confirmFlags,
-  requireConfirmable,
-} from '../../arguments/confirm.ts';
+import { confirmFlags } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { noteDueCredentials } from '../../expiry/due-credentials.ts';
 import { listFormats, printData, printListing, printResult } from '../../output/output.ts';
+import { removedUserSchema, removeSubject } from './remove-subject.ts';
 import {
   formatPermissions,
   type Kind,
@@ -72,10 +68,11 @@ export function subjectCommands(kind: Kind, example: string) {
       ...named,
       sentence: isRole
         ? 'Remove a role that is not assigned to any user.'
-        : 'Remove a user, revoke its tokens, and close its connections and watches.',
+        : 'Remove a user, revoke its certificates and tokens, and close its connections.',
       examples: [`mokv ${kind} remove ${example}`],
       exitCodes: change.exitCodes,
       flags: confirmFlags,
+      schema: isRole ? subjectSchema : removedUserSchema,
       action: (run, name: string) => removeSubject(run, kind, name),
     }),
     grant: defineCommand({
@@ -188,45 +185,4 @@ async function showSubject(run: Run, kind: Kind, name: string): Promise<void> {
   for (const record of await readSubjects(run, kind, name)) {
     await printData(run, { lines: subjectLines(kind, record), record });
   }
-}
-
-/**
- * Removes a user or role. Asks for confirmation only on a terminal. Scripts don't need -y, so that a missing flag can't
- * prevent access from being revoked.
- */
-async function removeSubject(run: Run<ConfirmOptions>, kind: Kind, name: string): Promise<void> {
-  if (run.stdin.isTTY && !run.options.yes) {
-    requireConfirmable(run, `removing a ${kind}`);
-    await readSubjects(run, kind, name);
-    await confirm(
-      run,
-      `Remove the ${kind} ${name}${kind === 'user' ? ', revoke its tokens and cancel its watches' : ''}?`,
-    );
-  }
-  const { subject, warnings } = await withClient(run, ({ access }, call) =>
-    access.removeSubject({ name, isRole: kind === 'role' }, call),
-  );
-  const record = subjectRecord(subject);
-  await printResult(run, {
-    lines: [`OK removed ${name}`, ...describeRemainingAccess(record)],
-    record,
-  });
-  await printWarnings(run, warnings);
-}
-
-function describeRemainingAccess({ name, file_rules, certificates }: SubjectRecord): string[] {
-  const serials = certificates.filter(isValid).map(({ serial }) => serial);
-  const rules = [
-    "These rules remain in the policy file; update it with 'mokv acl policy set':",
-    ...file_rules.map((line) => `  ${line}`),
-  ];
-  const permissions =
-    file_rules.length > 0
-      ? 'with these permissions'
-      : `with no permissions unless ${name} is added again`;
-  const revocation = [
-    `Still valid, ${permissions}: ${count(serials.length, 'certificate')}. To revoke:`,
-    `  mokv cert revoke ${serials.join(' ')}`,
-  ];
-  return [...(file_rules.length > 0 ? rules : []), ...(serials.length > 0 ? revocation : [])];
 }

@@ -32,6 +32,7 @@ import { inspectCommand } from './inspect.ts';
 import { kubernetesCommand } from './kubernetes.ts';
 import { nodeCommand } from './node.ts';
 import { renewCommand } from './renew.ts';
+import { revocationsCommand } from './revocations.ts';
 import { revokeCommand } from './revoke.ts';
 import { rotateCaCommand } from './rotate-ca.ts';
 
@@ -65,7 +66,7 @@ export const command: GroupDeclaration = {
     'mokv cert inspect',
     'mokv cert expiry',
     'mokv cert renew',
-    'mokv cert revoke alice-client.pem',
+    'mokv cert revoke --user alice',
   ],
   subcommands: {
     init: defineCommand({
@@ -124,6 +125,7 @@ export const command: GroupDeclaration = {
     expiry: expiryCommand,
     renew: renewCommand,
     revoke: revokeCommand,
+    revocations: revocationsCommand,
     'rotate-ca': rotateCaCommand,
   },
 };

@@ -1,158 +1,221 @@
-import { join } from 'node:path';
-import type { LoadedAuthority } from '../../../pki/authority.ts';
-import { authorityPaths, readOtherAuthority } from '../../../pki/ca-directory.ts';
-import { isSameAuthority } from '../../../pki/certificate-chain.ts';
-import { isPresent, readAuthority } from '../../../pki/certificate-files.ts';
-import { publishCrls, readCrls, signNextCrl } from '../../../pki/directory-crls.ts';
-import { readChain } from '../../../pki/inspect-certificate.ts';
-import { crlName } from '../../../pki/node-directories.ts';
-import { normalizeSerial } from '../../../pki/revocation-list.ts';
+import type { mokv } from '../../../api/gen/messages.js';
 import { anyServerName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
-import { argument, flag } from '../../arguments/flags.ts';
-import { defineCommand, type LocalRun } from '../../command-context.ts';
-import { printResult } from '../../output/output.ts';
-import { dayMs, dirFlag, parseDays, resolveCertDir } from './directory.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument, flag, repeatable } from '../../arguments/flags.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
+import { orFailure, unreachableCodes, wrapError } from '../../errors.ts';
+import { printResult, printWarning } from '../../output/output.ts';
+import type { SchemaParts } from '../../output/schema-parts.ts';
+import { dirFlag, parseDays, resolveCertDir } from './directory.ts';
+import { type CrlRecord, LocalCrl } from './local-crl.ts';
+import { type RevocationRecord, revocationRecord, revocationSchema } from './revocations.ts';
+import { readTargets, type Target } from './revoke-targets.ts';
 
 const flags = [
+  flag('--user <user>', 'revoke every certificate issued to this user so far', repeatable),
+  flag('--force', 'also revoke your own certificate, or one unknown to the cluster'),
   dirFlag,
   flag('--days <n>', 'days until the next CRL update is due', parseDays).default(365),
 ];
 
 export const revokeCommand = defineCommand({
-  sentence: 'Revoke certificates by adding them to crl.pem (see tls-crl-file).',
+  sentence: 'Revoke certificates or access files on every node.',
   examples: [
-    'mokv cert revoke ~/.mokv/alice-client.pem',
-    'mokv cert revoke 5C1D09A3F2... --days 30',
+    'mokv cert revoke --user alice',
+    'mokv cert revoke alice.mokv ~/.mokv/bob-client.pem',
+    "mokv cert revoke 5C1D09A3F2...    # from 'mokv user show'",
     'mokv cert revoke     # re-sign the CRL before its next update is due',
   ],
-  exitCodes: [0, 2],
-  arguments: [argument('[files...]', 'certificate files or serial numbers')],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7],
+  notes:
+    'With the CA key, files and serial numbers are also added to crl.pem (see\ntls-crl-file). That succeeds without a cluster, so scripts should check\n"enforced" in the JSON output. Only a CRL can revoke node certificates.',
+  arguments: [argument('[files...]', 'access files, PEM files or serial numbers')],
   flags,
-  connection: 'none',
-  schema: ({ z }) =>
-    z.object({
-      file: z.string(),
-      number: z.int().describe('CRL number, incremented with each update'),
-      next_update: z.iso.datetime(),
-      revoked: z.array(z.string()).describe('newly revoked serial numbers'),
-      serials: z.array(z.string()).describe('all serial numbers in the CRL'),
-    }),
-  action: revokeCertificates,
+  schema,
+  action: revoke,
 });
 
-/**
- * Writes a new CRL with the existing entries plus the given certificates. During a CA rotation, the old and new CAs
- * each sign their own CRL.
- */
-async function revokeCertificates(
-  run: LocalRun<typeof flags>,
-  words: readonly string[],
-): Promise<void> {
-  const directory = resolveCertDir(run);
-  const other = await readOtherAuthority(directory);
-  const authorities = [await readAuthority(directory), ...(other === undefined ? [] : [other])];
-  const old = await readCrls(directory);
-  const named: RevocationTarget[] = [];
-  for (const word of words) {
-    for (const one of [word, ...(await findPredecessor(word, authorities))]) {
-      named.push(await resolveRevocation(one, authorities, directory));
+function schema(parts: SchemaParts) {
+  const { z } = parts;
+  const inCluster = z.object({
+    enforced: z.boolean().describe('whether the cluster revoked everything that was named'),
+    revocations: z.array(revocationSchema(parts)).describe('certificates revoked in the cluster'),
+    tokens: z.array(z.string()).describe('IDs of the tokens revoked for access files'),
+  });
+  const withCrl = inCluster.extend({
+    file: z.string(),
+    number: z.int().describe('CRL number, incremented with each update'),
+    next_update: z.iso.datetime(),
+    revoked: z.array(z.string()).describe('serial numbers newly added to the CRL'),
+    serials: z.array(z.string()).describe('all serial numbers in the CRL'),
+  });
+  return z.union([withCrl, inCluster]);
+}
+
+/** What the cluster did. */
+interface Outcome {
+  readonly revocations: readonly RevocationRecord[];
+  /** Why certificates were left to the CRL. */
+  readonly refusals: readonly Pick<MokvError, 'message' | 'hint'>[];
+  readonly warnings: readonly string[];
+}
+
+const nothingRevoked: Outcome = { revocations: [], refusals: [], warnings: [] };
+
+async function revoke(run: Run<typeof flags>, words: readonly string[]): Promise<void> {
+  const { user: users = [], dir, days } = run.options;
+  const isRenewal = words.length + users.length === 0;
+  const openCrl = async (): Promise<LocalCrl> => LocalCrl.open(resolveCertDir(run));
+  const crl = await orFailure(openCrl());
+  if (crl instanceof MokvError && dir !== undefined) throw crl;
+  if (crl instanceof MokvError && isRenewal) {
+    throw wrapError(crl, {
+      hint: 'pass a file, a serial number or --user NAME; to renew the CRL, specify the CA directory with --dir',
+    });
+  }
+  const directory = (dir ?? run.environment.home) && resolveCertDir(run);
+  const { targets: named, tokenIds } = await readTargets(run, words, directory);
+  const isOurs = (one: Target | undefined): boolean => one !== undefined && crl instanceof LocalCrl && !crl.check(one);
+  // Skip an .old file that is left over from this directory's previous CA.
+  const targets = named.filter((one, at) => !one.isImplied || isOurs(one) || !isOurs(named[at - 1]));
+  const crlErrors = targets.map((one) => (crl instanceof MokvError ? crl : crl.check(one)));
+  const outcome = await revokeInCluster(run, targets, crlErrors);
+
+  // From here on, report what has been revoked even if a later step fails.
+  const tokens: string[] = [];
+  let list: CrlRecord | undefined;
+  try {
+    if (crl instanceof LocalCrl && (isRenewal || crlErrors.includes(undefined)))
+      list = await crl.add(targets, days);
+    for (const id of tokenIds) {
+      const { warnings } = await withClient(run, ({ access }, call) =>
+        access.revokeToken(id, call),
+      );
+      tokens.push(id);
+      for (const warning of warnings) await printWarning(run, warning);
     }
+  } finally {
+    const enforced =
+      !isRenewal && outcome.refusals.length === 0 && tokens.length === tokenIds.length;
+    await report(run, { ...outcome, enforced, tokens, list, targets });
   }
-  const thisUpdate = new Date();
-  const nextUpdate = new Date(thisUpdate.getTime() + run.options.days * dayMs);
-  const signed = authorities.map((authority) => {
-    const own = named.filter(({ issuers }) => issuers.includes(authority));
-    return signNextCrl({ authority, serials: own.map(({ serial }) => serial) }, old, {
-      thisUpdate,
-      nextUpdate,
-    });
-  });
-  const foreign = old.filter((list) =>
-    authorities.every(({ certificate }) => !isSameAuthority(certificate, list.authority)),
-  );
-  await publishCrls(directory, signed, foreign);
-  const path = join(directory, crlName);
-  const number = signed[0]?.number;
-  const revoked = new Set(signed.flatMap(({ serials }) => serials));
-  const added = [...revoked].filter((serial) => !old.some((list) => list.revoked.has(serial)));
-  const servers = named.filter(({ isServer }) => isServer).map(({ word }) => word);
-  const due = formatDate(nextUpdate);
-  await printResult(run, {
-    text: [
-      ...added.map((serial) => `revoked ${serial}`),
-      `made ${path}: list ${number} with ${count(revoked.size, 'certificate')}, the next one is due on ${due}`,
-      'next: copy the CRL to the tls-crl-file path on every node; nodes with that setting reload it automatically',
-      ...servers.map(
-        (file) =>
-          `${file} is a server certificate; clients do not check CRLs, so they trust it until it expires or their ca.pem is replaced`,
-      ),
-    ].join('\n'),
-    record: {
-      file: path,
-      number: Number(number),
-      next_update: nextUpdate.toISOString(),
-      revoked: added,
-      serials: [...revoked],
-    },
-  });
 }
 
 /**
- * Finds the `.old` backup that was saved when the certificate was renewed. If the backup is still valid, it must be
- * revoked too, because its owner may still be using it.
+ * Revokes the targets and the users in one atomic call. A failure is fatal only if the CRL cannot take over.
+ * `crlErrors` says for each target why it cannot.
  */
-async function findPredecessor(
-  word: string,
-  authorities: readonly LoadedAuthority[],
-): Promise<string[]> {
-  const path = `${word}.old`;
-  if (!(await isPresent(word)) || !(await isPresent(path))) return [];
-  const [[present], [old]] = await Promise.all([readChain(word), readChain(path)]);
-  const isOurs = authorities.some(({ certificate }) => old.verify(certificate.publicKey));
-  return isOurs && old.subject === present.subject && notAfterOf(old) > new Date() ? [path] : [];
+async function revokeInCluster(
+  run: Run<typeof flags>,
+  targets: readonly Target[],
+  crlErrors: readonly (MokvError | undefined)[],
+): Promise<Outcome> {
+  const { user: users = [], force = false } = run.options;
+  const requests: mokv.v1.IRevocationTarget[] = [
+    ...targets.map(({ request, isImplied }, at) => ({
+      ...request,
+      maySkip: isImplied ?? !crlErrors[at],
+    })),
+    ...users.map((user) => ({ user })),
+  ];
+  if (requests.length === 0) return nothingRevoked;
+  const response = await orFailure(
+    withClient(run, ({ access }, call) =>
+      access.revokeCertificates({ targets: requests, force }, call),
+    ),
+  );
+  if (response instanceof MokvError) {
+    if (response.code === 'CANCELLED') throw response;
+    const required = requests.findIndex(({ maySkip }) => !maySkip);
+    if (required >= 0) throw withCrlError(response, crlErrors[required]);
+    return { ...nothingRevoked, refusals: [response] };
+  }
+  const records = response.results
+    .flatMap(({ revocations }) => revocations ?? [])
+    .map(revocationRecord);
+  return {
+    revocations: [...new Map(records.map((one) => [`${one.serial} ${one.user}`, one])).values()],
+    refusals: response.results.flatMap(({ refusal, hint }, at) =>
+      refusal ? { message: `${targets[at]?.word}: ${refusal}`, hint: hint || undefined } : [],
+    ),
+    warnings: response.warnings,
+  };
 }
 
-interface RevocationTarget {
-  readonly word: string;
-  readonly serial: string;
-  readonly isServer: boolean;
-  /** The CAs that may have signed the certificate. */
-  readonly issuers: readonly LoadedAuthority[];
-}
-
-/** Resolves `word`, a certificate file or a serial number, to the certificate to revoke. */
-async function resolveRevocation(
-  word: string,
-  authorities: readonly LoadedAuthority[],
-  directory: string,
-): Promise<RevocationTarget> {
-  const isFile = await isPresent(word);
-  if (!isFile && !/^(0x)?[0-9a-f]+(:[0-9a-f]+)*$/i.test(word)) {
-    throw new MokvError('USAGE', `${quoted(word)} is neither a file nor a serial number`, {
-      hint: "'mokv cert inspect' shows the serial numbers of certificates",
-    });
-  }
-  const [certificate] = isFile ? await readChain(word) : [];
-  const issuers = authorities.filter(
-    (one) => certificate?.verify(one.certificate.publicKey) ?? true,
-  );
-  if (issuers.length === 0) {
-    const { certificate: caFile } = authorityPaths(directory);
-    throw new MokvError('CONFIG', `${word} was not issued by the CA ${caFile}`, {
-      hint: 'only the issuing CA can revoke a certificate: specify its directory with --dir',
-    });
-  }
-  const serial = normalizeSerial(certificate?.serialNumber ?? word.replace(/^0x|:/gi, ''));
-  const isServer = certificate?.checkHost(anyServerName) !== undefined;
-  const isAuthority = issuers.some(
-    (one) => serial === normalizeSerial(one.certificate.serialNumber),
-  );
-  if (!isAuthority) return { word, serial, isServer, issuers };
-  throw new MokvError('CONFIG', `cannot revoke ${word}: it is the CA itself`, {
-    hint: "to replace the CA, see 'mokv cert rotate-ca --help'",
+/** Without a usable cluster, the user may have meant either kind of revocation, so report why both failed. */
+function withCrlError(error: MokvError, crlError: MokvError | undefined): MokvError {
+  const isOffline = [...unreachableCodes, 'CONFIG', 'UNIMPLEMENTED'].includes(error.code);
+  if (crlError === undefined || !isOffline) return error;
+  return wrapError(crlError, {
+    message: `cannot revoke in the cluster (${error.message}) or in a CRL (${crlError.message})`,
+    hint: "connect to an up-to-date cluster with --context or --endpoints, or specify the issuing CA's directory with --dir",
   });
+}
+
+interface Report extends Outcome {
+  readonly enforced: boolean;
+  readonly tokens: readonly string[];
+  readonly list: CrlRecord | undefined;
+  readonly targets: readonly Target[];
+}
+
+async function report(run: Run, result: Report): Promise<void> {
+  const { enforced, revocations, tokens, list, refusals, warnings } = result;
+  const lines = [
+    ...clusterLines(revocations),
+    ...tokens.map((id) => `revoked token ${id}`),
+    ...(list ? crlLines(list, result) : []),
+  ];
+  if (lines.length > 0)
+    await printResult(run, {
+      text: lines.join('\n'),
+      record: { ...list, enforced, revocations, tokens },
+    });
+  for (const warning of warnings) await printWarning(run, warning);
+  // The exit code is 0, so silence would claim that the certificate no longer works.
+  const loud = { ...run, options: { ...run.options, quiet: false } };
+  for (const { message, hint } of refusals)
+    await printWarning(loud, `not revoked in the cluster: ${message}`, hint);
+}
+
+function clusterLines(revocations: readonly RevocationRecord[]): string[] {
+  const users = new Set(revocations.map(({ user }) => user));
+  return [...users].flatMap((user) => {
+    const own = revocations.filter((one) => one.user === user);
+    const lines = own.flatMap(({ serial }) => (serial === null ? [] : `revoked ${serial}`));
+    if (user === null)
+      return [
+        'the cluster now rejects client certificates with these serial numbers, if any exist:',
+        ...lines,
+      ];
+    const what =
+      lines.length < own.length
+        ? `every certificate issued to ${user} so far`
+        : `${count(lines.length, 'certificate')} of ${user}`;
+    return [`the cluster now rejects ${what}${lines.length > 0 ? ':' : ''}`, ...lines];
+  });
+}
+
+function crlLines(list: CrlRecord, { enforced, revocations, targets }: Report): string[] {
+  const listedOnly = list.revoked.filter(
+    (serial) => !revocations.some((one) => one.serial === serial),
+  );
+  const servers = targets.filter(({ certificate }) => certificate?.checkHost(anyServerName));
+  const due = formatDate(new Date(list.next_update));
+  return [
+    ...(listedOnly.length > 0
+      ? ['in the CRL only, and NOT ENFORCED until the nodes load it:']
+      : []),
+    ...listedOnly.map((serial) => `revoked ${serial}`),
+    `made ${list.file}: list ${list.number} with ${count(list.serials.length, 'certificate')}, the next one is due on ${due}`,
+    enforced
+      ? 'this cluster does not need the CRL; copy it only to nodes that set tls-crl-file'
+      : 'next: copy the CRL to the tls-crl-file path on every node; nodes with that setting reload it automatically',
+    ...servers.map(
+      ({ word }) =>
+        `${word} is a server certificate; clients do not check CRLs, so they trust it until it expires or their ca.pem is replaced`,
+    ),
+  ];
 }

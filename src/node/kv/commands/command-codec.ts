@@ -2,10 +2,11 @@ import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { bytesOf } from '../../../shared/keys/byte-string.ts';
+import { bufferOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { lengthDelimitedBytes, varintBytes, writeVarint } from '../protobuf-fields.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { BatchTimes } from '../time/timeline.ts';
+import type { RevokedCertificate } from '../trust.ts';
 import type { Command, LoggedCommand } from './command.ts';
 import { parseCommandMessage, toCommandMessage } from './command-message.ts';
 import {
@@ -127,6 +128,34 @@ export function decodeCommands(data: Uint8Array): LoggedBatch {
   } catch (error) {
     return rejected(`malformed command: ${messageOf(error)}`);
   }
+}
+
+/** Returns the revocations in a log entry. Skips other entries without decoding them, so it can scan a whole log. */
+export function decodeRevocations(data: Uint8Array): RevokedCertificate[] {
+  if (!isBatch(data) || !mayChangeTrust(bufferOf(data).subarray(1))) return [];
+  return decodeCommands(data).commands.flatMap(
+    (one) => ('trust' in one && one.trust?.revocations) || [],
+  );
+}
+
+/** The field numbers of finish_restore and set_subject. Either comes first, because set_subject has no author. */
+const trustFields = [11, 20];
+
+function mayChangeTrust(body: Buffer): boolean {
+  const reader = StrictReader.over(body);
+  try {
+    while (reader.pos < reader.len) {
+      const tag = reader.uint32();
+      const { pos } = reader;
+      const isCommand = tag >>> 3 === batchFields.command && reader.uint32() > 0;
+      if (isCommand && trustFields.includes(reader.uint32() >>> 3)) return true;
+      reader.pos = pos;
+      reader.skipType(tag & 7);
+    }
+  } catch {
+    // The store rejects a malformed entry.
+  }
+  return false;
 }
 
 function encodeUnlessPlain(command: Command): PlainSet | Uint8Array {

@@ -262,6 +262,12 @@ const matrix = [
   ['issue certificate', [accessService.issueCertificate, {}], ofAdmin('INVALID_ARGUMENT')],
   ['create token', [accessService.createToken, { user: 'eve' }], ofAdmin(ok)],
   ['revoke token', [accessService.revokeToken, { id: '0123456789ab' }], ofAdmin(absent)],
+  [
+    'revoke certificates',
+    [accessService.revokeCertificates, { targets: [{ user: 'eve' }] }],
+    ofAdmin(ok),
+  ],
+  ['list revocations', [accessService.listRevocations, {}], ofAdmin(ok)],
   ['remove subject', [accessService.removeSubject, { name: 'eve' }], ofAdmin(ok)],
   ['who am i', whoAmI, [unknown, ok, ok, ok, ok, ok, ok, ok]],
   ...clusterViews.map(

@@ -24,3 +24,8 @@ export class RejectedCredential extends MokvError {
     this.attempt = attempt;
   }
 }
+
+/** `instanceof` alone narrows only to MokvError, because of the type of the inherited `Symbol.hasInstance`. */
+export function isRejectedCredential(error: unknown): error is RejectedCredential {
+  return error instanceof RejectedCredential;
+}

@@ -25,6 +25,7 @@ import {
   malformedSnapshotError,
 } from './backup-reader.ts';
 import { createRestoreStep, type RestoreStep } from './restore-steps.ts';
+import { revokeDroppedUsers } from './revocation-changes.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
@@ -217,7 +218,9 @@ class Restore {
       kept,
       revision,
       lastLeaseId,
-      ...access,
+      ...(this.#version >= clusterVersions.trust
+        ? revokeDroppedUsers(this.#node.subjects, access, Date.now())
+        : access),
     };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
       if (!(error instanceof MokvError) || error.code !== 'INVALID_ARGUMENT') throw error;

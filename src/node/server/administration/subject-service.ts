@@ -7,6 +7,7 @@ import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { resolveRangeSpec } from '../../kv/key-range.ts';
 import type { Subject, Token } from '../../kv/subjects.ts';
+import type { Journal } from '../../observability/journal.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import { fileLinesOf } from '../access/policy-explanation.ts';
 import { clusterObject, lintRule, listedRules } from '../access/policy-file.ts';
@@ -18,6 +19,14 @@ import { isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { AccessWriter } from './access-writer.ts';
+import {
+  auditedRevocations,
+  laggingMemberWarnings,
+  planRevocations,
+  revokeNamesake,
+  revokesCaller,
+  userRevocations,
+} from './revocation-changes.ts';
 import {
   applySubjectChange,
   checkUnused,
@@ -42,8 +51,9 @@ export function subjectRpcs(
   node: LocalNode,
   writer: AccessWriter | undefined,
   signer: UserSigner,
+  journal: Journal,
 ): Rpc[] {
-  const service = writer && new SubjectService(node, writer);
+  const service = writer && new SubjectService(node, writer, journal);
   const requireService = (): SubjectService => {
     if (service === undefined) throw insecureModeError();
     return service;
@@ -117,8 +127,10 @@ class SubjectService {
   readonly #node: LocalNode;
   readonly #users: ClusterUsers;
   readonly #writer: AccessWriter;
+  readonly #journal: Journal;
 
-  constructor(node: LocalNode, writer: AccessWriter) {
+  constructor(node: LocalNode, writer: AccessWriter, journal: Journal) {
+    this.#journal = journal;
     this.#node = node;
     this.#users = writer.users;
     this.#writer = writer;
@@ -141,7 +153,13 @@ class SubjectService {
     const hash = password && (await this.#users.passwords.newHash(password, call));
     const { subject, warnings } = await this.#writer.write(call, (state) => {
       const changed = applySubjectChange(state, request);
-      return { subject: { ...changed, passwordHash: hash ?? changed.passwordHash } };
+      const mayHaveNamesake = request.add && !request.isRole && this.#writer.supportsTrust;
+      return {
+        subject: { ...changed, passwordHash: hash ?? changed.passwordHash },
+        trust: mayHaveNamesake
+          ? revokeNamesake(state.subjects, changed.name, this.#journal)
+          : undefined,
+      };
     });
     warnings.push(...request.grant.flatMap((rule) => this.#ruleWarnings(subject.name, rule)));
     if (password) warnings.push(...this.#tokenAuthWarnings());
@@ -170,12 +188,34 @@ class SubjectService {
     request: mokv.v1.RemoveSubjectRequest,
     call: ServedCall,
   ): Promise<mokv.v1.ISubjectResponse> {
-    const { subject, warnings } = await this.#writer.write(call, (state) => {
+    const { subject, trust, notes, warnings } = await this.#writer.write(call, (state) => {
       const removed = requireSubject(state, request);
       if (removed.isRole) checkUnused(state, removed.name);
-      return { subject: removed, isRemoved: true };
+      const removal = { subject: removed, isRemoved: true, trust: undefined, notes: [] };
+      if (removed.isRole || !this.#writer.supportsTrust) return removal;
+      const revocations = userRevocations(state, removed.name);
+      if (revokesCaller(state.subjects, revocations, call.identity)) {
+        throw new MokvError(
+          'CONDITION_FAILED',
+          `this change would revoke the certificate of the current user "${call.user}"`,
+          {
+            hint: 'ask another administrator to make this change',
+          },
+        );
+      }
+      return { ...removal, ...planRevocations(state, revocations) };
     });
-    return { subject: this.#toMessage(subject), warnings };
+    const revoked = trust?.revocations ?? [];
+    call.auditDetail = auditedRevocations(revoked);
+    return {
+      subject: this.#toMessage(subject),
+      warnings: [
+        ...notes,
+        ...warnings,
+        ...laggingMemberWarnings(this.#node, this.#users.policy, revoked),
+      ],
+      certificatesRevoked: revoked.length > 0,
+    };
   }
 
   async createToken(

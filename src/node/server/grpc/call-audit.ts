@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { RejectedCredential } from '../access/rejected-credential.ts';
+import { isRejectedCredential } from '../access/rejected-credential.ts';
 import type { AuditObject, AuditRecorder } from '../audit.ts';
 import { outcomeOf } from '../audit.ts';
 import type { KeyAccess } from '../store/key-access.ts';
@@ -51,7 +51,7 @@ export function callAudit<Request>(
   if (rule.type === 'admin') {
     return (context, request, { response, error }) => {
       const known = isDecoded(request) && rule.objectOf ? rule.objectOf(request) : {};
-      if (known === undefined || error instanceof RejectedCredential) return;
+      if (known === undefined || isRejectedCredential(error)) return;
       const object = { ...known, ...context.auditDetail };
       const end = { outcome: outcomeOf(error), revision: revisionOf(response) };
       audit.record({ kind: 'admin', caller: context.identity, method, object, ...end });
@@ -59,7 +59,7 @@ export function callAudit<Request>(
   }
   if (!auditsKeys(audit)) return undefined;
   return (context, request, { error }) => {
-    if (context.isAdmitted || error instanceof RejectedCredential) return;
+    if (context.isAdmitted || isRejectedCredential(error)) return;
     auditAccesses(
       audit,
       context,

@@ -15,7 +15,7 @@ import {
   permissionDenied,
 } from '../access/authorization.ts';
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
-import { RejectedCredential } from '../access/rejected-credential.ts';
+import { isRejectedCredential } from '../access/rejected-credential.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -296,7 +296,7 @@ export class CallContext {
   /** Records the failure and returns the status to send. */
   failed(error: unknown): ReturnType<typeof toCallStatus> {
     if (error instanceof InvariantViolation) throw error;
-    if (error instanceof RejectedCredential) {
+    if (isRejectedCredential(error)) {
       // A failed login must not be attributed to the user of the connection's certificate.
       this.#user = undefined;
       this.auditAuthentication(undefined, error.attempt);

@@ -77,6 +77,10 @@ function authenticateForwarded({ forwarded }: AuthContext, { users }: Intercepto
       hint: 'nothing was changed; the token may have just been revoked',
     });
   }
+  // A lagging follower still serves policy file users, and may not have applied the revocation.
+  const revoked =
+    auth?.sslPeerCertificate && !auth.token && users?.revoked.check(user, auth.sslPeerCertificate);
+  if (revoked) throw revoked;
   return user;
 }
 

@@ -98,7 +98,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
 
     const auth = presented ? { sslPeerCertificate: presented.fields } : {};
     const refusal =
-      (presented && options.checkCertificate?.(socket, presented)) ?? handshake?.refusal;
+      (presented && checkCertificate(options, socket, presented)) ?? handshake?.refusal;
     const protocol = socket.alpnProtocol === 'h2' ? 'h2' : 'http/1.1';
     server.accept(socket, protocol, { ...auth, refusal });
   });
@@ -123,6 +123,18 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     replaceCredentials: (credentials) => tls.setSecureContext(tlsOptions(credentials)),
     close: (grace) => drain(server, sockets, grace),
   };
+}
+
+function checkCertificate(
+  options: GrpcServerOptions,
+  socket: TLSSocket,
+  presented: ClientChain,
+): MokvError | undefined {
+  const { fields } = presented;
+  return (
+    options.checkCertificate?.(socket, presented) ??
+    options.interceptor.users?.revoked.check(`${fields.subject.CN}`, fields)
+  );
 }
 
 const handshakeRefusedMessage = 'TLS handshake refused';

@@ -7,6 +7,7 @@ import type { Policy } from '../policy.ts';
 import { RejectedCredential } from '../rejected-credential.ts';
 import { type Credential, CredentialIndex, passwordId } from './credential-index.ts';
 import { type PasswordCaller, PasswordQueue } from './passwords.ts';
+import { RevokedCertificates } from './revoked-certificates.ts';
 import { createLoginToken, verifyLoginToken } from './secrets.ts';
 
 /** Values of `reason` in error metadata, which the etcd API maps to etcd's error strings. */
@@ -25,6 +26,7 @@ export class ClusterUsers {
   /** Whether this node's `client-auth` setting allows tokens. Undefined if it has no such setting. */
   readonly tokenSetting: boolean | undefined;
   readonly passwords = new PasswordQueue();
+  readonly revoked: RevokedCertificates;
   readonly #node: UsersNode;
   readonly #files: Pick<Authorization, 'policy'>;
   #wasFresh = false;
@@ -40,6 +42,7 @@ export class ClusterUsers {
   ) {
     this.#node = node;
     this.#files = files;
+    this.revoked = new RevokedCertificates(node, files);
     this.tokenSetting = tokenSetting;
   }
 

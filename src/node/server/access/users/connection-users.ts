@@ -33,6 +33,9 @@ export class ConnectionUsers {
   /** The client certificate's CN. */
   readonly #name: string | undefined;
   #isClusterUser = false;
+  /** Set once the certificate is revoked, if that happens after the handshake. */
+  #revoked: AuthContext | undefined;
+  #checkedVersion: object | undefined;
   /** Valid tokens presented on this connection, by hash. Allocated lazily because most connections have none. */
   #tokens: Map<string, Credential> | undefined;
   /** Caches the last token to avoid hashing it on every call. */
@@ -57,6 +60,8 @@ export class ConnectionUsers {
   /** Authenticates a call with the given authorization header. */
   authenticate(header: string | undefined): AuthContext {
     if (this.#handshake.refusal !== undefined) return this.#handshake;
+    const revoked = this.#checkRevoked();
+    if (revoked !== undefined) return revoked;
     if (header && this.#users.acceptsTokens) return this.#authenticateToken(header);
     if (this.#isLockedOut) return unauthenticated(tokensDisabled);
     if (this.#name === undefined) return unauthenticated(noCredential);
@@ -67,6 +72,8 @@ export class ConnectionUsers {
   /** Returns why the whole connection must be closed, e.g. because the node is stale or the user was removed. */
   reasonToClose(): string | undefined {
     if (this.#isLockedOut) return tokensDisabled.message;
+    const revoked = this.#checkRevoked()?.refusal;
+    if (revoked !== undefined) return revoked.message;
     if (this.#tokens === undefined && !this.#isClusterUser) return undefined;
     const staleError = this.#users.stalenessError();
     if (staleError !== undefined) return staleError.message;
@@ -92,6 +99,17 @@ export class ConnectionUsers {
   /** Whether the connection relies on tokens, which have been disabled since its handshake. */
   get #isLockedOut(): boolean {
     return (this.#name === undefined || this.#tokens !== undefined) && !this.#users.acceptsTokens;
+  }
+
+  #checkRevoked(): AuthContext | undefined {
+    const { revoked } = this.#users;
+    const { version } = revoked;
+    if (version === this.#checkedVersion) return this.#revoked;
+    this.#checkedVersion = version;
+    const { sslPeerCertificate: certificate, refusal: earlier } = this.#handshake;
+    const refusal = certificate && !earlier && revoked.check(`${this.#name}`, certificate);
+    if (refusal) this.#revoked = { ...this.#handshake, refusal };
+    return this.#revoked;
   }
 
   #authenticateToken(header: string): AuthContext {

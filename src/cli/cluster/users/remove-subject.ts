@@ -1,0 +1,136 @@
+import type { LeaseInfo } from '../../../client/kv-api.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { count, formatTtl } from '../../../shared/text/quantity.ts';
+import { type ConfirmOptions, confirm, requireConfirmable } from '../../arguments/confirm.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import type { Run } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
+import { printResult, printWarning } from '../../output/output.ts';
+import type { SchemaParts } from '../../output/schema-parts.ts';
+import {
+  type Kind,
+  printWarnings,
+  readSubjects,
+  type SubjectRecord,
+  subjectRecord,
+  subjectSchema,
+} from './subject-output.ts';
+
+const limits = { leaseCommandsMax: 5 } as const;
+
+export function removedUserSchema(parts: SchemaParts) {
+  const { z } = parts;
+  return subjectSchema(parts).extend({
+    certificates_revoked: z.boolean().describe('false until every member supports revocation'),
+    leases: z
+      .array(z.string())
+      .describe("IDs of the user's leases, which remain until they expire"),
+  });
+}
+
+/**
+ * Removes a user or role. Asks for confirmation only on a terminal. Scripts don't need -y, so that a missing flag can't
+ * prevent access from being revoked.
+ */
+export async function removeSubject(
+  run: Run<ConfirmOptions>,
+  kind: Kind,
+  name: string,
+): Promise<void> {
+  const isRole = kind === 'role';
+  if (run.stdin.isTTY && !run.options.yes) {
+    requireConfirmable(run, `removing a ${kind}`);
+    await readSubjects(run, kind, name);
+    await confirm(
+      run,
+      isRole ? `Remove the role ${name}?` : formatQuestion(name, await readLeases(run, name)),
+    );
+  }
+  const { subject, warnings, certificatesRevoked } = await withClient(run, ({ access }, call) =>
+    access.removeSubject({ name, isRole }, call),
+  );
+  const record = subjectRecord(subject);
+  const lines = [`OK removed ${name}`, ...fileRuleLines(record)];
+  if (isRole) await printResult(run, { lines, record });
+  else {
+    const leases = await readLeases(run, name);
+    await printResult(run, {
+      lines: [
+        ...lines,
+        ...certificateLines(record, certificatesRevoked),
+        ...leaseLines(name, leases),
+      ],
+      record: {
+        ...record,
+        certificates_revoked: certificatesRevoked,
+        leases: leases.map(({ id }) => `${id}`),
+      },
+    });
+  }
+  await printWarnings(run, warnings);
+}
+
+/** Only warns on failure, because leases must not get in the way of revoking access. */
+async function readLeases(run: Run, user: string): Promise<LeaseInfo[]> {
+  const leases = await orFailure(withClient(run, (client, call) => client.leases(call)));
+  if (!(leases instanceof MokvError)) return leases.filter(({ owner }) => owner === user);
+  await printWarning(
+    run,
+    `cannot check whether ${user} has leases: ${leases.message}`,
+    "run 'mokv lease list'",
+  );
+  return [];
+}
+
+function formatQuestion(user: string, leases: readonly LeaseInfo[]): string {
+  const question = `Remove the user ${user}, revoke its credentials and cancel its watches?`;
+  return leases.length > 0 ? `${describeLeases(user, leases)}\n${question}` : question;
+}
+
+function describeLeases(user: string, leases: readonly LeaseInfo[]): string {
+  const keys = leases.reduce((sum, { keysCount }) => sum + keysCount, 0);
+  const longestMs = Math.max(...leases.map(({ remainingMs, ttlMs }) => remainingMs ?? ttlMs));
+  return `${user} owns ${count(leases.length, 'lease')} with ${count(keys, 'key')}, which will expire within ${formatTtl(longestMs)}.`;
+}
+
+function leaseLines(user: string, leases: readonly LeaseInfo[]): string[] {
+  if (leases.length === 0) return [];
+  const more = leases.length - limits.leaseCommandsMax;
+  return [
+    describeLeases(user, leases),
+    'To keep a key, set it again without a lease. To delete the keys and release any locks now:',
+    ...leases.slice(0, limits.leaseCommandsMax).map(({ id }) => `  mokv lease revoke ${id}`),
+    ...(more > 0 ? [`  and ${more} more in 'mokv lease list'`] : []),
+  ];
+}
+
+function fileRuleLines({ file_rules }: SubjectRecord): string[] {
+  if (file_rules.length === 0) return [];
+  return [
+    "These rules remain in the policy file; update it with 'mokv acl policy set':",
+    ...file_rules.map((line) => `  ${line}`),
+  ];
+}
+
+function certificateLines(
+  { name, file_rules, certificates }: SubjectRecord,
+  areRevoked: boolean,
+): string[] {
+  if (areRevoked) return [`Revoked every certificate issued to ${name} so far.`];
+  const serials = certificates.flatMap(({ serial, expires_ms }) =>
+    expires_ms > Date.now() ? serial : [],
+  );
+  const permissions =
+    file_rules.length > 0
+      ? 'with these permissions'
+      : `with no permissions unless ${name} is added again`;
+  const recorded = [
+    `Still valid, ${permissions}: ${count(serials.length, 'certificate')}. To revoke with a CRL:`,
+    `  mokv cert revoke ${serials.join(' ')}`,
+  ];
+  return [
+    ...(serials.length > 0 ? recorded : []),
+    'This cluster cannot revoke certificates until every member is upgraded. Then, before reusing the name:',
+    `  mokv cert revoke --user ${name} --force`,
+  ];
+}

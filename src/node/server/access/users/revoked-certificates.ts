@@ -1,0 +1,85 @@
+import type { PeerCertificate } from 'node:tls';
+import { issueTimeOf, normalizeSerial } from '../../../../shared/formats/serial-number.ts';
+import type { Subjects } from '../../../kv/subjects.ts';
+import {
+  noTrust,
+  type RevokedCertificate,
+  revocationKey,
+  type Trust,
+  withTrustChange,
+} from '../../../kv/trust.ts';
+import type { LocalNode } from '../../local-node.ts';
+import type { Authorization } from '../authorization.ts';
+import { RejectedCredential } from '../rejected-credential.ts';
+
+type Certificate = Pick<PeerCertificate, 'serialNumber'> & { readonly valid_from?: string };
+
+/** Finds the entry that revokes a user's certificate. */
+export function findRevocation(
+  { byName, trust: { revocations } }: Pick<Subjects, 'byName' | 'trust'>,
+  user: string,
+  { serialNumber: serial, valid_from = '' }: Certificate,
+): RevokedCertificate | undefined {
+  if (revocations.size === 0) return undefined;
+  const bySerial =
+    revocations.get(revocationKey({ serial, user })) ??
+    revocations.get(revocationKey({ serial, user: '' }));
+  if (bySerial !== undefined) return bySerial;
+  const byUser = revocations.get(revocationKey({ serial: '', user }));
+  if (byUser === undefined) return undefined;
+  // Recorded certificates are revoked by serial number, so a slow clock cannot invalidate a new access file.
+  if (byName.get(user)?.certificates.some((one) => normalizeSerial(one.serial) === serial))
+    return undefined;
+  return issueTimeOf(serial, Date.parse(valid_from)) <= byUser.revokedMs ? byUser : undefined;
+}
+
+/** Checks client certificates against this node's copy of the cluster's revocations, however stale it is. */
+export class RevokedCertificates {
+  readonly #node: Pick<LocalNode, 'subjects'>;
+  readonly #files: Pick<Authorization, 'policy'>;
+  #logged: { readonly trust: Trust; hasCaughtUp(): boolean } | undefined;
+
+  constructor(node: Pick<LocalNode, 'subjects'>, files: Pick<Authorization, 'policy'>) {
+    this.#files = files;
+    this.#node = node;
+  }
+
+  /** Changes identity whenever another certificate may have been revoked. */
+  get version(): object {
+    return this.#node.subjects;
+  }
+
+  /**
+   * Also enforces the revocations in the Raft log. A restarted node serves policy file users while it replays the log,
+   * and without a quorum it never learns that the last entries were committed.
+   */
+  enforceLogged(revocations: RevokedCertificate[], hasCaughtUp: () => boolean): void {
+    this.#logged = { trust: withTrustChange(noTrust, { revocations }), hasCaughtUp };
+  }
+
+  /** Returns the error for the certificate's holder, or undefined if it is not revoked. */
+  check(user: string, certificate: Certificate): RejectedCredential | undefined {
+    const { subjects } = this.#node;
+    if (this.#logged?.hasCaughtUp()) this.#logged = undefined;
+    const found =
+      findRevocation(subjects, user, certificate) ??
+      (this.#logged &&
+        findRevocation({ ...subjects, trust: this.#logged.trust }, user, certificate));
+    if (found === undefined) return undefined;
+    const scope = found.serial
+      ? ''
+      : `, like all that were issued for this name before ${new Date(found.revokedMs).toISOString()}`;
+    return new RejectedCredential(
+      `the certificate of "${user}" has been revoked${scope}`,
+      { reason: 'revoked-certificate', user, serial: certificate.serialNumber },
+      { hint: `ask an administrator for a new one: ${this.#issueCommand(user)}` },
+    );
+  }
+
+  #issueCommand(user: string): string {
+    if (this.#node.subjects.byName.has(user)) return `mokv user issue ${user} --out FILE`;
+    return this.#files.policy.isInFile(user)
+      ? `mokv cert client ${user} --force`
+      : `mokv user add ${user} --read PREFIX/ --out FILE`;
+  }
+}
